@@ -170,7 +170,7 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 		r.endEdges(n)
 		return
 	}
-	if n.ready || o == OutcomeDeleted || o.isSuccess() && n.planned.Strategy.NoWait {
+	if n.ready || o == OutcomeDeleted || n.isExemptFromWait() {
 		r.openEdges(n, order.NeedDone)
 		return
 	}

@@ -75,7 +75,7 @@ func (r *run) findIncomplete() string {
 		case n.planned.Strategy.FailureIgnored:
 		case !n.outcome.isSuccess():
 			return fmt.Sprintf("%s %s", n.name(), describeOutcome(n))
-		case !n.ready && !r.exec.Policy.NoWait && !n.planned.Strategy.NoWait && !r.isIgnoredByDeletions(n):
+		case !n.ready && !r.exec.Policy.NoWait && !n.isExemptFromWait() && !r.isIgnoredByDeletions(n):
 			return fmt.Sprintf("%s is not ready", n.name())
 		}
 	}

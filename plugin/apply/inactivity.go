@@ -93,12 +93,13 @@ func (r *run) countOwnFailures(n *node) {
 	}
 }
 
-// countFailures applies the failure limit to the Pods of a workload, and records their activity.
+// countFailures applies the failure limit to each Pod of a workload, and records their activity. A sum over
+// all replicas would never be reached by a rollout that stops at its first broken Pod.
 func (r *run) countFailures(n *node, all []readiness.Pod) {
 	failures := 0
 	for _, pod := range all {
 		if r.isResultOfWrite(n, pod) {
-			failures += pod.CountFailures()
+			failures = max(failures, pod.CountFailures())
 		}
 		for _, e := range pod.GetManagedFields() {
 			if e.Time != nil {
@@ -115,7 +116,7 @@ func (r *run) limitFailures(n *node, failures int) {
 	if perReplica == nil || n.phase != phaseWaiting {
 		return
 	}
-	if limit := *perReplica * max(1, readReplicas(n.latest)); failures > limit {
+	if limit := *perReplica; failures > limit {
 		r.failWithCause(n, explanation{reason: fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
 			failures, limit, r.scrub(n.planned, n.reason()))})
 	}
@@ -134,13 +135,4 @@ func (r *run) lastWriteTime(n *node) time.Time {
 		}
 	}
 	return at
-}
-
-func readReplicas(u *unstructured.Unstructured) int {
-	for _, field := range []string{"replicas", "parallelism"} {
-		if n, ok, _ := unstructured.NestedInt64(u.Object, "spec", field); ok {
-			return int(n)
-		}
-	}
-	return 1
 }

@@ -40,6 +40,9 @@ const (
 
 // node is an object or a group of the graph, with its progress and outcome.
 type node struct {
+	// isUnchecked is set if the wait has ended without a verdict.
+	isUnchecked bool
+
 	index            int
 	position         int          // in the graph's sequence, counted from 1
 	planned          *plan.Object // nil for groups; replaced if the object is planned again

@@ -273,6 +273,8 @@ func (r *run) timeOut(n *node, limit time.Duration) {
 	switch {
 	case n.step == stepGone:
 		r.failWithCause(n, explanation{reason: fmt.Sprintf("not deleted after %s: %s", limit, reason)})
+	case r.judgeReadiness(n, n.latest).IsUnchecked:
+		r.endUnchecked(n, r.judgeReadiness(n, n.latest))
 	case n.isUntouched() && !r.requiresReady(n) && r.plannedVerdict(n).State != readiness.Ready:
 		r.acceptOldFailure(n, n.reason())
 	default:

@@ -49,16 +49,34 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 	}
 	r.claims.add(n) // the claim's class may be new
 	switch {
-	case verdict.FailsAfter == 0:
+	case verdict.IsUnchecked && verdict.EndsAfter == 0:
+		r.endUnchecked(n, verdict)
+	case verdict.EndsAfter == 0:
 		n.failing = failingCondition{}
 	case n.failing.condition != verdict.Condition:
 		n.failing = failingCondition{condition: verdict.Condition, since: r.clock.Now()}
 		begun := n.failing
-		r.schedule(verdict.FailsAfter, func() {
-			if n.phase == phaseWaiting && n.failing == begun {
-				reason := verdict.Reason + " (for " + verdict.FailsAfter.String() + ")"
+		r.schedule(verdict.EndsAfter, func() {
+			switch {
+			case n.phase != phaseWaiting || n.failing != begun:
+			case verdict.IsUnchecked:
+				r.endUnchecked(n, verdict)
+			default:
+				reason := verdict.Reason + " (for " + verdict.EndsAfter.String() + ")"
 				r.judgeFailed(n, readiness.Verdict{State: readiness.Failed, Reason: reason})
 			}
 		})
 	}
 }
+
+// endUnchecked ends the wait for an object whose readiness can't be known. The run goes on as if it didn't wait for it.
+func (r *run) endUnchecked(n *node, verdict readiness.Verdict) {
+	text := r.scrub(n.planned, verdict.Describe())
+	n.isUnchecked = true
+	r.recordAwaited(n, false)
+	r.warn(n, text)
+	r.setOutcome(n, n.successOutcome(), explanation{reason: text})
+}
+
+// isExemptFromWait reports whether dependants and deletions may start although the object isn't ready.
+func (n *node) isExemptFromWait() bool { return n.isUnchecked || n.planned.Strategy.NoWait }

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
@@ -71,7 +70,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
 	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
 	of.InstallOnly = append(of.InstallOnly, modes{Builder: b, release: r, chart: c, request: request}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
-	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
+	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	var unused []chart.UnusedKey
 	if b.FindUnusedValues || len(b.Overrides.Values.Keys) > 0 {
 		request.Release.Revision, request.Release.Upgrade = of.Revision, of.Revision > 1
@@ -154,17 +153,11 @@ func (b Builder) capabilities(ctx context.Context, r release) (all chart.Capabil
 	return all, unanswered, nil
 }
 
-// unread returns a sentence for each API group that the chart mentions and that the
-// cluster can't list.
-func unread(c *chart.Chart, r release, groups []string) []string {
-	var all []string
-	for _, version := range groups {
-		group, _, _ := strings.Cut(version, "/")
-		if c.Mentions(group, r.values) {
-			all = append(all, fmt.Sprintf("the chart checks for %s, but the cluster can't list the kinds of that API", version))
-		}
+func describeUnread(apis []string) (texts []string) {
+	for _, api := range apis {
+		texts = append(texts, fmt.Sprintf("the chart checks for %s, but the cluster can't list the kinds of that API", api))
 	}
-	return all
+	return texts
 }
 
 // mergedValues merges the values files in order, and then the inline values.

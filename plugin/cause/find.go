@@ -9,7 +9,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -57,6 +59,9 @@ const failedCreate = "FailedCreate"
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	if ref := object.RefOf(live.Object); kinds.IsApplication(ref) {
+		return f.findInApplication(ctx, ref, reported)
+	}
 	conditions := findUnreported(live.Object, reported)
 	var own, warnings []string
 	for _, condition := range conditions {
@@ -87,6 +92,21 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
 	}
 	f.scrub(c.Brief, c.Details, c.Summary)
+	return c
+}
+
+// findInApplication returns the cause of the first workload that isn't ready. The conditions of the
+// Application only repeat its reason.
+func (f Finder) findInApplication(ctx context.Context, app object.Ref, reported string) (c Cause) {
+	workloads, err := f.Pods.ListApplicationWorkloads(ctx, app)
+	for _, workload := range workloads {
+		if readiness.Of(workload).State != readiness.Ready {
+			return f.Find(ctx, workload, reported)
+		}
+	}
+	if err != nil {
+		c.Details = []string{"its workloads can't be read: " + f.Logs.Scrub(err.Error())}
+	}
 	return c
 }
 

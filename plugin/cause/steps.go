@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -24,7 +26,7 @@ const (
 
 // Steps lists the steps from a live object to its readiness.
 func Steps(live *unstructured.Unstructured) []string {
-	if !pods.HasPods(live) {
+	if !pods.HasPods(live) && !kinds.IsApplication(object.RefOf(live.Object)) {
 		return []string{stepReady}
 	}
 	return []string{stepCreated, stepScheduled, stepPulled, stepRunning, stepReady}
@@ -49,6 +51,9 @@ func (c Cause) Advise(live *unstructured.Unstructured, with Commands) Advice {
 	if c.Headline == "" {
 		if pods.HasPods(live) && c.PodsRefused {
 			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
+		}
+		if kinds.IsApplication(object.RefOf(live.Object)) {
+			return Advice{Next: with.Plugin + " packages explain " + live.GetNamespace() + "." + live.GetName() + with.Flags}
 		}
 		return Advice{Next: with.spell("kubectl describe", live)}
 	}

@@ -22,8 +22,12 @@ const (
 // addOverrideFlags adds the flags that override settings of a tazuna.yaml.
 func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects (default spec.removeAdded)").NoOptDefVal = "true"
-	cmd.Flags().Var(failOnValue{&o.FailOn, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
-		"warning (any effect that is a warning), the effects "+strings.Join(effects.Types(), ", ")+", or none (default spec.failOn)")
+	addFailOnFlag(cmd, &o.FailOn, " (default spec.failOn)")
+}
+
+func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
+	cmd.Flags().Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
+		"warning (any effect that is a warning), the effects "+strings.Join(effects.Types(), ", ")+", or none"+defaultText)
 }
 
 // addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.

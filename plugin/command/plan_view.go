@@ -11,13 +11,15 @@ import (
 
 // planView prints a plan of the packages controller as diff does.
 type planView struct {
-	env  *cli.Env
-	diff diffOptions
+	env    *cli.Env
+	diff   diffOptions
+	failOn []string
 }
 
 // AddFlags adds the view flags of diff.
 func (v *planView) AddFlags(cmd *cobra.Command) {
 	v.diff.view.addFlags(cmd)
+	addFailOnFlag(cmd, &v.failOn, "")
 	cmd.Flags().BoolVar(&v.diff.exitCode, "exit-code", true, "Exit with 1 when there are differences")
 }
 
@@ -32,6 +34,7 @@ func (v *planView) Unmasked() bool { return v.diff.view.showSecrets }
 
 // Show prints a plan. Its error has the exit code of diff.
 func (v *planView) Show(ctx context.Context, r *report.Plan) error {
+	r.FailOn, r.AddedRemedy = v.failOn, "the end of maintenance"
 	if err := v.diff.view.print(ctx, v.env, r); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -64,20 +65,21 @@ func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, w
 		return err
 	}
 	var shown []record.ShownEntry
+	schemas := &plan.SettingsSchemas{Cluster: k.Client}
 	for _, e := range entries {
-		shown = append(shown, showEntry(e, live[e.Key]))
+		o := &plan.Object{Ref: e.Key.Ref(), Live: e.LastApplied(), Masking: plan.Masking{Recorded: e.MaskRules()}}
+		schemas.AddMasking(ctx, []*plan.Object{o})
+		shown = append(shown, showEntry(e, live[e.Key], o.Masker(nil)))
 	}
 	return printResult(env, output, record.NewStateShow(shown))
 }
 
-func showEntry(e state.Entry, f inventory.Found) record.ShownEntry {
+func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.ShownEntry {
 	out := record.ShownEntry{
 		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{StateResource: toStateResource(e.Key), ContentHash: e.ContentHash},
 		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
 	}
 	if body := e.LastApplied(); body != nil {
-		masker := mask.Default()
-		masker.Rules = append(masker.Rules, e.MaskRules()...)
 		out.LastApplied = masker.One(body)
 	}
 	switch {

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -164,7 +165,7 @@ func printMessages(env *cli.Env, r *report.Plan) {
 // noteFindings prints the fields added by hand and the effects to stderr, for an output that has no
 // place for them.
 func noteFindings(env *cli.Env, r *report.Plan) {
-	for _, line := range append(printers.AddedLines(r.Added, printers.RemoveAddedInPlan), printers.EffectLines(r.Effects)...) {
+	for _, line := range append(printers.AddedLines(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan)), printers.EffectLines(r.Effects)...) {
 		env.Note("%s", line)
 	}
 }

@@ -46,7 +46,7 @@ func Judge(e state.Entry, f Found, wait []rules.WaitRule) Verdict {
 		return Verdict{Status: NotReady, Reason: "failed: " + v.Reason, Failed: true}
 	case readiness.Waiting:
 	}
-	return Verdict{Status: NotReady, Reason: v.Reason}
+	return Verdict{Status: NotReady, Reason: v.Describe()}
 }
 
 // hasRun reports whether a missing object was applied earlier and is of a kind that

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -25,12 +27,13 @@ type Tree map[types.UID][]*unstructured.Unstructured
 
 // ReadTree lists all objects of the namespaces. unread names the kinds that couldn't be listed.
 func ReadTree(ctx context.Context, c *cluster.Client, namespaces []string) (t Tree, unread []string, err error) {
-	kinds, complete, err := c.NamespacedKinds(ctx)
+	served, complete, err := c.NamespacedKinds(ctx)
 	if !complete {
 		unread = append(unread, "kinds of unavailable API groups")
 	}
 	t = Tree{}
-	for _, m := range kinds {
+	applications, members := map[object.Ref]types.UID{}, map[object.Ref][]*unstructured.Unstructured{}
+	for _, m := range served {
 		for _, namespace := range namespaces {
 			if m.GVK.Kind == "Event" || m.GVK.Kind == "Endpoints" { // they have no owners
 				break
@@ -43,11 +46,19 @@ func ReadTree(ctx context.Context, c *cluster.Client, namespaces []string) (t Tr
 			}
 			for _, u := range found {
 				u.SetGroupVersionKind(m.GVK)
+				if ref := object.RefOf(u.Object); kinds.IsApplication(ref) {
+					applications[ref] = u.GetUID()
+				} else if app, found := kinds.FindApplication(u); found && len(u.GetOwnerReferences()) == 0 {
+					members[app] = append(members[app], u)
+				}
 				for _, owner := range u.GetOwnerReferences() {
 					t[owner.UID] = append(t[owner.UID], u)
 				}
 			}
 		}
+	}
+	for app, uid := range applications {
+		t[uid] = append(t[uid], members[app]...)
 	}
 	return t, slices.Compact(unread), err
 }

@@ -200,28 +200,28 @@ func (s *Secrets) paths(bodies ...map[string]any) []object.Path {
 			case "metadata":
 				metadata, _ := body[key].(map[string]any)
 				for _, inner := range []string{"annotations", "labels", "finalizers"} {
-					all = s.find(metadata[inner], object.Path{key, inner}, all)
+					all = findScalars(metadata[inner], object.Path{key, inner}, all, s.In)
 				}
 			default:
-				all = s.find(body[key], object.Path{key}, all)
+				all = findScalars(body[key], object.Path{key}, all, s.In)
 			}
 		}
 	}
 	return all
 }
 
-func (s *Secrets) find(value any, at object.Path, all []object.Path) []object.Path {
+func findScalars(value any, at object.Path, all []object.Path, matches func(any) bool) []object.Path {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, key := range sortedKeys(v) {
-			all = s.find(v[key], extend(at, key), all)
+			all = findScalars(v[key], extend(at, key), all, matches)
 		}
 	case []any:
 		for i, item := range v {
-			all = s.find(item, extend(at, strconv.Itoa(i)), all)
+			all = findScalars(item, extend(at, strconv.Itoa(i)), all, matches)
 		}
 	default:
-		if s.In(value) {
+		if matches(value) {
 			all = append(all, at)
 		}
 	}

@@ -102,3 +102,21 @@ func HasScalar(value any, matches func(any) bool) bool {
 	}
 	return matches(value)
 }
+
+// Contains reports whether applied equals desired, except for keys that defaults have added.
+func Contains(applied, desired any) bool {
+	switch d := desired.(type) {
+	case map[string]any:
+		a, _ := applied.(map[string]any)
+		for key, value := range d {
+			if !Contains(a[key], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		a, _ := applied.([]any)
+		return slices.EqualFunc(a, d, Contains)
+	}
+	return desired == nil || Equal(applied, desired)
+}

@@ -46,3 +46,6 @@ func CompareRefs(a, b Ref) int {
 		cmp.Compare(a.Name, b.Name),
 	)
 }
+
+// Brief returns the name without the group, such as "Deployment shop/web".
+func (r Ref) Brief() string { return Ref{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}.String() }

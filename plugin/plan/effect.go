@@ -44,7 +44,7 @@ type EffectObject struct {
 
 // String returns a text such as "Deployment shop/web".
 func (o EffectObject) String() string {
-	return object.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}.String()
+	return object.Ref(o).Brief()
 }
 
 // Predicate returns the message without the object.

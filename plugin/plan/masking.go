@@ -18,6 +18,8 @@ type Masking struct {
 	Recorded []mask.Rule
 	// Unknown is set if the record doesn't tell which values were masked.
 	Unknown bool
+	// KnowsSettings is set for an Application if Recorded has all of its secret settings.
+	KnowsSettings bool
 	// Secrets is shared with the plan.
 	Secrets *mask.Secrets
 }
@@ -25,7 +27,7 @@ type Masking struct {
 // MaskRules returns the rules of the record, and the configured rules that match the object. config
 // may be nil.
 func (o *Object) MaskRules(config *rules.Config) []mask.Rule {
-	return slices.Concat(rules.MaskRulesFor(config, o.Desired.Body, o.Live, o.Diff.Before), o.recordRules())
+	return slices.Concat(rules.MaskRulesFor(config, o.Desired.Body, o.Live, o.Diff.Before), o.recordRules(), o.hideUnknownSettings())
 }
 
 // Masker returns the default masker with MaskRules and the secrets of the run.

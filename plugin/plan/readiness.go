@@ -52,7 +52,7 @@ func (p *Plan) NotReady() []Unready {
 			continue
 		}
 		if v := o.Readiness(o.Live, p.Rules); v.State != readiness.Ready {
-			out = append(out, Unready{Ref: o.Ref, Failed: v.State == readiness.Failed, Awaited: o.Awaited, Reason: o.Scrub(v.Reason)})
+			out = append(out, Unready{Ref: o.Ref, Failed: v.State == readiness.Failed, Awaited: o.Awaited, Reason: o.Scrub(v.Describe())})
 		}
 	}
 	return out

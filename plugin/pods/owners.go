@@ -46,6 +46,9 @@ func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Obje
 	chain := []object.Ref{ref}
 	for current := live; !isRoot(ref, current.GetLabels()); {
 		references := current.GetOwnerReferences()
+		if app, found := kinds.FindApplication(current); found && len(references) == 0 && isRoot(app, nil) {
+			return append(chain, app), nil
+		}
 		if len(references) == 0 || len(chain) > MaxOwners {
 			return nil, nil
 		}

@@ -1,11 +1,13 @@
 package pods
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -93,4 +95,13 @@ func (w workload) place(pod *unstructured.Unstructured, children *list) (age rea
 
 func readController(u *unstructured.Unstructured) types.UID {
 	return ptr.Deref(metav1.GetControllerOfNoCopy(u), metav1.OwnerReference{}).UID
+}
+
+// ListApplicationWorkloads returns the workloads of an Application. With an error, it returns the readable ones.
+func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (all []*unstructured.Unstructured, unread error) {
+	for _, kind := range append(kinds.ListLastingWorkloads(), schema.GroupKind{Group: "batch", Kind: "Job"}) {
+		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{Namespace: app.Namespace, LabelSelector: kinds.InstanceLabel + "=" + app.Name})
+		all, unread = append(all, found.items...), cmp.Or(unread, err)
+	}
+	return all, unread
 }

@@ -12,6 +12,8 @@ func builtInRule(kind schema.GroupKind) func(*unstructured.Unstructured) Verdict
 	switch kind {
 	case schema.GroupKind{Kind: "PersistentVolumeClaim"}:
 		return claimRule
+	case kinds.Application:
+		return applicationRule
 	case kinds.Pod:
 		return podRule
 	case kinds.CustomResourceDefinition:

@@ -28,9 +28,11 @@ type Verdict struct {
 	Unblock bool
 	// Held means that the object stays as it is until a user resumes it. Waiting won't help.
 	Held bool
-	// FailsAfter, if it isn't 0, turns Waiting into Failed once Condition has held for so long.
-	FailsAfter time.Duration
-	Condition  string
+	// IsUnchecked means that the readiness can't be known. The wait then ends without a failure, after EndsAfter.
+	IsUnchecked bool
+	// EndsAfter, if it isn't 0, ends the wait once Condition has held for so long. Without IsUnchecked, the object fails.
+	EndsAfter time.Duration
+	Condition string
 }
 
 // Rule judges the live objects that it knows. ok is false for any other object. Rules are never
@@ -76,3 +78,11 @@ func firstMatch(rules []Rule, live *unstructured.Unstructured) (verdict Verdict,
 func waiting(reason string) Verdict { return Verdict{State: Waiting, Reason: reason} }
 
 func failed(reason string) Verdict { return Verdict{State: Failed, Reason: reason} }
+
+// Describe returns the reason for a caller that doesn't wait any longer.
+func (v Verdict) Describe() string {
+	if v.IsUnchecked {
+		return "not checked: " + v.Reason
+	}
+	return v.Reason
+}

@@ -69,6 +69,7 @@ func (r *Set) CompareRevisions(ctx context.Context, at state.Address, number, ag
 	after, afterErr := h.Objects(number)
 	changes := compareEntries(before, after)
 	changes.Rules = &r.Rules
+	(&plan.SettingsSchemas{Cluster: r.Client}).AddMasking(ctx, changes.Objects)
 	return revision, changes, errors.Join(beforeErr, afterErr)
 }
 

@@ -41,7 +41,7 @@ func TestReadiness(t *testing.T) {
 		"a rule overrides the condition":          {rules: rules, live: "{conditions: [{type: Ready, status: 'True'}]}", want: readiness.Verdict{Reason: "the object has no condition that matches the rule"}},
 		"ready by a rule":                         {rules: rules, live: "{conditions: [{type: Up, status: 'True'}]}", want: readiness.Verdict{State: readiness.Ready}},
 		"unblocked by a rule":                     {rules: rules, live: "{conditions: [{type: Half, status: 'True'}]}", want: readiness.Verdict{Reason: "Half=True", Unblock: true}},
-		"failing for a short time":                {rules: rules, live: "{conditions: [{type: Bad, status: 'True'}]}", want: readiness.Verdict{Reason: "Bad=True", FailsAfter: time.Minute, Condition: "Bad"}},
+		"failing for a short time":                {rules: rules, live: "{conditions: [{type: Bad, status: 'True'}]}", want: readiness.Verdict{Reason: "Bad=True", EndsAfter: time.Minute, Condition: "Bad"}},
 		"the object's annotation overrides rules": {strategy: own, rules: rules, live: "{level: 3}", want: readiness.Verdict{State: readiness.Ready}},
 		"failed by the object's annotation":       {strategy: own, rules: rules, live: "{level: -1}", want: readiness.Verdict{State: readiness.Failed, Reason: "self.status.level < 0"}},
 		"neither":                                 {strategy: own, rules: rules, live: "{level: 1}", want: readiness.Verdict{Reason: "not true yet: self.status.level > 2"}},

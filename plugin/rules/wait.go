@@ -267,8 +267,8 @@ func (c *conditionJudge) failure(expected WaitCondition, have map[string]any) bo
 	case expected.Timeout == 0:
 		c.out = readiness.Verdict{State: readiness.Failed, Reason: conditionText(have)}
 		return true
-	case c.out.FailsAfter == 0 || expected.Timeout < c.out.FailsAfter:
-		c.out.FailsAfter, c.out.Condition, c.out.Reason = expected.Timeout, expected.Type, conditionText(have)
+	case c.out.EndsAfter == 0 || expected.Timeout < c.out.EndsAfter:
+		c.out.EndsAfter, c.out.Condition, c.out.Reason = expected.Timeout, expected.Type, conditionText(have)
 	}
 	return false
 }

@@ -50,8 +50,8 @@ func TestJudgeWait(t *testing.T) {
 		"invalid conditions":          {conditions, "{conditions: [text, {}, {type: 1}]}", readiness.Verdict{Reason: "the object has no condition that matches the rule"}},
 		"conditions are text":         {conditions, "{conditions: x}", readiness.Verdict{Reason: "the object has no condition that matches the rule"}},
 
-		"failing, within the timeout":                {patient, "{conditions: [{type: Ready, status: 'False', reason: Wait}]}", readiness.Verdict{FailsAfter: 5 * time.Minute, Condition: "Ready", Reason: "Ready=False: Wait"}},
-		"the shorter time counts":                    {patient, "{conditions: [{type: Ready, status: 'False'}, {type: Degraded, status: 'True'}]}", readiness.Verdict{FailsAfter: time.Minute, Condition: "Degraded", Reason: "Degraded=True"}},
+		"failing, within the timeout":                {patient, "{conditions: [{type: Ready, status: 'False', reason: Wait}]}", readiness.Verdict{EndsAfter: 5 * time.Minute, Condition: "Ready", Reason: "Ready=False: Wait"}},
+		"the shorter time counts":                    {patient, "{conditions: [{type: Ready, status: 'False'}, {type: Degraded, status: 'True'}]}", readiness.Verdict{EndsAfter: time.Minute, Condition: "Degraded", Reason: "Degraded=True"}},
 		"success overrides a failure with a timeout": {patient, "{conditions: [{type: Ready, status: 'True'}, {type: Degraded, status: 'True'}]}", readiness.Verdict{State: readiness.Ready}},
 
 		"not observed":                         {observed, "{observedGeneration: 2, conditions: [{type: Ready, status: 'True'}]}", readiness.Verdict{Reason: "generation 3 is not observed yet"}},

@@ -105,7 +105,7 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims) (*planner.Result, error) {
 	settings := planner.Planner{
 		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.host.Version, ClusterFingerprint: p.clusterFingerprint(),
-		Claims: claims, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
+		Claims: claims, Settings: p.settings, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
 		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) map[*plan.Object]plan.Hold {
 			return effects.Finder{Cluster: p.client, Pods: live}.FindHeldBack(ctx, current)
 		},

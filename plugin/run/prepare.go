@@ -34,11 +34,12 @@ type Prepared struct {
 	store  *state.Store
 	lookup *records.Lookup
 	// results has the built manifests, and records their records.
-	results []build.Result
-	records map[string]*state.Record
-	rules   *rules.Config
-	hasher  mask.Hasher
-	inputs  []planner.Input
+	results  []build.Result
+	records  map[string]*state.Record
+	rules    *rules.Config
+	hasher   mask.Hasher
+	inputs   []planner.Input
+	settings *plan.SettingsSchemas
 	// ownRules are the rules without the built-in ones.
 	ownRules rules.Config
 	// saved are the releases of a saved plan.
@@ -127,7 +128,7 @@ func newPrepared(ctx context.Context, h *input.Loader, l *input.Loaded, o Option
 	}
 	k.Store.Wait = o.LockTimeout
 	defaults, err := rules.Defaults()
-	return &Prepared{host: h, loaded: l, lookup: k, client: k.Client, store: k.Store, rules: &defaults, records: map[string]*state.Record{}}, err
+	return &Prepared{host: h, loaded: l, lookup: k, client: k.Client, store: k.Store, settings: &plan.SettingsSchemas{Cluster: k.Client}, rules: &defaults, records: map[string]*state.Record{}}, err
 }
 
 // placeRecords decides where the new records of a run that writes are stored.

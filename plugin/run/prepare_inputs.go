@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -69,11 +70,32 @@ func (p *Prepared) readHashKey(ctx context.Context) error {
 		read = func() ([]byte, error) { return p.store.HashKey(ctx, false) }
 	}
 	key, err := read()
-	p.hasher = mask.Hasher{Key: key, Hide: rules.HiddenBy(p.rules), Secrets: build.SecretsOf(p.results)}
+	p.hasher = mask.Hasher{Key: key, Hide: p.findHiddenPlaces(ctx), Secrets: build.SecretsOf(p.results)}
 	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
 		return nil
 	}
 	return err
+}
+
+// findHiddenPlaces returns mask.Hasher.Hide: the rules of the files, and the secret settings of Applications. Without
+// a schema, the places that the record hides stay hidden.
+func (p *Prepared) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
+	settings, config := map[object.Ref][]mask.Rule{}, p.rules
+	for _, r := range p.results {
+		for _, o := range r.Objects {
+			if !kinds.IsApplication(o.Ref()) {
+				continue
+			}
+			hidden, isKnown := p.settings.FindSecrets(ctx, o.Body)
+			if e, isRecorded := cmp.Or(p.records[r.Manifest], &state.Record{}).Find(o.Ref()); isRecorded && !isKnown {
+				hidden = append(hidden, mask.HidePaths(o.Ref(), e.Hidden)...)
+			}
+			settings[o.Ref()] = hidden
+		}
+	}
+	return func(body map[string]any) []mask.Rule {
+		return append(rules.MaskRulesFor(config, body), settings[object.RefOf(body)]...)
+	}
 }
 
 // hasHashedValues reports whether any built or recorded object has values that a record stores as

@@ -96,7 +96,7 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 		}
 		out = append(out, shown)
 	}
-	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names) {
+	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
 		out = append(out, pageEntry{Open: true, Drift: true, Title: as(styleDrift, s.Title), Lines: o.addedLines(s)})
 	}
 	return out, nil

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"math"
@@ -50,7 +51,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	if notes := o.documentNotes(r); len(notes) > 0 {
 		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes})
 	}
-	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names) {
+	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
 		f := fold{summary: "<b>" + s.Title + "</b>"}
 		for _, line := range o.addedLines(s) {
 			f.lines = append(f.lines, line.String())

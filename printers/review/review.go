@@ -81,7 +81,7 @@ func (o layout) entries(r *report.Plan) []entry {
 
 func (o layout) printReview(r *report.Plan, groups []group, notes []string) error {
 	p := printers.NewPrinter(o.Options)
-	o.printGroups(p, groups, printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names))
+	o.printGroups(p, groups, printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names))
 	p.Part()
 	o.printNotes(p, notes)
 	if len(notes) > 0 && len(o.effects) > 0 {

@@ -27,7 +27,7 @@ var mayImport = map[string][]string{
 	"plugin/kinds":      {"plugin/fields"},
 	"plugin/links":      {"plugin/fields"},
 	"plugin/expression": {},
-	"plugin/readiness":  {"plugin/object"},
+	"plugin/readiness":  {"plugin/fields"},
 	"plugin/trace":      {},
 	"plugin/yamlio":     {},
 	"plugin/linediff":   {},
@@ -89,7 +89,7 @@ var mayImport = map[string][]string{
 	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
 	"plugin/packages/recording": {"plugin/object", "plugin/mask", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
 	"plugin/packages/release": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/expression", "plugin/packages/api", "plugin/packages/hook",
+		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/expression", "plugin/pods", "plugin/packages/api", "plugin/packages/hook",
 	},
 	"plugin/packages/author": {
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",

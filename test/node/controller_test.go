@@ -63,6 +63,17 @@ func TestControllerRunsAShellHookAsAPod(t *testing.T) {
 	}, patience, 3*time.Second)
 	processes := s.kubectl("exec", "-n", "tazuna-system", "deployment/tazuna-packages", "--", "ps", "-o", "stat,comm")
 	assert.LessOrEqual(t, strings.Count(processes, "\nZ"), 1, "one process may just have ended: %s", processes)
+	s.breakAndRollBack(objects)
+}
+
+// breakAndRollBack gives the Application a setting with which its Pods can't start.
+func (s *scenario) breakAndRollBack(objects string) {
+	s.apply(0, objects)
+	out := s.apply(1, strings.Replace(objects, "v1.0.0}", "v1.0.0, settings: {replicas: 3}}", 1), "--timeout", "90s")
+	assert.Regexp(s, `Deployment \S+/d8a-shop-worker.*exit code 7`, out)
+	assert.Contains(s, s.tazuna(0, "logs", "--manifest", s.namespace), "too many replicas")
+	s.tazuna(0, "rollback", "--manifest", s.namespace, "--yes")
+	assert.Equal(s, "Ready", s.kubectl("get", "application/shop", "-o", "jsonpath={.status.summary.state}"))
 }
 
 // pushPackage pushes a new package with BusyBox as its image, and returns the objects that install it.
@@ -74,6 +85,8 @@ func (s *scenario) pushPackage() string {
 	repository, dir := path.Join(registry.Host, registry.Path, s.namespace), s.TempDir()
 	s.tazuna(0, "packages", "init", "shop", "--dir", filepath.Join(dir, "shop"))
 	for file, text := range map[string]string{
+		"shop/templates/worker.yaml": strings.ReplaceAll(newWorkload("Deployment", "d8a-shop-worker",
+			runs("{{ if gt (int .Values.replicas) 2 }}echo too many replicas; exit 7; {{ end }}sleep 3600")), "IMAGE", strconv.Quote(s.variable("TAZUNA_NODE_BUSYBOX"))),
 		"shop/hooks/tick":          orphanHook,
 		"shop/images_digests.json": fmt.Sprintf(`{"server": %q}`, s.copyBusyBox(repository+"/shop", login, registry.Scheme == "http")),
 		"config.json":              fmt.Sprintf(`{"auths": {%q: {"username": %q, "password": %q}}}`, registry.Host, login.Username, login.Password),

@@ -196,3 +196,8 @@ func (c *Chart) Digest(values map[string]any) (string, error) {
 func MergeValues(base, over map[string]any) map[string]any {
 	return loader.MergeMaps(object.Copy(base), object.Copy(over))
 }
+
+// FindMentionedAPIs returns the API versions whose group the chart mentions.
+func (c *Chart) FindMentionedAPIs(apis []string, values map[string]any) []string {
+	return slices.DeleteFunc(slices.Clone(apis), func(api string) bool { return !c.Mentions(path.Dir(api), values) })
+}

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -105,7 +106,7 @@ func (c *Client) hint(err error, kind error) string {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "server gave HTTP response to HTTPS client"):
-		return "; for a registry without TLS, enable plain HTTP"
+		return "; for a registry without TLS, set " + cmp.Or(c.options.PlainHTTPSetting, "plainHTTP: true")
 	case strings.Contains(text, "certificate signed by unknown authority"):
 		return "; set a CA file with the authority's certificate"
 	case errors.Is(kind, ErrDenied) && !c.hasCredentials():

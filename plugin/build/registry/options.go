@@ -36,6 +36,8 @@ type Options struct {
 	Insecure bool
 	// PlainHTTP disables TLS for all registries.
 	PlainHTTP bool
+	// PlainHTTPSetting is how the user sets PlainHTTP, for errors. The default is the field of a tazuna.yaml.
+	PlainHTTPSetting string
 
 	// CacheDir is the directory for blobs that are kept between runs. If it is empty,
 	// there is no cache.

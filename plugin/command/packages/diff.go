@@ -31,12 +31,13 @@ another package version or other settings. It compares as "diff" does, with the 
 packages. Hooks don't run: their current values are used, and a note reports this. Unmet
 requirements of the version cause a warning. The command writes nothing.
 
+The output has the effects of the change, and the fields that people added.
 Notes report whether an upgrade is due. Until an upgrade, the objects keep changes
 made by other users or controllers.
 
 NAME is ` + nameUsage + `.
 
-Exit codes: 0 no difference, 1 differences, 2 an error.`,
+Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on.`,
 		Example: fmt.Sprintf(`  # changes by others that the next upgrade reverts
   %[1]s packages diff demo.shop
 
@@ -100,15 +101,7 @@ func completeVersions(env *cli.Env) cobra.CompletionFunc {
 
 // versionsOf lists the versions of an application's package in its repository.
 func versionsOf(ctx context.Context, env *cli.Env, text string) ([]string, error) {
-	name, err := instanceName(env, text)
-	if err != nil {
-		return nil, err
-	}
-	apps, err := findApplications(ctx, env)
-	if err != nil {
-		return nil, err
-	}
-	app, err := apps.Get(ctx, name)
+	apps, app, err := findApplication(ctx, env, text)
 	if err != nil {
 		return nil, err
 	}

@@ -23,15 +23,7 @@ NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %[1]s packages events demo.shop", env.Name),
 		Args:    oneArg(nameUsage),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := instanceName(env, args[0])
-			if err != nil {
-				return err
-			}
-			apps, err := findApplications(cmd.Context(), env)
-			if err != nil {
-				return err
-			}
-			app, err := apps.Get(cmd.Context(), name)
+			apps, app, err := findApplication(cmd.Context(), env, args[0])
 			if err != nil {
 				return err
 			}

@@ -116,7 +116,7 @@ func (o *inputOptions) prepareAndValidate(ctx context.Context, env *cli.Env, p *
 	if err != nil {
 		return nil, err
 	}
-	return prepared, prepared.Sources.Check(ctx, prepared.Values, schema.Check{})
+	return prepared, prepared.CheckValues(ctx, schema.Check{})
 }
 
 // secrets returns the settings that must be masked in all output. Guessed settings

@@ -49,7 +49,7 @@ Manual: ` + manual.WritePackages,
 	cmd.AddCommand(
 		newInit(env), newLint(env), newRender(env), newValues(env), newHooks(env),
 		newBuild(env), newPush(env), newDev(env), newFollow(env), newRetry(env), newScan(env),
-		newController(env), newInstall(env, engine), newUninstall(env, engine), newModule(env), newList(env), newStatus(env), newExplain(env), newEvents(env), newLogs(env), newDiff(env, engine),
+		newController(env), newInstall(env, engine), newUninstall(env, engine), newModule(env), newList(env), newStatus(env), newExplain(env), newEvents(env), newHistory(env), newLogs(env), newDiff(env, engine),
 		newDump(env), newSnapshots(env), newQueue(env), newScheduler(env), newConverge(env), newGlobal(env), newAsk(env), newRenderer(env),
 	)
 	return cmd
@@ -102,7 +102,7 @@ func (o *registryOptions) options(env *cli.Env) (registry.Options, error) {
 		options.CAFile = o.caFile
 	}
 	options.PlainHTTP, options.Insecure, options.Offline = o.plainHTTP, o.insecure, o.offline
-	options.UserAgent, options.Warn = env.UserAgent(), env.Warn
+	options.UserAgent, options.Warn, options.PlainHTTPSetting = env.UserAgent(), env.Warn, "--registry-plain-http"
 	return options, nil
 }
 

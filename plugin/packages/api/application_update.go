@@ -1,8 +1,11 @@
 package api
 
 import (
-	"github.com/Masterminds/semver/v3"
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 // These are the modes of updates.
@@ -57,12 +60,15 @@ type Notified struct {
 	Time    metav1.Time `json:"time"`
 }
 
-// TargetVersion returns spec.packageVersion, or the automatic version if that is higher.
+// TargetVersion returns spec.packageVersion. An automatic mode prefers a higher chosen or installed version.
 func (a *Application) TargetVersion() string {
-	if u := a.Status.Update; u != nil && a.Spec.Update.Automatic() && IsHigher(u.AutomaticVersion, a.Spec.PackageVersion) {
-		return u.AutomaticVersion
+	target := a.Spec.PackageVersion
+	for _, version := range []string{a.InstalledVersion(), cmp.Or(a.Status.Update, &UpdateStatus{}).AutomaticVersion} {
+		if a.Spec.Update.Automatic() && kinds.IsHigherVersion(version, target) {
+			target = version
+		}
 	}
-	return a.Spec.PackageVersion
+	return target
 }
 
 // InstalledVersion returns the version of the last apply, or "".
@@ -71,11 +77,4 @@ func (a *Application) InstalledVersion() string {
 		return c.Version
 	}
 	return ""
-}
-
-// IsHigher compares two versions. It returns false if one of them is invalid.
-func IsHigher(version, than string) bool {
-	a, errA := semver.NewVersion(version)
-	b, errB := semver.NewVersion(than)
-	return errA == nil && errB == nil && a.GreaterThan(b)
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 // Group and Version of all kinds.
@@ -30,7 +32,7 @@ const (
 	HeritageDeckhouse = "deckhouse"
 	// LabelPackage is the name of the package. LabelInstance is the name of the Application.
 	LabelPackage  = "packages.deckhouse.io/package"
-	LabelInstance = "packages.deckhouse.io/instance"
+	LabelInstance = kinds.InstanceLabel
 	// LabelHealth is the InstanceName. Workloads with this label determine the health of the
 	// application.
 	LabelHealth = "health.deckhouse.io/package"

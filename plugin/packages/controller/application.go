@@ -26,13 +26,14 @@ import (
 type applications struct {
 	client client.Client
 	// uncached reads the schemas of versions, which the cache omits.
-	uncached client.Reader
-	runtime  Runtime
-	store    *status.Store
-	gauge    *maintenanceGauge
-	quota    *SettingsQuota
-	clock    clock.PassiveClock
-	log      *slog.Logger
+	uncached      client.Reader
+	runtime       Runtime
+	store         *status.Store
+	gauge         *maintenanceGauge
+	quota         *SettingsQuota
+	findInstalled func(context.Context, *api.Application) (string, error)
+	clock         clock.PassiveClock
+	log           *slog.Logger
 }
 
 // Reconcile handles one Application.
@@ -126,6 +127,7 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 		Namespace: app.Namespace, Name: app.Name, Repository: s.Repository(), Package: s.PackageName, Version: r.versionToRun(app),
 		Format: max(s.SettingsVersion, 1), AppliedFormat: published[app.InstalledVersion()].SettingsVersion(), Sizes: s.DeepCopy().ResourceRequests,
 		Maintenance: s.Maintenance == api.NoResourceReconciliation, Retry: app.Annotations[api.AnnotationRetry],
+		UID: app.UID, IsAutomatic: r.versionToRun(app) != s.PackageVersion,
 	}
 	if s.Settings != nil && len(s.Settings.Raw) > 0 {
 		settings, err := object.DecodeJSON(s.Settings.Raw)

@@ -44,12 +44,19 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 	for name, v := range published {
 		versions[name] = update.ReadVersion(v)
 	}
+	if app.Status.Summary == nil && app.Spec.Update.Automatic() && r.findInstalled != nil { // it may come from a backup, and have a release
+		if version, err := r.findInstalled(ctx, app); err != nil {
+			return err
+		} else if version != "" {
+			app.Status.CurrentVersion = &api.CurrentVersion{Version: version}
+		}
+	}
 	versions, refusal, err := r.skipRefusing(ctx, app, versions)
 	if err != nil {
 		return err
 	}
 	app.Status.Update = versions.Status(app, isSettled(app))
-	if !equality.Semantic.DeepEqual(base.Status.Update, app.Status.Update) {
+	if !equality.Semantic.DeepEqual(base.Status, app.Status) {
 		if err := r.client.Status().Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
 			return fmt.Errorf("write the update plan of Application %s/%s: %w", app.Namespace, app.Name, err)
 		}

@@ -33,6 +33,8 @@ type Options struct {
 	ForgetKinds func(context.Context)
 	// Quota limits the size of the settings per namespace. If nil, there is no limit.
 	Quota *SettingsQuota
+	// FindInstalled returns the version in the release of an Application, or "". It may be nil.
+	FindInstalled func(context.Context, *api.Application) (string, error)
 	// Namespaces are the namespaces whose Applications are reconciled. If empty, all are.
 	Namespaces []string
 	// PlatformVersion is checked against requirements on the platform. If empty, no such

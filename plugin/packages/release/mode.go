@@ -20,7 +20,7 @@ type Mode struct {
 func firstInstall() Mode { return Mode{Revision: 1} }
 
 // renderingAnnotation holds the rendering of a revision as JSON. The signature doesn't cover it. A
-// forged value can at most cause an upgrade, or select another signed revision for Restore.
+// forged value can at most cause an upgrade, keep a claim, or select another signed revision for Restore.
 const renderingAnnotation = "packages.tazuna.pepabo.com/rendering"
 
 // rendering says how a revision was rendered, and how far it was applied.
@@ -28,6 +28,8 @@ type rendering struct {
 	Mode
 	// Kept are the objects that only an installation renders: see keepInstallOnly.
 	Kept []keptObject `json:"kept,omitempty"`
+	// KeptClaims are the claims that an unattended update would have deleted: see spareData.
+	KeptClaims []string `json:"keptClaims,omitempty"`
 	// Applied is set for a revision that failed after its main stage.
 	Applied bool `json:"applied,omitempty"`
 }

@@ -5,13 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"helm.sh/helm/v4/pkg/release/common"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
@@ -58,7 +59,15 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 		u.merge(merged, st, due)
 	}
 	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return leaves(a) - leaves(b) })
-	return merged, nil
+	hooks := map[object.Ref]map[string]any{}
+	for _, p := range u.arranged.parts {
+		if p.hook != nil && p.rules.During(u.action()) {
+			hooks[p.object.Ref()] = p.object.Body
+		}
+	}
+	merged.Effects = effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}.Find(ctx, merged)
+	merged.Warnings = append(merged.Warnings, effects.CheckAnnotations(merged)...)
+	return merged, ctx.Err()
 }
 
 func leaves(o *plan.Object) int {
@@ -91,7 +100,7 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 			ref := p.object.Ref()
 			hooks[ref] = true
 			if due {
-				into.Notes = append(into.Notes, fmt.Sprintf("hook %s-%s: %s %s", st.name, u.action(), strings.ToLower(ref.Kind), ref.Name))
+				into.Notes = append(into.Notes, fmt.Sprintf("hook %s-%s: %s", st.name, u.action(), ref.Brief()))
 			}
 		}
 	}
@@ -104,7 +113,7 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 		}
 		into.Objects = append(into.Objects, o)
 	}
-	into.Leftover = append(into.Leftover, st.plan.Leftover...)
+	into.Leftover, into.Notes = append(into.Leftover, st.plan.Leftover...), append(into.Notes, st.plan.Notes...)
 	into.Warnings = append(append(into.Warnings, st.plan.Warnings...), st.order.warnings...)
 }
 

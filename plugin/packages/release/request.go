@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -30,6 +32,12 @@ type Request struct {
 	Render func(context.Context, Mode) ([]object.Object, []helm.Hook, error)
 	// IsChanged reports whether the version or the settings have changed since the last apply.
 	IsChanged bool
+	// IsUnattended is set if no user has asked for this apply. It then deletes no bound claim.
+	IsUnattended bool
+	// UnknownAPIs returns the APIs that the rendered templates check for, and that don't answer. It may be nil.
+	UnknownAPIs func() []string
+	// UID is that of the Application, for its events.
+	UID types.UID
 	// Maintenance reports whether they were rendered for maintenance.
 	Maintenance bool
 	// Progress receives reports about the apply: one at the start, then at most one per
@@ -83,6 +91,8 @@ type Outcome struct {
 	// Ignored are the warnings about the record: which parts of it are ignored, and which
 	// objects are left alone.
 	Ignored []string
+	// KeptClaims has a sentence for each claim that an unattended update has kept.
+	KeptClaims []string
 	// Tracking is the last progress report. It is empty if nothing was applied.
 	Tracking api.Tracking
 }

@@ -1,9 +1,11 @@
 package release
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"helm.sh/helm/v4/pkg/release/common"
@@ -12,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // restoreTimeout limits Restore, because the next upgrade waits for it.
@@ -44,14 +47,56 @@ func (s *Service) restore(ctx context.Context, id identity) (out Restored, err e
 	if err != nil {
 		return out, err
 	}
-	installed := findInstalled(r.revisions)
-	if installed == nil {
-		return out, nil
-	}
-	all, err := s.arrange(ctx, id, readable(installed.Objects), nil)
+	all, err := s.arrangeInstalled(ctx, r)
 	if err != nil {
 		return out, err
 	}
+	return s.createMissing(ctx, id, all)
+}
+
+// arrangeInstalled returns the objects of the installed revision. A kept claim is left out, since users may delete it.
+func (s *Service) arrangeInstalled(ctx context.Context, r *record) (arranged, error) {
+	installed := cmp.Or(findInstalled(r.revisions), &Revision{})
+	return s.arrange(ctx, r.id, slices.DeleteFunc(readable(installed.Objects), func(o object.Object) bool {
+		return o.Ref().Kind == claimKind && slices.Contains(installed.rendering.KeptClaims, o.Name())
+	}), nil)
+}
+
+// watchMissing restores deleted objects while a stage waits. An object whose update is still ahead gets its installed version.
+func (u *upgrade) watchMissing(ctx context.Context, st *stage, written *sync.Map) {
+	ops := map[object.Ref]plan.Op{}
+	for _, o := range st.plan.Objects {
+		ops[o.Ref] = o.Op
+	}
+	for !u.Maintenance {
+		select {
+		case <-ctx.Done():
+			return
+		case <-u.clock().After(cmp.Or(u.RestoreEvery, drift.Period)):
+		}
+		written.Range(func(key, _ any) bool {
+			ref, _ := key.(object.Ref)
+			ops[ref] = plan.OpNone
+			return true
+		})
+		all, err := u.arrangeInstalled(ctx, u.record)
+		all.parts = slices.Concat(
+			slices.DeleteFunc(all.parts, func(p part) bool { return ops[p.object.Ref()] != plan.OpUpdate }),
+			slices.DeleteFunc(u.arranged.at(u.action(), st.name), func(p part) bool {
+				op, isPlanned := ops[p.object.Ref()]
+				return !isPlanned || op != plan.OpNone
+			}),
+		)
+		if err == nil {
+			_, err = u.createMissing(ctx, u.id, all)
+		}
+		if err != nil && ctx.Err() == nil {
+			u.Service.warn(u.id, []string{"can't restore missing objects: " + err.Error()})
+		}
+	}
+}
+
+func (s *Service) createMissing(ctx context.Context, id identity, all arranged) (out Restored, err error) {
 	out.Expected = all.expected()
 	missing, err := drift.Absent(ctx, s.Cluster, id.instance, out.Expected)
 	if err != nil || len(missing) == 0 {

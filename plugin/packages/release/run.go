@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
@@ -25,6 +26,8 @@ type runner struct {
 	// waits receives the objects that the run waits for while nothing else happens. It may
 	// be nil.
 	waits func([]Waiting)
+	// watchMissing runs during the main stage. It may be nil.
+	watchMissing func(ctx context.Context, st *stage, written *sync.Map)
 	// swept are objects to delete after all stages.
 	swept []*plan.Object
 	// isPastMain reports whether the stage after the main one has started.
@@ -53,10 +56,19 @@ func (r *runner) stage(ctx context.Context, index int, st *stage) error {
 	r.warnings = append(r.warnings, st.order.warnings...)
 	r.warnings = append(r.warnings, st.plan.Warnings...)
 	running, stop := context.WithCancelCause(ctx)
+	var written sync.Map
+	var watching sync.WaitGroup
+	defer watching.Wait()
 	defer stop(nil)
+	if r.watchMissing != nil && st.name == nelm.Main { // hooks may delete objects on purpose
+		watching.Go(func() { r.watchMissing(running, st, &written) })
+	}
 	executor := r.executor(st)
 	executor.Gates = r.trackedGates(st)
 	executor.Events = func(e apply.Event) {
+		if e.Type == apply.EventApplied || e.Type == apply.EventReady {
+			written.Store(e.Ref(), true)
+		}
 		if r.tracking != nil {
 			r.tracking.event(index, e)
 		}
@@ -88,7 +100,7 @@ func (r *runner) executor(st *stage) *apply.Executor {
 		Client: r.Cluster, Clock: r.clock(), Concurrency: r.Concurrency, Replan: st.replan, Heartbeat: heartbeat,
 		Policy: apply.Policy{
 			FieldManager: fieldManager, Timeout: left, ObjectTimeout: r.limit(), Replan: true, RequireAllReady: st.requireAllReady, IgnoreUnchanged: true,
-			Propagation: "Foreground", Guards: guardsOf(r.id), OwnerLabel: api.LabelInstance,
+			Propagation: "Foreground", Guards: newPolicy(r.id, st).Guards, OwnerLabel: api.LabelInstance,
 		},
 	}
 }
@@ -168,9 +180,9 @@ func objectError(o apply.ObjectResult) error {
 		text += "\n  " + line
 	}
 	if o.Err != nil {
-		return fmt.Errorf("%s: %s%w", o.Ref, text, silentError{o.Err})
+		return fmt.Errorf("%s: %s%w", o.Ref.Brief(), text, silentError{o.Err})
 	}
-	return fmt.Errorf("%s: %s", o.Ref, text)
+	return fmt.Errorf("%s: %s", o.Ref.Brief(), text)
 }
 
 // silentError wraps an error for errors.Is and errors.As without its text, which may contain
@@ -263,7 +275,7 @@ func waitedFor(result apply.Result) []Waiting {
 		progressing = append(progressing, Waiting{Name: g.Name, Reason: g.Err.Error()})
 	}
 	for _, o := range result.Objects {
-		w := Waiting{Ref: o.Ref, Name: o.Ref.Kind + "/" + o.Ref.Name, Reason: o.Reason}
+		w := Waiting{Ref: o.Ref, Name: o.Ref.Brief(), Reason: o.Reason}
 		switch {
 		case o.Outcome == apply.OutcomeFailed, o.Outcome == apply.OutcomeApplied && !o.Ready:
 			progressing = append(progressing, w)

@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -53,6 +54,8 @@ type Service struct {
 	// ProgressEvery is the minimum time between two calls of Request.Progress. It defaults
 	// to DefaultProgressEvery.
 	ProgressEvery time.Duration
+	// RestoreEvery is the time between two checks for missing objects during an upgrade. It defaults to drift.Period.
+	RestoreEvery time.Duration
 	// Namespaces are searched for releases one by one, for a user without access to the
 	// whole cluster. If empty, the whole cluster is searched.
 	Namespaces []string
@@ -134,4 +137,33 @@ func (s *Service) Latest(ctx context.Context, namespace, instance string) (*Revi
 		return nil, err
 	}
 	return latest(r.revisions), nil
+}
+
+// ListRevisions returns the readable revisions of an application, the oldest first.
+func (s *Service) ListRevisions(ctx context.Context, namespace, instance string) ([]*Revision, error) {
+	r, err := s.record(ctx, identity{namespace, instance, api.InstanceName(namespace, instance)})
+	if err != nil {
+		return nil, err
+	}
+	var all []*Revision
+	for _, one := range r.revisions {
+		if one.stored == nil {
+			continue
+		}
+		if err := r.store.load(ctx, r.seal, one); err == nil {
+			all = append(all, one)
+		} else if !errors.Is(err, errContent) {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// FindInstalledVersion returns the version of a package that the release of an application has, or "".
+func (s *Service) FindInstalledVersion(ctx context.Context, app *api.Application) (string, error) {
+	all, err := s.ListRevisions(ctx, app.Namespace, app.Name)
+	if installed := findInstalled(all); installed != nil && installed.Package == app.Spec.PackageName {
+		return installed.Version, nil
+	}
+	return "", err
 }

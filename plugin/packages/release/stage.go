@@ -7,7 +7,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
@@ -35,27 +34,13 @@ type stage struct {
 // newPolicy returns the policy for planning a release.
 func newPolicy(id identity, st *stage) planner.Policy {
 	p := planner.PackagePolicy()
-	p.FindAdded, p.RemoveAdded = st.removesAdded, new(st.removesAdded)
+	p.FindAdded, p.RemoveAdded = true, new(st.removesAdded)
 	p.FieldManager = fieldManager
 	p.Selector = api.LabelInstance + "=" + id.instance
-	p.Guards = guardsOf(id)
+	p.Guards = append(id.ownerGuards(), prune.DefaultAnnotations())
 	p.Strategies = nelm.Strategies(st.rules)
 	p.Foreign = func(o *plan.Object) string { return id.foreign(o, st.rules[o.Ref]) }
 	return p
-}
-
-// guardsOf returns filters that keep live objects from being deleted: because of their
-// annotations, because they have another owner now, or because they are system
-// namespaces.
-func guardsOf(id identity) []prune.Filter {
-	return append([]prune.Filter{
-		prune.Annotations{Values: map[string][]string{
-			helm.ResourcePolicyAnnotation: {string(nelm.Keep)},
-			nelm.ResourcePolicyAnnotation: {string(nelm.Keep), string(nelm.SkipDelete)},
-			nelm.OwnershipAnnotation:      {string(nelm.Anyone)},
-		}},
-		prune.SystemNamespaces{},
-	}, id.ownerGuards()...)
 }
 
 // planStage compares the objects of a stage with the cluster and orders them. If entries is

@@ -6,13 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"helm.sh/helm/v4/pkg/release/common"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -20,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -30,13 +28,12 @@ type store struct {
 	index   *signedIndex
 }
 
-// secrets returns the mapping of Secrets without discovery requests.
-func secrets() cluster.Mapping {
-	return cluster.Mapping{
-		GVR:        schema.GroupVersionResource{Version: "v1", Resource: "secrets"},
-		GVK:        schema.GroupVersionKind{Version: "v1", Kind: "Secret"},
-		Namespaced: true,
-	}
+func secrets() cluster.Mapping { return newCoreMapping("Secret") }
+
+// newCoreMapping returns the mapping of a namespaced kind without discovery requests.
+func newCoreMapping(kind string) cluster.Mapping {
+	v1 := schema.GroupVersion{Version: "v1"}
+	return cluster.Mapping{GVR: v1.WithResource(strings.ToLower(kind) + "s"), GVK: v1.WithKind(kind), Namespaced: true}
 }
 
 // list returns all revisions of a release, as far as the metadata of their Secrets

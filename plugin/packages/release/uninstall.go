@@ -154,7 +154,7 @@ func Names(waiting []Waiting) string {
 func pending(objects []apply.PendingObject) []Waiting {
 	var all []Waiting
 	for _, o := range objects {
-		all = append(all, Waiting{Ref: o.Ref, Name: o.Ref.Kind + "/" + o.Ref.Name, Reason: o.Reason})
+		all = append(all, Waiting{Ref: o.Ref, Name: o.Ref.Brief(), Reason: o.Reason})
 	}
 	return all
 }

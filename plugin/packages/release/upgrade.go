@@ -31,7 +31,7 @@ func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
 	u := &upgrade{Service: s, Request: r, id: identity{r.Namespace, r.Instance, r.Name()}, deadline: s.clock().Now().Add(s.limit())}
 	err := u.run(ctx)
 	if last := u.last(); last != nil {
-		u.outcome.Revision, u.outcome.Deployed = last.Number, last.Deployed()
+		u.outcome.Revision, u.outcome.Deployed, u.outcome.KeptClaims = last.Number, last.Deployed(), u.listKeptClaims(ctx, last)
 	}
 	if err != nil {
 		var timeout *TimeoutError
@@ -68,6 +68,8 @@ type upgrade struct {
 	// kept and spared are the results of keepInstallOnly.
 	kept   []keptObject
 	spared []object.Object
+	// keptClaims and deletedClaims are the results of spareData, which also adds to spared.
+	keptClaims, deletedClaims []string
 	// isPreview means that nothing is applied.
 	isPreview bool
 }
@@ -93,6 +95,9 @@ func (u *upgrade) run(ctx context.Context) error {
 		return err
 	}
 	if err := u.prepare(ctx, u.nextMode()); err != nil {
+		return err
+	}
+	if err := u.checkAPIs(); err != nil {
 		return err
 	}
 	u.outcome.Expected = u.arranged.expected()
@@ -244,6 +249,7 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 		}
 		st, faults, err := u.compareStage(ctx, u.id, stage{name: name, requireAllReady: requireAllReady, removesAdded: u.endsMaintenance()}, parts, entries)
 		if err == nil {
+			u.spareData(st)
 			err = conclude(st, faults)
 		}
 		if err != nil {
@@ -262,6 +268,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 		return err
 	}
 	u.outcome.Upgraded = true
+	u.announceClaims(ctx, revision.Number)
 	if u.Begun != nil {
 		var all []*plan.Object
 		for _, st := range stages {
@@ -270,7 +277,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 		u.Begun(revision.Number, u.deadline, all)
 	}
 	run := &runner{
-		Service: u.Service, id: u.id, deadline: u.deadline, warnings: u.outcome.Warnings,
+		Service: u.Service, id: u.id, deadline: u.deadline, warnings: u.outcome.Warnings, watchMissing: u.watchMissing,
 		tracking: newTracking(u.Service, u.id, revision.Number, stages, u.Progress),
 	}
 	run.tracking.begin()
@@ -297,7 +304,7 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	revision := &Revision{
 		Namespace: u.Namespace, Name: u.id.name, Number: 1, Status: common.StatusPendingInstall, Description: "Initial install underway",
 		Package: u.Package, Version: u.Version, Checksum: u.checksum, Maintenance: u.Maintenance, First: now, Last: now,
-		Objects: append(u.recorded(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept},
+		Objects: append(u.recorded(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept, KeptClaims: u.keptClaims},
 	}
 	if len(u.HookValues) <= mostHookValues {
 		revision.hookValues = u.HookValues

@@ -2,7 +2,9 @@ package render
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -35,6 +37,26 @@ type Prepared struct {
 	Guessed bool
 	// Secrets are the values that the schemas mark as secret.
 	Secrets []any
+	// ownValues are Values without the examples for the results of hooks.
+	ownValues map[string]any
+}
+
+// ErrNoExample means that the schema refuses the invented settings. That is no mistake of the package.
+var ErrNoExample = errors.New("can't invent valid settings: use --settings, or add an x-example to the schema")
+
+// CheckValues validates the values. It ignores the faults that only invented values cause.
+func (p *Prepared) CheckValues(ctx context.Context, check schema.Check) error {
+	err := p.Sources.Check(ctx, p.Values, check)
+	invalid, isInvalid := errors.AsType[*schema.InvalidError](err)
+	if !isInvalid {
+		return err
+	}
+	own, _ := errors.AsType[*schema.InvalidError](p.Sources.Check(ctx, p.ownValues, check))
+	invalid.Faults = slices.DeleteFunc(invalid.Faults, func(f schema.Fault) bool { return own == nil || !slices.Contains(own.Faults, f) })
+	if len(invalid.Faults) == 0 {
+		return nil
+	}
+	return invalid
 }
 
 // Prepare loads the schemas and templates of a bundle, and computes settings and values without
@@ -72,17 +94,20 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 		given, in.Format = p.Sources.Guess(), 0
 	}
 	var err error
-	if p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format}); err != nil {
-		if p.Guessed {
-			return fmt.Errorf("the generated example settings are invalid; pass settings, or add an x-example to this field of the schema: %w", err)
+	p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format})
+	if s := p.Sources.Schemas.Settings; err != nil && p.Guessed && s != nil {
+		if p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{}); err != nil {
+			return fmt.Errorf("%w: %w", ErrNoExample, err)
 		}
+	}
+	if err != nil {
 		return err
 	}
 	computed, err := p.Sources.Values(p.Settings, in.Patches)
 	if err != nil {
 		return err
 	}
-	p.Values = computed.Values
+	p.Values, p.ownValues = computed.Values, computed.Values
 	if in.Complete {
 		p.Values = p.Sources.Complete(p.Values)
 	}
@@ -97,7 +122,7 @@ func (p *Prepared) Render(ctx context.Context, r Request) (*Result, error) {
 		return nil, fmt.Errorf("render package %s: %w", p.Bundle.Definition.Name, ErrNoChart)
 	}
 	if s := p.Sources.Schemas.Values; s != nil && s.RequiresForRendering() {
-		if err := s.Validate(ctx, p.Values, schema.Check{Rendering: true}); err != nil {
+		if err := p.CheckValues(ctx, schema.Check{Rendering: true}); err != nil {
 			return nil, fmt.Errorf("render package %s: %w", p.Bundle.Definition.Name, err)
 		}
 	}

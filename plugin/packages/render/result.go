@@ -23,13 +23,15 @@ type Result struct {
 	Endpoints []Endpoint
 	Warnings  []object.Warning
 	Lookups   []chart.Lookup // lookups of the templates
+	// UnknownAPIs are the APIs that the templates may check for, and that don't answer.
+	UnknownAPIs []string
 	// Secrets are the values that the templates have read from Secrets.
 	Secrets []string
 }
 
-func newResult(rendered *chart.Result, labels map[string]string) (*Result, error) {
+func newResult(rendered *chart.Result, labels map[string]string, unknownAPIs []string) (*Result, error) {
 	r := &Result{
-		Objects: rendered.Objects, Hooks: rendered.Hooks, Warnings: rendered.Warnings, Lookups: rendered.Lookups,
+		Objects: rendered.Objects, Hooks: rendered.Hooks, Warnings: rendered.Warnings, Lookups: rendered.Lookups, UnknownAPIs: unknownAPIs,
 	}
 	if err := r.dropCopies(); err != nil {
 		return nil, err

@@ -136,7 +136,7 @@ func (t *Template) render(ctx context.Context, r Request) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newResult(rendered, labels)
+	return newResult(rendered, labels, made.FindMentionedAPIs(r.Capabilities.Unread, r.Values))
 }
 
 // withoutEmptySections removes the nulls that values.yaml has in place of the values of a sub-chart.

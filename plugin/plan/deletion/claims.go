@@ -3,6 +3,7 @@ package deletion
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -13,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -95,4 +97,24 @@ func describeClaims(claims []*unstructured.Unstructured) string {
 
 func newDependent(u *unstructured.Unstructured, kind schema.GroupKind) plan.Dependent {
 	return plan.Dependent{Group: kind.Group, Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName(), UID: u.GetUID()}
+}
+
+// checkDowngrades refuses a rollback to a lower version of an Application with claims. Only the controller
+// knows whether that version has them too.
+func checkDowngrades(ctx context.Context, c *check) {
+	for _, o := range c.plan.Objects {
+		if !c.Policy.Restores || o.Op != plan.OpUpdate || !kinds.IsDowngrade(o.Live, o.Desired.Body) {
+			continue
+		}
+		claims, err := c.list(ctx, claimKind, o.Ref.Namespace)
+		claims = slices.DeleteFunc(claims, func(claim *unstructured.Unstructured) bool {
+			app, found := prune.FindDeletingApplication(claim.Object)
+			return !found || app != o.Ref
+		})
+		if err != nil {
+			c.noteUnchecked("the claims of "+o.Ref.String(), err)
+		} else if len(claims) > 0 {
+			refuseOrNote(o, "its lower version may delete "+describeClaims(claims), c.Policy.PruneProtected, "--prune-protected")
+		}
+	}
 }

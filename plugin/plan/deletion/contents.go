@@ -104,7 +104,7 @@ func (c *check) sort(ctx context.Context, inside *contents, kind schema.GroupKin
 	for _, u := range objects {
 		ref := object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}
 		controlled := metav1.GetControllerOf(u) != nil // controllers also copy annotations
-		if !controlled && prune.DefaultAnnotations().Keep(prune.Candidate{Live: u.Object}) != nil {
+		if !controlled && prune.HasKeepMark(u.Object) {
 			inside.kept = append(inside.kept, ref)
 		}
 		switch {

@@ -11,7 +11,7 @@
 //
 // # Invariants
 //
-//   - A plan without deletions and replacements causes no request.
+//   - A plan without deletions, replacements and downgrades causes no request.
 //   - A list that the user may not read is reported as "not checked". It never causes a deletion.
 //   - The package only reads.
 package deletion

@@ -25,6 +25,8 @@ type Policy struct {
 	KeepUsed bool
 	// Destroys says that the run deletes whole manifests.
 	Destroys bool
+	// Restores is set for a rollback. A claim then keeps its size, and a downgrade of an Application is checked.
+	Restores bool
 }
 
 // Gate checks the deletions and replacements of one plan.
@@ -50,10 +52,11 @@ type check struct {
 
 // Check changes the plan. It keeps or refuses objects, and adds notes.
 func (g Gate) Check(ctx context.Context, p *plan.Plan) {
+	c := &check{Gate: g, plan: p}
+	checkDowngrades(ctx, c)
 	if !slices.ContainsFunc(p.Objects, isChecked) {
 		return
 	}
-	c := &check{Gate: g, plan: p}
 	for _, step := range []func(context.Context, *check){
 		orphanStatefulSets, // a replaced StatefulSet leaves its claims behind
 		noteLostFields,     // a replacement drops the fields of other managers
@@ -87,7 +90,7 @@ func findCascading(p *plan.Plan) map[types.UID]*plan.Object {
 // refuseOrNote refuses an operation with the flag that allows it. If it is allowed, or refused
 // already, the text becomes a note.
 func refuseOrNote(o *plan.Object, text string, allowed bool, flag string) {
-	if allowed || o.Op != plan.OpDelete && o.Op != plan.OpReplace {
+	if allowed || !o.Op.Writes() {
 		o.Notes = append(o.Notes, text)
 		return
 	}

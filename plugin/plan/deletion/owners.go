@@ -9,7 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
@@ -27,13 +30,19 @@ type ancestry struct {
 	planned           map[types.UID]*plan.Object
 	stays             map[types.UID]bool
 	deletedNamespaces map[string]bool
+	applications      map[object.Ref]*plan.Object
 	// users has the Pods of a namespace by the objects that they need.
 	users *cluster.Cache[string, usersByObject]
 }
 
 func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Object) ancestry {
 	a := ancestry{live: live, planned: planned, stays: map[types.UID]bool{}, users: &cluster.Cache[string, usersByObject]{}}
-	a.deletedNamespaces = findDeletedNamespaces(p)
+	a.deletedNamespaces, a.applications = findDeletedNamespaces(p), map[object.Ref]*plan.Object{}
+	for _, o := range planned {
+		if kinds.IsApplication(o.Ref) {
+			a.applications[o.Ref] = o
+		}
+	}
 	for _, o := range slices.Concat(p.Objects, p.Omitted) {
 		a.stays[o.UID] = planned[o.UID] == nil && len((&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()) == 0
 	}
@@ -45,6 +54,9 @@ func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Ob
 // gone, because the cluster then deletes its dependents.
 func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, depth int) (roots []*plan.Object, gone bool, err error) {
 	refs := u.GetOwnerReferences()
+	if app, found := prune.FindDeletingApplication(u.Object); found && len(refs) == 0 && a.applications[app] != nil {
+		return []*plan.Object{a.applications[app]}, true, nil
+	}
 	if len(refs) == 0 || depth == pods.MaxOwners {
 		return nil, false, nil
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -24,6 +25,9 @@ func findDataLoss(ctx context.Context, w *world) []finding {
 	for _, c := range w.changes {
 		if kinds.IsWorkload(c.Ref) && c.after != nil {
 			out = append(out, w.checkStorage(ctx, c, left)...)
+		}
+		if kinds.IsDowngrade(c.Live, c.after) {
+			out = append(out, w.checkDowngrade(ctx, c)...)
 		}
 		for _, claim := range listDeletedClaims(c) {
 			out = append(out, w.checkDeletedClaim(ctx, claim, c)...)
@@ -234,4 +238,22 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 		return nil
 	}
 	return []finding{warn(ref, "is deleted, and its volume (%s) is destroyed: the reclaim policy isn't Retain", readSize(claim)).causedBy(cause)}
+}
+
+// checkDowngrade names the bound claims that the lower version of an Application may lack.
+func (w *world) checkDowngrade(ctx context.Context, c *change) []finding {
+	live, err := w.listBefore(ctx, claimKind, c.Ref.Namespace)
+	if err != nil {
+		return []finding{notChecked(c.Ref, "a destroyed volume", err)}
+	}
+	var names []string
+	for ref, claim := range live {
+		if app, found := prune.FindDeletingApplication(claim); found && app == c.Ref && isBound(claim) {
+			names = append(names, ref.Name+" ("+readSize(claim)+")")
+		}
+	}
+	if slices.Sort(names); len(names) == 0 {
+		return nil
+	}
+	return []finding{warn(c.Ref, "gets a lower version, which may delete %s", describeClaims("", names))}
 }

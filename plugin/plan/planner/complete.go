@@ -1,8 +1,10 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
@@ -32,6 +34,7 @@ func complete(ctx context.Context, d *draft) error {
 	collectRemarks(d)
 	planDeletions(d, guards)
 	dropForeignEntries(d)
+	cmp.Or(d.planner.Settings, &plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
 	checkDeletions(ctx, d)
 	holdBack(ctx, d)
 	describeLeftovers(d)

@@ -44,6 +44,8 @@ type Planner struct {
 	// ClusterFingerprint is the result of the function ClusterFingerprint. If it is empty, every
 	// object is compared and no proof is stored.
 	ClusterFingerprint string
+	// Settings has the schemas that the caller has already read. It may be nil.
+	Settings *plan.SettingsSchemas
 	// Verdicts caches verdicts between runs. It may be nil.
 	Verdicts VerdictCache
 	// Claims finds other records that list an object. If it is nil, the check is skipped.

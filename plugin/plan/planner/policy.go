@@ -81,8 +81,8 @@ type Policy struct {
 	FailOn []string
 	// WhyUnpruned is the reason for left-over objects that no guard keeps, if Prune was turned off.
 	WhyUnpruned string
-	// OnlyAdopts refuses changes of values. Restores is set for a rollback, in which a claim keeps its size.
-	OnlyAdopts, Restores bool
+	// OnlyAdopts refuses changes of values.
+	OnlyAdopts bool
 }
 
 // ManifestPolicy is the policy of diff, apply and state sync (docs/concepts/diff.md).

@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -20,11 +23,13 @@ type Annotations struct {
 // fluxPrune may also be a label.
 const fluxPrune = "kustomize.toolkit.fluxcd.io/prune"
 
-// DefaultAnnotations returns the filter for the marks of Helm, kapp, Flux and Argo CD.
+// DefaultAnnotations returns the filter for the marks of Helm, Nelm, kapp, Flux and Argo CD.
 func DefaultAnnotations() Annotations {
 	return Annotations{Values: map[string][]string{
 		helm.ResourcePolicyAnnotation:     {"keep"},
 		"kapp.k14s.io/delete-strategy":    {"orphan"},
+		"werf.io/resource-policy":         {"keep", "skip-delete"},
+		"werf.io/ownership":               {"anyone"},
 		fluxPrune:                         {"disabled"},
 		"argocd.argoproj.io/sync-options": {"prune=false", "delete=false"},
 	}}
@@ -52,5 +57,16 @@ func (f Annotations) Keep(c Candidate) *Kept {
 
 // IsKeepMark reports whether an annotation or label can protect an object of a manifest or of a package from deletion.
 func IsKeepMark(key string) bool {
-	return DefaultAnnotations().Values[key] != nil || key == "werf.io/resource-policy" || key == "werf.io/ownership"
+	return DefaultAnnotations().Values[key] != nil
+}
+
+// HasKeepMark reports whether a mark protects a live object from deletion.
+func HasKeepMark(live map[string]any) bool {
+	return DefaultAnnotations().Keep(Candidate{Live: live}) != nil
+}
+
+// FindDeletingApplication returns the Application whose controller may delete a live object.
+func FindDeletingApplication(live map[string]any) (app object.Ref, found bool) {
+	app, found = kinds.FindApplication(&unstructured.Unstructured{Object: live})
+	return app, found && !HasKeepMark(live)
 }

@@ -38,6 +38,8 @@ type Plan struct {
 	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.
 	FailOn []string `json:"-"`
+	// AddedRemedy names what removes the fields that were added by hand, if --remove-added doesn't.
+	AddedRemedy string `json:"-"`
 }
 
 // Object is the masked form of one planned object.

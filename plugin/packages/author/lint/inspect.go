@@ -108,6 +108,10 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	if i.lacksFile() {
 		return // other mistakes may be caused by the missing file
 	}
+	if errors.Is(err, render.ErrNoExample) {
+		i.add(report.Warning, "settings", "templates", 0, "not checked: "+err.Error())
+		return
+	}
 	if err != nil {
 		i.failed("settings", err)
 		return
@@ -119,7 +123,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	if !p.Guessed {
 		i.secretsOf(p)
 	}
-	if err := p.Sources.Check(ctx, p.Values, schema.Check{}); err != nil {
+	if err := p.CheckValues(ctx, schema.Check{}); err != nil {
 		i.failed("values", err)
 	}
 	if p.Template == nil || b.Definition.Name == "" {
@@ -132,7 +136,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	}
 	// An error here means that objects are outside the instance's space. Other rules report
 	// that.
-	i.looked.Objects = rendered.All()
+	i.looked.Objects, i.looked.Unstable = rendered.All(), findUnstable(ctx, p, i.in.Request, rendered)
 	if slices.ContainsFunc(i.looked.Objects, func(o object.Object) bool { return o.Namespace() != "" }) {
 		i.looked.FollowsNamespace = findNamespaceFollowers(ctx, p, i.in.Request)
 	}

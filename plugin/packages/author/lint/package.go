@@ -22,6 +22,8 @@ type Package struct {
 	// Objects are all rendered objects, including Helm hooks. They are nil if rendering failed.
 	// Rules then skip them.
 	Objects []object.Object
+	// Unstable are the objects that differ in each rendering, even if lookup finds them.
+	Unstable []object.Object
 	// Values are the values used for rendering.
 	Values map[string]any
 	// SettingsProperties lists the properties at the top of the settings schema.
@@ -73,6 +75,7 @@ func rules() []rule {
 		{name: "portable-hooks", setting: "hooks.portable-hooks", check: portableHooks},
 		{name: "annotations", setting: "templates.annotations", check: annotations},
 		{name: "keep-data", setting: "templates.keep-data", check: keepData},
+		{name: "generated-value", setting: "templates.generated-value", check: checkGeneratedValues},
 		{name: "orphans", setting: "templates.orphans", check: orphans},
 		{name: "endpoint", setting: "templates.endpoint", check: endpoint},
 		{name: "tpl-settings", setting: "templates.tpl-settings", lines: tplSettings},

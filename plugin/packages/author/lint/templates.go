@@ -1,7 +1,13 @@
 package lint
 
 import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint/flow"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -17,4 +23,32 @@ func tplSettings(p *Package) []report.Finding {
 		})
 	}
 	return all
+}
+
+// findUnstable renders the package again, as the controller does after a restart.
+func findUnstable(ctx context.Context, p *render.Prepared, r render.Request, first *render.Result) []object.Object {
+	r.Lookup = func(_ context.Context, _, kind, _, name string) (map[string]any, error) {
+		for _, o := range first.All() {
+			if o.GVK().Kind == kind && o.Name() == name {
+				return object.FoldStringData(object.Copy(o.Body)), nil
+			}
+		}
+		return map[string]any{}, nil
+	}
+	second, _ := p.Render(ctx, r) // other rules report the errors
+	third, _ := p.Render(ctx, r)
+	if second == nil || third == nil {
+		return nil
+	}
+	return slices.DeleteFunc(second.Objects, func(o object.Object) bool {
+		return slices.ContainsFunc(third.Objects, func(again object.Object) bool { return again.Ref() == o.Ref() && object.Equal(again.Body, o.Body) })
+	})
+}
+
+func checkGeneratedValues(p *Package, found func(report.Severity, string, string)) {
+	for _, o := range p.Unstable {
+		if rules, err := nelm.Read(o); err == nil && rules.During(nelm.Upgrade) && !rules.Has(nelm.SkipUpdate) {
+			found(report.Warning, templateOf(o), called(o)+" has a generated value, which every restart of the controller changes. Read the existing value with lookup")
+		}
+	}
 }

@@ -11,8 +11,13 @@ import (
 // this order, x-example, the first of x-examples, the default, the first value of an enum, or a
 // placeholder of the right type. A list gets one item. Example lets authors try a package
 // without settings.
-func (s *Schema) Example() map[string]any {
-	e := exampleBuilder{left: maxExample}
+func (s *Schema) Example() map[string]any { return s.buildExample(false) }
+
+// SmallestExample is Example without the optional properties.
+func (s *Schema) SmallestExample() map[string]any { return s.buildExample(true) }
+
+func (s *Schema) buildExample(onlyRequired bool) map[string]any {
+	e := exampleBuilder{left: maxExample, onlyRequired: onlyRequired}
 	values, _ := e.value(s.root, nil).(map[string]any)
 	if values == nil {
 		values = map[string]any{}
@@ -25,7 +30,10 @@ const maxExample = 10_000
 
 // exampleBuilder creates examples. Its methods get the enclosing schemas in within, and don't create
 // an example of a schema inside itself.
-type exampleBuilder struct{ left int }
+type exampleBuilder struct {
+	left         int
+	onlyRequired bool
+}
 
 func (e *exampleBuilder) value(n *node, within []*node) any {
 	if e.left--; e.left < 0 || slices.Contains(within, n) {
@@ -56,7 +64,7 @@ func (e *exampleBuilder) completed(n *node, value any, within []*node) any {
 		return value
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.properties)) {
-		if _, there := given[name]; there {
+		if _, there := given[name]; there || e.onlyRequired && !slices.Contains(n.required, name) {
 			continue
 		}
 		if made := e.value(n.properties[name], within); made != nil {

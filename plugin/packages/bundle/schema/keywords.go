@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -65,9 +66,7 @@ func (b *builder) keywords(n *node) {
 	if example, given := n.raw["example"]; given {
 		n.examples = append(n.examples, example)
 	}
-	if n.raw["format"] == "password" || n.raw["writeOnly"] == true {
-		n.secret = true
-	}
+	n.secret = n.secret || mask.IsSecretSchema(n.raw)
 }
 
 // extensions reads the extensions of OpenAPI.
@@ -78,7 +77,6 @@ func (b *builder) extensions(n *node) {
 	} else if value, given := n.raw[immutableKey]; given && value != false {
 		b.warn(n.at.to(immutableKey), "has no effect unless it is the boolean true, so the field can be changed")
 	}
-	n.secret = n.secret || n.raw[secretKey] == true
 	b.grantOf(n)
 	if list, isList := n.raw[examplesKey].([]any); isList {
 		n.examples = append(slices.Clone(list), n.examples...)

@@ -30,6 +30,9 @@ func publish(value any, branch, loose bool) any {
 		}
 		out[key] = publishKeyword(key, v, branch)
 	}
+	if raw[secretKey] == true {
+		out["writeOnly"] = true // readers of the catalogue must know the secrets
+	}
 	if _, said := out["additionalProperties"]; !said && !loose && c.closes(raw, branch) {
 		out["additionalProperties"] = false
 	}

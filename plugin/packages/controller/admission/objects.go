@@ -14,6 +14,7 @@ const (
 	WebhookName        = "tazuna-applications"
 	PolicyHeritage     = "tazuna-heritage"
 	PolicyInstanceName = "tazuna-instance-objects"
+	PolicyDeletion     = "tazuna-instance-deletion"
 	PolicyScale        = "tazuna-instance-scale"
 )
 
@@ -85,32 +86,52 @@ func Policies(controller string, operators Operators) []map[string]any {
 	operators.annotate(heritage[0])
 	named := policy(PolicyInstanceName, map[string]any{}, trusted, []any{
 		condition("named-for-an-instance", "("+subject+").metadata.name.startsWith('d8a-')"),
-		// Users delete Pods to restart them.
-		condition("no-deleted-pod", "!(request.operation == 'DELETE' && request.resource.group == '' && request.resource.resource == 'pods')"),
-		// An application creates objects at runtime with its own service account.
-		condition("not-by-an-application", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:d8a-')"),
+		condition("not-by-an-application", notByApplication),
 	}, "names that begin with d8a- belong to applications: change the Application's settings, or set its spec.maintenance to NoResourceReconciliation")
-	return slices.Concat(heritage, named, scalePolicy(trusted))
+	return slices.Concat(heritage, named, scalePolicy(trusted), deletionPolicy(trusted))
 }
 
 // scalePolicy protects the subresource scale. A Scale has no labels, so the policy reads the
 // maintenance mode from the Applications of the namespace.
 func scalePolicy(trusted []string) []map[string]any {
-	return withBinding(PolicyScale, map[string]any{
-		// With Fail, nothing in the cluster could scale while the kind Application is missing.
-		"failurePolicy": "Ignore",
-		"paramKind":     map[string]any{"apiVersion": api.GroupVersion().String(), "kind": api.KindApplication},
-		"matchConstraints": map[string]any{"resourceRules": []any{map[string]any{
-			"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*/scale"}, "operations": []any{"UPDATE"}, "scope": "Namespaced",
-		}}},
-		"matchConditions": []any{
-			condition("not-trusted", notTrusted(trusted)),
-			condition("not-by-an-application-or-keda", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:(d8a-|keda-operator$)')"),
-		},
+	return withApplications(PolicyScale, map[string]any{"resourceRules": []any{map[string]any{
+		"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*/scale"}, "operations": []any{"UPDATE"}, "scope": "Namespaced",
+	}}}, []any{
+		condition("not-trusted", notTrusted(trusted)),
+		condition("not-by-an-application-or-keda", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:(d8a-|keda-operator$)')"),
+	}, hasPrefixOfApplication)
+}
+
+// deletionPolicy protects objects only while their Application exists, so that users can delete what it leaves behind.
+func deletionPolicy(trusted []string) []map[string]any {
+	label := func(key string) string { return "oldObject.metadata.?labels[?'" + key + "']" }
+	return withApplications(PolicyDeletion, matchResources(map[string]any{}, []any{"DELETE"}), []any{
+		condition("not-trusted", notTrusted(trusted)),
+		condition("not-in-maintenance", "!"+label(api.LabelMaintenance)+".hasValue()"),
+		// Users delete Pods to restart them.
+		condition("protected", label(api.LabelHeritage)+".orValue('') == 'deckhouse' || oldObject.metadata.name.startsWith('d8a-') && "+
+			"request.resource.resource != 'pods' && "+notByApplication),
+	}, fmt.Sprintf("(%[1]s.hasValue() ? %[1]s.value() == params.metadata.name : %s)", label(api.LabelInstance), hasPrefixOfApplication))
+}
+
+const (
+	// An application creates objects at runtime with its own service account.
+	notByApplication       = "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:d8a-')"
+	hasPrefixOfApplication = "(oldObject.metadata.name + '-').startsWith('d8a-' + params.metadata.name + '-')"
+)
+
+// withApplications returns a policy that refuses a request if its object belongs to an Application outside maintenance.
+func withApplications(name string, constraints map[string]any, conditions []any, belongs string) []map[string]any {
+	return withBinding(name, map[string]any{
+		// With Fail, these requests would fail in the whole cluster while the kind Application is missing.
+		"failurePolicy":    "Ignore",
+		"paramKind":        map[string]any{"apiVersion": api.GroupVersion().String(), "kind": api.KindApplication},
+		"matchConstraints": constraints, "matchConditions": conditions,
 		"validations": []any{map[string]any{
-			"expression":        "!(request.name + '-').startsWith('d8a-' + params.metadata.name + '-') || has(params.spec.maintenance) && params.spec.maintenance != ''",
-			"messageExpression": "request.name + ' belongs to the Application ' + params.metadata.name + ': change its settings, or set its spec.maintenance to NoResourceReconciliation'",
-			"reason":            "Forbidden",
+			"expression": "!" + belongs + " || has(params.spec.maintenance) && params.spec.maintenance != ''",
+			"messageExpression": "oldObject.metadata.name + ' belongs to the Application ' + params.metadata.name + " +
+				"': change its settings, or set its spec.maintenance to NoResourceReconciliation' + (" + operatorAdvice + ")",
+			"reason": "Forbidden",
 		}},
 	}, map[string]any{"paramRef": map[string]any{"selector": map[string]any{}, "parameterNotFoundAction": "Allow"}})
 }
@@ -137,7 +158,7 @@ func condition(name, expression string) any {
 // policy returns a ValidatingAdmissionPolicy and its binding. The policy refuses every
 // request that matches all conditions, except a restart.
 func policy(name string, selector map[string]any, trusted []string, conditions []any, message string) []map[string]any {
-	operations := []any{"UPDATE", "DELETE"}
+	operations := []any{"UPDATE"}
 	if len(conditions) > 0 {
 		operations = append(operations, "CREATE")
 	}
@@ -148,19 +169,9 @@ func policy(name string, selector map[string]any, trusted []string, conditions [
 			"!(request.operation == 'UPDATE' && request.resource.resource == 'secrets' && has(oldObject.metadata.labels) && '%s' in oldObject.metadata.labels)", api.LabelInitialSecret)),
 	}, conditions...)
 	return withBinding(name, map[string]any{
-		"failurePolicy": "Fail",
-		"matchConstraints": map[string]any{
-			"objectSelector": selector,
-			"resourceRules": []any{map[string]any{
-				"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*", "pods/resize"}, "operations": operations, "scope": "Namespaced",
-			}},
-			// Many components write events, leases and endpoints.
-			"excludeResourceRules": []any{map[string]any{
-				"apiGroups": []any{"", "events.k8s.io", "coordination.k8s.io", "discovery.k8s.io"}, "apiVersions": []any{"*"},
-				"resources": []any{"events", "leases", "endpoints", "endpointslices"}, "operations": []any{"*"},
-			}},
-		},
-		"matchConditions": conditions,
+		"failurePolicy":    "Fail",
+		"matchConstraints": matchResources(selector, operations),
+		"matchConditions":  conditions,
 		"validations": []any{map[string]any{
 			"expression": isRestart(),
 			"messageExpression": fmt.Sprintf("request.resource.resource + ' ' + request.namespace + '/' + (%s).metadata.name + ': ' + %s + (%s)",
@@ -185,4 +196,18 @@ func notTrusted(trusted []string) string {
 // quote returns a CEL string literal.
 func quote(text string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`, "\n", `\n`).Replace(text) + "'"
+}
+
+func matchResources(selector map[string]any, operations []any) map[string]any {
+	return map[string]any{
+		"objectSelector": selector,
+		"resourceRules": []any{map[string]any{
+			"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*", "pods/resize"}, "operations": operations, "scope": "Namespaced",
+		}},
+		// Many components write events, leases and endpoints.
+		"excludeResourceRules": []any{map[string]any{
+			"apiGroups": []any{"", "events.k8s.io", "coordination.k8s.io", "discovery.k8s.io"}, "apiVersions": []any{"*"},
+			"resources": []any{"events", "leases", "endpoints", "endpointslices"}, "operations": []any{"*"},
+		}},
+	}
 }

@@ -74,7 +74,7 @@ func Open(spec api.RegistrySpec, o Options) (Catalog, error) {
 
 func newClient(spec api.RegistrySpec, o Options) (*registry.Client, error) {
 	options := registry.Options{
-		PlainHTTP: spec.PlainHTTP(), CA: []byte(spec.CA),
+		PlainHTTP: spec.PlainHTTP(), PlainHTTPSetting: "spec.registry.scheme: HTTP", CA: []byte(spec.CA),
 		CacheDir: o.CacheDir, TempDir: o.TempDir, UserAgent: o.UserAgent, Retry: o.Retry, Warn: o.Warn,
 	}
 	if !spec.PlainHTTP() && spec.Scheme != "" && !strings.EqualFold(spec.Scheme, "HTTPS") {

@@ -11,7 +11,7 @@
 // Invariants:
 //
 //   - A verdict depends only on the current objects, not on the time.
-//   - The Monitor stores only verdicts, no objects.
+//   - The Monitor stores only verdicts, and the workloads that aren't ready.
 //   - The Monitor reports on an application only while it is watched: first at once, then
 //     on each change.
 //   - Nothing is written to the cluster.

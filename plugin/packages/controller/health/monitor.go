@@ -3,16 +3,19 @@ package health
 import (
 	"context"
 	"fmt"
+	"maps"
 	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/follow"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/follow"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -31,7 +34,8 @@ type Monitor struct {
 	followed  []*follow.Following
 	workloads map[string]map[object.Ref]readiness.Verdict // by application
 	owner     map[object.Ref]string
-	watched   map[string]status.Condition // last reported condition
+	unready   map[object.Ref]*unstructured.Unstructured // the workloads for CheckPods
+	watched   map[string]status.Condition               // last reported condition
 }
 
 // workloadKinds are the kinds that determine the health of applications.
@@ -45,7 +49,7 @@ func workloadKinds() []cluster.Mapping {
 
 // unread lists large fields of workloads that no verdict needs.
 func unread() []string {
-	return []string{"metadata.managedFields", "metadata.annotations", "spec.template", "spec.volumeClaimTemplates"}
+	return []string{"metadata.managedFields", "spec.template", "spec.volumeClaimTemplates"}
 }
 
 // Start opens the watches and waits until all existing workloads have been received. If ctx
@@ -114,7 +118,7 @@ func (m *Monitor) reportChange(name string) {
 	}
 	workloads := make(map[string]readiness.Verdict, len(m.workloads[name]))
 	for ref, v := range m.workloads[name] {
-		workloads[ref.Kind+" "+ref.Name] = v
+		workloads[ref.Brief()] = v
 	}
 	if now := Sum(workloads); now != last {
 		m.watched[name] = now
@@ -184,12 +188,16 @@ func (m *Monitor) set(body map[string]any, changed map[string]bool) {
 		return
 	}
 	if m.workloads == nil {
+		m.unready = map[object.Ref]*unstructured.Unstructured{}
 		m.workloads, m.owner = map[string]map[object.Ref]readiness.Verdict{}, map[object.Ref]string{}
 	}
 	if m.workloads[name] == nil {
 		m.workloads[name] = map[object.Ref]readiness.Verdict{}
 	}
 	m.owner[ref], m.workloads[name][ref], changed[name] = name, Judge(body), true
+	if m.unready[ref] = u; m.workloads[name][ref].State != readiness.Waiting {
+		delete(m.unready, ref)
+	}
 }
 
 func (m *Monitor) remove(ref object.Ref, changed map[string]bool) {
@@ -198,9 +206,29 @@ func (m *Monitor) remove(ref object.Ref, changed map[string]bool) {
 		return
 	}
 	delete(m.owner, ref)
+	delete(m.unready, ref)
 	delete(m.workloads[name], ref)
 	if len(m.workloads[name]) == 0 {
 		delete(m.workloads, name)
 	}
 	changed[name] = true
+}
+
+// PodInterval is the time between two calls of CheckPods.
+const PodInterval = 10 * time.Second
+
+// CheckPods fails the workloads whose Pods can't pull an image or keep crashing, until the workload changes.
+func (m *Monitor) CheckPods(ctx context.Context, live *pods.Reader) {
+	m.mu.Lock()
+	unready := maps.Clone(m.unready)
+	m.mu.Unlock()
+	for ref, workload := range unready {
+		all, _ := live.Find(ctx, workload) // without its Pods, the workload still isn't ready
+		troubles := readiness.JudgePods(workload, all)
+		m.change(func(changed map[string]bool) {
+			if name := m.owner[ref]; m.unready[ref] == workload && len(troubles) > 0 && troubles[0].Fault.Text != "" {
+				m.workloads[name][ref], changed[name] = readiness.Verdict{State: readiness.Failed, Reason: "its Pods " + troubles[0].Fault.Text}, true
+			}
+		})
+	}
 }

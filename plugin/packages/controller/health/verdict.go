@@ -109,7 +109,7 @@ const reasonNoWorkloads = "NoWorkloads"
 const maxNames = 5
 
 // Sum derives the condition Scaled of an application from its workloads, by their names such as
-// "Deployment d8a-shop-web". The message names the failed workloads, or those that aren't ready if
+// "Deployment demo/d8a-shop-web". The message names the failed workloads, or those that aren't ready if
 // none has failed.
 func Sum(workloads map[string]readiness.Verdict) status.Condition {
 	if len(workloads) == 0 {

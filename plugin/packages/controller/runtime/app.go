@@ -123,6 +123,11 @@ func (v view) isChanged() bool {
 	return v.change.NewVersion || v.change.Applied != nil && v.loaded != nil && !object.Equal(v.change.Applied, v.loaded.Settings())
 }
 
+// isUnattended reports whether the next apply has another cause than a user's change of the version or the settings.
+func (v view) isUnattended() bool {
+	return v.change.NewVersion && v.desired.IsAutomatic || !v.isChanged() && v.desired.Edit == ""
+}
+
 // set changes the state of an application under the lock.
 func (r *Runtime) set(change func()) {
 	r.mu.Lock()

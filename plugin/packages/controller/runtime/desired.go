@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
@@ -18,12 +20,15 @@ import (
 // Desired is the desired state of an Application.
 type Desired struct {
 	Namespace, Name string
+	UID             types.UID
 	// Repository is the name of the PackageRepository. Registry is its address and
 	// credentials.
 	Repository string
 	Registry   api.RegistrySpec
 	Package    string
 	Version    string
+	// IsAutomatic is set if the controller has chosen Version.
+	IsAutomatic bool
 	// Settings are spec.settings without defaults. They may be nil.
 	Settings map[string]any
 	// Format is their settingsVersion, and AppliedFormat that of Applied.

@@ -53,6 +53,19 @@ func runConditions() []status.Type {
 	return []status.Type{status.Configured, status.HooksProcessed, status.ManifestsApplied, status.IsReady}
 }
 
+// forgetOldResults keeps the results for an earlier spec out of the status of the new one. Clients would
+// take them for the outcome of their change.
+func (r *Runtime) forgetOldResults(a *app, why lifecycle.Trigger) {
+	if why != lifecycle.SettingsChanged && why != lifecycle.VersionChanged {
+		return
+	}
+	known, _ := r.Store.Get(a.name)
+	r.Store.Forget(a.name, slices.DeleteFunc(runConditions(), func(t status.Type) bool { return !known.Failed(t) })...)
+	if why == lifecycle.SettingsChanged && a.machine.State() == lifecycle.Preparing {
+		r.Store.Set(a.name, status.TrueBecause(status.Configured, status.ReasonSettingsChanged, ""))
+	}
+}
+
 // replace starts an update to another bundle. The hooks of the previous package are
 // stopped. Its objects stay.
 func (r *Runtime) replace(a *app, reason string) {

@@ -10,12 +10,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/follow"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/follow"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 )
 
@@ -73,7 +73,7 @@ func (c *LiveCluster) Capabilities(ctx context.Context) (chart.Capabilities, err
 		return chart.Capabilities{}, err
 	}
 	c.warn(missing)
-	return chart.Capabilities{KubeVersion: version.GitVersion, APIVersions: served}, nil
+	return chart.Capabilities{KubeVersion: version.GitVersion, APIVersions: served, More: missing, Unread: missing}, nil
 }
 
 // isOld reports whether the discovery data has expired. If so, it starts a new period.
@@ -97,7 +97,7 @@ func (c *LiveCluster) warn(missing []string) {
 	defer c.mu.Unlock()
 	text := strings.Join(missing, ", ")
 	if text != "" && text != c.warned && c.Warn != nil {
-		c.Warn("discovery failed for " + text + ": templates treat these APIs as not served")
+		c.Warn("discovery failed for " + text + ": packages that check for these APIs delete nothing")
 	}
 	c.warned = text
 }

@@ -213,6 +213,7 @@ func (r *Runtime) Update(d Desired) error {
 	r.reportMaintenance(a)
 	for _, o := range lifecycle.Decide(before, d.lifecycleFields()) {
 		r.handle(a, o.Event, o.Reason)
+		r.forgetOldResults(a, lifecycle.Trigger(o.Reason))
 	}
 	return nil
 }

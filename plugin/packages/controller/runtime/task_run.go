@@ -119,15 +119,17 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 // upgrade calls Releases.Upgrade. It also returns the rendering that the release has now.
 func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte) (release.Outcome, *render.Result, error) {
 	results := map[release.Mode]*render.Result{}
+	var unknownAPIs []string
 	outcome, err := r.Releases.Upgrade(ctx, release.Request{
 		Namespace: a.namespace, Instance: a.instance, Package: v.desired.Package, Version: v.desired.Version, IsChanged: v.isChanged(),
 		Maintenance: v.desired.Maintenance, Progress: r.progress(a), Begun: r.begun(ctx, a), HookValues: hookValues,
+		UID: v.desired.UID, IsUnattended: v.isUnattended(), UnknownAPIs: func() []string { return unknownAPIs },
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			result, err := r.renderCurrent(ctx, v, mode)
 			if err != nil {
 				return nil, nil, because(status.ManifestsApplied, status.ReasonRenderFailed, err)
 			}
-			results[mode] = result
+			results[mode], unknownAPIs = result, result.UnknownAPIs
 			r.set(func() { a.ran = true })
 			return result.Objects, result.Hooks, nil
 		},
@@ -187,6 +189,7 @@ func (r *Runtime) recordSuccess(a *app, v view, settings map[string]any, o relea
 	} else {
 		r.Drift.Expect(a.name, o.Expected)
 	}
+	result.Ignored = append(result.Ignored, o.KeptClaims...)
 	r.commit(a, v, settings, result)
 }
 

@@ -88,7 +88,7 @@ func (r *Runtime) begun(ctx context.Context, a *app) func(int, time.Time, []*pla
 				fields = append(fields, d.Path)
 			}
 			if o.Op != plan.OpNone {
-				changes = append(changes, fmt.Sprintf("%s %s %s%s", o.Op, o.Ref.Kind, o.Ref.Name, joinFirst(": ", fields)))
+				changes = append(changes, fmt.Sprintf("%s %s%s", o.Op, o.Ref.Brief(), joinFirst(": ", fields)))
 			}
 		}
 		for _, change := range first(changes, maxListed) {
@@ -102,7 +102,7 @@ func describeAwaited(t api.Tracking) string {
 	var all []string
 	for _, o := range t.Report.Operations {
 		if o.Status == api.OperationProgressing && o.Category == api.CategoryTrack {
-			all = append(all, o.Kind+" "+o.Name)
+			all = append(all, o.Kind+" "+o.Namespace+"/"+o.Name)
 		}
 	}
 	return joinFirst("the apply is waiting for ", all)

@@ -7,11 +7,13 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart/apart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/follow"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
@@ -23,11 +25,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/follow"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/orphans"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Options configures a controller.
@@ -97,7 +99,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	o.Timing.Look = o.DriftInterval
 	return controller.Run(ctx, controller.Options{
-		Config: o.Config, Runtime: w, Store: w.store, Changes: changes, ForgetKinds: o.Client.ForgetKinds, Timing: o.Timing,
+		Config: o.Config, Runtime: w, Store: w.store, Changes: changes, ForgetKinds: o.Client.ForgetKinds, Timing: o.Timing, FindInstalled: w.findInstalled,
 		Queues: func() queue.Dump { return w.Queues("") },
 		Open:   func(spec api.RegistrySpec) (catalog.Catalog, error) { return catalog.Open(spec, catalogs) },
 		Quota:  w.quota, Namespaces: o.Namespaces, PlatformVersion: o.PlatformVersion, SystemNamespace: o.SystemNamespace, Version: o.Version, Pod: o.Pod,
@@ -116,11 +118,12 @@ type worker struct {
 	scratch *runtime.Scratch
 	// releases gets its key when this process becomes the leader, before the first use.
 	releases *release.Service
+	hasKey   chan struct{}
 	quota    *controller.SettingsQuota
 }
 
 func newWorker(o Options, changed func(name string)) *worker {
-	w := &worker{options: o, quota: &controller.SettingsQuota{Limit: o.SettingsLimit}}
+	w := &worker{options: o, hasKey: make(chan struct{}), quota: &controller.SettingsQuota{Limit: o.SettingsLimit}}
 	w.store = status.NewStore(clock.RealClock{}, changed)
 	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
 		o.Log.Error("an event was lost because its handler panicked", "cause", mask.PanicText(cause), "stack", string(stack))
@@ -139,7 +142,7 @@ func (w *worker) assemble(changed func(name string), bundles runtime.Bundles) er
 		Failed: func(err error) { o.Log.Warn("can't check for missing objects", "error", err.Error()) },
 	}
 	w.releases = &release.Service{
-		Cluster: o.Client, Limit: o.ApplyLimit, Namespaces: o.Namespaces,
+		Cluster: o.Client, Limit: o.ApplyLimit, RestoreEvery: o.DriftInterval, Namespaces: o.Namespaces,
 		Warn: func(name, text string) { o.Log.Warn("release", "application", name, "warning", text) },
 	}
 	made, err := runtime.New(runtime.Options{
@@ -170,6 +173,7 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	if err := w.signRecords(ctx); err != nil {
 		return err
 	}
+	close(w.hasKey)
 	if err := w.health.Start(ctx); err != nil {
 		if ctx.Err() != nil {
 			return nil // the process ends before it has started
@@ -179,6 +183,7 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	defer w.health.Stop()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	go wait.UntilWithContext(ctx, func(ctx context.Context) { w.health.CheckPods(ctx, pods.NewReader(w.options.Client)) }, health.PodInterval)
 	ready, answered := make(chan struct{}), make(chan error, 1)
 	go func() { answered <- w.answer(ctx, cancel, func() { close(ready) }) }()
 	select {
@@ -196,6 +201,15 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	w.options.Render.Close()
 	cancel()
 	return errors.Join(err, <-answered, <-admitted)
+}
+
+func (w *worker) findInstalled(ctx context.Context, app *api.Application) (string, error) {
+	select {
+	case <-w.hasKey:
+		return w.releases.FindInstalledVersion(ctx, app)
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
 }
 
 // answer runs the debug socket. If it fails, the controller stops.

@@ -97,13 +97,13 @@ func Judge(in Internal, reported Reported) Verdict {
 }
 
 // keepApplyError adds the error of an apply that an earlier process has reported. It stays until
-// this process has a result of its own.
+// this process has a result of its own, or the spec changes.
 func keepApplyError(in Internal, reported Reported) Internal {
 	if in.Applied != nil || in.Is(ManifestsApplied) || in.Failed(ManifestsApplied) {
 		return in
 	}
 	for _, c := range reported.Conditions {
-		if c.Reason == ExternalManifestsApplyFailed {
+		if c.Reason == ExternalManifestsApplyFailed && c.ObservedGeneration == reported.Generation {
 			in.Conditions = slices.Clone(in.Conditions)
 			in.set(False(ManifestsApplied, c.Reason, c.Message))
 			break

@@ -168,11 +168,11 @@ func suggestNextStep(phase Phase, f *finding, name string) string {
 	case ReasonIncompatibleVersion:
 		return "Set another spec.packageVersion. status.update.plan lists the steps of an upgrade."
 	case ExternalApplyingManifests, ReasonSettingsChanged:
-		return "Wait. To see the progress, run " + command("status") + "."
+		return "To see what the apply waits for, run " + command("explain") + "."
 	case ExternalManifestsApplyFailed:
-		return "Check the listed objects and " + command("status") + ". The apply is retried."
+		return "To see the cause, run " + command("explain") + ". The apply is retried."
 	case ExternalDegraded:
-		return "Check the listed Deployments and StatefulSets, their Pods and their events."
+		return "To see the cause, run " + command("explain") + "."
 	case ExternalDeleting:
 		if f.failed {
 			return "Fix the cause of the error. To see when the removal is retried, run " + command("queue dump") + "."
@@ -182,7 +182,7 @@ func suggestNextStep(phase Phase, f *finding, name string) string {
 		if f.internal == IsReady && f.failed {
 			return "Fix the cause that the readiness hook reports. The hook runs again regularly."
 		}
-		return "Wait. If nothing changes, check " + command("dump") + "."
+		return "To see what the application waits for, run " + command("explain") + "."
 	}
 	return "Check " + command("dump") + " and the controller's log."
 }

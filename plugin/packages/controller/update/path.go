@@ -7,6 +7,7 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -18,7 +19,7 @@ type Versions map[string]Version
 func (all Versions) above(start, mode string) []Version {
 	var out []Version
 	for _, v := range all {
-		if !v.Installable || !api.IsHigher(v.Name, start) || semver.MustParse(v.Name).Prerelease() != "" {
+		if !v.Installable || !kinds.IsHigherVersion(v.Name, start) || semver.MustParse(v.Name).Prerelease() != "" {
 			continue
 		}
 		if part, _ := distance(semver.MustParse(start), semver.MustParse(v.Name)); mode == api.UpdateAuto || part == "patches" {

@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -264,7 +265,7 @@ func why(o *report.Overview, s step) string {
 	if s.condition == status.ManifestsApplied {
 		if names := unfinished(o.Operations); len(names) > 0 && head(o, s).Error == "" {
 			names = names[:min(5, len(names))]
-			return "waiting for " + strings.Join(names, ", ") + unreadyWorkloads(o) + lastEvents(o, names) + warning(o)
+			return "waiting for " + addNamespace(o, names...) + unreadyWorkloads(o) + lastEvents(o, names) + warning(o)
 		}
 	}
 	c, _ := find(o.Conditions, string(s.condition))
@@ -277,6 +278,13 @@ func why(o *report.Overview, s step) string {
 	}
 	return text
 }
+
+// addNamespace joins objects that an overview names as "KIND NAME" or "KIND/NAME".
+func addNamespace(o *report.Overview, objects ...string) string {
+	return objectName.ReplaceAllString(strings.Join(objects, ", "), "$1 "+o.Namespace+"/")
+}
+
+var objectName = regexp.MustCompile(`\b([A-Z]\w*)[ /]`)
 
 // unreadyWorkloads returns a line about workloads that aren't ready while an apply waits for them.
 func unreadyWorkloads(o *report.Overview) string {
@@ -293,7 +301,7 @@ func unreadyWorkloads(o *report.Overview) string {
 func warning(o *report.Overview) string {
 	for _, e := range slices.Backward(o.Events) {
 		if e.Type == "Warning" {
-			return fmt.Sprintf("\n  last warning (%s): %s: %s: %s", e.Last, e.Object, e.Reason, e.Message)
+			return fmt.Sprintf("\n  last warning (%s): %s: %s: %s", e.Last, addNamespace(o, e.Object), e.Reason, e.Message)
 		}
 	}
 	return ""
@@ -305,7 +313,7 @@ func lastEvents(o *report.Overview, objects []string) string {
 	for _, object := range objects {
 		for _, e := range slices.Backward(o.Events) {
 			if e.Object == strings.Replace(object, " ", "/", 1) {
-				fmt.Fprintf(&text, "\n  last event (%s): %s: %s: %s", e.Last, e.Object, e.Reason, e.Message)
+				fmt.Fprintf(&text, "\n  last event (%s): %s: %s: %s", e.Last, addNamespace(o, e.Object), e.Reason, e.Message)
 				break
 			}
 		}

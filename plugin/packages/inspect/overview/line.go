@@ -77,28 +77,10 @@ func heldBack(f Facts) string {
 	}
 	desired, err := object.DecodeJSON(a.Spec.Settings.Raw)
 	applied, failed := object.DecodeJSON(a.Status.LastAppliedConfiguration.Raw)
-	if err == nil && failed == nil && !contains(applied, desired) { // the API server only stores mappings here
+	if err == nil && failed == nil && !object.Contains(applied, desired) { // the API server only stores mappings here
 		return "maintenance postpones a change of spec.settings"
 	}
 	return ""
-}
-
-// contains reports whether applied equals desired, except for keys that defaults have added.
-func contains(applied, desired any) bool {
-	switch d := desired.(type) {
-	case map[string]any:
-		a, _ := applied.(map[string]any)
-		for key, value := range d {
-			if !contains(a[key], value) {
-				return false
-			}
-		}
-		return true
-	case []any:
-		a, _ := applied.([]any)
-		return slices.EqualFunc(a, d, contains)
-	}
-	return desired == nil || object.Equal(applied, desired)
 }
 
 // Changes describes the differences between two answers of a controller. They replace the timeline,

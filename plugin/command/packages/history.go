@@ -1,0 +1,78 @@
+package packages
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
+)
+
+func newHistory(env *cli.Env) *cobra.Command {
+	var output cli.Output
+	cmd := &cobra.Command{
+		Use:   "history NAME",
+		Short: "List the revisions of an application",
+		Long: `Lists the last ten applies of an application with version, time and result, and prints the
+command that sets the earlier version. It reads the release's Secrets, and needs no controller.
+It doesn't verify their signatures. A version that changed no object has no revision.
+
+NAME is ` + nameUsage + `.`,
+		Example: fmt.Sprintf("  %s packages history demo.shop", env.Name),
+		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			apps, app, err := findApplication(cmd.Context(), env, args[0])
+			if err != nil {
+				return err
+			}
+			revisions, err := (&release.Service{Cluster: apps.Client}).ListRevisions(cmd.Context(), app.Namespace, app.Name)
+			if err != nil {
+				return err
+			}
+			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Target{}))
+			return env.PrintResult(output, h, h.Print)
+		},
+	}
+	output.AddFlag(cmd, &packageprinters.History{})
+	return cmd
+}
+
+func describeHistory(app *api.Application, revisions []*release.Revision, clusterFlags string) *packageprinters.History {
+	h := &packageprinters.History{Name: api.InstanceName(app.Namespace, app.Name), Items: []packageprinters.Revision{}, UpdatesItself: app.Spec.Update.Automatic()}
+	for _, r := range revisions {
+		h.Items = append(h.Items, packageprinters.Revision{Number: r.Number, Version: r.Version, Time: r.Last, Result: string(r.Status)})
+		if (r.Deployed() || r.Status == "superseded") && r.Package == app.Spec.PackageName && kinds.IsHigherVersion(app.TargetVersion(), r.Version) {
+			h.EarlierVersion = r.Version
+		}
+	}
+	if h.EarlierVersion == "" {
+		return h
+	}
+	spec := fmt.Sprintf(`"packageVersion":%q`, h.EarlierVersion)
+	if h.UpdatesItself {
+		spec += fmt.Sprintf(`,"update":{"mode":%q}`, api.UpdateManual)
+	}
+	h.Command = fmt.Sprintf("kubectl patch applications.%s %s -n %s%s --type merge -p %s", api.Group, app.Name, app.Namespace, clusterFlags, host.QuoteArgument(`{"spec":{`+spec+`}}`))
+	return h
+}
+
+// findApplication returns the Application that an argument names.
+func findApplication(ctx context.Context, env *cli.Env, text string) (*objects.Applications, *api.Application, error) {
+	name, err := instanceName(env, text)
+	if err != nil {
+		return nil, nil, err
+	}
+	apps, err := findApplications(ctx, env)
+	if err != nil {
+		return nil, nil, err
+	}
+	app, err := apps.Get(ctx, name)
+	return apps, app, err
+}
