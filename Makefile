@@ -82,7 +82,7 @@ test: build ## Run all unit and integration tests, and the main scripts
 
 .PHONY: test-all
 test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes
-	@sh test/tools/test.sh main rest race_live oldest newest controlplane demos
+	@sh test/tools/test.sh main rest race_live oldest newest controlplane demos windows
 
 .PHONY: test-rest
 test-rest: build ## Run the other scripts, the documents, short chaos tests and the race detector

@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"fmt"
 	"html"
 	"strings"
 )
@@ -28,32 +29,42 @@ type Section struct {
 	Print func(Options) error
 }
 
-// PrintSections prints each section below the names of its environments.
+// MaxCommentBytes is below the 65,536 characters of a comment on GitHub.
+const MaxCommentBytes = 65000
+
+// PrintSections prints each section below the names of its environments. In Markdown, they share one comment.
 func PrintSections(sections []Section, markdown bool, o Options) error {
-	p := NewPrinter(o)
-	o.Parts = len(sections)
-	for _, s := range sections {
-		title := "Environment " + CleanCell(strings.Join(s.Environments, ", "))
-		if len(s.Environments) > 1 {
-			title = "Equal in " + CleanCell(strings.Join(s.Environments, ", "))
+	p, room := NewPrinter(o), MaxCommentBytes
+	for i, s := range sections {
+		var body strings.Builder
+		if o.Out, o.Parts = &body, len(sections); s.Print != nil {
+			if err := s.Print(o); err != nil {
+				return err
+			}
 		}
-		if s.Print == nil {
-			title += ": failed"
+		heading := "<h3>" + html.EscapeString(s.title()) + "</h3>\n"
+		room -= len(heading) + body.Len() + len("\n\n")
+		switch p.Part(); {
+		case !markdown:
+			p.Text(Paint(p.Paint.Header, "== "+s.title()))
+		case room < 0:
+			p.Line(fmt.Sprintf("> **This comment is incomplete:** the last %d of %d parts are left out. Compare fewer environments at once.", len(sections)-i, len(sections)))
+			return p.Flush()
+		default:
+			p.Line(heading)
 		}
-		if p.Part(); markdown {
-			p.Line("<h3>", html.EscapeString(title), "</h3>\n")
-		} else {
-			p.Text(Paint(p.Paint.Header, "== "+title))
-		}
-		if err := p.Flush(); err != nil {
-			return err
-		}
-		if s.Print == nil {
-			continue
-		}
-		if err := s.Print(o); err != nil {
-			return err
-		}
+		p.Write(body.String())
 	}
-	return nil
+	return p.Flush()
+}
+
+func (s Section) title() string {
+	title := "Environment " + CleanCell(strings.Join(s.Environments, ", "))
+	if len(s.Environments) > 1 {
+		title = "Equal in " + CleanCell(strings.Join(s.Environments, ", "))
+	}
+	if s.Print == nil {
+		title += ": failed"
+	}
+	return title
 }

@@ -37,11 +37,14 @@ func isPlain(s string) bool {
 			return false
 		}
 	}
-	return !isCommand(s)
+	return !isCommand(s) && !strings.Contains(s, "##")
 }
 
 // command matches a line that GitHub Actions and similar systems run as a command, even indented.
 var command = regexp.MustCompile(`^[\s\x{3000}]*::[\w-]+(\s.*)?::`)
+
+// inlineCommands escapes GitHub's older form and that of Azure Pipelines. Both work anywhere in a line.
+var inlineCommands = strings.NewReplacer("##[", `#\x23[`, "##vso[", `#\x23vso[`)
 
 func isCommand(s string) bool { return strings.Contains(s, "::") && command.MatchString(s) }
 
@@ -60,10 +63,11 @@ func escape(s string, keepTabs bool) string {
 		}
 		i += size
 	}
-	if isCommand(b.String()) {
-		return strings.Replace(b.String(), ":", escapeRune(':'), 1)
+	text := inlineCommands.Replace(b.String())
+	if isCommand(text) {
+		return strings.Replace(text, ":", escapeRune(':'), 1)
 	}
-	return b.String()
+	return text
 }
 
 func escapeRune(r rune) string {

@@ -70,6 +70,13 @@ rules:
   - applicationpackageversions/finalizers
   verbs:
   - update
+# Show in a diff whether a deleted claim loses its volume.
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
+  verbs:
+  - list
 # Check the modules that packages require.
 - apiGroups:
   - deckhouse.io
@@ -333,6 +340,13 @@ rules:
   - update
   - patch
   - delete
+# Name the claims that an update keeps or deletes.
+- apiGroups:
+  - ""
+  resources:
+  - events
+  verbs:
+  - create
 # Check the health of applications.
 - apiGroups:
   - apps

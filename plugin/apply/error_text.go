@@ -48,7 +48,7 @@ func (r *run) newLogReader() *podlog.Reader {
 }
 
 func (r *run) masker() mask.Masker {
-	masker := mask.Default()
+	masker := r.plan.Masker()
 	if r.exec.Masker != nil {
 		masker = *r.exec.Masker
 	}

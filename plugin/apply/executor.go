@@ -49,7 +49,7 @@ type Executor struct {
 	// Admitted returns the fields that admission rewrote in a written object, which are recorded with it.
 	// See planner.Result.Admitted. It may be nil.
 	Admitted func(o *plan.Object, answer map[string]any, created bool) []state.Admitted
-	// Masker hides secret values in texts. If it is nil, the run uses the default masker.
+	// Masker hides secret values in texts. If it is nil, the run uses that of its plan.
 	Masker *mask.Masker
 	// Logs reads logs of failed Pods. It may be nil.
 	Logs podlog.Client

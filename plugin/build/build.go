@@ -85,10 +85,10 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		err = b.overrideImages(&set)
 	}
 	if err != nil {
-		return Result{}, fmt.Errorf("build %s: %w%s", named(m.Name, m.Path), b.withoutSecrets(err), valuesHint(m))
+		return Result{}, fmt.Errorf("build %s: %w%s", named(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
 	}
 	if set.empty() && !m.AllowEmpty && !b.hasUnreadFiles() {
-		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: emptyReason(m), hint: valuesHint(m)}
+		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: b.emptyReason(m), hint: valuesHint(m)}
 	}
 	if set.empty() { // the caller allows that
 		set.emptyFiles = nil

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -22,6 +23,8 @@ import (
 type chartPatches struct {
 	file string
 	text []byte
+	// tree has the files that the patches name.
+	tree *gitref.Tree
 }
 
 // renderedFile is the name under which kustomize reads the objects of the chart.
@@ -109,8 +112,8 @@ func (p *chartPatches) patch(ctx context.Context, objects []object.Object) (map[
 }
 
 func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]object.Object, error) {
-	dir, disk := canonical(filepath.Dir(p.file)), newOverlay()
-	read := &reading{file: p.file, texts: map[string]bool{}}
+	dir, disk := canonical(p.tree, filepath.Dir(p.file)), newOverlay(p.tree)
+	read := &reading{tree: p.tree, file: p.file, texts: map[string]bool{}}
 	for _, o := range objects {
 		read.keep(o.Body)
 	}
@@ -133,4 +136,12 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 	}
 	set, err := read.objects(built)
 	return set.Objects, err
+}
+
+// withTree returns patches that read their files from the tree. p may be nil.
+func (p *chartPatches) withTree(tree *gitref.Tree) *chartPatches {
+	if p == nil {
+		return nil
+	}
+	return &chartPatches{file: p.file, text: p.text, tree: tree}
 }

@@ -59,7 +59,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	all, err := modes{Builder: b, release: r, chart: c, request: request}.render(ctx)
 	if err != nil {
-		return content{}, mask.Default().ScrubError(err, answers.Objects()...)
+		return content{}, mask.ScrubError(err, answers.Objects()...)
 	}
 	of := &all.releases[0]
 	of.Chart = c.Metadata()

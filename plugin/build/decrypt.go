@@ -57,7 +57,7 @@ func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string
 func (b Builder) addSecretFile(path string, data []byte, isRead bool) {
 	b.collected.mu.Lock()
 	defer b.collected.mu.Unlock()
-	b.collected.secretFiles = append(b.collected.secretFiles, SecretFile{canonical(path), fmt.Sprintf("%x", sha256.Sum256(data)), isRead})
+	b.collected.secretFiles = append(b.collected.secretFiles, SecretFile{canonical(b.Files, path), fmt.Sprintf("%x", sha256.Sum256(data)), isRead})
 }
 
 // hasUnreadFiles reports whether the build has used placeholders so far.
@@ -77,7 +77,7 @@ func (b Builder) hide(values []string) {
 // reader returns the function that reads the values files of a manifest.
 func (b Builder) reader(ctx context.Context, m Manifest) func(file string) ([]byte, error) {
 	return func(file string) ([]byte, error) {
-		data, err := readWithin(m.Within, file)
+		data, err := b.readWithin(m.Within, file)
 		if err != nil {
 			return nil, err
 		}

@@ -45,10 +45,10 @@ func (e *DuplicateError) Error() string {
 // added to Claimed if they differ.
 func (f *finisher) unique(r *Result, o object.Object) {
 	ref, here := o.Ref(), Place{r.Manifest, o}
-	first, twice := f.seen[ref]
+	first, twice := f.seen[identify(o)]
 	switch {
 	case !twice:
-		f.seen[ref] = here
+		f.seen[identify(o)] = here
 	case first.Manifest != r.Manifest && first.Object.IfMissing && o.IfMissing: // the same namespace for both
 	case first.Manifest != r.Manifest && object.Equal(first.Object.Body, o.Body):
 		r.Warnings = append(r.Warnings, object.Warning{
@@ -63,4 +63,13 @@ func (f *finisher) unique(r *Result, o object.Object) {
 	default:
 		f.errs = append(f.errs, &DuplicateError{Ref: ref, First: first, Second: here})
 	}
+}
+
+// identify assumes that an unknown kind is namespaced, so that two releases may each have an object of one name.
+func identify(o object.Object) object.Ref {
+	ref := o.Ref()
+	if o.ScopeUnknown {
+		ref.Namespace = o.Home
+	}
+	return ref
 }

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -88,9 +89,9 @@ func (f *finisher) result(r *Result) {
 		switch {
 		case err != nil:
 			f.errs = append(f.errs, err)
-		case !slices.ContainsFunc(copies[o.Ref()], func(body map[string]any) bool { return object.Equal(body, o.Body) }):
+		case !slices.ContainsFunc(copies[identify(o)], func(body map[string]any) bool { return object.Equal(body, o.Body) }):
 			f.unique(r, o)
-			kept, copies[o.Ref()] = append(kept, o), append(copies[o.Ref()], o.Body)
+			kept, copies[identify(o)] = append(kept, o), append(copies[identify(o)], o.Body)
 		}
 	}
 	r.Objects = kept
@@ -103,6 +104,9 @@ func (f *finisher) placed(r *Result, o object.Object) (object.Object, error) {
 	case err != nil:
 		return o, fmt.Errorf("%s: %s: check whether the kind is namespaced: %w", o.Origin, o.Ref(), err)
 	case !known:
+		if o.ScopeUnknown = f.scopes.other == (Builtin{}) && o.Namespace() == ""; o.ScopeUnknown {
+			o.Home = cmp.Or(o.Home, r.DefaultNamespace)
+		}
 		return o, nil
 	case namespaced && o.Namespace() == "" && o.Home != "":
 		return withNamespace(o, o.Home), nil

@@ -3,7 +3,6 @@ package build
 import (
 	"context"
 	"maps"
-	"os"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -30,7 +29,7 @@ func readGenesisOptions(r config.Reader, block *yamlio.Node, at string, _ *confi
 // buildGenesis reads the values from the provider and creates one Secret for each
 // output.
 func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
-	secret, warnings, err := secretsource.Load(m.Path, b.Lenient)
+	secret, warnings, err := secretsource.Load(b.Files, m.Path, b.Lenient)
 	if err != nil {
 		return content{}, err
 	}
@@ -51,7 +50,7 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 			values = placeholders(secret)
 		}
 		var text []byte
-		text, err = os.ReadFile(m.Path)
+		text, err = b.Files.ReadFile(m.Path)
 		b.addSecretFile(m.Path, text, isRead)
 	}
 	if err != nil {

@@ -101,7 +101,7 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	}
 	r := release{
 		name: o.release, namespace: o.namespace, source: o.source(m), includeCRDs: !o.skipCRDs,
-		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches, skipSchema: o.skipSchema,
+		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches.withTree(b.Files), skipSchema: o.skipSchema,
 	}
 	if r.name == "" {
 		r.name = m.Name

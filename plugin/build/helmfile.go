@@ -85,11 +85,11 @@ func (b Builder) readHelmfile(ctx context.Context, m Manifest) (*helmfileOptions
 	if !ok {
 		o = &helmfileOptions{}
 	}
-	path, err := helmfilePath(m.Path)
+	path, err := b.helmfilePath(m.Path)
 	if err != nil {
 		return nil, nil, err
 	}
-	text, err := readWithin(m.Within, path)
+	text, err := b.readWithin(m.Within, path)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -97,7 +97,7 @@ func (b Builder) readHelmfile(ctx context.Context, m Manifest) (*helmfileOptions
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := helmfile.Parse(text, path, helmfile.Options{Environment: b.Environment, Lenient: b.Lenient, Vars: values, OnlyGotmpl: o.onlyGotmpl})
+	file, err := helmfile.Parse(text, path, helmfile.Options{Files: b.Files, Environment: b.Environment, Lenient: b.Lenient, Vars: values, OnlyGotmpl: o.onlyGotmpl})
 	return o, file, err
 }
 
@@ -112,7 +112,7 @@ func (b Builder) helmfileVars(ctx context.Context, o *helmfileOptions, m Manifes
 		}
 		given.Set(v.Name, value, v.Secret())
 	}
-	given, err := applyHintFile(given, m, path, b.Lenient)
+	given, err := b.applyHintFile(given, m, path, b.Lenient)
 	if err != nil {
 		return given, err
 	}
@@ -129,9 +129,9 @@ func (b Builder) helmfileVars(ctx context.Context, o *helmfileOptions, m Manifes
 
 // applyHintFile checks the variables against the hint file next to the helmfile, if there is
 // one.
-func applyHintFile(given helmfile.Values, m Manifest, path string, lenient bool) (helmfile.Values, error) {
+func (b Builder) applyHintFile(given helmfile.Values, m Manifest, path string, lenient bool) (helmfile.Values, error) {
 	hintPath := filepath.Join(filepath.Dir(path), helmfile.HintFile)
-	text, err := readWithin(m.Within, hintPath)
+	text, err := b.readWithin(m.Within, hintPath)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		return given, nil
@@ -162,13 +162,13 @@ func (b Builder) helmfileVar(ctx context.Context, v helmfile.Var) (any, error) {
 }
 
 // helmfilePath returns the path of the helmfile if path is a directory.
-func helmfilePath(path string) (string, error) {
-	info, err := os.Stat(path)
+func (b Builder) helmfilePath(path string) (string, error) {
+	info, err := b.Files.Stat(path)
 	if err != nil || !info.IsDir() {
 		return path, err
 	}
 	for _, name := range helmfile.Names() {
-		if _, err := os.Stat(filepath.Join(path, name)); err == nil {
+		if _, err := b.Files.Stat(filepath.Join(path, name)); err == nil {
 			return filepath.Join(path, name), nil
 		}
 	}
@@ -187,7 +187,7 @@ func (b Builder) releases(ctx context.Context, o *helmfileOptions, m Manifest, f
 			parts[i].Release = r
 			parts[i].content, errs[i] = b.helmfileRelease(ctx, o, m, file, r)
 			if errs[i] != nil {
-				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, mask.Default().ScrubError(errs[i], file.Secrets))
+				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, markUnavailable(mask.ScrubError(errs[i], file.Secrets), IsUnavailable(errs[i])))
 			}
 			return nil
 		})

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -31,7 +30,7 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 	return slices.ContainsFunc(file.Releases, func(r helmfile.Release) bool {
 		source, err := file.Source(r)
 		if err == nil && source.Path != "" && filepath.Ext(source.Path) != ".tgz" {
-			_, err = os.Stat(filepath.Join(source.Path, "Chart.yaml")) // helmfile also takes plain objects
+			_, err = b.Files.Stat(filepath.Join(source.Path, "Chart.yaml")) // helmfile also takes plain objects
 		}
 		return err != nil || strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, func(v helmfile.ValuesOf) bool {
 			values, _ := v.Read(filepath.Dir(file.Path), b.reader(ctx, m)) // the engine that renders reports the error
@@ -75,7 +74,7 @@ func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
 func (b Builder) renderWithProgram(ctx context.Context, m Manifest, program helmfile.Program) ([]helmfilePart, error) {
 	releases, fetched, err := program.Render(ctx)
 	if err != nil {
-		return nil, err
+		return nil, markUnavailable(err, true) // the program doesn't tell the cause
 	}
 	b.hide(append(fetched, program.Vars.Hidden()...))
 	var parts []helmfilePart
@@ -95,12 +94,16 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 	if m.Within != "" || b.Registry.Offline {
 		return helmfile.Program{}, errors.New("this helmfile needs the program helmfile, which doesn't run for artifacts or with --offline")
 	}
-	path, err := helmfilePath(m.Path)
+	path, err := b.helmfilePath(m.Path)
 	if err != nil { // a directory such as helmfile.d
 		path = m.Path
 	}
+	onDisk, err := b.Files.Copy(path)
+	if err != nil {
+		return helmfile.Program{}, err
+	}
 	p := helmfile.Program{
-		Path: canonical(path), Environment: b.Environment, Run: b.run, Read: b.reader(ctx, m),
+		Path: onDisk, Environment: b.Environment, Run: b.run, Read: b.reader(ctx, m),
 		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}), IncludeCRDs: o.includesCRDs(),
 	}
 	for _, file := range o.extraValueFiles {

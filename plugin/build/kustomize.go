@@ -5,14 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resmap"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -45,14 +43,14 @@ func readKustomizeOptions(r config.Reader, block *yamlio.Node, at string, m *con
 // written. Then it runs kustomize and loads the output with the strict reader.
 func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error) {
 	fetched := b.Remote && m.Within == "" // an artifact may be untrusted
-	if err := kustomizable(m, fetched); err != nil {
+	if err := b.kustomizable(m, fetched); err != nil {
 		return content{}, err
 	}
-	read, err := survey(m.Path, fetched)
+	read, err := survey(b.Files, m.Path, fetched)
 	if err != nil {
 		return content{}, err
 	}
-	disk := newOverlay()
+	disk := newOverlay(b.Files)
 	charts := &inflater{Builder: b, manifest: m, disk: disk}
 	var encrypted []object.Warning
 	disk.convert = func(path string, data []byte) ([]byte, error) {
@@ -72,7 +70,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		return content{}, ctx.Err()
 	}
 	if err != nil {
-		return content{}, read.explain(cmp.Or(disk.failed, err))
+		return content{}, markUnavailable(read.explain(cmp.Or(disk.failed, err)), fetched || IsUnavailable(disk.failed))
 	}
 	set, err := read.objects(built)
 	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted)
@@ -80,7 +78,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 }
 
 // kustomizable refuses every path except a directory, and with fetched a repository.
-func kustomizable(m Manifest, fetched bool) error {
+func (b Builder) kustomizable(m Manifest, fetched bool) error {
 	switch {
 	case m.Inline != nil || m.Path == "-":
 		return errors.New("a kustomization cannot be read from standard input")
@@ -89,7 +87,7 @@ func kustomizable(m Manifest, fetched bool) error {
 	case remote(m.Path):
 		return errors.New("remote kustomizations are not fetched without --remote-bases")
 	}
-	info, err := os.Stat(m.Path)
+	info, err := b.Files.Stat(m.Path)
 	if err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is a file: name the directory of the kustomization", m.Path)
 	}
@@ -101,7 +99,7 @@ func FindKustomization(path string) (dir string, found bool) {
 	if isKustomization(filepath.Base(path)) {
 		return filepath.Dir(path), true
 	}
-	_, err := kustomizationFile(path)
+	_, err := kustomizationFile(nil, path)
 	return path, err == nil
 }
 
@@ -112,7 +110,7 @@ func isKustomization(name string) bool {
 
 // runUntil runs kustomize and returns early when the context ends. kustomize doesn't
 // accept a context and may wait for a server.
-func runUntil(ctx context.Context, disk filesys.FileSystem, dir string) (resmap.ResMap, error) {
+func runUntil(ctx context.Context, disk *overlayFS, dir string) (resmap.ResMap, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -137,9 +135,9 @@ func runUntil(ctx context.Context, disk filesys.FileSystem, dir string) (resmap.
 // kustomization's own directory, and it runs no plugins and no Helm. A panic becomes an
 // error, so that the other manifests are still reported. kustomize itself writes notes
 // about deprecated fields to standard error.
-func run(disk filesys.FileSystem, dir string) (built resmap.ResMap, err error) {
+func run(disk *overlayFS, dir string) (built resmap.ResMap, err error) {
 	if !remote(dir) {
-		dir = canonical(dir)
+		dir = canonical(disk.tree, dir)
 	}
 	defer func() {
 		if reason := recover(); reason != nil {

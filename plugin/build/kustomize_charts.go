@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,7 +23,7 @@ func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmCh
 		return object.Set{}, errors.New("wanted name, and releaseName instead of nameTemplate")
 	}
 	r := release{
-		name: cmp.Or(c.ReleaseName, "release-name"), namespace: c.Namespace, source: sourceIn(home, c, m.Within),
+		name: cmp.Or(c.ReleaseName, "release-name"), namespace: c.Namespace, source: b.sourceIn(home, c, m.Within),
 		includeCRDs: c.IncludeCRDs, kubeVersion: c.KubeVersion, apiVersions: c.ApiVersions,
 	}
 	var err error
@@ -66,14 +65,14 @@ func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmCh
 }
 
 // sourceIn prefers a chart in the directory where kustomize keeps its charts.
-func sourceIn(home string, c types.HelmChart, within string) chartsource.Source {
+func (b Builder) sourceIn(home string, c types.HelmChart, within string) chartsource.Source {
 	if c.Repo != "" && c.Version != "" {
 		home = filepath.Join(home, c.Name+"-"+c.Version)
 	}
 	if c.Devel && c.Version == "" {
 		c.Version = ">0.0.0-0"
 	}
-	switch _, err := os.Stat(filepath.Join(home, c.Name)); {
+	switch _, err := b.Files.Stat(filepath.Join(home, c.Name)); {
 	case err == nil || c.Repo == "":
 		return chartsource.Source{Path: filepath.Join(home, c.Name), Within: within}
 	case chartsource.IsOCI(c.Repo):
@@ -84,7 +83,7 @@ func sourceIn(home string, c types.HelmChart, within string) chartsource.Source 
 
 func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmChart, dir string, s chartsource.Source) (map[string]any, error) {
 	read := func(file string) ([]byte, error) {
-		data, err := readWithin(dir, below(dir, file))
+		data, err := b.readWithin(dir, below(dir, file))
 		if err != nil {
 			return nil, fmt.Errorf("wanted a file in or below the directory of the kustomization: %w", err)
 		}

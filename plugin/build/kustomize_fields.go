@@ -75,7 +75,7 @@ func (k kustomization) sizes(n *yamlio.Node) {
 	if n == nil || n.Kind != yamlio.ScalarNode || remote(n.Value) {
 		return
 	}
-	data, err := readInput(k.join(n.Value))
+	data, err := k.readInput(k.join(n.Value))
 	if err != nil {
 		return
 	}
@@ -89,7 +89,7 @@ func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok b
 		return "", nil, false
 	}
 	path = k.join(n.Value)
-	info, err := os.Stat(path)
+	info, err := k.tree.Stat(path)
 	if err != nil {
 		k.refuse(n, fmt.Sprintf("%s: no such file or directory", path))
 	}
@@ -98,8 +98,8 @@ func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok b
 
 // objects records the objects and Secrets of a resource file.
 func (k kustomization) objects(path string) {
-	k.texts[canonical(path)] = true
-	data, err := readInput(path)
+	k.texts[canonical(k.tree, path)] = true
+	data, err := k.readInput(path)
 	k.failed(err)
 	if err == nil && blank(data) {
 		k.emptyFiles = append(k.emptyFiles, path)
@@ -130,7 +130,7 @@ func (k kustomization) plugin(n *yamlio.Node) {
 }
 
 func (k kustomization) pluginFile(path string) {
-	data, err := readInput(path)
+	data, err := k.readInput(path)
 	k.failed(err)
 	k.configuration(path, data)
 }
@@ -168,8 +168,8 @@ func (k kustomization) patchFile(n *yamlio.Node) {
 		return
 	}
 	path := k.join(n.Value)
-	k.texts[canonical(path)] = true
-	data, err := readInput(path)
+	k.texts[canonical(k.tree, path)] = true
+	data, err := k.readInput(path)
 	if err != nil {
 		return // kustomize reports the error more clearly
 	}

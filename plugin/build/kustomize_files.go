@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 )
 
 // overlayFS is the disk as kustomize sees it, with some files in memory.
 type overlayFS struct {
 	filesys.FileSystem
+	tree *gitref.Tree
 	// files replace or add files, by their canonical path. nil hides a file.
 	files map[string][]byte
 	// listeners are called when kustomize reads a file.
@@ -20,8 +23,8 @@ type overlayFS struct {
 	failed error
 }
 
-func newOverlay() *overlayFS {
-	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), files: map[string][]byte{}, listeners: map[string]func(){}}
+func newOverlay(tree *gitref.Tree) *overlayFS {
+	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), tree: tree, files: map[string][]byte{}, listeners: map[string]func(){}}
 }
 
 // notify adds an empty file, and calls a function when kustomize reads it.
@@ -33,7 +36,11 @@ func (o *overlayFS) CleanedAbs(path string) (filesys.ConfirmedDir, string, error
 	if _, added := o.files[path]; added {
 		return filesys.ConfirmedDir(filepath.Dir(path)), filepath.Base(path), nil
 	}
-	return o.FileSystem.CleanedAbs(path)
+	resolved, err := o.tree.Resolve(path)
+	if info, statErr := o.tree.Stat(resolved); err == nil && statErr == nil && !info.IsDir() {
+		return filesys.ConfirmedDir(filepath.Dir(resolved)), filepath.Base(resolved), nil
+	}
+	return filesys.ConfirmedDir(resolved), "", err
 }
 
 func (o *overlayFS) ReadFile(path string) ([]byte, error) {
@@ -46,7 +53,7 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 	case added:
 		return nil, fs.ErrNotExist
 	}
-	data, err := o.FileSystem.ReadFile(path)
+	data, err := o.tree.ReadFile(path)
 	if err != nil || o.convert == nil {
 		return data, err
 	}
@@ -57,9 +64,9 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 }
 
 // canonical returns a path as kustomize reads it. kustomize reports a path that doesn't exist.
-func canonical(path string) string {
-	if dir, name, err := filesys.MakeFsOnDisk().CleanedAbs(path); err == nil {
-		return dir.Join(name)
+func canonical(tree *gitref.Tree, path string) string {
+	if resolved, err := tree.Resolve(path); err == nil {
+		return resolved
 	}
 	return path
 }

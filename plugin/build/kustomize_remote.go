@@ -83,7 +83,7 @@ func (k kustomization) pathsBelow(n *yamlio.Node, seen map[*yamlio.Node]bool) {
 func (k kustomization) envFile(n *yamlio.Node) {
 	each(n, k.envFile)
 	if n.Kind == yamlio.ScalarNode {
-		k.texts[canonical(k.join(n.Value))] = true
+		k.texts[canonical(k.tree, k.join(n.Value))] = true
 	}
 }
 

@@ -63,7 +63,7 @@ func (k kustomization) secretFile(entry string) {
 	if _, path, keyed := strings.Cut(entry, "="); keyed {
 		entry = path
 	}
-	data, err := readInput(k.join(entry))
+	data, err := k.readInput(k.join(entry))
 	if entry == "" || err != nil {
 		return
 	}

@@ -3,9 +3,9 @@ package build
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -13,6 +13,7 @@ import (
 // reading is the information about a kustomization's input files, collected before
 // kustomize runs.
 type reading struct {
+	tree *gitref.Tree
 	// file is the kustomization file in the top directory.
 	file string
 	// sources are the objects in all resource files.
@@ -42,8 +43,8 @@ type reading struct {
 
 // survey reads the kustomization in dir and all files that it refers to. It refuses
 // duplicate keys, and remote files unless fetched is set.
-func survey(dir string, fetched bool) (*reading, error) {
-	r := &reading{seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
+func survey(tree *gitref.Tree, dir string, fetched bool) (*reading, error) {
+	r := &reading{tree: tree, seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
 	if remote(dir) {
 		r.file = mask.BareURL(dir)
 		r.keep(mask.AsSecret(mask.URLSecrets(dir)))
@@ -56,19 +57,19 @@ func survey(dir string, fetched bool) (*reading, error) {
 // directory reads the kustomization in a directory and returns the path of its file. It
 // skips a directory that was read before. kustomize itself reports loops.
 func (r *reading) directory(dir string, plugins bool) string {
-	file, err := kustomizationFile(dir)
+	file, err := kustomizationFile(r.tree, dir)
 	if err != nil {
 		r.failed(err)
 		return dir
 	}
-	resolved, err := filepath.EvalSymlinks(dir)
+	resolved, err := r.tree.Resolve(dir)
 	key := fmt.Sprint(plugins, resolved)
 	if err != nil || r.seen[key] {
 		r.failed(err)
 		return file
 	}
-	r.seen[key], r.texts[canonical(file)] = true, true
-	data, err := readInput(file)
+	r.seen[key], r.texts[canonical(r.tree, file)] = true, true
+	data, err := r.readInput(file)
 	r.failed(err)
 	r.hasCharts = r.hasCharts || mentionsCharts(data)
 	for _, d := range r.documents(file, data) {
@@ -83,8 +84,8 @@ func (r *reading) failed(err error) {
 	}
 }
 
-func kustomizationFile(dir string) (string, error) {
-	entries, err := os.ReadDir(dir)
+func kustomizationFile(tree *gitref.Tree, dir string) (string, error) {
+	entries, err := tree.ReadDir(dir)
 	if err != nil {
 		return "", err
 	}
@@ -105,14 +106,14 @@ func kustomizationFile(dir string) (string, error) {
 
 // readInput reads a regular file. A kustomization may name a device or a pipe, whose content
 // might never end.
-func readInput(path string) ([]byte, error) {
-	info, err := os.Stat(path)
+func (r *reading) readInput(path string) ([]byte, error) {
+	info, err := r.tree.Stat(path)
 	if err == nil && !info.Mode().IsRegular() {
 		err = notAFile(path)
 	}
 	if err != nil {
 		return nil, err
 	}
-	data, err := os.ReadFile(path)
+	data, err := r.tree.ReadFile(path)
 	return yamlio.Text(data), err
 }

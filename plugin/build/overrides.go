@@ -60,7 +60,10 @@ func (b Builder) overrideImages(c *content) (err error) {
 	if len(b.Overrides.Images) == 0 {
 		return nil
 	}
-	for i := range c.Objects {
+	for i, o := range c.Objects {
+		for _, text := range b.Overrides.Images.FindRemains(o.Body) {
+			c.Warnings = append(c.Warnings, object.Warning{Origin: o.Origin, Ref: new(o.Ref()), Text: text})
+		}
 		if err := b.overrideImagesOfObject(&c.Objects[i]); err != nil {
 			return err
 		}

@@ -64,5 +64,5 @@ func environment(lookup func(string) (string, bool), name string) (string, error
 			return value, nil
 		}
 	}
-	return "", fmt.Errorf("the environment variable %s is not set", name)
+	return "", markUnavailable(fmt.Errorf("the environment variable %s is not set", name), true)
 }

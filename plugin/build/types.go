@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -232,6 +233,8 @@ type Cluster interface {
 // It isn't safe to build two kustomizations concurrently, not even with two Builders,
 // because kustomize keeps its schema in a global variable.
 type Builder struct {
+	// Files has the input files. nil is the disk.
+	Files *gitref.Tree
 	// Stdin is the content for the path "-".
 	Stdin io.Reader
 	// Environment is the selected environment. If it is empty, templates of a helmfile
@@ -296,5 +299,5 @@ func (b Builder) providers() *secretsource.Providers {
 }
 
 func (b Builder) fetcher() chartsource.Fetcher {
-	return chartsource.Fetcher{Registry: b.Registry, Repositories: b.Repositories}
+	return chartsource.Fetcher{Files: b.Files, Registry: b.Registry, Repositories: b.Repositories}
 }

@@ -1,28 +1,24 @@
 package build
 
 import (
-	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 )
 
 // readWithin reads a file. If within is set, it refuses a file outside of that
 // directory, even if a link leads there.
-func readWithin(within, file string) ([]byte, error) {
+func (b Builder) readWithin(within, file string) ([]byte, error) {
 	if within == "" {
-		return os.ReadFile(file)
+		return b.Files.ReadFile(file)
 	}
-	below, err := filepath.Rel(within, file)
-	if err != nil || !filepath.IsLocal(below) {
+	isBelow := func(dir, path string) bool {
+		below, err := filepath.Rel(dir, path)
+		return err == nil && filepath.IsLocal(below)
+	}
+	if resolved, err := b.Files.Resolve(file); !isBelow(within, file) || err == nil && !isBelow(canonical(b.Files, within), resolved) {
 		return nil, fmt.Errorf("%s is outside the artifact", file)
 	}
-	root, err := os.OpenRoot(within)
-	if err != nil {
-		return nil, err
-	}
-	data, err := root.ReadFile(below)
-	return data, errors.Join(err, root.Close())
+	return b.Files.ReadFile(file)
 }
 
 // inside resolves file paths of a manifest. In an artifact, they are relative to the

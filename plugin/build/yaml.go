@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -47,14 +47,14 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	case strings.Contains(m.Path, "://"):
 		data, err := b.fetcher().Download(ctx, m.Path)
 		if err != nil {
-			return content{}, err
+			return content{}, markUnavailable(err, true)
 		}
 		if secretsource.SOPSFormat(yamlio.Text(data), m.Path) != "" {
 			return content{}, errors.New("it is encrypted with SOPS: downloaded files aren't decrypted with your keys")
 		}
 		return b.load(ctx, m, bytes.NewReader(data), mask.BareURL(m.Path))
 	}
-	info, err := os.Stat(m.Path)
+	info, err := b.Files.Stat(m.Path)
 	if err != nil {
 		return content{}, err
 	}
@@ -64,7 +64,7 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	if !info.IsDir() { // for -f, the caller has already read such a path into Inline
 		return content{}, notAFile(m.Path)
 	}
-	files, err := filesOf(m.Path, m.Recursive)
+	files, err := b.filesOf(m.Path, m.Recursive)
 	if err != nil {
 		return content{}, err
 	}
@@ -87,12 +87,11 @@ func (b Builder) loadFiles(ctx context.Context, m Manifest, files []string) (con
 }
 
 func (b Builder) loadFile(ctx context.Context, m Manifest, file string) (content, error) {
-	f, err := os.Open(file)
+	data, err := b.Files.ReadFile(file)
 	if err != nil {
 		return content{}, err
 	}
-	defer f.Close()
-	return b.load(ctx, m, f, file)
+	return b.load(ctx, m, bytes.NewReader(data), file)
 }
 
 // load reads a stream of documents. They may include kapp configuration.
@@ -123,8 +122,8 @@ func blank(data []byte) bool {
 
 // filesOf lists the files of a directory that may contain objects, sorted by path. It
 // follows links, but reads each directory only once, so that loops of links end.
-func filesOf(dir string, recursive bool) ([]string, error) {
-	l := lister{recursive: recursive, seen: map[string]bool{}}
+func (b Builder) filesOf(dir string, recursive bool) ([]string, error) {
+	l := lister{tree: b.Files, recursive: recursive, seen: map[string]bool{}}
 	if err := l.list(dir); err != nil {
 		return nil, err
 	}
@@ -132,6 +131,7 @@ func filesOf(dir string, recursive bool) ([]string, error) {
 }
 
 type lister struct {
+	tree      *gitref.Tree
 	recursive bool
 	// seen contains the real paths of the directories that were read.
 	seen  map[string]bool
@@ -140,12 +140,12 @@ type lister struct {
 }
 
 func (l *lister) list(dir string) error {
-	canonical, err := filepath.EvalSymlinks(dir)
+	canonical, err := l.tree.Resolve(dir)
 	if err != nil || l.seen[canonical] {
 		return err
 	}
 	l.seen[canonical] = true
-	entries, err := os.ReadDir(dir)
+	entries, err := l.tree.ReadDir(dir)
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (l *lister) entry(path string) error {
 	if !l.recursive && !hasObjectSuffix(path) {
 		return nil
 	}
-	info, err := os.Stat(path)
+	info, err := l.tree.Stat(path)
 	switch {
 	case err != nil && !hasObjectSuffix(path):
 		return nil // a dangling link to a file that would be skipped
@@ -173,11 +173,11 @@ func (l *lister) entry(path string) error {
 		return nil
 	case !info.Mode().IsRegular(): // reading a pipe would block
 		return notAFile(path)
-	case isOwnFile(path):
+	case l.isOwnFile(path):
 		return nil
 	case isKustomization(filepath.Base(path)):
 		return fmt.Errorf("%s is a kustomization: use type kustomize or -k for its directory", path)
-	case isChartFile(path):
+	case l.isChartFile(path):
 		return fmt.Errorf("%s is a Helm chart: list it in a tazuna.yaml with \"type: helm\"", filepath.Dir(path))
 	}
 	l.files = append(l.files, path)
@@ -198,28 +198,28 @@ func hasObjectSuffix(path string) bool {
 
 // isOwnFile reports whether the file is a tazuna.yaml, which may be in the same
 // directory as the objects.
-func isOwnFile(path string) bool {
+func (l *lister) isOwnFile(path string) bool {
 	if !slices.Contains([]string{"tazuna.yaml", "tazuna.yml"}, filepath.Base(path)) {
 		return false
 	}
-	data, err := os.ReadFile(path)
+	data, err := l.tree.ReadFile(path)
 	return err == nil && config.IsTazunaFile(data)
 }
 
 // isChartFile reports whether the file describes a Helm chart. An object with that file name has a
 // kind.
-func isChartFile(path string) bool {
+func (l *lister) isChartFile(path string) bool {
 	if filepath.Base(path) != "Chart.yaml" {
 		return false
 	}
 	var head struct{ Kind, Name string }
-	data, err := os.ReadFile(path)
+	data, err := l.tree.ReadFile(path)
 	return err == nil && yamlio.Unmarshal(data, path, &head) == nil && head.Kind == "" && head.Name != ""
 }
 
 // emptyReason describes where Build looked for objects.
-func emptyReason(m Manifest) string {
-	info, err := os.Stat(m.Path)
+func (b Builder) emptyReason(m Manifest) string {
+	info, err := b.Files.Stat(m.Path)
 	switch {
 	case m.Type == TypeKustomize:
 		return "the kustomization builds nothing"

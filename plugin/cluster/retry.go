@@ -187,6 +187,7 @@ func isTemporary(err error) bool {
 	for _, errno := range []syscall.Errno{
 		syscall.ECONNREFUSED, syscall.ECONNRESET, syscall.ECONNABORTED, syscall.EPIPE,
 		syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.ETIMEDOUT,
+		10061, 10054, 10053, 10058, 10065, 10051, 10060, 64, // the same on Windows, and ERROR_NETNAME_DELETED
 	} {
 		if errors.Is(err, errno) {
 			return true

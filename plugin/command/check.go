@@ -95,7 +95,7 @@ func (o *checkOptions) fixNames(env *cli.Env) error {
 	case len(o.source.Files) == 1:
 		path = o.source.Files[0]
 	}
-	is, err := input.IsTazunaFile(path)
+	is, err := (input.Source{}).IsTazunaFile(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		return err

@@ -199,7 +199,7 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 	if files, err := cmd.Flags().GetStringSlice("filename"); err == nil && len(files) > 0 {
 		path = files[0]
 	}
-	if is, err := input.IsTazunaFile(path); err != nil || !is {
+	if is, err := (input.Source{}).IsTazunaFile(path); err != nil || !is {
 		return nil
 	}
 	environment, _ := cmd.Flags().GetString("environment") // "" if the command has no such flag

@@ -83,7 +83,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	printRemarks(env, plan.Remarks{Warnings: planned.Plan.Warnings})
 	result, view := planned.Plan, viewOptions{showSecrets: o.show}
 	list := text.NewExplanationList(nil)
-	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, view.masker()) {
+	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, env.Masker(view.showSecrets)) {
 		list.Items = append(list.Items, e.Under(path))
 	}
 	if len(list.Items) == 0 {

@@ -53,7 +53,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	}
 	o.addFlags(cmd)
 	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
-	addEnvironmentsFlag(cmd, several, "against", "against-ref", "against-environment")
+	addEnvironmentsFlag(cmd, several, "against", "against-environment")
 	return cmd
 }
 
@@ -128,7 +128,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 	if err != nil {
 		return nil, err
 	}
-	return o.selected.narrow(env, o.view.report(result), selection)
+	return o.selected.narrow(env, o.view.report(env, result), selection)
 }
 
 // makePlan compares the files with the cluster or with other files.

@@ -50,7 +50,7 @@ func (d *display) showRun(ctx context.Context, r *run.Run, showPlan func(context
 }
 
 func (d *display) showPlan(ctx context.Context, p *plan.Plan) error {
-	report := d.view.report(p)
+	report := d.view.report(d.env, p)
 	if d.streamsEvents() {
 		return d.streamPlan(p, report)
 	}

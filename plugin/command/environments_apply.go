@@ -57,7 +57,7 @@ func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 	if k.streamsEvents() {
 		return k.display.showPlan(ctx, p)
 	}
-	if *k.report = k.view.report(p); k.view.brief(k.env) {
+	if *k.report = k.view.report(k.env, p); k.view.brief(k.env) {
 		k.noteDeletions(p)
 	}
 	return nil

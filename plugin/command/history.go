@@ -145,7 +145,7 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Se
 	if err != nil {
 		return err
 	}
-	r, err := o.selected.narrow(env, o.view.report(changes), selection)
+	r, err := o.selected.narrow(env, o.view.report(env, changes), selection)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/repository"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // schemaAddress is the URL of the schema of tazuna.yaml, for editors.
@@ -44,6 +44,7 @@ spec:
   # -e NAME selects the context, namespace and variables of an environment.
   # environments:
   #   staging: {context: staging-1, namespace: shop, vars: {size: small}}
+  #   production: {context: prod-1, namespace: shop, vars: {size: large}}
 
   # The manifests to install. Each has its own record in the cluster.
   manifests:`
@@ -92,8 +93,8 @@ func newInit(env *cli.Env) *cobra.Command {
 		Long: `Looks for kustomizations, charts and helmfiles below the file's directory, and lists them in
 the file. It leaves out bases, components and charts that others include.
 
-It builds each of them, as check does. A manifest that doesn't build, or that has an object
-of an earlier one, becomes a comment.`,
+If they look like parts of several environments, like bases or examples, or if one of them
+doesn't build, all of them become comments. You then choose among them.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
@@ -108,42 +109,38 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 		return fmt.Errorf("look for manifests in %s: %w", filepath.Dir(o.file), err)
 	}
 	head := fmt.Sprintf(skeleton, schemaAddress, minimumVersion(env.Version), projectOf(o.file))
-	if err := writeNewFile(o.file, head+listManifests(found, nil), o.force); err != nil {
+	doubt := repository.FindDoubt(found)
+	if err := writeNewFile(o.file, head+listManifests(found, doubt == ""), o.force); err != nil {
 		return err
 	}
-	failed, err := env.Loader().CheckEach(ctx, input.Source{Files: []string{o.file}})
-	if err == nil && len(failed) > 0 {
-		err = writeNewFile(o.file, head+listManifests(found, failed), true)
+	if doubt == "" && len(found) > 0 {
+		if failure := env.Loader().CheckTogether(ctx, input.Source{Files: []string{o.file}}); failure != nil {
+			doubt, err = failure.Error(), writeNewFile(o.file, head+listManifests(found, false), true)
+		}
 	}
-	if err != nil {
+	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err
 	}
 	for _, m := range found {
-		if err := failed[m.Name]; err != nil {
-			env.Warn(fmt.Sprintf("%s is only a comment: %v", m.Path, err))
-			continue
-		}
 		env.Note("manifest %s: %s %s", m.Name, m.Type, m.Path)
 	}
-	if overlays := repository.FindOverlays(found); overlays != nil {
-		env.Warn(fmt.Sprintf("%s look like environments, but apply installs all manifests of the file in one context. "+
-			"Declare them as environments instead: %s", wording.List(overlays, 3), manual.Environments))
+	if doubt != "" {
+		env.Warn(fmt.Sprintf("the manifests are only comments: %s\nChoose those that you need. For environments, see %s", doubt, manual.Environments))
 	}
 	fmt.Fprintf(env.Out, "created: %s\n", o.file)
 	return nil
 }
 
-// listManifests returns the value of spec.manifests. The failed ones are comments.
-func listManifests(found []repository.Manifest, failed map[string]error) string {
+// listManifests returns the value of spec.manifests.
+func listManifests(found []repository.Manifest, isSure bool) string {
 	if len(found) == 0 {
 		return examples
 	}
-	text := "\n"
+	text, prefix := "\n", "    "
+	if !isSure {
+		text, prefix = "\n    # Remove the # before the manifests that belong into one cluster.\n", "    # "
+	}
 	for _, m := range found {
-		prefix := "    "
-		if failed[m.Name] != nil {
-			prefix += "# "
-		}
 		text += fmt.Sprintf("%s- {name: %q, type: %s, path: %q}\n", prefix, m.Name, m.Type, m.Path)
 	}
 	return text

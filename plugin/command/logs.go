@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/logs"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -107,7 +106,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
 	}
 	reader := &logs.Reader{
-		Selection: o.selection, Client: set.Client, Clock: env.Clock, Masker: mask.Default(),
+		Selection: o.selection, Client: set.Client, Clock: env.Clock, Masker: env.Masker(false),
 		Entries: func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
 		Print:   o.printer(env, printers.NewPalette(colors)),
 		Note:    func(text string) { env.Note("%s", text) }, Warn: env.Warn,

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -52,7 +53,7 @@ func planFlagsOf(cmd *cobra.Command) map[string][]string {
 func maskURLs(values []string) []string {
 	masked := make([]string, len(values))
 	for i, value := range values {
-		masked[i] = mask.URL(value)
+		masked[i] = filepath.ToSlash(mask.URL(value)) // another system may apply the plan
 	}
 	return masked
 }

@@ -53,7 +53,7 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 		return err
 	}
 	o.Out, o.Context = out, -1
-	return wait(text.Report(d.view.report(p), o))
+	return wait(text.Report(d.view.report(d.env, p), o))
 }
 
 // choose lets the user switch objects on and off. It returns the objects that are off, or nil if
@@ -64,7 +64,7 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 		slices.DeleteFunc(slices.Clone(p.Objects), func(o *plan.Object) bool { return o.Op == plan.OpNone }),
 		slices.DeleteFunc(slices.Clone(p.Omitted), func(o *plan.Object) bool { return !d.except[o.Ref] }))
 	var choices []review.Choice
-	for i, report := range d.view.report(&offered).Objects {
+	for i, report := range d.view.report(d.env, &offered).Objects {
 		choices = append(choices, review.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})
 	}
 	o, err := d.view.options(d.env)

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -92,20 +91,12 @@ func (o *viewOptions) validate() error {
 	return nil
 }
 
-// masker returns the masker for the values of Secrets. A plan adds the mask rules of
-// its files itself.
-func (o *viewOptions) masker() mask.Masker {
-	m := mask.Default()
-	m.Show = o.showSecrets
-	return m
-}
-
 // report returns the masked report for the selected view.
-func (o *viewOptions) report(p *plan.Plan) *report.Plan {
+func (o *viewOptions) report(env *cli.Env, p *plan.Plan) *report.Plan {
 	if o.view == viewServer {
-		return report.NewFull(p, o.masker())
+		return report.NewFull(p, env.Masker(o.showSecrets))
 	}
-	return report.New(p, o.masker())
+	return report.New(p, env.Masker(o.showSecrets))
 }
 
 // print prints the plan to stdout and its warnings to stderr. If the reader closes the

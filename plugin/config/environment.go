@@ -51,10 +51,11 @@ func (l *loader) previewEnvironments(data []byte, path string) []Environment {
 		lookUp = l.lookUp
 	}
 	base := plainTemplate().Funcs(stateFunctions(lookUp, func(string, string) {}))
-	text, _ := d.Reader.expand([]byte(withoutVars(string(yamlio.Text(data)), base)), base, variables{Environment: l.options.Environment})
+	text, _ := d.Reader.expand(data, base, variables{Environment: l.options.Environment}, dropVars)
 	if n := d.Lookup(d.document([]byte(text), ""), "spec", "environments"); n != nil {
 		return d.environments(n, "")
 	}
+	l.previewFaults = d.Faults
 	return nil
 }
 

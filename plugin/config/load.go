@@ -2,7 +2,6 @@ package config
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -29,6 +28,9 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 	l, err := load(data, path, o)
 	if err != nil {
 		return nil, l.file.SuggestEnvironment(err)
+	}
+	for i := range l.file.Tazuna.Spec.Providers {
+		l.file.Tazuna.Spec.Providers[i].Files = o.Files
 	}
 	yamlio.SortFindings(l.warnings)
 	l.file.Warnings = l.warnings
@@ -57,15 +59,12 @@ func load(data []byte, path string, o LoadOptions) (*loader, error) {
 func (o LoadOptions) withDefaults() LoadOptions {
 	if o.ReadFile == nil {
 		o.ReadFile = func(path string) ([]byte, error) {
-			data, err := os.ReadFile(path)
+			data, err := o.Files.ReadFile(path)
 			return yamlio.Text(data), err
 		}
 	}
 	if o.Exists == nil {
-		o.Exists = func(path string) bool {
-			_, err := os.Stat(path)
-			return err == nil
-		}
+		o.Exists = o.Files.Exists
 	}
 	return o
 }
@@ -82,6 +81,8 @@ type loader struct {
 	// declared are the environments, and vars the variables of the selected one.
 	declared []Environment
 	vars     map[string]any
+	// previewFaults are the mistakes that keep the environments from being read.
+	previewFaults []yamlio.Finding
 }
 
 // document reads one file. within is the including file, or nil for the root.
@@ -111,18 +112,24 @@ type document struct {
 func (d *document) expand(data []byte) *yamlio.Node {
 	inserted := map[string]string{}
 	functions := stateFunctions(d.loader.lookUp, func(address, text string) { inserted[text] = address })
-	text, ok := d.Reader.expand(data, plainTemplate().Funcs(functions), d.loader.variables())
+	uses := &varUses{places: map[string]varUse{}}
+	functions[observeFunction] = uses.observe
+	text, ok := d.Reader.expand(data, plainTemplate().Funcs(functions), d.loader.variables(), uses.instrument, allowMissingVars)
 	if d.loader.options.Environment == "" && environmentUse.Match(data) {
 		d.loader.file.lacksEnvironment = true
 	}
-	if !ok {
+	if !ok && d.within == nil && len(d.loader.previewFaults) > 0 {
+		d.Faults = d.loader.previewFaults[:1]
+	} else if !ok {
 		last := &d.Faults[len(d.Faults)-1]
 		last.Text = d.loader.explainMissingVar(last.Text)
 	}
 	if !ok || !d.checkInserted(text, inserted) {
 		return nil
 	}
-	return d.Reader.document([]byte(text), "a Tazuna document with a spec")
+	root := d.Reader.document([]byte(text), "a Tazuna document with a spec")
+	d.checkVarUses(uses.seen, text, root)
+	return root
 }
 
 func (l *loader) variables() variables {
@@ -130,8 +137,8 @@ func (l *loader) variables() variables {
 }
 
 // expand executes the text as a template. ok is false if there is a finding.
-func (r Reader) expand(data []byte, base *template.Template, variables any) (text string, ok bool) {
-	text, lines, err := expand(string(yamlio.Text(data)), base, variables)
+func (r Reader) expand(data []byte, base *template.Template, variables any, rewrites ...rewrite) (text string, ok bool) {
+	text, lines, err := expand(string(yamlio.Text(data)), base, variables, rewrites...)
 	if err != nil {
 		line, text := templateError(err)
 		r.FoundAt(line, "", "%s", text)

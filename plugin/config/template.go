@@ -21,10 +21,13 @@ type variables struct {
 // executed. NUL isn't allowed in YAML, so it can't be part of the text.
 const lineMark = "\x00"
 
+// rewrite changes a template before it is executed. text is its source.
+type rewrite func(root *parse.ListNode, text string)
+
 // expand executes the text as a Go template. base provides the functions and options.
 // lines maps each line of the result to the line of the template. It is nil if the text
 // contains no template. The error names a line of the text.
-func expand(text string, base *template.Template, data any) (expanded string, lines []int, err error) {
+func expand(text string, base *template.Template, data any, rewrites ...rewrite) (expanded string, lines []int, err error) {
 	if !strings.Contains(text, "{{") {
 		return text, nil, nil
 	}
@@ -38,6 +41,9 @@ func expand(text string, base *template.Template, data any) (expanded string, li
 	for _, each := range t.Templates() {
 		if each.Tree != nil {
 			markLines(each.Root, text)
+			for _, change := range rewrites {
+				change(each.Root, text)
+			}
 		}
 	}
 	var out strings.Builder
@@ -48,36 +54,47 @@ func expand(text string, base *template.Template, data any) (expanded string, li
 	return expanded, lines, nil
 }
 
-// plainTemplate returns a template with only Go's built-in functions. Unknown names are
+// plainTemplate returns a template with the functions for variables. Unknown names are
 // errors.
-func plainTemplate() *template.Template { return template.New("").Option("missingkey=error") }
+func plainTemplate() *template.Template {
+	return template.New("").Option("missingkey=error").Funcs(varFunctions())
+}
 
 // markLines adds the line number in front of each line of the template's text.
-func markLines(n parse.Node, text string) {
-	switch n := n.(type) {
-	case *parse.ListNode:
-		if n == nil {
-			return
+func markLines(root *parse.ListNode, text string) {
+	visitNodes(root, func(n *parse.Node) {
+		if plain, ok := (*n).(*parse.TextNode); ok {
+			plain.Text = []byte(markText(string(plain.Text), findLine(text, plain)))
 		}
-		for _, child := range n.Nodes {
-			markLines(child, text)
+	})
+}
+
+func findLine(text string, n parse.Node) int { return 1 + strings.Count(text[:n.Position()], "\n") }
+
+// visitNodes visits the nodes of a template, also inside conditions and loops. visit may replace them.
+func visitNodes(list *parse.ListNode, visit func(*parse.Node)) {
+	if list == nil {
+		return
+	}
+	for i := range list.Nodes {
+		visit(&list.Nodes[i])
+		if b := asBranch(list.Nodes[i]); b != nil {
+			visitNodes(b.List, visit)
+			visitNodes(b.ElseList, visit)
 		}
-	case *parse.TextNode:
-		n.Text = []byte(markText(string(n.Text), 1+strings.Count(text[:n.Pos], "\n")))
-	case *parse.IfNode:
-		markBranch(&n.BranchNode, text)
-	case *parse.RangeNode:
-		markBranch(&n.BranchNode, text)
-	case *parse.WithNode:
-		markBranch(&n.BranchNode, text)
 	}
 }
 
-func markBranch(b *parse.BranchNode, text string) {
-	markLines(b.List, text)
-	if b.ElseList != nil {
-		markLines(b.ElseList, text)
+func asBranch(n parse.Node) *parse.BranchNode {
+	switch n := n.(type) {
+	case *parse.IfNode:
+		return &n.BranchNode
+	case *parse.RangeNode:
+		return &n.BranchNode
+	case *parse.WithNode:
+		return &n.BranchNode
 	}
+	return nil
 }
 
 func markText(text string, line int) string {

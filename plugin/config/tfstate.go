@@ -3,6 +3,7 @@ package config
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"text/template"
@@ -20,15 +21,15 @@ const stateTime = 2 * time.Minute
 // inserts as it is.
 func stateFunctions(lookUp func(name, address string) (any, error), inserted func(address, text string)) template.FuncMap {
 	return template.FuncMap{
-		"tfstate": func(name, address string) (string, error) {
-			value, err := lookUp(name, address)
+		"tfstate": func(name, address any) (string, error) {
+			value, err := lookUp(fmt.Sprint(name), fmt.Sprint(address))
 			if text, ok := value.(string); ok {
-				inserted(address, text)
+				inserted(fmt.Sprint(address), text)
 			}
 			return tfstate.Text(value), err
 		},
-		"tfstateJSON": func(name, address string) (string, error) {
-			value, err := lookUp(name, address)
+		"tfstateJSON": func(name, address any) (string, error) {
+			value, err := lookUp(fmt.Sprint(name), fmt.Sprint(address))
 			return tfstate.JSON(value), err
 		},
 	}
@@ -49,9 +50,9 @@ func (l *loader) readStates(data []byte, path string) {
 	}
 	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
 	empty := stateFunctions(noLookUp, func(string, string) {})
-	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), l.variables())
+	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), l.variables(), allowMissingVars)
 	if states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates"); states != nil {
-		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(states, "")}
+		l.file.States = &tfstate.States{Files: l.options.Files, Run: l.options.Run, Sources: d.states(states, "")}
 	} // the second pass reports all mistakes
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -179,8 +180,10 @@ const DefaultProvider = "default-op"
 
 // Provider is a named source of secret values.
 type Provider struct {
-	Name string
-	Type ProviderType
+	// Files has the file of Path.
+	Files *gitref.Tree
+	Name  string
+	Type  ProviderType
 	// Path is the path of an envfile, joined with the directory of its tazuna.yaml.
 	Path string
 	// State is the name of a Terraform state in States.
@@ -190,6 +193,8 @@ type Provider struct {
 
 // LoadOptions are the options of Load.
 type LoadOptions struct {
+	// Files has the input files. nil is the disk.
+	Files *gitref.Tree
 	// Version is the version of the running tool. If it is empty or not a semantic
 	// version ("dev"), minimumSupportedTazunaVersion isn't enforced.
 	Version string
@@ -203,9 +208,9 @@ type LoadOptions struct {
 	Types []Type
 	// Run runs the program that reads a Terraform state from S3. It may be nil.
 	Run func(ctx context.Context, name string, args ...string) ([]byte, error)
-	// ReadFile reads a file. The default is os.ReadFile.
+	// ReadFile reads a file. The default reads Files.
 	ReadFile func(path string) ([]byte, error)
 	// Exists reports whether a path exists. It is used to recognise paths in included
-	// files that are relative to the including file. The default checks the disk.
+	// files that are relative to the including file. The default checks Files.
 	Exists func(path string) bool
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/template"
 	"text/template/parse"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -44,18 +43,20 @@ func (r Reader) varValue(n *yamlio.Node, at string) any {
 		r.Entries(n, at, func(key, value *yamlio.Node, at string) { fields[key.Value] = r.varValue(value, at) })
 		return fields
 	case yamlio.SequenceNode:
-		var items []any
+		items := []any{}
 		r.List(n, at, func(value *yamlio.Node, at string) { items = append(items, r.varValue(value, at)) })
 		return items
 	default:
 	}
 	switch number, err := strconv.Atoi(n.Value); {
 	case yamlio.IsNull(n):
-		return ""
+		return literal("")
 	case n.ShortTag() == "!!bool":
 		return strings.EqualFold(n.Value, "true")
 	case n.ShortTag() == "!!int" && err == nil && strconv.Itoa(number) == n.Value:
 		return number
+	case isTyped(n):
+		return literal(n.Value)
 	}
 	return n.Value
 }
@@ -75,50 +76,21 @@ func (l *loader) explainMissingVar(message string) string {
 	return fmt.Sprintf("environment %s has no variable %s%s", asked, m[1], wording.DidYouMean(m[1], slices.Sorted(maps.Keys(l.vars))))
 }
 
-// withoutVars returns a template without the parts that depend on .Vars. The variables are in the
-// same file, so it must be readable without them.
-func withoutVars(text string, base *template.Template) string {
+// dropVars removes the parts of a template that depend on .Vars. The variables are in the same file, so it
+// must be readable without them.
+func dropVars(root *parse.ListNode, text string) {
 	if !strings.Contains(text, ".Vars") {
-		return text
-	}
-	t, err := base.New("file").Parse(text)
-	if err != nil {
-		return text
-	}
-	dropVars(t.Root)
-	return t.Root.String()
-}
-
-// dropVars replaces actions with a word, and removes conditions and loops.
-func dropVars(list *parse.ListNode) {
-	if list == nil {
 		return
 	}
-	for i, n := range list.Nodes {
-		var branch *parse.BranchNode
-		switch n := n.(type) {
-		case *parse.IfNode:
-			branch = &n.BranchNode
-		case *parse.RangeNode:
-			branch = &n.BranchNode
-		case *parse.WithNode:
-			branch = &n.BranchNode
-		case *parse.TemplateNode:
-			list.Nodes[i] = textNode("")
-		case *parse.ActionNode:
-			if len(n.Pipe.Decl) > 0 {
-				list.Nodes[i] = textNode("")
-			} else if varsUse.MatchString(n.String()) {
-				list.Nodes[i] = textNode("x")
-			}
+	visitNodes(root, func(n *parse.Node) {
+		action, isAction := (*n).(*parse.ActionNode)
+		switch branch := asBranch(*n); {
+		case (*n).Type() == parse.NodeTemplate, isAction && len(action.Pipe.Decl) > 0, branch != nil && varsUse.MatchString(branch.Pipe.String()):
+			*n = textNode("")
+		case isAction && varsUse.MatchString(action.String()):
+			*n = textNode("x")
 		}
-		if branch != nil && varsUse.MatchString(branch.Pipe.String()) {
-			list.Nodes[i] = textNode("")
-		} else if branch != nil {
-			dropVars(branch.List)
-			dropVars(branch.ElseList)
-		}
-	}
+	})
 }
 
 func textNode(text string) parse.Node {

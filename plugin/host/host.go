@@ -21,8 +21,10 @@ type Host struct {
 	// Notify receives messages for the user.
 	Notify func(Notice)
 	// Hide receives secret values before any message about their objects; may be nil.
-	Hide  func(*mask.Secrets)
-	Clock clock.WithTicker
+	Hide func(*mask.Secrets)
+	// Masker returns the masker of the run, with these values. show turns it off.
+	Masker func(show bool) mask.Masker
+	Clock  clock.WithTicker
 	// Version is the version of this program. Program is its name on the command line, for commands
 	// in messages.
 	Version, Program string

@@ -192,7 +192,7 @@ const unnamedContext = "(none)"
 func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	h.repositories = cmp.Or(h.repositories, &chartsource.Repositories{})
 	b := build.Builder{
-		Stdin: &standardInput{host: h}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: h.LookupEnv,
+		Files: l.Source.revision, Stdin: &standardInput{host: h}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: h.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.Source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.Source.HelmfileProgram,
 		Repositories:  h.repositories,
 		FindGenerated: l.Source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -35,7 +37,7 @@ func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, base.close()) }()
+	defer func() { err = errors.Join(err, base.revision.Close()) }()
 
 	// A pull request often has no keys. Files of --against are the user's own.
 	o := BuildOptions{isComparison: true, allowsUnread: b.Ref != "" || b.Environment != ""}
@@ -48,14 +50,18 @@ func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.
 	}
 	baseHost := desiredHost
 	baseHost.Notify = func(n host.Notice) {
-		if n.Text = base.shortenPaths(n.Text); !slices.Contains(seen, n) {
+		if n.Text = base.revision.RestorePaths(n.Text); !slices.Contains(seen, n) {
 			h.Notify(host.Notice{Severity: n.Severity, Text: base.name + ": " + n.Text})
 		}
 	}
 	old, err := baseHost.buildBaseline(ctx, base, l, o)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %s", base.name, base.shortenPaths(err.Error()))
+	if err = base.checkRevision(ctx, old, err); err != nil {
+		return nil, fmt.Errorf("%s: %s", base.name, base.revision.RestorePaths(err.Error()))
 	}
+	if b.Ref != "" && b.Environment == "" {
+		compareEnvironments(&desired, &old, s.Environment)
+	}
+	placeNamesakes(desired.objects, old.objects)
 	p := base.compare(desired, old)
 	if b.Environment != "" { // no run changes one environment into another
 		return p, nil
@@ -77,6 +83,9 @@ type side struct {
 	// isTazunaFile is false for plain objects.
 	isTazunaFile bool
 	hasCharts    bool
+	// lacksUnselected is set if a manifest outside the selection doesn't build.
+	lacksUnselected bool
+	environments    []config.Environment
 }
 
 func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side, error) {
@@ -94,7 +103,7 @@ func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side
 	}
 	out := side{rules: built.Rules, secrets: build.SecretsOf(results), manifests: map[object.Ref]string{}, isTazunaFile: l.File != nil}
 	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
-	out.warnings = ListUnusedValues(results)
+	out.warnings, out.lacksUnselected, out.environments = ListUnusedValues(results), len(built.Failed) > 0, cmp.Or(l.File, &config.File{}).Declared
 	for _, r := range results {
 		out.objects, out.secretFiles = append(out.objects, r.Objects...), append(out.secretFiles, r.SecretFiles...)
 		out.hasCharts = out.hasCharts || r.HasCharts
@@ -150,6 +159,40 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 	// If one side masks a value, the other side masks it too.
 	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
-	out.Notes, out.Warnings = append(notes, note...), append(desired.warnings, check.Names(desired.objects)...)
+	out.Notes, out.Warnings = append(notes, note...), slices.Concat(b.warnings, desired.warnings, check.Names(desired.objects))
 	return out
+}
+
+// compareEnvironments adds an object to both sides for each environment that gets another target. As an object,
+// the change counts in every view and in the exit code.
+func compareEnvironments(desired, old *side, selected string) {
+	describe := func(e config.Environment) object.Object {
+		return object.Object{Origin: object.Origin{File: DefaultFile}, Body: map[string]any{
+			"apiVersion": plan.APIVersion, "kind": "Environment", "metadata": map[string]any{"name": e.Name},
+			"context": e.Context, "namespace": e.Namespace, "cluster": e.Cluster,
+		}}
+	}
+	for _, e := range desired.environments {
+		i := slices.Index(config.Names(old.environments), e.Name)
+		if i >= 0 && e.Name == cmp.Or(selected, e.Name) && !object.Equal(describe(e).Body, describe(old.environments[i]).Body) {
+			desired.objects, old.objects = append(desired.objects, describe(e)), append(old.objects, describe(old.environments[i]))
+		}
+	}
+}
+
+// placeNamesakes gives objects of an unknown kind their default namespaces, if a side has several of one name.
+func placeNamesakes(sides ...[]object.Object) {
+	isRepeated := map[object.Ref]bool{}
+	for _, objects := range sides {
+		homes := map[object.Ref]string{}
+		for _, o := range objects {
+			home, isSeen := homes[o.Ref()]
+			isRepeated[o.Ref()], homes[o.Ref()] = isRepeated[o.Ref()] || isSeen && home != o.Home, o.Home
+		}
+	}
+	for _, o := range slices.Concat(sides...) {
+		if isRepeated[o.Ref()] && o.ScopeUnknown {
+			o.Unstructured().SetNamespace(o.Home)
+		}
+	}
 }

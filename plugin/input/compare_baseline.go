@@ -1,12 +1,11 @@
 package input
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,6 +14,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Baseline describes how the old side of a comparison differs from the source. Its fields combine.
@@ -50,8 +51,10 @@ type baseline struct {
 	// isEmpty is set if the revision has none of the files, or lacks the environment.
 	isEmpty bool
 	// revision is nil for the work tree.
-	revision *gitref.Copy
-	notes    []string
+	revision        *gitref.Tree
+	notes, warnings []string
+	// shared are the files of --values that git doesn't track.
+	shared []string
 }
 
 // open derives the source of a baseline from the desired one.
@@ -81,8 +84,8 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 		names = append(names, "environment "+b.Environment)
 	}
 	if b.Ref != "" {
-		if err := out.useRevision(ctx, b.Ref); err != nil {
-			return nil, errors.Join(fmt.Errorf("--against-ref: %w", err), out.close())
+		if err := out.useRevision(ctx, b.Ref, desired.File != nil && !out.hasFiles); err != nil {
+			return nil, errors.Join(fmt.Errorf("--against-ref: %w", err), out.revision.Close())
 		}
 		names = append(names, fmt.Sprintf("%s (%s)", b.Ref, out.revision.Commit))
 	}
@@ -94,15 +97,8 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 	return out, nil
 }
 
-func (b *baseline) close() error {
-	if b.revision == nil {
-		return nil
-	}
-	return b.revision.Remove()
-}
-
-// useRevision replaces the paths of the source with those in a copy of a git revision.
-func (b *baseline) useRevision(ctx context.Context, ref string) (err error) {
+// useRevision makes the source read a git revision.
+func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile bool) (err error) {
 	s := &b.source
 	paths := s.Files
 	if s.Kustomize != "" {
@@ -111,27 +107,70 @@ func (b *baseline) useRevision(ctx context.Context, ref string) (err error) {
 	if at := slices.IndexFunc(paths, func(path string) bool { return IsStream(path) || strings.Contains(path, "://") }); at >= 0 {
 		return fmt.Errorf("wanted files of a git repository, found %s", mask.BareURL(streamName(paths[at])))
 	}
-	dir := paths[0]
-	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		dir = filepath.Dir(dir)
-	}
-	if b.revision, err = gitref.New(ctx, dir, ref); err != nil {
+	if b.revision, err = gitref.Open(ctx, paths[0], ref); err != nil {
 		return err
 	}
-	var found []string
-	for _, path := range paths {
-		if _, isInside := b.revision.Locate(path); !isInside {
-			return fmt.Errorf("%s is outside of the git repository %s", path, b.revision.Root)
+	s.revision, s.AllowEmpty = b.revision, true
+	if s.hasNewFile = isTazunaFile && s.isNew(paths[0]); s.hasNewFile {
+		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
+	} else if paths = slices.DeleteFunc(slices.Clone(paths), b.noteIfNew); s.Kustomize == "" {
+		s.Files = paths
+	}
+	b.isEmpty = len(paths) == 0
+	s.Overrides.Values = slices.DeleteFunc(slices.Clone(s.Overrides.Values), func(path string) bool {
+		if !IsStream(path) && s.isNew(path) && !b.revision.IsTracked(path) { // the pipeline has generated it
+			b.shared = append(b.shared, path)
+			return false
 		}
-		found = append(found, b.findInRevision(path)...)
+		return !IsStream(path) && b.noteIfNew(path)
+	})
+	return nil
+}
+
+// isNew reports whether the disk has a path that the revision lacks.
+func (s Source) isNew(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil && !s.revision.Exists(path)
+}
+
+func (s Source) readOldOrNew(path string) ([]byte, error) {
+	if s.isNew(path) {
+		return os.ReadFile(path)
 	}
-	b.isEmpty, s.AllowEmpty = len(found) == 0, true
-	if s.Kustomize != "" && !b.isEmpty {
-		s.Kustomize = found[0]
-	} else {
-		s.Files = found
+	return s.revision.ReadFile(path)
+}
+
+func (b *baseline) noteIfNew(path string) (isNew bool) {
+	if isNew = b.source.isNew(path); isNew {
+		b.notes = append(b.notes, fmt.Sprintf("%s is new: commit %s doesn't have it", path, b.revision.Commit))
 	}
-	s.Overrides.Values = b.findValuesFiles(ctx)
+	return isNew
+}
+
+// maxSharedNames limits the files in a note.
+const maxSharedNames = 10
+
+// checkRevision returns the error that ends a comparison. A mistake in the files of a revision is only a
+// warning, because the branch may repair it.
+func (b *baseline) checkRevision(ctx context.Context, old side, failure error) error {
+	if b.revision == nil {
+		return failure
+	}
+	if err := cmp.Or(ctx.Err(), b.revision.Err()); err != nil && !old.lacksUnselected {
+		return err
+	}
+	for _, path := range b.revision.ListShared() {
+		if _, err := os.Stat(path); err == nil { // otherwise it was a download
+			b.shared = append(b.shared, b.nameFile(path))
+		}
+	}
+	if len(b.shared) > 0 {
+		b.notes = append(b.notes, "the same on both sides, because git doesn't track them: "+wording.List(b.shared, maxSharedNames))
+	}
+	if failure == nil || build.IsUnavailable(failure) || strings.Contains(failure.Error(), tfstate.ReadFailure) {
+		return failure
+	}
+	b.warnings = append(b.warnings, fmt.Sprintf("%s doesn't build, so all objects are shown as new: %v", b.name, failure))
 	return nil
 }
 
@@ -140,47 +179,11 @@ func (b *baseline) lacksEnvironment() bool {
 	if b.revision == nil || b.source.Environment == "" || len(b.source.Files) != 1 {
 		return false
 	}
-	data, err := os.ReadFile(b.source.Files[0])
+	data, err := b.revision.ReadFile(b.source.Files[0])
 	if err != nil || !config.IsTazunaFile(data) { // Load reports an error
 		return false
 	}
-	names := config.Names(config.Environments(data))
-	return len(names) > 0 && !slices.Contains(names, b.source.Environment)
-}
-
-// findInRevision returns the copy of a path, or nothing if the revision doesn't have it.
-func (b *baseline) findInRevision(path string) []string {
-	copied, _ := b.revision.Locate(path)
-	if _, err := os.Stat(copied); errors.Is(err, fs.ErrNotExist) {
-		b.notes = append(b.notes, fmt.Sprintf("%s is new: commit %s doesn't have it", path, b.revision.Commit))
-		return nil
-	}
-	return []string{copied}
-}
-
-// findValuesFiles returns the files of --values for the revision. A file that git doesn't track, such
-// as one that the pipeline has generated, is the same on both sides.
-func (b *baseline) findValuesFiles(ctx context.Context) (found []string) {
-	for _, path := range b.source.Overrides.Values {
-		if _, isInside := b.revision.Locate(path); isInside && b.revision.IsTracked(ctx, path) {
-			found = append(found, b.findInRevision(path)...)
-		} else {
-			found = append(found, path)
-		}
-	}
-	return found
-}
-
-// shortenPaths replaces the paths of the copy in a text with those of the work tree.
-func (b *baseline) shortenPaths(text string) string {
-	if b.revision == nil {
-		return text
-	}
-	const separator = string(filepath.Separator)
-	if here, isInside := b.revision.Locate("."); isInside {
-		text = strings.ReplaceAll(text, here+separator, "")
-	}
-	return strings.ReplaceAll(text, b.revision.Dir, b.revision.Root)
+	return !config.Accepts(data, b.source.Environment)
 }
 
 // buildBaseline builds the old side. It may lack manifests and tags that the desired side selects.

@@ -54,7 +54,7 @@ func (b *baseline) compareSecretFiles(desired, old []build.SecretFile) (desiredF
 
 // nameFile returns the same name for a file in the work tree and in the revision.
 func (b *baseline) nameFile(path string) string {
-	path = b.shortenPaths(path)
+	path = b.revision.RestorePaths(path)
 	wd, err := os.Getwd()
 	if err == nil {
 		wd, err = filepath.EvalSymlinks(wd)

@@ -90,7 +90,7 @@ func (s Source) Environments() ([]config.Environment, error) {
 	case len(s.Files) > 0 || s.Kustomize != "":
 		return nil, nil
 	}
-	if is, err := IsTazunaFile(path); !is {
+	if is, err := s.IsTazunaFile(path); !is {
 		return nil, err
 	}
 	data, err := os.ReadFile(path)

@@ -1,12 +1,14 @@
 package input
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -36,14 +38,11 @@ func (h *Loader) Print(ctx context.Context, s Source, showSecrets bool) ([]map[s
 	if err != nil {
 		return nil, err
 	}
-	secrets := build.SecretsOf(results)
+	masker := h.Masker(showSecrets)
 	var out []map[string]any
 	for _, r := range results {
 		for _, o := range r.Objects {
-			masker := mask.Default()
-			masker.Secrets = secrets
-			masker.Rules, masker.Show = append(masker.Rules, rules.MaskRulesFor(&built.Rules, o.Body)...), showSecrets
-			out = append(out, masker.One(o.Body))
+			out = append(out, masker.WithRules(rules.MaskRulesFor(&built.Rules, o.Body)).One(o.Body))
 		}
 	}
 	return out, nil
@@ -69,4 +68,28 @@ func (h *Loader) FinishOffline(ctx context.Context, results []build.Result, name
 		}
 	}
 	return results, nil
+}
+
+// CheckTogether builds the manifests without a cluster. It refuses two manifests with an object of one name, even in
+// two namespaces, since they are probably variants of each other.
+func (h *Loader) CheckTogether(ctx context.Context, s Source) error {
+	l, err := h.Load(s)
+	if err != nil {
+		return err
+	}
+	built, err := h.Build(ctx, l, BuildOptions{Unresolved: true})
+	if err != nil {
+		return err
+	}
+	owners := map[object.Ref]string{}
+	for _, r := range built.Results {
+		for _, o := range r.Objects {
+			ref := object.Ref{Kind: o.Ref().Kind, Name: o.Name()}
+			if owners[ref] = cmp.Or(owners[ref], r.Manifest); owners[ref] != r.Manifest && !o.IfMissing {
+				return fmt.Errorf("the manifests %s and %s both have %s", owners[ref], r.Manifest, ref)
+			}
+		}
+	}
+	_, err = h.FinishOffline(ctx, built.Results, "default")
+	return err
 }

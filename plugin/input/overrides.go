@@ -3,7 +3,6 @@ package input
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -25,7 +24,7 @@ func (h *Loader) loadOverrides(l *Loaded) (err error) {
 		if strings.Contains(path, "://") {
 			return nil, fmt.Errorf("wanted a file, found the URL %s: download it first", mask.BareURL(path))
 		}
-		return os.ReadFile(path)
+		return l.Source.readOldOrNew(path)
 	})
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -78,6 +79,10 @@ type Source struct {
 
 	// isBaseline marks the old side of a comparison.
 	isBaseline bool
+	// revision has the files of that side. nil is the disk.
+	revision *gitref.Tree
+	// hasNewFile is set if the tazuna.yaml is read from the disk, because the revision lacks it.
+	hasNewFile bool
 }
 
 // Generated is a manifest with objects that the caller has generated.
@@ -131,6 +136,8 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 	switch {
 	case s.Generated != nil:
 		return s.loadGenerated(), nil
+	case s.hasNewFile:
+		return h.loadTazunaFile(s, s.Files[0])
 	case len(s.Files) > 0 && s.Kustomize != "":
 		return nil, errors.New("-f and -k can't be used together")
 	case s.Kustomize != "":
@@ -142,7 +149,7 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 		return h.loadTazunaFile(s, DefaultFile)
 	}
 	if len(s.Files) == 1 && !IsStream(s.Files[0]) {
-		is, err := IsTazunaFile(s.Files[0])
+		is, err := s.IsTazunaFile(s.Files[0])
 		if err != nil {
 			return nil, err
 		}
@@ -168,18 +175,18 @@ func (s Source) loadGenerated() *Loaded {
 
 // IsTazunaFile reports whether a file is a tazuna.yaml. A directory never is, even if it contains
 // one.
-func IsTazunaFile(path string) (bool, error) {
+func (s Source) IsTazunaFile(path string) (bool, error) {
 	if strings.Contains(path, "://") {
 		return false, nil
 	}
-	info, err := os.Stat(path)
+	info, err := s.revision.Stat(path)
 	if err != nil {
 		return false, fmt.Errorf("read -f %s: %w", path, cmp.Or(errors.Unwrap(err), err)) // without the second copy of the path
 	}
 	if info.IsDir() {
 		return false, nil
 	}
-	data, err := os.ReadFile(path)
+	data, err := s.revision.ReadFile(path)
 	if err != nil {
 		return false, fmt.Errorf("read -f %s: %w", path, err)
 	}
@@ -205,14 +212,19 @@ func (h *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 	for _, m := range file.Tazuna.Spec.Manifests {
 		b := build.FromConfig(m)
 		b.AllowEmpty = s.AllowEmpty
-		l.Manifests = append(l.Manifests, b)
+		if !s.hasNewFile || !s.isNew(b.Path) {
+			l.Manifests = append(l.Manifests, b)
+		}
 	}
 	return l, nil
 }
 
 // LoadOptions returns the options for reading the tazuna.yaml of a source.
 func (h *Loader) LoadOptions(s Source) config.LoadOptions {
-	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+	options := config.LoadOptions{Files: s.revision, Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+	if s.hasNewFile {
+		options.ReadFile = s.readOldOrNew
+	}
 	if !s.Offline {
 		options.Run = secretsource.RunCommand
 	}

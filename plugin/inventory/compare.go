@@ -119,7 +119,7 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 		return err
 	}
 	out.Notes = current.Notes
-	for i, shown := range report.New(current.Plan, mask.Default()).Objects {
+	for i, shown := range report.New(current.Plan, current.Plan.Masker()).Objects {
 		o := current.Objects[i]
 		added := c.maskAdded(o)
 		out.Added = append(out.Added, added...)

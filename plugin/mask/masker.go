@@ -2,6 +2,7 @@ package mask
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -158,4 +159,10 @@ func (k kindName) itemKind() kindName {
 		return kindName{"", "Secret"}
 	}
 	return kindName{k.group, kind}
+}
+
+// WithRules returns a Masker that also has these rules.
+func (m Masker) WithRules(more []Rule) Masker {
+	m.Rules = slices.Concat(m.Rules, more)
+	return m
 }

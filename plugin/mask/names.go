@@ -3,6 +3,7 @@ package mask
 import (
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -55,4 +56,37 @@ func FindByName(value any) (found []any) {
 		return nil, IsSecretName(key)
 	})
 	return found
+}
+
+var (
+	// harmlessKey matches the keys of --set that only look secret, or that name a Secret.
+	harmlessKey  = regexp.MustCompile(`(?i)^existing|^author$|(passthrough|tag|ttl|name|enabled|pullsecrets?)$`)
+	secretParent = regexp.MustCompile(`(?i)^secrets$|passwords?$`)
+)
+
+// FindInFlags returns the secret values among those of --set and similar flags.
+func FindInFlags(values map[string]any) (found []string) {
+	isSecretKey := func(key string) bool { return IsSecretName(key) && !harmlessKey.MatchString(key) }
+	var visit func(key string, value any, isSecret bool)
+	visit = func(key string, value any, isSecret bool) {
+		switch v := value.(type) {
+		case map[string]any:
+			name, _ := v["name"].(string)
+			for _, child := range sortedKeys(v) {
+				visit(child, v[child], (isSecret || secretParent.MatchString(key)) && child != "name" || child == "value" && isSecretKey(name))
+			}
+		case []any:
+			for _, item := range v {
+				visit(key, item, isSecret)
+			}
+		default:
+			texts := leafTexts(value)
+			if found = append(found, findURLPasswords(strings.Join(texts, ""))...); isSecret || isSecretKey(key) {
+				found = append(found, texts...)
+			}
+		}
+	}
+	visit("", values, false)
+	// A setting such as tokenSeconds=60 must not mask every 60.
+	return slices.DeleteFunc(found, func(text string) bool { return len(text) < minSecretBytes })
 }

@@ -13,6 +13,11 @@ func Scrub(text string, secrets ...map[string]any) string {
 	return Default().Scrub(text, secrets...)
 }
 
+// ScrubError is Scrub for an error. The masker of the run sees the result again before it is printed.
+func ScrubError(err error, secrets ...map[string]any) error {
+	return Default().ScrubError(err, secrets...)
+}
+
 // Scrub hides all masked values of the bodies in a text, in plain, escaped and encoded
 // form (see markDecoded). If a value is a document, its lines and inner values count as
 // secrets too (see splitIntoPieces). It also hides the logins of URLs.

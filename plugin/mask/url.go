@@ -1,6 +1,7 @@
 package mask
 
 import (
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -104,4 +105,30 @@ func hideLogins(text string) string {
 			return parameter
 		})
 	})
+}
+
+var (
+	urlPassword  = regexp.MustCompile(`://[^\s/:]*:(\S+)@`)
+	urlParameter = regexp.MustCompile(`([?&;][\w.-]+)=([^&;#\s]+)`)
+	portAndPath  = regexp.MustCompile(`^\d+/`)
+)
+
+// findURLPasswords returns the passwords in the logins and the parameters of the URLs in a text.
+func findURLPasswords(text string) (found []string) {
+	for _, login := range urlPassword.FindAllStringSubmatch(text, -1) {
+		if !portAndPath.MatchString(login[1]) { // the @ begins a digest
+			found = append(found, login[1])
+		}
+	}
+	for _, parameter := range urlParameter.FindAllStringSubmatch(text, -1) {
+		if name := parameter[1][1:]; IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource" || signature.MatchString(parameter[1]) {
+			found = append(found, parameter[2])
+		}
+	}
+	for _, password := range found {
+		if decoded, err := url.PathUnescape(password); err == nil && decoded != password {
+			found = append(found, decoded)
+		}
+	}
+	return found
 }

@@ -2,8 +2,10 @@ package mask
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Placeholders. Objects have numbered marks instead, see [Masker.Pair].
@@ -87,4 +89,22 @@ func rewrite[T any](value T, replace func(key string, value any) (any, bool)) T 
 	}
 	out, _ := visit("", value).(T) // only fails for nil, which is the zero value
 	return out
+}
+
+var yamlStructure = regexp.MustCompile(`^[ \t]*(- +)*([a-zA-Z][\w./-]{0,62}:( +|$))?([|>][-+]?$|["'\[{#])?`)
+
+// YAMLLine hides a line of invalid YAML, except its indentation, its key and the signs that the parser reads.
+func YAMLLine(line string) string {
+	line = strings.TrimRight(line, " \r")
+	structure := yamlStructure.FindString(line)
+	value := line[len(structure):]
+	switch structure = HideGeneratedWords(structure); {
+	case value == "":
+		return structure
+	case strings.Contains(value, ": "):
+		return structure + Hidden + ": " + Hidden
+	case strings.ContainsAny(value[len(value)-1:], `"']}:`):
+		return structure + Hidden + value[len(value)-1:]
+	}
+	return structure + Hidden
 }

@@ -23,6 +23,8 @@ type Object struct {
 	// namespaced and the object has no namespace. For example, it is the release's
 	// namespace for objects of a chart. If it is empty, the run decides.
 	Home string
+	// ScopeUnknown is set without a cluster for an object without a namespace, whose kind may have one.
+	ScopeUnknown bool
 	// IfMissing is set for an object that must exist and may belong to others, such as
 	// the Namespace of a helmfile's release. Any other object of that name replaces it.
 	IfMissing bool

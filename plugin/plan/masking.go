@@ -30,10 +30,17 @@ func (o *Object) MaskRules(config *rules.Config) []mask.Rule {
 	return slices.Concat(rules.MaskRulesFor(config, o.Desired.Body, o.Live, o.Diff.Before), o.recordRules(), o.hideUnknownSettings())
 }
 
-// Masker returns the default masker with MaskRules and the secrets of the run.
+// Masker returns the masker of the run, for code that only has its plan.
+func (p *Plan) Masker() mask.Masker { return newMasker(p.Secrets) }
+
+// Masker returns the masker of the run with MaskRules.
 func (o *Object) Masker(config *rules.Config) mask.Masker {
+	return newMasker(o.Masking.Secrets).WithRules(o.MaskRules(config))
+}
+
+func newMasker(secrets *mask.Secrets) mask.Masker {
 	masker := mask.Default()
-	masker.Rules, masker.Secrets = slices.Concat(masker.Rules, o.MaskRules(config)), o.Masking.Secrets
+	masker.Secrets = secrets
 	return masker
 }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -62,7 +62,7 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 
 // newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
 func (r *Set) newFinder(ctx context.Context) (cause.Finder, error) {
-	masker := mask.Default()
+	masker := r.host.Masker(false).WithRules(rules.MaskRules(&r.Rules))
 	var entries []state.Entry
 	for _, ofManifest := range r.secretEntries {
 		entries = append(entries, ofManifest...)

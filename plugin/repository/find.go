@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Manifest is an entry for a tazuna.yaml.
@@ -112,19 +114,50 @@ func withNames(all []Manifest, rootName string) []Manifest {
 	return all
 }
 
-// FindOverlays returns the paths of the first kustomizations that share a directory named overlays,
-// envs or environments. They are usually environments of one application.
-func FindOverlays(all []Manifest) []string {
-	siblings := map[string][]string{}
+var (
+	environmentWord = regexp.MustCompile(`^(dev|develop|development|local|test|testing|qa|uat|stg|stage|staging|preprod|prd|prod|production|preview|sandbox|canary)$`)
+	overlayPath     = regexp.MustCompile(`(^|/)(overlays?|envs?|environments?|clusters?|stages|regions|variants)/([^/]+)`)
+	partWord        = regexp.MustCompile(`^(bases?|components?|examples?|samples?|templates?|demos?|tests?|e2e|archived?|deprecated|old)$`)
+)
+
+// maxSureManifests is more than a user checks at a glance.
+const maxSureManifests = 10
+
+// FindDoubt returns why it may be wrong to apply all manifests to one cluster, or "".
+func FindDoubt(all []Manifest) string {
+	environments := map[string]string{}
 	for _, m := range all {
-		if parent := path.Dir(m.Path); m.Type == "kustomize" && slices.Contains([]string{"overlays", "envs", "environments"}, path.Base(parent)) {
-			siblings[parent] = append(siblings[parent], m.Path)
+		for _, word := range notInName.Split(strings.ToLower(m.Path), -1) {
+			if partWord.MatchString(word) {
+				return m.Path + " looks like a base or an example"
+			} else if environmentWord.MatchString(word) {
+				environments[word] = m.Path
+			}
 		}
 	}
-	for _, parent := range slices.Sorted(maps.Keys(siblings)) {
-		if len(siblings[parent]) > 1 {
-			return siblings[parent]
+	paths := findOverlays(all)
+	if len(environments) > 1 {
+		paths = slices.Sorted(maps.Values(environments))
+	}
+	switch {
+	case paths != nil:
+		return wording.List(paths, 3) + " look like parts of several environments"
+	case len(all) > maxSureManifests:
+		return wording.Count(len(all), "manifest") + " may not all belong into one cluster"
+	}
+	return ""
+}
+
+// findOverlays returns one path for each name below a directory such as overlays, if there are several names.
+func findOverlays(all []Manifest) []string {
+	siblings := map[string]string{}
+	for _, m := range all {
+		if found := overlayPath.FindStringSubmatch(m.Path); found != nil {
+			siblings[found[3]] = m.Path
 		}
+	}
+	if len(siblings) > 1 {
+		return slices.Sorted(maps.Values(siblings))
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -44,11 +45,18 @@ func TestFindLeavesOutWhatOthersInclude(t *testing.T) {
 	}
 }
 
-func TestFindOverlaysNeedsSiblings(t *testing.T) {
-	t.Parallel()
-	all := []Manifest{
-		{"api", "kustomize", "api/overlays/prod"}, {"a", "kustomize", "apps/a"}, {"b", "kustomize", "apps/b"}, {"dev", "kustomize", "web/envs/dev"},
+func TestDoubtsAboutOneCluster(t *testing.T) {
+	for paths, want := range map[string]string{
+		"api/overlays/prod web/overlays/prod charts/db": "^$",
+		"api/overlays/prod web-dev":                     "several environments",
+		"clusters/east/apps clusters/west/infra":        "several environments",
+		"apps/web apps/base/db":                         "a base",
+		"a b c d e f g h i j k":                         "11 manifests",
+	} {
+		var all []Manifest
+		for path := range strings.FieldsSeq(paths) {
+			all = append(all, Manifest{Path: path})
+		}
+		assert.Regexp(t, want, FindDoubt(all), paths)
 	}
-	assert.Empty(t, FindOverlays(all))
-	assert.Equal(t, []string{"web/envs/dev", "web/envs/prod"}, FindOverlays(append(all, Manifest{"prod", "kustomize", "web/envs/prod"})))
 }

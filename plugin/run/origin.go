@@ -1,16 +1,17 @@
 package run
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"net/url"
 	"os"
-	"os/exec"
-	"path/filepath"
+	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -24,7 +25,10 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 		o.Commit, o.Uncommitted = r.target.Commit, r.target.Uncommitted
 		return o
 	}
-	o.Commit, o.Uncommitted = findCommit(ctx, r.planned.listInputs())
+	if o.Commit, o.Uncommitted, err = gitref.FindCommit(ctx, r.planned.listInputs()); errors.Is(err, gitref.ErrRefused) {
+		o.Commit = findJobCommit(r.planned.host.Getenv)
+		r.result.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(o.Commit, "none"))
+	}
 	return o
 }
 
@@ -47,50 +51,16 @@ func (p *Prepared) listInputs() []string {
 	})
 }
 
-// findCommit returns the commit of the repository with the first input, or with the working
-// directory. It is empty without git. The files are uncommitted if a tracked file of the repository has
-// changed, or if git doesn't track an input. Other untracked files, such as a saved plan, don't count.
-func findCommit(ctx context.Context, inputs []string) (commit string, uncommitted bool) {
-	dir := "."
-	if len(inputs) > 0 {
-		dir = inputs[0]
-		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-			dir = filepath.Dir(dir)
-		}
-	}
-	git := func(args ...string) (string, error) {
-		out, err := exec.CommandContext(ctx, "git", append([]string{"-C", dir, "--no-optional-locks", "-c", "core.fsmonitor=false"}, args...)...).Output()
-		return string(out), err
-	}
-	head, err := git("rev-parse", "HEAD", "--show-toplevel")
-	if err != nil {
-		return "", false
-	}
-	commit, root, _ := strings.Cut(strings.TrimSpace(head), "\n")
-	status, err := git("status", "--porcelain", "-z", "--untracked-files=normal")
-	if err != nil {
-		return commit, true // the files may differ
-	}
-	for line := range strings.SplitSeq(status, "\x00") {
-		name, isUntracked := strings.CutPrefix(line, "?? ")
-		if line != "" && (!isUntracked || containsInput(filepath.Join(root, name), inputs)) {
-			return commit, true
-		}
-	}
-	return commit, false
-}
+var commitHash = regexp.MustCompile(`^[0-9a-f]{7,64}$`)
 
-// containsInput reports whether a path is one of the inputs, or a directory with one of them.
-func containsInput(path string, inputs []string) bool {
-	return slices.ContainsFunc(inputs, func(input string) bool {
-		if absolute, err := filepath.Abs(input); err == nil {
-			input = absolute
+// findJobCommit returns the commit that the CI system has checked out, or "".
+func findJobCommit(getenv func(string) string) string {
+	for _, name := range []string{"GITHUB_SHA", "CI_COMMIT_SHA", "BUILDKITE_COMMIT", "CIRCLE_SHA1", "GIT_COMMIT"} {
+		if commitHash.MatchString(getenv(name)) {
+			return getenv(name)
 		}
-		if resolved, err := filepath.EvalSymlinks(input); err == nil { // git resolves the root too
-			input = resolved
-		}
-		return input == path || strings.HasPrefix(input, path+string(filepath.Separator))
-	})
+	}
+	return ""
 }
 
 // findJobURL returns the address of the CI job that runs this program, without credentials.

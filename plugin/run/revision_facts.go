@@ -27,7 +27,7 @@ const maxDriftFields = 100
 
 // describeRevision returns the revision of a manifest as it is planned.
 func (r *Run) describeRevision(manifest string) history.Revision {
-	p, masker := r.planned, r.masker()
+	p, masker := r.planned, r.planned.masker(r.options.ShowSecrets)
 	masker.Show, masker.Secrets = false, p.Plan.Secrets
 	m := p.Plan.Manifests[slices.IndexFunc(p.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == manifest })]
 	rev := history.Revision{

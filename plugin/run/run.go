@@ -174,9 +174,6 @@ func hasWrites(p *plan.Plan) bool {
 }
 
 // masker hides secret values in messages, including those that the rules in the files select.
-func (r *Run) masker() mask.Masker {
-	m := mask.Default()
-	m.Show = r.options.ShowSecrets
-	m.Rules = append(m.Rules, rules.MaskRules(r.planned.rules)...)
-	return m
+func (p *Prepared) masker(show bool) mask.Masker {
+	return p.host.Masker(show).WithRules(rules.MaskRules(p.rules))
 }

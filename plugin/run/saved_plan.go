@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -81,10 +80,7 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 	if err != nil {
 		return nil, err
 	}
-	masker := mask.Default()
-	masker.Secrets = p.hasher.Secrets
-	masker.Rules = append(masker.Rules, rules.MaskRules(p.rules)...)
-	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: masker}, saved.About{
+	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: p.masker(false)}, saved.About{
 		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HooksToSave(), Releases: p.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {

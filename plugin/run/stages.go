@@ -129,7 +129,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 		return nil
 	}
 	runner := r.planned.newHookRunner(manifest, r.options.Apply)
-	runner.Lock, runner.Report, runner.Done, runner.Masker = session, report, r.observer.HookDone, new(r.masker())
+	runner.Lock, runner.Report, runner.Done, runner.Masker = session, report, r.observer.HookDone, new(r.planned.masker(r.options.ShowSecrets))
 	for _, h := range list {
 		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)
 		if err := errors.Join(err, r.restoreShared(ctx, held, manifest, h, report)); err != nil {

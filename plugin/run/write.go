@@ -86,7 +86,7 @@ func (r *Run) write(ctx context.Context) error {
 func (r *Run) finishApply(ctx context.Context) (err error) {
 	p := r.planned
 	r.result.TakenReleases, err = p.releases().FinishTakeovers(ctx, p.takeovers)
-	r.result.ChartNotes, r.result.Texts = p.releases().ListNotes(p.Plan, r.masker()), p.listTexts()
+	r.result.ChartNotes, r.result.Texts = p.releases().ListNotes(p.Plan, r.planned.masker(r.options.ShowSecrets)), p.listTexts()
 	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 }
 

@@ -66,7 +66,7 @@ func (r *Run) runExecutor(ctx context.Context, executor *apply.Executor, p *plan
 func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 	policy := r.options.Apply
 	policy.WaitRules = p.rules.WaitRules
-	mask := r.masker()
+	mask := r.planned.masker(r.options.ShowSecrets)
 	return &apply.Executor{
 		Client: p.client, Sessions: held.sessions(), Policy: policy,
 		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,

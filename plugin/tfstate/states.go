@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -25,6 +25,8 @@ type Source struct {
 // States reads the states of a tazuna.yaml. It is safe for concurrent use. A nil *States has none.
 type States struct {
 	Sources []Source
+	// Files has the input files. nil is the disk.
+	Files *gitref.Tree
 	// Run runs a program and returns its output. Without it, states in S3 can't be read.
 	Run func(ctx context.Context, name string, args ...string) ([]byte, error)
 
@@ -32,6 +34,9 @@ type States struct {
 	read      map[string]map[string]any
 	sensitive []string
 }
+
+// ReadFailure begins the error for an unreadable state. The findings about a tazuna.yaml keep only its text.
+const ReadFailure = "read tfstate"
 
 // Check validates the name of a state and an address, without reading the state.
 func (s *States) Check(name, address string) error {
@@ -56,7 +61,7 @@ func (s *States) Lookup(ctx context.Context, name, address string) (any, error) 
 		if one.Name == name && s.read[name] == nil {
 			var err error
 			if s.read[name], err = s.load(ctx, one); err != nil {
-				return nil, fmt.Errorf("read tfstate %s: %w", name, err)
+				return nil, fmt.Errorf("%s %s: %w", ReadFailure, name, err)
 			}
 		}
 	}
@@ -84,7 +89,7 @@ func (s *States) load(ctx context.Context, from Source) (state map[string]any, e
 	var data []byte
 	switch {
 	case from.Path != "":
-		data, err = os.ReadFile(from.Path)
+		data, err = s.Files.ReadFile(from.Path)
 	case s.Run == nil:
 		err = errors.New("this command is offline, so it doesn't read S3")
 	default:

@@ -43,7 +43,7 @@ func (o layout) markdownEffects(list []plan.Effect) string {
 	var body strings.Builder
 	lines := o.effectLines(list)
 	for i, line := range lines {
-		if body.Len()+len(line.String()) > maxMarkdownEffectBytes {
+		if body.Len()+len(line.String()) > min(maxMarkdownEffectBytes, printers.MaxCommentBytes/max(o.Parts, 1)/3) {
 			fmt.Fprintf(&body, "  … and %d more lines (-o html shows them)\n", len(lines)-i)
 			break
 		}

@@ -16,8 +16,6 @@ import (
 )
 
 const (
-	// mostMarkdown is below the 65,536 characters of a comment on GitHub. It is counted in bytes.
-	mostMarkdown = 65000
 	// markdownReserve is the room for the note about omitted entries.
 	markdownReserve = 400
 	// leastFolded is the number of bytes that each part keeps before whole parts are left out.
@@ -49,7 +47,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	head += o.markdownEffects(o.effects)
 	var folds []fold
 	if notes := o.documentNotes(r); len(notes) > 0 {
-		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes})
+		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes, open: len(r.Warnings) > 0})
 	}
 	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
 		f := fold{summary: "<b>" + s.Title + "</b>"}
@@ -67,7 +65,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	}
 	unfoldIfSmall(folds)
 	p := printers.NewPrinter(options)
-	p.Write(head + fitFolds(folds, mostMarkdown/max(o.Parts, 1)-markdownReserve-len(head)))
+	p.Write(head + fitFolds(folds, max(0, printers.MaxCommentBytes/max(o.Parts, 1)-markdownReserve-len(head))))
 	return p.Flush()
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
 
@@ -77,7 +78,7 @@ func TestContentOfNewObjectsOnlyGetsTheRemainingRoom(t *testing.T) {
 			all = append(all, newConfigMap(fmt.Sprint("large-", i), size[1]))
 		}
 		text := shownBy(t, Markdown, 0, all...)
-		assert.LessOrEqual(t, len(text), mostMarkdown, size)
+		assert.LessOrEqual(t, len(text), printers.MaxCommentBytes, size)
 		assert.Regexp(t, `incomplete.*The content of \d+ new objects? is shortened or left out`, text, size)
 		if size[0] <= 300 {
 			assert.Equal(t, 500, strings.Count(text, "a changed line"), size)

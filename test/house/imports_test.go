@@ -67,7 +67,7 @@ var mayImport = map[string][]string{
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	"plugin/logs":      {"plugin/podlog", "plugin/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory"},
 	"plugin/host":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
-	"plugin/input":     {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/trace", "plugin/gitref"},
+	"plugin/input":     {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/trace", "plugin/tfstate"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
@@ -125,8 +125,8 @@ var mayImport = map[string][]string{
 	"test/growth":        {},
 }
 
-// shared lists the packages that every package may import. They only work on values.
-var shared = []string{"plugin/kinds", "plugin/links", "plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
+// shared lists the packages that every package may import. They only work on values and files.
+var shared = []string{"plugin/gitref", "plugin/kinds", "plugin/links", "plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {
@@ -239,4 +239,21 @@ func TestRunPrintsNothing(t *testing.T) {
 		require.NoError(t, err)
 		require.Empty(t, string(regexp.MustCompile(`\b(h|host)\.(Say|Note|Warn|Quote|Notify|Out)\b`).Find(text)), file)
 	}
+}
+
+// The controller of packages has no run. Each application has its own secrets there.
+func TestRunPassesItsMaskerOn(t *testing.T) {
+	var found []string
+	for name, text := range textFiles(t) {
+		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !within(name, "plugin/packages") && strings.Contains(text, "mask.Default()") {
+			found = append(found, name)
+		}
+	}
+	assert.ElementsMatch(t, []string{
+		"plugin/command/cli/env.go",       // makes it
+		"plugin/plan/masking.go",          // a plan carries the rules and secrets of its run
+		"plugin/state/storable.go",        // a second check, which must not depend on the run
+		"plugin/build/registry/client.go", // hides its own logins, before the run's masker sees the text
+		"plugin/podlog/controller.go",     // the log of the packages controller
+	}, found, "use Host.Masker or Plan.Masker")
 }

@@ -145,6 +145,14 @@ stage_cover() {
 	return "$code"
 }
 
+# windows: a few main commands of the program for Windows, if wine is installed.
+stage_windows() {
+	command -v wine >/dev/null || { echo "skipped: wine isn't installed" && return; }
+	GOOS=windows GOARCH=amd64 go build -ldflags '-s -w' -o bin/kubectl-tazuna.exe ./cmd/kubectl-tazuna
+	start_cluster "$chosen"
+	sh test/tools/wine.sh "$root/bin/kubectl-tazuna.exe" "$TAZUNA_TEST_KUBECONFIG" "$dir/wine"
+}
+
 # demos: the demo on the oldest and on the newest Kubernetes.
 stage_demos() {
 	code=0

@@ -199,5 +199,8 @@ func MergeValues(base, over map[string]any) map[string]any {
 
 // FindMentionedAPIs returns the API versions whose group the chart mentions.
 func (c *Chart) FindMentionedAPIs(apis []string, values map[string]any) []string {
-	return slices.DeleteFunc(slices.Clone(apis), func(api string) bool { return !c.Mentions(path.Dir(api), values) })
+	return slices.DeleteFunc(slices.Clone(apis), func(api string) bool {
+		group, _, _ := strings.Cut(api, "/")
+		return !c.Mentions(group, values)
+	})
 }

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"fmt"
 	"runtime"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -103,6 +105,7 @@ func (d document) load(strictKeys bool) (object.Set, []yamlio.Finding) {
 			r.Faults[i].Text += ", at " + strconv.Quote(shown)
 		}
 	}
+	r.Faults[0].Text += showLinesAround(lines, r.Faults[0].Line, r.Offset)
 	return set, r.Faults
 }
 
@@ -121,4 +124,20 @@ func shownLine(lines []string, line int) string {
 		return ""
 	}
 	return key + ":"
+}
+
+// showLinesAround returns the rendered lines around a mistake without their values. offset precedes the first one.
+func showLinesAround(lines []string, mistake, offset int) string {
+	const context = 3
+	var text strings.Builder
+	for i := max(0, mistake-offset-1-context); mistake > offset && i < min(len(lines), mistake-offset+context); i++ {
+		mark := " "
+		if offset+i+1 == mistake {
+			mark = ">"
+		}
+		if strings.TrimSpace(lines[i]) != "" {
+			fmt.Fprintf(&text, "\n  %s %3d | %s", mark, offset+i+1, mask.YAMLLine(lines[i]))
+		}
+	}
+	return text.String()
 }

@@ -9,17 +9,29 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 )
 
 // Fetcher fetches charts. The zero value reads local charts, and reads from servers
 // without credentials or a cache.
 type Fetcher struct {
+	// Files has the input files. nil is the disk.
+	Files *gitref.Tree
 	// Registry holds the connection settings for both OCI registries and chart
 	// repositories. Its CacheDir and Offline apply to both.
 	Registry registry.Options
 	// Repositories keeps indexes for later calls. If it is nil, every call fetches its index.
 	Repositories *Repositories
 }
+
+// UnavailableError is the failure of a server, a login or a program. The files may be right.
+type UnavailableError struct{ Err error }
+
+func (e UnavailableError) Error() string { return e.Err.Error() }
+func (e UnavailableError) Unwrap() error { return e.Err }
+
+// unlistedError means that a server has answered, and lacks the chart or the version.
+type unlistedError struct{ error }
 
 // Fetch returns the chart of a source. The error names the source.
 func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
@@ -33,7 +45,7 @@ func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
 	var c *chart.Chart
 	switch {
 	case s.Path != "":
-		c, err = local(s)
+		c, err = f.readLocal(s)
 	case IsOCI(s.Name):
 		c, err = f.fromRegistry(ctx, s)
 	case isWebURL(s.Name):
@@ -41,24 +53,27 @@ func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
 	default:
 		c, err = f.fromRepository(ctx, s)
 	}
+	if err != nil && s.Path == "" && !errors.Is(err, registry.ErrNotFound) && !errors.As(err, new(unlistedError)) {
+		err = UnavailableError{err}
+	}
 	if err != nil {
 		return nil, fmt.Errorf("chart %s: %w", s, err)
 	}
 	return c, nil
 }
 
-// local reads a chart from a directory or an archive on disk.
-func local(s Source) (*chart.Chart, error) {
+// readLocal reads a chart from a directory or an archive on disk.
+func (f Fetcher) readLocal(s Source) (*chart.Chart, error) {
 	path, err := confined(s)
 	if err != nil {
 		return nil, err
 	}
-	info, err := os.Stat(path)
+	info, err := f.Files.Stat(path)
 	if err != nil {
 		return nil, err
 	}
 	if !info.IsDir() {
-		in, err := os.Open(path)
+		in, err := f.Files.DirFS(filepath.Dir(path)).Open(filepath.Base(path))
 		if err != nil {
 			return nil, err
 		}
@@ -66,7 +81,7 @@ func local(s Source) (*chart.Chart, error) {
 		return chart.LoadArchive(in)
 	}
 	if s.Within == "" {
-		return chart.Load(os.DirFS(path))
+		return chart.Load(f.Files.DirFS(path))
 	}
 	root, err := os.OpenRoot(path)
 	if err != nil {

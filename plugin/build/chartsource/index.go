@@ -1,9 +1,15 @@
 package chartsource
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"iter"
 	"os"
+	"slices"
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -57,7 +63,7 @@ func (w *web) entries(ctx context.Context, name string) ([]indexEntry, error) {
 	}
 	entries := w.index.Entries[name]
 	if len(entries) == 0 {
-		return nil, fmt.Errorf("the repository has no chart %q", name)
+		return nil, unlistedError{fmt.Errorf("the repository has no chart %q", name)}
 	}
 	return entries, nil
 }
@@ -67,10 +73,60 @@ func (w *web) readIndex(ctx context.Context) (all index, err error) {
 	if err != nil {
 		return all, fmt.Errorf("read index.yaml: %w", err)
 	}
-	if err := yamlio.Unmarshal(data, "", &all); err != nil {
+	if all, err = parseIndex(data); err != nil {
 		return all, fmt.Errorf("index.yaml isn't a valid chart repository index: %w", err)
 	}
 	return all, nil
+}
+
+// indexPartBytes is the size of the parts of a large index. The YAML parser needs about 50 times as much memory.
+const indexPartBytes = 4 << 20
+
+func parseIndex(data []byte) (all index, err error) {
+	if data = yamlio.Text(data); json.Valid(data) && json.Unmarshal(data, &all) == nil {
+		return all, nil
+	}
+	all.Entries = map[string][]indexEntry{}
+	for text := range splitIndex(data, indexPartBytes) {
+		var part index
+		if len(text) > yamlio.MaxDocumentBytes {
+			return all, errors.New("an index above 16 MiB must be JSON, or have the layout of helm repo index")
+		}
+		if err := yamlio.Unmarshal(text, "", &part); err != nil {
+			return all, err
+		}
+		for name, entries := range part.Entries {
+			all.Entries[name] = append(all.Entries[name], entries...)
+		}
+	}
+	return all, nil
+}
+
+// splitIndex cuts an index between two versions of a chart. Each part is an index of at least size bytes.
+func splitIndex(data []byte, size int) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		var section, chart, part []byte
+		chartIndent, itemIndent := 0, 0
+		for line := range bytes.Lines(data) {
+			text := bytes.TrimLeft(line, " ")
+			switch indent := len(line) - len(text); {
+			case len(bytes.TrimSpace(text)) == 0 || text[0] == '#':
+			case indent == 0:
+				section, chartIndent = line, 0
+			case text[0] != '-' && indent == cmp.Or(chartIndent, indent):
+				chart, chartIndent, itemIndent = line, indent, 0
+			case text[0] == '-' && indent == cmp.Or(itemIndent, indent) && bytes.HasPrefix(section, []byte("entries:")):
+				if itemIndent = indent; len(part) >= size {
+					if !yield(part) {
+						return
+					}
+					part = slices.Concat(section, chart)
+				}
+			}
+			part = append(part, line...)
+		}
+		yield(part)
+	}
 }
 
 // fetchIndex fetches index.yaml. An offline run uses the cached copy.

@@ -21,7 +21,7 @@ func best(wanted string, versions []string) (string, error) {
 	}
 	constraint, err := semver.NewConstraint(text)
 	if err != nil {
-		return "", fmt.Errorf("version %q: wanted a version such as 1.2.3 or a constraint such as ^1.2", wanted)
+		return "", unlistedError{fmt.Errorf("version %q: wanted a version such as 1.2.3 or a constraint such as ^1.2", wanted)}
 	}
 	var found *semver.Version
 	for _, v := range versions {
@@ -31,7 +31,7 @@ func best(wanted string, versions []string) (string, error) {
 		}
 	}
 	if found == nil {
-		return "", fmt.Errorf("wanted %s, found these versions: %s", describe(wanted), newest(versions))
+		return "", unlistedError{fmt.Errorf("wanted %s, found these versions: %s", describe(wanted), newest(versions))}
 	}
 	return found.Original(), nil
 }

@@ -2,7 +2,6 @@ package helmfile
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -35,6 +35,7 @@ type File struct {
 
 	// defaultContext and argsContext are the contexts in helmDefaults.
 	defaultContext, argsContext string
+	files                       *gitref.Tree
 }
 
 // Repository is a chart repository with its name in this helmfile.
@@ -115,7 +116,7 @@ func (f *File) Source(r Release) (chartsource.Source, error) {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(f.Path), path)
 		}
-		if _, err := os.Stat(filepath.Dir(path)); err != nil && strings.Count(r.Chart, "/") == 1 && strings.Trim(alias, ".") != "" {
+		if !f.files.Exists(filepath.Dir(path)) && strings.Count(r.Chart, "/") == 1 && strings.Trim(alias, ".") != "" {
 			return chartsource.Source{Name: r.Chart, Version: r.Version}, nil // a repository of "helm repo add"
 		}
 		// The version in the helmfile doesn't apply to a chart on disk.

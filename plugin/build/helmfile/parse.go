@@ -6,12 +6,15 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Options are the options of Parse.
 type Options struct {
+	// Files has the input files. nil is the disk.
+	Files *gitref.Tree
 	// Environment is the name of the environment in templates. The default is
 	// "default".
 	Environment string
@@ -34,7 +37,7 @@ func harmless() []string {
 
 // Parse reads a helmfile.
 func Parse(text []byte, path string, o Options) (*File, error) {
-	f := &File{Path: path, CreateNamespace: true, Secrets: o.Vars.secrets(), Hidden: o.Vars.hidden}
+	f := &File{Path: path, files: o.Files, CreateNamespace: true, Secrets: o.Vars.secrets(), Hidden: o.Vars.hidden}
 	if o.OnlyGotmpl && !strings.HasSuffix(path, ".gotmpl") {
 		text = bytes.ReplaceAll(yamlio.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
 	}

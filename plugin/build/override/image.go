@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -100,10 +101,44 @@ func (images Images) Apply(body map[string]any) (changed map[string]any, matched
 
 // replace runs kustomize's transformer on one image. On a whole object it would respell numbers.
 func (i image) replace(old string) (replaced string, isMatch bool, err error) {
+	if name, _, _ := util.SplitImageName(old); name == i.Key && name != old && !newImage.MatchString(old) { // kustomize skips a placeholder such as ${TAG}
+		replaced, isMatch, err = i.replace(name)
+		if i.change.NewTag+i.change.Digest == "" {
+			replaced += old[len(name):]
+		}
+		return replaced, isMatch, err
+	}
 	filter := imagetag.Filter{ImageTag: i.change, FsSlice: types.FsSlice{{Path: "image"}}}
 	filter.WithMutationTracker(func(_, value, _ string, _ *yaml.RNode) { replaced, isMatch = value, true })
 	_, err = filter.Filter([]*yaml.RNode{yaml.NewMapRNode(&map[string]string{"image": old})})
 	return replaced, isMatch, err
+}
+
+var imageWord = regexp.MustCompile(`[^\s"'=,;]+[:@][^\s"',;]+`)
+
+// FindRemains returns a warning for each field that Apply doesn't change, and that has an old image. A name
+// without a slash only counts below a key with "image", since it may be a host with a port.
+func (images Images) FindRemains(body map[string]any) (warnings []string) {
+	if body["kind"] == "CustomResourceDefinition" {
+		return nil
+	}
+	body = object.Copy(body)
+	for _, field := range findImageFields(body) {
+		delete(field.parent, field.key)
+	}
+	for _, path := range mask.FindTexts(body) {
+		for _, word := range imageWord.FindAllString(fmt.Sprint(path.In(body)), -1) {
+			for _, i := range images {
+				if !strings.HasPrefix(word, i.Key) || !strings.Contains(i.Key, "/") && !strings.Contains(strings.ToLower(path.Describe(body)), "image") {
+					continue
+				}
+				if replaced, isMatch, err := i.replace(word); err == nil && isMatch && replaced != word {
+					warnings = append(warnings, fmt.Sprintf("%s keeps the old image, because %s only changes containers and volumes", path.Describe(body), i))
+				}
+			}
+		}
+	}
+	return slices.Compact(warnings)
 }
 
 // ListImageNames returns the names of the images that Apply can replace in an object.

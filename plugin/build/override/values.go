@@ -3,7 +3,6 @@ package override
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,7 +17,8 @@ type Values struct {
 	Files          []File
 	Set, SetString []string
 	// Keys has the result of Set and SetString, with one entry for each single value.
-	Keys []Key
+	Keys    []Key
+	secrets []string
 }
 
 // File is a file of --values. It may be encrypted.
@@ -32,8 +32,6 @@ type Key struct {
 	Item
 	// Path has the names in the key, up to the first list.
 	Path []string
-	// name is the last name in the key.
-	name string
 }
 
 // ParseValues parses the arguments of --set and --set-string.
@@ -43,6 +41,7 @@ func ParseValues(set, setString []string) (Values, error) {
 	if err != nil {
 		return Values{}, err
 	}
+	v.secrets = mask.FindInFlags(all)
 	texts, err := Values{SetString: setString}.Apply(nil)
 	textKeys := appendKeys(nil, Key{}, texts, false)
 	v.Keys = appendKeys(nil, Key{Item: Item{Flag: FlagSet}}, all, false)
@@ -60,7 +59,7 @@ func appendKeys(all []Key, at Key, value any, inList bool) []Key {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
 			next := at
-			next.name, next.Key = name, strings.TrimPrefix(at.Key+"."+strings.ReplaceAll(name, ".", `\.`), ".")
+			next.Key = strings.TrimPrefix(at.Key+"."+strings.ReplaceAll(name, ".", `\.`), ".")
 			if !inList {
 				next.Path = append(slices.Clip(at.Path), name)
 			}
@@ -118,24 +117,5 @@ func (v Values) Items() []Item {
 	return all
 }
 
-// secretReference matches keys whose value only names a Secret.
-var secretReference = regexp.MustCompile(`(?i)^existing|name$|pullsecrets?$`)
-
-// minSecretBytes keeps a setting such as tokenTTL=60 from masking every 60.
-const minSecretBytes = 4
-
 // Secrets returns the values whose keys suggest a secret, and the passwords in URLs.
-func (v Values) Secrets() []string {
-	var all []string
-	for _, k := range v.Keys {
-		if secretReference.MatchString(k.name) {
-			continue
-		}
-		for _, found := range mask.FindByName(map[string]any{k.name: k.Value}) {
-			if text := fmt.Sprint(found); len(text) >= minSecretBytes {
-				all = append(all, text)
-			}
-		}
-	}
-	return all
-}
+func (v Values) Secrets() []string { return v.secrets }

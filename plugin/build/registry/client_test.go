@@ -187,7 +187,7 @@ func TestHints(t *testing.T) {
 	plain := plainServer(t)
 	secure, _ := secureServer(t)
 	_, err := newClient(t, Options{}).Pull(t.Context(), reference(t, plain.host+"/app:v1"))
-	assert.ErrorContains(t, err, "enable plain HTTP")
+	assert.ErrorContains(t, err, "set plainHTTP: true")
 	_, err = newClient(t, Options{}).Pull(t.Context(), reference(t, secure.host+"/app:v1"))
 	assert.ErrorContains(t, err, "CA file")
 	plain.Close()

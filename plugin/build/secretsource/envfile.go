@@ -4,30 +4,31 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // envFile reads KEY=VALUE lines. Each Fetch reads the file again.
 type envFile struct {
-	path string
-	run  Command
+	files *gitref.Tree
+	path  string
+	run   Command
 }
 
 // Check implements Provider. It checks that the file exists.
 func (e envFile) Check(Source) error {
-	_, err := os.Stat(e.path)
+	_, err := e.files.Stat(e.path)
 	return err
 }
 
 // Fetch implements Provider. It ignores the source's URI and PreferLabel.
 func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
-	data, err := os.ReadFile(e.path)
+	data, err := e.files.ReadFile(e.path)
 	if err != nil {
 		return Fields{}, err
 	}

@@ -209,7 +209,7 @@ func (e *Exporter) create(ctx context.Context, x Export) error {
 		return errors.New("can't encode the values as JSON")
 	}
 	if _, err := e.Run(ctx, item, "op", "--format", "json", "item", "create", "--vault", e.Vault, "-"); err != nil {
-		return mask.Default().ScrubError(err, mask.AsSecret(values))
+		return mask.ScrubError(err, mask.AsSecret(values))
 	}
 	return nil
 }

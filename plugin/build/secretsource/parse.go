@@ -2,13 +2,13 @@ package secretsource
 
 import (
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -17,8 +17,8 @@ const opaque = "Opaque"
 
 // Load reads a GenesisSecret file. Faults in its content are returned as one
 // *yamlio.Error.
-func Load(path string, lenient bool) (*Secret, []yamlio.Finding, error) {
-	data, err := os.ReadFile(path)
+func Load(files *gitref.Tree, path string, lenient bool) (*Secret, []yamlio.Finding, error) {
+	data, err := files.ReadFile(path)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read GenesisSecret: %w", err)
 	}

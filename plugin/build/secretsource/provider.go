@@ -52,7 +52,7 @@ func NewProviders(declared []config.Provider, run Command) *Providers {
 func (p *Providers) newProvider(d config.Provider) Provider {
 	switch d.Type {
 	case config.ProviderEnvFile:
-		return envFile{path: d.Path, run: p.op.run}
+		return envFile{files: d.Files, path: d.Path, run: p.op.run}
 	case config.ProviderTFState:
 		return terraform{d.States, d.State}
 	default: // config.ProviderOnePassword; the type was validated when the file was read

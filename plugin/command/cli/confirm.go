@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -95,7 +96,11 @@ func (e *Env) AnswerSource() (*os.File, func(), error) {
 		return f, func() {}, nil
 	}
 	if IsTerminal(e.ErrOut) {
-		if tty, err := os.Open("/dev/tty"); err == nil {
+		name := "/dev/tty"
+		if runtime.GOOS == "windows" {
+			name = "CONIN$"
+		}
+		if tty, err := os.Open(name); err == nil {
 			return tty, func() { closeSoon(tty) }, nil
 		}
 	}

@@ -90,7 +90,7 @@ func (e *Env) Loader() *input.Loader { return &input.Loader{Host: *e.Host()} }
 // Host returns the external dependencies of a command.
 func (e *Env) Host() *host.Host {
 	return &host.Host{
-		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Clock: e.Clock, Version: e.Version, Program: e.Name,
+		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Masker: e.Masker, Clock: e.Clock, Version: e.Version, Program: e.Name,
 		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
 		Connect: e.connectTo, HasCluster: e.HasCluster, Namespace: e.namespaceFor, Registries: e.registries, ClusterFlags: e.clusterFlags,
 		TypedNamespace: e.Namespace(),
@@ -125,20 +125,20 @@ func (e *Env) hide(more *mask.Secrets) {
 	p.secrets.Store(p.secrets.Load().With(more))
 }
 
-// mask returns a masker that also masks the run's secrets.
-func (e *Env) mask() mask.Masker {
+// Masker returns the masker of the run, with all secrets that are known so far. show turns it off.
+func (e *Env) Masker(show bool) mask.Masker {
 	m := mask.Default()
-	m.Secrets = e.process().secrets.Load()
+	m.Secrets, m.Show = e.process().secrets.Load(), show
 	return m
 }
 
 // Scrub masks the run's secrets in a text.
-func (e *Env) Scrub(text string) string { return e.mask().Scrub(text) }
+func (e *Env) Scrub(text string) string { return e.Masker(false).Scrub(text) }
 
 // scrubAnswer masks secrets in a message of the API server: the masked values of the
 // bodies in the request, and the run's secrets.
 func (e *Env) scrubAnswer(text string, bodies ...map[string]any) string {
-	return e.mask().ScrubAnswer(text, bodies...)
+	return e.Masker(false).ScrubAnswer(text, bodies...)
 }
 
 // UserAgent is sent to registries and API servers.

@@ -7,10 +7,13 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
+
+var commandWord = regexp.MustCompile(`"[^"]*"|\S+`)
 
 // Page returns the writer for a long text. It starts the pager command. Without one,
 // it returns the stream. The caller passes the result of writing to wait. wait returns when
@@ -20,6 +23,12 @@ func (e *Env) Page(ctx context.Context, stream io.Writer, command string) (out i
 		return stream, func(err error) error { return err }, nil
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", command)
+	if words := commandWord.FindAllString(command, -1); cmd.Err != nil && len(words) > 0 { // Windows has no sh
+		for i := range words {
+			words[i] = strings.Trim(words[i], `"`)
+		}
+		cmd = exec.CommandContext(ctx, words[0], words[1:]...)
+	}
 	cmd.Stdout, cmd.Stderr = stream, e.ErrOut
 	if e.Getenv("LESS") == "" {
 		cmd.Env = append(os.Environ(), "LESS=FRX")
@@ -58,10 +67,8 @@ func (e *Env) PagerCommand(stream io.Writer, mode, fallback string) string {
 
 // InstalledPager returns the pager for users who ask for one and haven't configured any.
 func InstalledPager() string {
-	for _, program := range []string{"sh", "less"} {
-		if _, err := exec.LookPath(program); err != nil {
-			return ""
-		}
+	if _, err := exec.LookPath("less"); err != nil {
+		return ""
 	}
 	return "less"
 }

@@ -327,7 +327,7 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 		Output: func(id string) func(hook.Line) { return newProgressPrinter(env, id) }, Given: given,
 		Package: p.Bundle.Definition.Name,
 		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
-		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: o.in.masker(),
+		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: env.Masker(o.in.showSecrets),
 	}
 	hooks.CheckValues = func(values map[string]any) error {
 		return p.Sources.Check(ctx, values, schema.Check{Old: hooks.Values})

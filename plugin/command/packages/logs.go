@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -117,8 +116,7 @@ func (o *logsOptions) printWorkloads(ctx context.Context, env *cli.Env, name str
 	if err != nil {
 		return err
 	}
-	masker := mask.Default()
-	masker.Show = o.showSecrets
+	masker := env.Masker(o.showSecrets)
 	lines, pods, err := apps.Logs(ctx, name, o.tail, masker, env.Warn)
 	if err != nil {
 		return err

@@ -45,12 +45,6 @@ func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 
-func (o *inputOptions) masker() mask.Masker {
-	m := mask.Default()
-	m.Show = o.showSecrets
-	return m
-}
-
 // read returns the settings from the file, or nil without a file.
 func (o *inputOptions) read(env *cli.Env) (map[string]any, error) {
 	return readMapping(env, "--settings", o.settings)

@@ -154,7 +154,7 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 	for _, e := range result.Endpoints {
 		env.Note("endpoint: %s  %s", e.URL, e.Description)
 	}
-	return o.print(env, shownObjects(result.All(), o.in.masker(), secrets(prepared)))
+	return o.print(env, shownObjects(result.All(), env.Masker(o.in.showSecrets), secrets(prepared)))
 }
 
 func (o *renderOptions) print(env *cli.Env, objects []object.Object) error {

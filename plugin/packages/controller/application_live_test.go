@@ -72,8 +72,9 @@ func TestApplicationInstallsAndUpdates(t *testing.T) {
 	full := w.id + ".shop"
 	w.waitFor("the runtime has received the application", func() bool { _, ok := w.runtime.last(full); return ok })
 	d, _ := w.runtime.last(full)
+	assert.NotEmpty(t, d.UID)
 	assert.Equal(t, Desired{
-		Namespace: w.id, Name: "shop", Repository: w.id, Registry: api.RegistrySpec{Repo: w.root().Name(), Scheme: "http"},
+		Namespace: w.id, Name: "shop", UID: d.UID, Repository: w.id, Registry: api.RegistrySpec{Repo: w.root().Name(), Scheme: "http"},
 		Package: web, Version: "v1.0.0", Format: 1, AppliedFormat: 1, Settings: map[string]any{"replicas": int64(2), "big": int64(9007199254740993)},
 	}, d)
 	app = eventually(w, app, state(api.StatePending))

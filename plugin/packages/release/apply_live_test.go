@@ -82,13 +82,13 @@ func TestTimeoutNamesUnfinishedObjects(t *testing.T) {
 	var timeout *TimeoutError
 	require.ErrorAs(t, err, &timeout)
 	first, rest, _ := strings.Cut(err.Error(), "\n")
-	assert.Equal(t, "install release '"+w.ns+".shop': apply timed out after 2m0s, waiting for Job/d8a-shop-migrate, ConfigMap/d8a-shop-later", first)
-	assert.Contains(t, rest, "Job/d8a-shop-migrate: not ready after ", "its last state")
+	assert.Equal(t, "install release '"+w.ns+".shop': apply timed out after 2m0s, waiting for Job "+w.ns+"/d8a-shop-migrate, ConfigMap "+w.ns+"/d8a-shop-later", first)
+	assert.Contains(t, rest, "Job "+w.ns+"/d8a-shop-migrate: not ready after ", "its last state")
 	assert.True(t, out.Upgraded)
 	assert.False(t, out.Deployed)
 	last := latest(w.history())
 	assert.Equal(t, common.StatusFailed, last.Status)
-	assert.Contains(t, last.Description, "timed out after 2m0s, waiting for Job/d8a-shop-migrate")
+	assert.Contains(t, last.Description, "timed out after 2m0s, waiting for Job "+w.ns+"/d8a-shop-migrate")
 
 	// A failed revision doesn't block the next one, which still waits for unchanged
 	// objects.
@@ -291,7 +291,7 @@ func TestHookThatNeedsALaterObject(t *testing.T) {
 	w := newWorld(t)
 	needs := strings.Replace(job("d8a-shop-before", "helm.sh/hook: pre-install", ""), "image: job}", "image: job, envFrom: [{configMapRef: {name: d8a-shop-config}}]}", 1)
 	_, err := w.fail(config + needs)
-	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-before is deployed in stage pre and its Pods need ConfigMap "+w.ns+"/d8a-shop-config, which is created only in stage main")
+	assert.ErrorContains(t, err, "Job "+w.ns+"/d8a-shop-before is deployed in stage pre and its Pods need ConfigMap "+w.ns+"/d8a-shop-config, which is created only in stage main")
 	assert.Empty(t, w.history())
 	w.make(configMap("d8a-shop-config", w.marks()), "user")
 	w.upgrade(config + needs) // the object already exists
@@ -305,12 +305,12 @@ func TestFailModes(t *testing.T) {
 	}
 	later := configMap("d8a-shop-later", "werf.io/weight: '1'")
 	_, err := w.fail(broken("FailWholeDeployProcessImmediately") + later)
-	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-task: ")
+	assert.ErrorContains(t, err, "Job "+w.ns+"/d8a-shop-task: ")
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-later"))
 
 	w.delete("batch/v1", "Job", "d8a-shop-task")
 	_, err = w.fail(broken("HopeUntilEndOfDeployProcess") + later)
-	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-task: ")
+	assert.ErrorContains(t, err, "Job "+w.ns+"/d8a-shop-task: ")
 	assert.NotNil(t, w.get("v1", "ConfigMap", "d8a-shop-later"))
 
 	w.delete("batch/v1", "Job", "d8a-shop-task")
@@ -326,7 +326,7 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 	w.upgrade(config)
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, finalizers: [example.com/hold]}}`, "holder")
 	timeOut := w.timeOutOnCall()
-	const want = "ConfigMap/d8a-shop-config (held by finalizer example.com/hold)"
+	want := "ConfigMap " + w.ns + "/d8a-shop-config (held by finalizer example.com/hold)"
 	var reported string // the last report before the timeout
 	err := w.service.Uninstall(t.Context(), w.ns, "shop", func(waiting []Waiting) {
 		if reported = Names(waiting); reported == want {
@@ -334,7 +334,7 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 		}
 	})
 	assert.Equal(t, want, reported)
-	require.ErrorContains(t, err, "uninstall release '"+w.ns+".shop': not done after 2m0s, waiting for ConfigMap/d8a-shop-config")
+	require.ErrorContains(t, err, "uninstall release '"+w.ns+".shop': not done after 2m0s, waiting for ConfigMap "+w.ns+"/d8a-shop-config")
 	assert.ErrorContains(t, err, "example.com/hold")
 	assert.Equal(t, "1 uninstalling", standing(w.history()))
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config}}`, "holder")

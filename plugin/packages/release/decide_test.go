@@ -75,7 +75,7 @@ func TestTimeoutNamesFive(t *testing.T) {
 		result.Objects = append(result.Objects, o)
 	}
 	err := &TimeoutError{Release: "x.shop", Limit: 30 * time.Minute, Waiting: waitedFor(result)}
-	assert.Equal(t, "install release 'x.shop': apply timed out after 30m0s, waiting for Job/6, Job/0, Job/1, Job/2, Job/3, …\n  Job/6: not ready", err.Error())
+	assert.Equal(t, "install release 'x.shop': apply timed out after 30m0s, waiting for Job 6, Job 0, Job 1, Job 2, Job 3, …\n  Job 6: not ready", err.Error())
 }
 
 func TestRecordRoundTrip(t *testing.T) {

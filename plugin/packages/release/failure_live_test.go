@@ -20,7 +20,7 @@ func TestCrashLoopFailsUnlessMoreFailuresAreAllowed(t *testing.T) {
 	}
 	w.upgrade(crashing("werf.io/failures-allowed-per-replica: '3'", "standin.tazuna.dev/restarts: '3', standin.tazuna.dev/ready-after: 5s"))
 	_, err := w.fail(crashing("", "standin.tazuna.dev/restarts: '4'"))
-	assert.ErrorContains(t, err, "Deployment.apps "+w.ns+"/d8a-shop-web: its containers have failed too often")
+	assert.ErrorContains(t, err, "Deployment "+w.ns+"/d8a-shop-web: its containers have failed too often")
 	assert.ErrorContains(t, err, "allowed: 1)")
 }
 
@@ -53,7 +53,7 @@ func TestJobRetriesFailedPodsUpToItsBackoffLimit(t *testing.T) {
 func TestNoActivityFailsBeforeTheTimeout(t *testing.T) {
 	w := newWorld(t)
 	_, err := w.fail(job("d8a-shop-task", "werf.io/no-activity-timeout: 4s", neverStarts))
-	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-task: no activity for 4s")
+	assert.ErrorContains(t, err, "Job "+w.ns+"/d8a-shop-task: no activity for 4s")
 }
 
 // Each case is active for longer than the limit, and then stops. The Job itself doesn't change.

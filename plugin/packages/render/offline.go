@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,12 +47,16 @@ var ErrNoExample = errors.New("can't invent valid settings: use --settings, or a
 
 // CheckValues validates the values. It ignores the faults that only invented values cause.
 func (p *Prepared) CheckValues(ctx context.Context, check schema.Check) error {
-	err := p.Sources.Check(ctx, p.Values, check)
+	return keepSharedFaults(p.Sources.Check(ctx, p.Values, check), p.Sources.Check(ctx, p.ownValues, check))
+}
+
+// keepSharedFaults returns the faults of err that the same check also finds without invented values.
+func keepSharedFaults(err, withoutInvented error) error {
 	invalid, isInvalid := errors.AsType[*schema.InvalidError](err)
 	if !isInvalid {
 		return err
 	}
-	own, _ := errors.AsType[*schema.InvalidError](p.Sources.Check(ctx, p.ownValues, check))
+	own, _ := errors.AsType[*schema.InvalidError](withoutInvented)
 	invalid.Faults = slices.DeleteFunc(invalid.Faults, func(f schema.Fault) bool { return own == nil || !slices.Contains(own.Faults, f) })
 	if len(invalid.Faults) == 0 {
 		return nil
@@ -97,7 +102,9 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format})
 	if s := p.Sources.Schemas.Settings; err != nil && p.Guessed && s != nil {
 		if p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{}); err != nil {
-			return fmt.Errorf("%w: %w", ErrNoExample, err)
+			_, ofDefaults := p.Sources.Settings(ctx, map[string]any{}, values.Change{})
+			noExample := fmt.Errorf("%w: %s", ErrNoExample, err.Error())
+			return cmp.Or(keepSharedFaults(err, ofDefaults), noExample)
 		}
 	}
 	if err != nil {

@@ -273,7 +273,7 @@ properties:
 	}
 
 	_, _, err := Prepare(t.Context(), with(""), Inputs{})
-	assert.EqualError(t, err, `the generated example settings are invalid; pass settings, or add an x-example to this field of the schema: `+
+	assert.EqualError(t, err, `can't invent valid settings: use --settings, or add an x-example to the schema: `+
 		`settings: host: wanted text that matches ^[a-z]+\.example$ (openapi/settings.yaml:3)`)
 
 	p, findings, err := Prepare(t.Context(), with(", x-example: shop.example"), Inputs{})

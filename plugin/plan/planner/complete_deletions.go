@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/added"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -99,6 +100,13 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 	o.SetOp(plan.OpDelete, "")
 	setLive(o, d.live[e.ref])
 	o.Diff.Before = object.StripServerFields(compare.WithoutStatus(o.Live))
+	var err error
+	if o.Added, err = (added.Search{Live: o.Live, Rules: d.planner.Rules, Manager: d.planner.FieldManager, RecordedUID: e.entry.UID}).Find(); err != nil {
+		o.Masking.Unknown = true
+	}
+	for i := range o.Added {
+		o.Added[i].Overwritten = true // they go with the object, so only their values matter
+	}
 	return o
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
@@ -25,7 +24,7 @@ func omitUnselected(d *draft) error {
 			whole.Objects = append(whole.Objects, newSelectable(d, e))
 		}
 	}
-	selected, err := report.New(&whole, mask.Default()).Matches(p.Only)
+	selected, err := report.New(&whole, whole.Masker()).Matches(p.Only)
 	if err != nil {
 		return err
 	}

@@ -65,8 +65,10 @@ func HasKeepMark(live map[string]any) bool {
 	return DefaultAnnotations().Keep(Candidate{Live: live}) != nil
 }
 
-// FindDeletingApplication returns the Application whose controller may delete a live object.
+// FindDeletingApplication returns the Application whose controller may delete a live object. Only
+// Helm's mark stops the controller's removal of orphans.
 func FindDeletingApplication(live map[string]any) (app object.Ref, found bool) {
-	app, found = kinds.FindApplication(&unstructured.Unstructured{Object: live})
-	return app, found && !HasKeepMark(live)
+	u := &unstructured.Unstructured{Object: live}
+	app, found = kinds.FindApplication(u)
+	return app, found && strings.TrimSpace(u.GetAnnotations()[helm.ResourcePolicyAnnotation]) != "keep"
 }

@@ -107,6 +107,10 @@ func (b builder) object(o *plan.Object) Object {
 		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body
 	}
 	out.names, out.allLabels, out.Labels = o.Mapping.Names, readLabels(labelled), visibleLabels(labelled, masker)
+	if o.Leaves() && len(o.Added) > 0 {
+		shown := readLabels(hideAdded(o.Live, o, masker))
+		maps.DeleteFunc(out.Labels, func(key, value string) bool { return shown[key] != value })
+	}
 	if o.Op.IsRefusal() {
 		out.Reason = o.DescribeRefusal()
 	}

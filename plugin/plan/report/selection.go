@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -189,7 +188,7 @@ func SelectObjects(whole *plan.Plan, only Selection) *plan.Plan {
 	if only.Empty() {
 		return whole
 	}
-	isSelected, err := New(whole, mask.Default()).Matches(only)
+	isSelected, err := New(whole, whole.Masker()).Matches(only)
 	if err != nil {
 		return whole
 	}

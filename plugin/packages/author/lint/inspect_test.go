@@ -107,8 +107,8 @@ spec: {selector: {matchLabels: {app: {{ .Application.Package.Name }}}}}
 			want:  []string{"openapi/settings.yaml:3: error: size: wanted a 64-bit integer, found a larger one (settings)"},
 		},
 		"settings without examples": {
-			files: map[string]string{"openapi/settings.yaml": "type: object\nproperties:\n  size: {type: string, pattern: '^[0-9]+Gi$'}\n"},
-			want:  []string{"openapi/settings.yaml:3: error: size: wanted text that matches ^[0-9]+Gi$ (settings)"},
+			files: map[string]string{"openapi/settings.yaml": "type: object\nrequired: [size]\nproperties:\n  size: {type: string, pattern: '^[0-9]+Gi$'}\n"},
+			want:  []string{"templates: warning: not checked: can't invent valid settings"},
 		},
 		"invalid values": {
 			files: map[string]string{"openapi/values.yaml": "type: object\nproperties:\n  size:\n    type: integer\n    default: 3\n    minimum: 5\n"},

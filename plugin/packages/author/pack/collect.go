@@ -1,11 +1,14 @@
 package pack
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
+	"runtime"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -65,9 +68,15 @@ func (c *collector) visit(name string, entry fs.DirEntry, err error) error {
 	if err != nil {
 		return err
 	}
-	c.files = append(c.files, file{name: name, executable: info.Mode()&0o100 != 0, data: data})
+	isHook := runtime.GOOS == "windows" && strings.HasPrefix(name, "hooks/") && programStart.Match(data) // files have no mode there
+	if first, _, _ := bytes.Cut(data, []byte("\n")); isHook && first[0] == '#' && bytes.HasSuffix(first, []byte("\r")) {
+		return fmt.Errorf("%s has the line ends of Windows, so it can't start: save it with LF", name)
+	}
+	c.files = append(c.files, file{name: name, executable: isHook || info.Mode()&0o100 != 0, data: data})
 	return nil
 }
+
+var programStart = regexp.MustCompile(`\A(#!|\x7fELF)`)
 
 func typeOf(mode fs.FileMode) string {
 	if mode.IsDir() {

@@ -184,7 +184,7 @@ oneOf:
 type: object
 additionalProperties: false
 properties:
-  a: {type: object, x-deckhouse-immutable: true, additionalProperties: false}
+  a: {type: object, x-deckhouse-immutable: true, writeOnly: true, additionalProperties: false}
   map: {type: object, additionalProperties: {type: string}}
 oneOf:
 - properties: {a: {type: object, additionalProperties: false}}

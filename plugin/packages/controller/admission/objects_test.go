@@ -23,7 +23,7 @@ func TestMaintenanceLabelLiftsTheProtection(t *testing.T) {
 		require.NoError(t, err)
 		for _, c := range conditions {
 			if m := c.(map[string]any); m["name"] == "not-in-maintenance" {
-				assert.Contains(t, m["expression"], "'maintenance.deckhouse.io/no-resource-reconciliation' in ")
+				assert.Contains(t, m["expression"], "'maintenance.deckhouse.io/no-resource-reconciliation'")
 				found++
 			}
 			if m := c.(map[string]any); m["name"] == "not-trusted" {
@@ -31,5 +31,5 @@ func TestMaintenanceLabelLiftsTheProtection(t *testing.T) {
 			}
 		}
 	}
-	assert.Equal(t, 2, found)
+	assert.Equal(t, 3, found)
 }

@@ -190,7 +190,7 @@ func TestTimeoutNamesPendingObjects(t *testing.T) {
 	shop := w.desired("shop", "v1.0.0")
 	w.update(shop)
 	message := w.waitFalse(shop, status.ManifestsApplied, status.ReasonApplyManifestsFailed)
-	assert.Regexp(t, "^install release '"+shop.InstanceName()+"': apply timed out after 3s, waiting for .*Job/d8a-shop-never", message)
+	assert.Regexp(t, "^install release '"+shop.InstanceName()+"': apply timed out after 3s, waiting for .*Job .*/d8a-shop-never", message)
 }
 
 // TestDeletionResumesAfterHookFailure: the error names the step and the time of the next

@@ -297,20 +297,20 @@ func TestFailureAfterTheMainStageDoesNotRestorePrunedObjects(t *testing.T) {
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-old"))
 }
 
-func TestErrorStaysUntilAnApplySucceeds(t *testing.T) {
+func TestErrorOfAnEarlierVersionIsCleared(t *testing.T) {
 	w := newSignedWorld(t)
 	w.pack("v1.0.0", map[string]string{"templates/migrate.yaml": failingHook("pre-install")})
 	w.pack("v1.1.0", map[string]string{"templates/gate.yaml": strings.Replace(gatedHook, "migrate", "gated", 1)})
 	shop := w.desired("shop", "v1.0.0")
 	w.start(shop)
-	message := w.waitFalse(shop, status.ManifestsApplied, status.ReasonApplyManifestsFailed)
+	assert.NotEmpty(t, w.waitFalse(shop, status.ManifestsApplied, status.ReasonApplyManifestsFailed))
 	shop.Version = "v1.1.0"
 	w.update(shop)
 	w.waitFor("the next apply is waiting", func() bool {
 		known, _ := w.store.Get(shop.InstanceName())
 		return w.revision(shop).Number == 2 && strings.Contains(fmt.Sprint(known.Tracking), "d8a-shop-gated")
 	})
-	assert.Equal(t, message, w.condition(shop, status.ManifestsApplied).Message)
+	assert.Empty(t, w.condition(shop, status.ManifestsApplied).Message, "apply would take it for the result of the new version")
 	w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: gate}}`)
 	w.ready(shop)
 }

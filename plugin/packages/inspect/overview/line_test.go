@@ -21,12 +21,12 @@ func TestChangesOfDumpsFormATimeline(t *testing.T) {
 }
 
 func TestLastEventOfAnAwaitedObjectMayBeNormal(t *testing.T) {
-	o := &report.Overview{Events: []report.EventLine{
+	o := &report.Overview{Namespace: "demo", Events: []report.EventLine{
 		{Last: "1", Type: "Warning", Object: "PersistentVolumeClaim/data", Reason: "Old"},
 		{Last: "2", Type: "Normal", Object: "PersistentVolumeClaim/data", Reason: "FailedBinding", Message: "no volumes"},
 		{Last: "3", Type: "Normal", Object: "Pod/other"},
 	}}
-	assert.Equal(t, "\n  last event (2): PersistentVolumeClaim/data: FailedBinding: no volumes", lastEvents(o, []string{"PersistentVolumeClaim data"}))
+	assert.Equal(t, "\n  last event (2): PersistentVolumeClaim demo/data: FailedBinding: no volumes", lastEvents(o, []string{"PersistentVolumeClaim data"}))
 }
 
 func TestFailedEventHookHasItsOwnStep(t *testing.T) {

@@ -101,7 +101,7 @@ func TestExplain(t *testing.T) {
 				Application: tracked(application(api.StatePending, "x")), Queues: queues("demo.shop", "Run", ""),
 				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonApplyingManifests, "")),
 			},
-			"Apply", Underway, "waiting for Job migrate", "follow demo.shop",
+			"Apply", Underway, "waiting for Job demo/migrate", "follow demo.shop",
 		},
 		{
 			"a Pod doesn't start while an apply waits",
@@ -111,7 +111,7 @@ func TestExplain(t *testing.T) {
 					report.Condition{Type: string(status.Scaled), Status: "False", Message: "Deployment web: 0 of 2 replicas are available"})),
 				Events: []report.EventLine{warned("09", "older"), warned("10", "no such image"), {Type: "Normal", Last: "11", Message: "pulled"}},
 			},
-			"Apply", Underway, "waiting for Job migrate\n  Deployment web: 0 of 2 replicas are available\n  last warning (10): Pod/web-1: Failed: no such image", "Fix the cause of the last warning",
+			"Apply", Underway, "waiting for Job demo/migrate\n  Deployment web: 0 of 2 replicas are available\n  last warning (10): Pod demo/web-1: Failed: no such image", "Fix the cause of the last warning",
 		},
 		{
 			"workloads are unhealthy",
@@ -127,7 +127,7 @@ func TestExplain(t *testing.T) {
 				Application: application(api.StateDegraded, "x"), Events: []report.EventLine{warned("10", "no such image")},
 				Instance: instance(conditionsUntil(status.Scaled, "False", "Degraded", "Deployment web: 0 of 2 available")),
 			},
-			"Workloads", Failed, "Deployment web: 0 of 2 available\n  last warning (10): Pod/web-1: Failed: no such image", "Pods",
+			"Workloads", Failed, "Deployment web: 0 of 2 available\n  last warning (10): Pod demo/web-1: Failed: no such image", "Pods",
 		},
 		{
 			"the application is ready",

@@ -90,6 +90,13 @@ rules:
   - applicationpackageversions/finalizers
   verbs:
   - update
+# Show in a diff whether a deleted claim loses its volume.
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
+  verbs:
+  - list
 # Check the modules that packages require.
 - apiGroups:
   - deckhouse.io
@@ -353,6 +360,13 @@ rules:
   - update
   - patch
   - delete
+# Name the claims that an update keeps or deletes.
+- apiGroups:
+  - ""
+  resources:
+  - events
+  verbs:
+  - create
 # Check the health of applications.
 - apiGroups:
   - apps
@@ -585,7 +599,6 @@ spec:
       - '*'
       operations:
       - UPDATE
-      - DELETE
       resources:
       - '*'
       - pods/resize
@@ -650,9 +663,6 @@ spec:
     name: no-initial-secret
   - expression: '(request.operation == ''CREATE'' ? object : oldObject).metadata.name.startsWith(''d8a-'')'
     name: named-for-an-instance
-  - expression: '!(request.operation == ''DELETE'' && request.resource.group == ''''
-      && request.resource.resource == ''pods'')'
-    name: no-deleted-pod
   - expression: '!request.userInfo.username.matches(''^system:serviceaccount:[^:]+:d8a-'')'
     name: not-by-an-application
   matchConstraints:
@@ -679,7 +689,6 @@ spec:
       - '*'
       operations:
       - UPDATE
-      - DELETE
       - CREATE
       resources:
       - '*'
@@ -752,10 +761,14 @@ spec:
     apiVersion: deckhouse.io/v1alpha1
     kind: Application
   validations:
-  - expression: '!(request.name + ''-'').startsWith(''d8a-'' + params.metadata.name
+  - expression: '!(oldObject.metadata.name + ''-'').startsWith(''d8a-'' + params.metadata.name
       + ''-'') || has(params.spec.maintenance) && params.spec.maintenance != '''''
-    messageExpression: 'request.name + '' belongs to the Application '' + params.metadata.name
-      + '': change its settings, or set its spec.maintenance to NoResourceReconciliation'''
+    messageExpression: 'oldObject.metadata.name + '' belongs to the Application ''
+      + params.metadata.name + '': change its settings, or set its spec.maintenance
+      to NoResourceReconciliation'' + (request.userInfo.username.matches(''^system:serviceaccount:[^:]+:[^:]+$'')
+      ? ''. To allow this operator, install the controller with --trusted-operator=''
+      + request.userInfo.username.split('':'')[2] + ''/'' + request.userInfo.username.split('':'')[3]
+      : '''')'
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -770,6 +783,89 @@ spec:
     parameterNotFoundAction: Allow
     selector: {}
   policyName: tazuna-instance-scale
+  validationActions:
+  - Deny
+---
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/managed-by: kubectl-tazuna
+    app.kubernetes.io/part-of: tazuna-packages
+  name: tazuna-instance-deletion
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: '!(request.userInfo.username in [''system:kube-controller-manager'',
+      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:tazuna-system:tazuna-packages''])
+      && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
+      && !(''system:nodes'' in request.userInfo.groups)'
+    name: not-trusted
+  - expression: '!oldObject.metadata.?labels[?''maintenance.deckhouse.io/no-resource-reconciliation''].hasValue()'
+    name: not-in-maintenance
+  - expression: oldObject.metadata.?labels[?'heritage'].orValue('') == 'deckhouse'
+      || oldObject.metadata.name.startsWith('d8a-') && request.resource.resource !=
+      'pods' && !request.userInfo.username.matches('^system:serviceaccount:[^:]+:d8a-')
+    name: protected
+  matchConstraints:
+    excludeResourceRules:
+    - apiGroups:
+      - ""
+      - events.k8s.io
+      - coordination.k8s.io
+      - discovery.k8s.io
+      apiVersions:
+      - '*'
+      operations:
+      - '*'
+      resources:
+      - events
+      - leases
+      - endpoints
+      - endpointslices
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - '*'
+      apiVersions:
+      - '*'
+      operations:
+      - DELETE
+      resources:
+      - '*'
+      - pods/resize
+      scope: Namespaced
+  paramKind:
+    apiVersion: deckhouse.io/v1alpha1
+    kind: Application
+  validations:
+  - expression: '!(oldObject.metadata.?labels[?''packages.deckhouse.io/instance''].hasValue()
+      ? oldObject.metadata.?labels[?''packages.deckhouse.io/instance''].value() ==
+      params.metadata.name : (oldObject.metadata.name + ''-'').startsWith(''d8a-''
+      + params.metadata.name + ''-'')) || has(params.spec.maintenance) && params.spec.maintenance
+      != '''''
+    messageExpression: 'oldObject.metadata.name + '' belongs to the Application ''
+      + params.metadata.name + '': change its settings, or set its spec.maintenance
+      to NoResourceReconciliation'' + (request.userInfo.username.matches(''^system:serviceaccount:[^:]+:[^:]+$'')
+      ? ''. To allow this operator, install the controller with --trusted-operator=''
+      + request.userInfo.username.split('':'')[2] + ''/'' + request.userInfo.username.split('':'')[3]
+      : '''')'
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/managed-by: kubectl-tazuna
+    app.kubernetes.io/part-of: tazuna-packages
+  name: tazuna-instance-deletion
+spec:
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector: {}
+  policyName: tazuna-instance-deletion
   validationActions:
   - Deny
 ---

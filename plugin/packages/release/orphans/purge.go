@@ -7,7 +7,10 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -15,9 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -149,7 +151,7 @@ func (p *purge) purgeKind(ctx context.Context, m cluster.Mapping) []error {
 		log := p.log.With("kind", m.GVK.Kind, "group", m.GVK.Group, "name", u.GetName())
 		switch Judge(u, p.instance) {
 		case Kept:
-			log.Info("orphan kept: an annotation protects it")
+			log.Info("orphan kept: it is annotated " + helm.ResourcePolicyAnnotation + ": keep")
 		case Tracked:
 			log.Info("orphan kept: it belongs to a manifest or another release")
 		case Delete:
@@ -197,7 +199,7 @@ func Judge(u *unstructured.Unstructured, instance string) Verdict {
 	switch {
 	case u.GetLabels()[api.LabelInstance] != instance, u.GetDeletionTimestamp() != nil:
 		return Other
-	case prune.HasKeepMark(u.Object):
+	case strings.TrimSpace(u.GetAnnotations()[helm.ResourcePolicyAnnotation]) == string(nelm.Keep):
 		return Kept
 	case u.GetLabels()[state.PartOfLabel] != "", release != "" && release != api.InstanceName(u.GetNamespace(), instance):
 		return Tracked

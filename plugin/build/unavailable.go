@@ -1,0 +1,24 @@
+package build
+
+import (
+	"errors"
+	"os/exec"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+)
+
+// IsUnavailable reports whether a build failed because of a server, a login or a program, and not because of its files.
+func IsUnavailable(err error) bool {
+	return errors.As(err, new(chartsource.UnavailableError)) || errors.As(err, new(*exec.Error)) || errors.As(err, new(*secretsource.ExitError)) ||
+		errors.As(err, new(*registry.Error)) && !errors.Is(err, registry.ErrNotFound)
+}
+
+// markUnavailable keeps that fact in an error that has lost its causes, such as a masked one.
+func markUnavailable(err error, isUnavailable bool) error {
+	if isUnavailable {
+		return chartsource.UnavailableError{Err: err}
+	}
+	return err
+}
