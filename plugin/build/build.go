@@ -3,6 +3,7 @@ package build
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
@@ -79,7 +80,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s", m.Name, m.Type, strings.Join(typeNames(), ", "))
 	}
 	b.collected = &collected{unused: map[override.Item]string{}}
-	b.hide(b.Overrides.Values.Secrets())
+	b.hide(slices.Concat(b.Overrides.Values.Secrets(), b.Overrides.Vars.Secrets()))
 	set, err := t.build(ctx, b, m)
 	if err == nil {
 		err = b.overrideImages(&set)
@@ -96,7 +97,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	return Result{
 		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.collected.empty,
 		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,
-		Overrides: b.collected.matched, UnusedOverrides: b.collected.unused, HasCharts: b.collected.hasCharts, SecretFiles: b.collected.secretFiles,
+		Overrides: append(b.collected.matched, b.Overrides.Vars.Items()...), UnusedOverrides: b.collected.unused, HasCharts: b.collected.hasCharts, SecretFiles: b.collected.secretFiles,
 		Releases: set.releases, OtherContexts: set.otherContexts, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
 	}, nil
 }

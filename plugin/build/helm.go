@@ -1,12 +1,17 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -82,9 +87,6 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 	if err := o.source(Manifest{Path: m.Path}).Check(); err != nil {
 		r.Found(block, at, "%v", err)
 	}
-	if o.makesHome && o.namespace == "" {
-		r.Missing(block, at, "namespace")
-	}
 }
 
 func (o *helmOptions) source(m Manifest) chartsource.Source {
@@ -104,7 +106,7 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches.withTree(b.Files), skipSchema: o.skipSchema,
 	}
 	if r.name == "" {
-		r.name = m.Name
+		r.name = cmp.Or(m.Name, "release-name") // as helm template calls it
 	}
 	var err error
 	if r.source.Username, r.source.Password, err = o.server.credentials(b.LookupEnv); err != nil {
@@ -115,7 +117,7 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	}
 	all, err := b.render(ctx, r)
 	if err == nil && o.makesHome {
-		all.Objects = append(home(o.namespace, m.Path), all.Objects...)
+		all.Objects = append(home(cmp.Or(o.namespace, b.Namespace), m.Path), all.Objects...)
 	}
 	return all, err
 }
@@ -126,4 +128,32 @@ func home(namespace, path string) []object.Object {
 		Body:   map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}},
 		Origin: object.Origin{File: path}, IfMissing: true,
 	}}
+}
+
+// ChartFlags describe a release on the command line.
+type ChartFlags struct {
+	// Name is a directory, an archive, or a value of helm.chart.
+	Name, Version   string
+	CreateNamespace bool
+}
+
+// Path returns the local chart, or "".
+func (c ChartFlags) Path() string {
+	if _, err := os.Stat(c.Name); err == nil || strings.HasPrefix(c.Name, ".") || filepath.IsAbs(c.Name) {
+		return filepath.Clean(c.Name)
+	}
+	return ""
+}
+
+// Manifest returns the manifest that a tazuna.yaml would have for the release, without its name.
+func (c ChartFlags) Manifest() (Manifest, error) {
+	o := &helmOptions{version: c.Version, makesHome: c.CreateNamespace}
+	m := Manifest{Type: TypeHelm, Path: c.Path(), Options: o}
+	if m.Path == "" {
+		o.chart = c.Name
+	}
+	if o.source(m).Check() != nil {
+		return m, fmt.Errorf("--chart %s: wanted a directory, an archive or its URL, oci://HOST/REPOSITORY, or REPOSITORY/CHART after helm repo add", mask.BareURL(c.Name))
+	}
+	return m, nil
 }

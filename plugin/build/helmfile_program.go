@@ -119,8 +119,8 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 // counts as used.
 func (b Builder) passOverrides(ctx context.Context, p *helmfile.Program) error {
 	given := b.Overrides.Values
-	if len(given.SetString) > 0 {
-		return fmt.Errorf("this helmfile needs the program helmfile, which has no --%s: use --%s", override.FlagSetString, override.FlagValues)
+	if i := slices.IndexFunc(given.Keys, func(k override.Key) bool { return k.Flag != override.FlagSet }); i >= 0 {
+		return fmt.Errorf("this helmfile needs the program helmfile, which has no --%s: use --%s", given.Keys[i].Flag, override.FlagValues)
 	}
 	for _, file := range given.Files {
 		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)

@@ -178,7 +178,7 @@ func (l *lister) entry(path string) error {
 	case isKustomization(filepath.Base(path)):
 		return fmt.Errorf("%s is a kustomization: use type kustomize or -k for its directory", path)
 	case l.isChartFile(path):
-		return fmt.Errorf("%s is a Helm chart: list it in a tazuna.yaml with \"type: helm\"", filepath.Dir(path))
+		return fmt.Errorf("%s is a Helm chart: use --chart %[1]s, or list it in a tazuna.yaml with \"type: helm\"", filepath.Dir(path))
 	}
 	l.files = append(l.files, path)
 	return nil
@@ -238,5 +238,5 @@ func valuesHint(m Manifest) string {
 	if name := filepath.Base(m.Path); m.Type != TypeYAML || !strings.HasPrefix(name, "values") || filepath.Ext(name) == "" {
 		return ""
 	}
-	return "\nIf the file has the values of a chart, list it in helm.valueFiles of a tazuna.yaml"
+	return "\nIf the file has the values of a chart, use --chart with --values, or list it in helm.valueFiles of a tazuna.yaml"
 }

@@ -44,6 +44,8 @@ type Advice struct {
 type Commands struct {
 	// Plugin is the name of this program. Flags select the cluster, and start with a space.
 	Plugin, Flags string
+	// PluginFlags replace Flags in the commands that read records, unless they are empty.
+	PluginFlags string
 }
 
 // Advise returns the advice for a live object with this cause.
@@ -66,7 +68,7 @@ func (c Cause) Advise(live *unstructured.Unstructured, with Commands) Advice {
 
 func (c Cause) adviseOnPod(with Commands) Advice {
 	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
-	logs := with.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
+	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
 	}

@@ -27,7 +27,7 @@ func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 	cmd.Flags().Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
-		"warning (any effect that is a warning), the effects "+strings.Join(effects.Types(), ", ")+", or none"+defaultText)
+		"drift (a change in the cluster that the run would overwrite), warning (any effect that is a warning), the effects "+strings.Join(effects.Types(), ", ")+", or none"+defaultText)
 }
 
 // addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.

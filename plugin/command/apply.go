@@ -33,8 +33,9 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
   # plain files under the record "web", from CI
   %[1]s apply -f manifests/ --manifest web --yes
 
-  # the exact plan of another job
-  %[1]s plan --save plan.json
+  # a published chart
+  %[1]s apply --chart oci://r.example/web --manifest web -n shop
+  # exactly the plan of "plan --save plan.json"
   %[1]s apply --plan plan.json --yes`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -78,7 +79,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 // addUpdateFlags adds the flags that rollback has too.
 func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
+	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
 	f.BoolVar(&o.failFast, "fail-fast", false, "End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap")
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")

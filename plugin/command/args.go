@@ -41,3 +41,19 @@ func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 		return nil
 	}
 }
+
+// acceptManifestFlag lets --manifest stand for the first argument of a command.
+func acceptManifestFlag(cmd *cobra.Command) {
+	name := cmd.Flags().String("manifest", "", "Name of the manifest, instead of the first argument")
+	withName := func(next func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+		return func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("manifest") {
+				args = append([]string{*name}, args...)
+			}
+			return next(cmd, args)
+		}
+	}
+	if cmd.RunE = withName(cmd.RunE); cmd.Args != nil {
+		cmd.Args = withName(cmd.Args)
+	}
+}

@@ -46,7 +46,7 @@ unchanged.`,
 	addSourceFlags(cmd, &o.source)
 	addBuildOverrideFlags(cmd, &o.source)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml")
-	cmd.Flags().StringVar(&o.dryRun, "dry-run", "none", "Also check the objects with a cluster: none, client or server")
+	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Also check the objects with a cluster: none, client or server")
 	return cmd
 }
 

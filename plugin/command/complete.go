@@ -218,6 +218,6 @@ func (c completer) records(ctx context.Context) []cobra.Completion {
 	if err != nil {
 		return nil
 	}
-	names, _ := (&state.Store{Client: client}).NewReader().Manifests(ctx) // empty after an error
+	names, _ := (&state.Store{Client: client, Home: state.NewHome(c.env.Host().RecordNamespace)}).NewReader().Manifests(ctx) // empty after an error
 	return names
 }

@@ -93,7 +93,7 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	addBuildOverrideFlags(cmd, &o.source)
 	addBaselineFlags(cmd, &o.against)
 	cmd.Flags().BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences")
-	cmd.Flags().StringVar(&o.dryRun, "dry-run", "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
+	cli.AddDryRunFlag(cmd, &o.dryRun, "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
 }
 
 func (o *diffOptions) run(ctx context.Context, env *cli.Env) error {
@@ -186,7 +186,10 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	return nil
 }
 
-const pruneDependentsHelp = "Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps"
+func addDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
+	cmd.Flags().BoolVar(&p.PruneProtected, "prune-protected", false, "Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims")
+	cmd.Flags().BoolVar(&p.PruneDependents, "prune-dependents", false, "Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps")
+}
 
 // addPlanFlags adds the flags that decide what a plan may change.
 func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
@@ -194,12 +197,11 @@ func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 	f.BoolVar(&p.Recreate, "recreate", false, "Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions")
 	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files")
-	f.BoolVar(&p.PruneProtected, "prune-protected", false, "Let --prune delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")
-	f.BoolVar(&p.PruneDependents, "prune-dependents", false, pruneDependentsHelp)
+	addDeletionFlags(cmd, p)
 	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
 	f.BoolVar(&p.AdoptApplied, "adopt", false, "Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
-	f.StringVar(&p.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
+	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }
 
 func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {

@@ -37,7 +37,7 @@ func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, n
 		if !cmd.Flags().Changed(environmentsFlag) {
 			return single(cmd, args)
 		}
-		names, err := selectEnvironments(cmd, asked, append(conflicts, "environment"))
+		names, err := selectEnvironments(cmd, asked, append(conflicts, "environment", "chart"))
 		if err != nil {
 			return cmd.FlagErrorFunc()(cmd, err)
 		}
@@ -54,7 +54,7 @@ func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string
 		return nil, errors.New("--environments reads --values once for each environment: use a file instead of standard input or a pipe")
 	}
 	switch output := cmd.Flag("output").Value.String(); output {
-	case "", outputMarkdown, outputEvents:
+	case "", outputMarkdown, outputEvents, outputWide:
 	default:
 		if _, err := formats.Parse(output, &printers.Environments{}); err != nil {
 			return nil, fmt.Errorf("--environments can't be used with -o %s", output)
@@ -99,18 +99,24 @@ func pickEnvironments(declared []config.Environment, asked []string) ([]config.E
 	case len(asked) == 0:
 		return nil, errors.New("--environments: wanted names or all, found nothing")
 	case slices.Equal(asked, []string{allEnvironments}) && !slices.Contains(names, allEnvironments):
+		if declared = slices.DeleteFunc(declared, config.Environment.IsPattern); len(declared) == 0 {
+			return nil, errors.New("--environments all leaves patterns out, and the file has only patterns: name the environments")
+		}
 		return declared, nil
 	}
 	var selected []config.Environment
 	for n, name := range asked {
-		i := slices.Index(names, name)
-		if i < 0 {
+		e, found := config.FindEnvironment(declared, name)
+		if !found {
 			return nil, fmt.Errorf("--environments names the unknown environment %q%s", name, wording.DidYouMean(name, names))
 		}
 		if slices.Index(asked, name) < n {
 			return nil, fmt.Errorf("--environments names %s twice", name)
 		}
-		selected = append(selected, declared[i])
+		if !slices.Contains(names, name) {
+			e.Namespace = name // its template isn't expanded yet
+		}
+		selected = append(selected, e)
 	}
 	return selected, nil
 }

@@ -18,9 +18,10 @@ const (
 // a flag that has another meaning in that command.
 func flagOrder() []struct{ title, flags string } {
 	return []struct{ title, flags string }{
-		{"Common flags", `filename kustomize manifest environment to revision against-revision from bundle settings
+		{"Common flags", `filename kustomize chart manifest environment to revision against-revision from bundle settings
 			follow since previous all watch prune atomic dry-run save plan yes diff:version op-host vault`},
-		{"Input", `recursive image values set set-string against against-ref against-environment validate lenient
+		{"Input", `recursive chart-version create-namespace image values set set-string set-json set-file set-literal var
+			record-namespace against against-ref against-environment validate lenient
 			allow-empty offline no-cache remote-bases helmfile-program refresh check-latest fix
 			settings-version instance repository platform kube-version platform-version complete upgrade maintenance
 			module graph snapshots binding event lint-config`},
@@ -29,7 +30,7 @@ func flagOrder() []struct{ title, flags string } {
 		{"Changes", `message fail-on force-conflicts adopt remove-added keep-current-secrets recreate replan always-write
 			drop-kapp-labels field-manager history-max no-hooks note`},
 		{"Deletion", `max-prune prune-protected prune-dependents change-namespace allow-empty-files crds keep`},
-		{"Controller", `install:image image-pull-secret replicas requests limits pod-annotation fixed-user create-namespace
+		{"Controller", `install:image image-pull-secret replicas requests limits pod-annotation fixed-user install:create-namespace
 			namespaces rbac protect trusted-operator prometheus install-crds packages-dir drift-interval settings-limit
 			system-namespace via socket leader-elect leader-elect-lease-duration leader-elect-renew-deadline
 			leader-elect-retry-period health-probe-bind-address metrics-bind-address

@@ -26,8 +26,11 @@ const debugVerbosity = 6
 // --filename, and --log-level an alias for -v.
 func addOldFlags(root *cobra.Command, env *cli.Env) {
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == oldFilePath {
+		switch name {
+		case oldFilePath:
 			name = "filename"
+		case "to-revision": // kubectl rollout undo
+			name = "to"
 		}
 		return pflag.NormalizedName(name)
 	})

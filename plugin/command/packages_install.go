@@ -30,7 +30,7 @@ func (a *packagesApplier) AddFlags(cmd *cobra.Command) {
 	a.view.addTextFlags(cmd)
 	a.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&a.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
+	cli.AddDryRunFlag(cmd, &a.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&a.wait, "wait", true, "Wait for the controller to be ready")
 	f.BoolVar(&a.run.Plan.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 }
@@ -65,7 +65,7 @@ func (r *packagesRemover) AddFlags(cmd *cobra.Command) {
 	r.acceptViewFlags(cmd)
 	r.view.table = true // the content of deleted objects isn't useful
 	r.addFlags(cmd)
-	cmd.Flags().StringVar(&r.dryRun, "dry-run", "none", "Dry run: none, client (only show the deletions)")
+	cli.AddDryRunFlag(cmd, &r.dryRun, "none", "Dry run: none, client (only show the deletions)")
 }
 
 // acceptViewFlags accepts flags for the text of a diff, which earlier versions had

@@ -30,7 +30,7 @@ func planFlagNames() []string {
 	addSourceFlags(c, &input.Source{})
 	addPlanFlags(c, &planner.Policy{})
 	addOverrideFlags(c, &planner.Policy{})
-	names := []string{namespaceFlag, override.FlagImage, override.FlagValues} // values of --set may be secret
+	names := []string{namespaceFlag, recordNamespaceFlag, override.FlagImage, override.FlagValues} // values of --set may be secret
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
 			names = append(names, f.Name)
@@ -74,7 +74,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
-		if _, was := f.Flags[name]; !was && name == namespaceFlag || name == failOnFlag { // --fail-on doesn't change the plan
+		if _, was := f.Flags[name]; !was && (name == namespaceFlag || name == recordNamespaceFlag) || name == failOnFlag { // --fail-on doesn't change the plan
 			continue
 		} else if !was {
 			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -90,11 +91,24 @@ func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word strin
 	}
 	rec, err := k.FindByName(ctx, word)
 	if err == nil && !rec.Exists {
-		err = explainMissing(rec)
+		err = cmp.Or(k.RefuseIfElsewhere(ctx, rec, ""), explainMissing(rec))
 	}
 	return k, rec, err
 }
 
 func explainMissing(rec *state.Record) error {
 	return fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
+}
+
+const recordNamespaceFlag = "record-namespace"
+
+// addRecordNamespaceFlag adds the flag to commands that use records, and to those below them.
+func addRecordNamespaceFlag(env *cli.Env, commands ...*cobra.Command) []*cobra.Command {
+	for _, cmd := range commands {
+		if addRecordNamespaceFlag(env, cmd.Commands()...); !cmd.HasSubCommands() {
+			cmd.Flags().StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
+				"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)")
+		}
+	}
+	return commands
 }

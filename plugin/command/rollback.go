@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,7 +34,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 
   # show the changes back to revision 4, including deletions
   %[1]s rollback --manifest shop --to 4 --prune --dry-run`, env.Name),
-		Args: o.noArgsButDryRun,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("to") && back.To < 1 {
 				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
@@ -54,7 +53,6 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	f := cmd.Flags()
 	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
 	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false, "Keep the secret values that differ from the revision, and roll back everything else")
-	cmd.Flag("dry-run").NoOptDefVal = "client"
 	for name, usage := range map[string]string{
 		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the manifest has several",
 		"filename": "Path of a tazuna.yaml that selects and limits the context (default ./tazuna.yaml, if it exists)",
@@ -67,12 +65,4 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	}
 	hideFlags(cmd, "tags", "refresh")
 	return cmd
-}
-
-// noArgsButDryRun accepts "--dry-run client" as apply does, although the flag needs no value here.
-func (o *writeOptions) noArgsButDryRun(cmd *cobra.Command, args []string) error {
-	if len(args) == 1 && cmd.Flags().Changed("dry-run") && slices.Contains([]string{"client", "server"}, args[0]) {
-		o.dryRun, args = args[0], nil
-	}
-	return noArgs(cmd, args)
 }

@@ -36,10 +36,10 @@ Manual: ` + manual.Start,
 	addOldFlags(root, env)
 	addViewVariable(root, env)
 	setHelp(root, env)
-	root.AddCommand(
-		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newLogs(env), newHistory(env), newBuild(env), newCheck(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env),
-		newState(env), newConfig(env), newVersion(env), newOptions(env),
-	)
+	root.AddCommand(addRecordNamespaceFlag(env,
+		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newLogs(env), newHistory(env), newCheck(env), newState(env), newConfig(env),
+	)...)
+	root.AddCommand(newBuild(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env), newVersion(env), newOptions(env))
 	addOldLevelLetter(root)
 	// After addOldLevelLetter, because the original tool has no such command.
 	root.AddCommand(packages.New(env, packages.Engine{PlanView: &planView{env: env}, Applier: newPackagesApplier(env), Remover: newPackagesRemover(env)}))
@@ -47,6 +47,7 @@ Manual: ` + manual.Start,
 	addCompletions(root, env)
 	groupCommands(root)
 	suggestCommands(root)
+	addHelpAllFlag(root)
 	root.SetFlagErrorFunc(flagError)
 	return root
 }

@@ -47,7 +47,7 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Export from all namespaces, to files named NAMESPACE.NAME.yaml")
 	f.StringVar(&o.Dir, "dump-dir", ".", "Directory for the files")
 	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. With --vault, op still lists the item titles")
-	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask before writing")
+	cli.AddYesFlag(cmd, &o.yes)
 	return cmd
 }
 

@@ -15,8 +15,11 @@ func addSourceFlags(cmd *cobra.Command, s *input.Source) {
 	f := cmd.Flags()
 	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)")
 	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
+	f.StringVar(&s.Chart.Name, "chart", "", "A chart: a directory, an archive, oci://HOST/NAME or REPOSITORY/NAME")
+	f.StringVar(&s.Chart.Version, "chart-version", "", "Version of --chart, or a constraint (default the highest)")
+	f.BoolVar(&s.Chart.CreateNamespace, "create-namespace", false, "Create the namespace of --chart if it is missing")
 	f.BoolVarP(&s.Recursive, "recursive", "R", false, "Read the directories of -f recursively")
-	f.StringSliceVar(&s.Manifests, "manifest", nil, "Name for the objects of -f or -k. With a tazuna.yaml, the manifests to select")
+	f.StringSliceVar(&s.Manifests, "manifest", nil, "Name for the objects of -f, -k or --chart. With a tazuna.yaml, the manifests to select")
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags")
 	f.BoolVar(&s.AllowEmpty, "allow-empty", false, "Accept a manifest without objects")
 	f.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if a file is empty")
@@ -34,6 +37,10 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	f.StringSliceVar(&o.Values, override.FlagValues, nil, "Merge these files over the values of the selected chart; - is standard input")
 	f.StringArrayVar(&o.Set, override.FlagSet, nil, "Set values of the selected chart, with Helm's syntax: KEY=VALUE,...")
 	f.StringArrayVar(&o.SetString, override.FlagSetString, nil, "Set values of the selected chart as strings: KEY=VALUE,...")
+	f.StringArrayVar(&o.SetJSON, override.FlagSetJSON, nil, "Set values of the selected chart from JSON: KEY=JSON,... or one object")
+	f.StringArrayVar(&o.SetFile, override.FlagSetFile, nil, "Set values of the selected chart to the content of files: KEY=PATH,...")
+	f.StringArrayVar(&o.SetLiteral, override.FlagSetLiteral, nil, "Set one value of the selected chart to a text, also with commas: KEY=TEXT")
+	f.StringArrayVar(&o.Vars, override.FlagVar, nil, "Set a variable that the environment declares: NAME=VALUE")
 }
 
 // addFileFlags adds the flags for reading a tazuna.yaml.
@@ -49,7 +56,7 @@ func addRecordFlags(cmd *cobra.Command, s *input.Source) {
 	addSourceFlags(cmd, s)
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to select"
-	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "helmfile-program", "no-cache")
+	hideFlags(cmd, "chart", "chart-version", "create-namespace", "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "helmfile-program", "no-cache")
 }
 
 // hideFlags hides flags from help and completion. They are still accepted.

@@ -2,14 +2,12 @@ package command
 
 import (
 	"context"
-	"errors"
-	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -26,8 +24,13 @@ func newState(env *cli.Env) *cobra.Command {
 	}
 	cmd.AddCommand(
 		newStateList(env), newStateDiff(env), newStateDrift(env), newStateSync(env), newStateShow(env), newStateWhich(env), newStateForget(env),
-		newStateAdopt(env), newStateRename(env), newStateRebuild(env), newStateMigrate(env), newStateUnlock(env),
+		newStateAdopt(env), newStateRename(env), newStateRebuild(env), newStateMigrate(env), newStateLock(env), newStateUnlock(env),
 	)
+	for _, sub := range cmd.Commands() {
+		if strings.Contains(sub.Use, "MANIFEST") {
+			acceptManifestFlag(sub)
+		}
+	}
 	return cmd
 }
 
@@ -166,61 +169,4 @@ func newStateSync(env *cli.Env) *cobra.Command {
 	}
 	o.addApplyFlags(cmd)
 	return cmd
-}
-
-func newStateUnlock(env *cli.Env) *cobra.Command {
-	var o stateOptions
-	var yes, force bool
-	cmd := &cobra.Command{
-		Use:   "unlock MANIFEST",
-		Short: "Remove the lock of a run that has died",
-		Long: `A lock expires by itself 30 seconds after its run died, so this is rarely
-needed. The command first watches the lock for 12 seconds. It refuses to remove a
-lock that its run still renews.`,
-		Args: wantArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return o.unlock(cmd.Context(), env, args[0], yes, force)
-		},
-	}
-	addEnvironmentFlag(cmd, &o.environment)
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask for confirmation")
-	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
-	return cmd
-}
-
-func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool) error {
-	k, err := o.connect(ctx, env)
-	if err != nil {
-		return err
-	}
-	at := state.Address{Manifest: manifest} // the record may be too damaged to be read
-	if rec, err := k.FindByName(ctx, manifest); err == nil {
-		at = rec.Address()
-	} else if _, isRefusal := errors.AsType[*host.Error](err); isRefusal || o.environment != "" {
-		return err
-	}
-	lock, held, err := k.Store.Holder(ctx, at)
-	if err != nil {
-		return err
-	}
-	if !held {
-		env.Note("Manifest %s isn't locked: nothing to do.", manifest)
-		return nil
-	}
-	env.Note("%s", lock)
-	if err := env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), k.Client.Context().Context); err != nil {
-		return err
-	}
-	if !force {
-		env.Note("Checking whether the run still renews its lock …")
-	}
-	err = k.Store.Unlock(ctx, at, force)
-	if _, alive := errors.AsType[*state.LockedError](err); alive {
-		return fmt.Errorf("the run is active and renews its lock: wait for it, stop it, or use --force to remove the lock anyway (%s)", lock)
-	}
-	if err != nil {
-		return err
-	}
-	env.Note("Removed the lock of manifest %s.", manifest)
-	return nil
 }

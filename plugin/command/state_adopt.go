@@ -48,7 +48,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	f := cmd.Flags()
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
-	f.StringVar(&o.run.Plan.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
+	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
 	return cmd
 }
 

@@ -52,7 +52,7 @@ may have written them.`,
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
 	f.StringVar(&o.heir, "hand-over", "", "Give the applied fields to this field manager, such as helm or kubectl")
 	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries")
-	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
+	cli.AddYesFlag(cmd, &o.yes)
 	cmd.MarkFlagsMutuallyExclusive("hand-over", "damaged")
 	return cmd
 }

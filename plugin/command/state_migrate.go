@@ -37,7 +37,7 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 	}
 	addEnvironmentFlag(cmd, &o.environment)
 	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
+	cli.AddYesFlag(cmd, &o.yes)
 	return cmd
 }
 
@@ -91,7 +91,7 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 		if rec.OldCopy != nil {
 			move, to = k.FinishMove, rec.Address()
 		}
-		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Environment, at.Manifest, state.Namespace, state.StateName(to.Name()))
+		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Environment, at.Manifest, at.Home, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())
 		if err := env.Confirm(ctx, o.yes, "Move the record with "+wording.Count(len(rec.Entries), "object"), k.Client.Context().Context); err != nil {
 			return err

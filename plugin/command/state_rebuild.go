@@ -35,8 +35,8 @@ apply finds them in the files and completes their entries.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
 	addEnvironmentFlag(cmd, &o.environment)
-	cmd.Flags().StringVar(&o.manager, "field-manager", "tazuna", "The field manager that the objects were applied with")
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
+	cli.AddFieldManagerFlag(cmd, &o.manager)
+	cli.AddYesFlag(cmd, &o.yes)
 	return cmd
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -29,16 +30,20 @@ label on the objects. If the command was interrupted, run it again.
 In a tazuna.yaml with spec.project, apply does this when you rename a manifest.
 
 To change the environment, write a name as MANIFEST/ENVIRONMENT. MANIFEST/ is the record
-without an environment.`,
+without an environment.
+
+The same name twice moves the record into the namespace of --record-namespace. Without that
+flag, it moves the record from the namespace of -n back to the default one.`,
 		Example: fmt.Sprintf(`  %[1]s state rename web shop -e prod
-  %[1]s state rename web/prod web/production`, env.Name),
+  %[1]s state rename web/prod web/production
+  %[1]s state rename web web --record-namespace shop`, env.Name),
 		Args: wantArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return o.rename(cmd.Context(), env, args[0], args[1], yes)
 		},
 	}
 	addEnvironmentFlag(cmd, &o.environment)
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask for confirmation")
+	cli.AddYesFlag(cmd, &yes)
 	return cmd
 }
 
@@ -49,7 +54,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	}
 	same := fmt.Errorf("wanted two different names, found %s twice. To change the environment, use %s/ENVIRONMENT", from, manifest)
 	if from == to {
-		return same
+		return o.move(ctx, env, from, yes, same)
 	}
 	k, old, err := o.findExisting(ctx, env, from)
 	if err != nil {
@@ -88,4 +93,29 @@ func refuseOtherRecord(old, next *state.Record) error {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name", next.Address()))
 	}
 	return nil
+}
+
+// move moves a record from the other namespace. It returns notFound if there is none.
+func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes bool, notFound error) error {
+	k, err := o.connect(ctx, env)
+	if err != nil {
+		return err
+	}
+	manifest, environment, _ := strings.Cut(name, "/")
+	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Environment: cmp.Or(environment, o.environment)}, "")
+	if old == nil {
+		return cmp.Or(err, notFound)
+	}
+	next, err := k.FindByName(ctx, manifest+"/"+old.Environment)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(next.Entries, func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }) {
+		return host.Refuse("manifest %s already has a record with other objects in namespace %s", next.Address(), next.Home)
+	}
+	question := fmt.Sprintf("Move the record of manifest %s from namespace %s to %s", old.Address(), old.Home, next.Home)
+	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
+		return err
+	}
+	return k.MoveHere(ctx, old, next)
 }

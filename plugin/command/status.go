@@ -18,6 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
+const outputWide = "wide"
+
 type statusOptions struct {
 	records  recordOptions
 	object   string
@@ -68,7 +70,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	}
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
-	o.output.AddFlag(cmd, &record.Status{}).Usage += "; name lists the unready objects"
+	o.output.AddFlag(cmd, &record.Status{}, outputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
 	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal")
 	f.StringVar(&o.view, "view", "", "Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default")
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
@@ -138,6 +140,11 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
 	result := o.statusOf(env, set, found)
+	for _, h := range set.ListPreviews(ctx) {
+		if o.object == "" {
+			result.Previews = append(result.Previews, record.Preview{Environment: h.Environment, Created: h.Created})
+		}
+	}
 	switch _, height := env.Size(); {
 	case !o.watch:
 		err = o.print(env, set, result)
@@ -211,6 +218,9 @@ func (o *statusOptions) print(env *cli.Env, set *records.Set, s *record.Status) 
 	if set.Drift {
 		return env.PrintResult(o.output, s, o.newOverview(env, set, s).Print)
 	}
+	if o.output.Value == outputWide {
+		return env.PrintResult(o.output, s, s.PrintWide)
+	}
 	return printResult(env, o.output, s)
 }
 
@@ -223,9 +233,9 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 	for _, m := range found {
 		out := record.StatusManifest{Manifest: m.Manifest, Environment: set.ShownEnvironment(m.Address), Flags: set.Flags(m.Address)}
 		out.LastRun = record.NewLastRun(env.Name, out.Flags, m.Manifest, m.LastRun)
-		out.DriftUnknown, out.Notes = m.DriftUnknown, m.Notes
+		out.DriftUnknown, out.Notes, out.Record, out.Locked = m.DriftUnknown, m.Notes, m.Record, m.Record.Freeze
 		for _, s := range m.Objects {
-			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
+			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause, Note: s.Note}
 			shown.Failed, shown.Summary, shown.Drift = s.Failed, s.Summary, record.ObjectDrift{Planned: s.Drift.Planned, IsDeleted: s.Drift.IsDeleted, Unknown: s.Drift.Unknown}
 			for _, d := range s.Dependents {
 				shown.Dependents = append(shown.Dependents, record.Dependent(d))

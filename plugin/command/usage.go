@@ -26,9 +26,16 @@ const (
 func setHelp(root *cobra.Command, env *cli.Env) {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		page := newHelpPage(env)
-		page.addText(cmp.Or(cmd.Long, cmd.Short))
-		page.addUsage(cmd)
+		text, flags := cmp.Or(cmd.Long, cmd.Short), GroupFlags(cmd)
 		next := fmt.Sprintf("Use %q for the flags of every command: the connection, --color, -v and --profile.", env.Name+" options")
+		if daily := listDaily(cmd); len(daily) > 0 && cmd.HasParent() {
+			text, flags, next = shortenDescription(text), selectDailyFlags(flags, daily), "Use --help-all for all flags and details."
+		} else if len(daily) > 0 {
+			next = "Use --help-all for more commands.\n" + next
+		}
+		page.addText(text)
+		page.addUsage(cmd)
+		page.addTables(describeFlags(flags))
 		if cmd.HasAvailableSubCommands() {
 			next = fmt.Sprintf("Use %q for the help of a command.\n", cmd.CommandPath()+" [command] --help") + next
 		}
@@ -106,7 +113,6 @@ func (p *helpPage) addUsage(cmd *cobra.Command) {
 		p.addExamples(cmd.Example)
 	}
 	p.addTables(describeCommands(cmd))
-	p.addTables(describeFlags(GroupFlags(cmd)))
 }
 
 // addExamples breaks lines so that a shell still reads them.
@@ -178,10 +184,11 @@ func (p *helpPage) addTables(tables []helpTable) {
 }
 
 func describeCommands(cmd *cobra.Command) (tables []helpTable) {
+	daily := listDaily(cmd)
 	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Commands"}}) {
 		table := helpTable{title: strings.TrimSuffix(group.Title, ":")}
 		for _, sub := range cmd.Commands() {
-			if sub.GroupID == group.ID && (sub.IsAvailableCommand() || sub.Name() == "help") {
+			if sub.GroupID == group.ID && (sub.IsAvailableCommand() || sub.Name() == "help") && (len(daily) == 0 || slices.Contains(daily, sub.Name())) {
 				table.rows = append(table.rows, [2]string{sub.Name(), sub.Short})
 			}
 		}

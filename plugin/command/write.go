@@ -45,7 +45,7 @@ func newWriteOptions(operation string) *writeOptions {
 
 func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f, r := cmd.Flags(), &o.run
-	f.BoolVarP(&r.Agreed, "yes", "y", false, "Don't ask for confirmation")
+	cli.AddYesFlag(cmd, &r.Agreed)
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
 	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests")
 	o.progress.addFlags(cmd, &o.view.output)

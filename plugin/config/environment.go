@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -17,6 +16,8 @@ type Environment struct {
 	Name string
 	// Context and Namespace are the defaults of --context and -n. They may be empty.
 	Context, Namespace string
+	// RecordNamespace replaces that of the file. It may be empty.
+	RecordNamespace string
 	// Cluster is the UID of the namespace kube-system in the only allowed cluster. It may be empty.
 	Cluster string
 	// Vars are the variables for templates.
@@ -37,7 +38,8 @@ func Environments(data []byte) []Environment {
 // accepts every name.
 func Accepts(data []byte, name string) bool {
 	all := (&loader{file: &File{}, options: LoadOptions{Environment: name}}).previewEnvironments(data, "")
-	return len(all) == 0 || slices.Contains(Names(all), name)
+	_, found := FindEnvironment(all, name)
+	return len(all) == 0 || found
 }
 
 // previewEnvironments reads spec.environments before templates need their variables.
@@ -62,17 +64,9 @@ func (l *loader) previewEnvironments(data []byte, path string) []Environment {
 // readVars sets the variables of the selected environment.
 func (l *loader) readVars(data []byte, path string) {
 	l.declared = l.previewEnvironments(data, path)
-	if e, ok := findEnvironment(l.declared, l.options.Environment); ok {
-		l.vars = e.Vars
+	if e, ok := FindEnvironment(l.declared, l.options.Environment); ok {
+		l.vars = overrideVars(e.Vars, l.options.Vars)
 	}
-}
-
-func findEnvironment(all []Environment, name string) (Environment, bool) {
-	i := slices.IndexFunc(all, func(e Environment) bool { return e.Name == name })
-	if i < 0 || name == "" {
-		return Environment{}, false
-	}
-	return all[i], true
 }
 
 // Names returns the names of environments.
@@ -92,12 +86,17 @@ func (d *document) environments(n *yamlio.Node, at string) []Environment {
 			d.Found(key, at, "the name of an environment is empty")
 		}
 		e := Environment{Name: key.Value, guard: guard{File: d.File, Line: d.Line(key), Environment: key.Value}}
+		readNamespace := d.namespace
+		if e.IsPattern() && !e.matches(d.loader.options.Environment) { // its templates have got another name
+			readNamespace = d.Text
+		}
 		if !yamlio.IsNull(value) {
 			d.Mapping(value, at, []yamlio.Field{
 				{Key: "context_matches", Read: func(v *yamlio.Node, at string) { e.guard.Line, e.guard.Patterns = d.Line(v), d.patterns(v, at) }},
 				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { e.guard.Mode, e.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
 				d.rootField("context", func(v *yamlio.Node, at string) { e.Context = d.Text(v, at) }),
-				d.rootField("namespace", func(v *yamlio.Node, at string) { e.Namespace = d.namespace(v, at) }),
+				d.rootField("namespace", func(v *yamlio.Node, at string) { e.Namespace = readNamespace(v, at) }),
+				d.rootField("recordNamespace", func(v *yamlio.Node, at string) { e.RecordNamespace = readNamespace(v, at) }),
 				d.rootField("cluster", func(v *yamlio.Node, at string) { e.Cluster = d.Filled(v, at) }),
 				d.rootField("vars", func(v *yamlio.Node, at string) { e.Vars = d.vars(v, at) }),
 			}...)
@@ -121,7 +120,7 @@ func (d *document) rootField(key string, read func(n *yamlio.Node, at string)) y
 // selectEnvironment selects the environment of -e. Its patterns replace g, the patterns of the file.
 func (d *document) selectEnvironment(n *yamlio.Node, at string, g guard, all []Environment) {
 	asked := d.loader.options.Environment
-	e, found := findEnvironment(all, asked)
+	e, found := FindEnvironment(all, asked)
 	if found {
 		if !e.hasMode {
 			e.guard.Mode = g.Mode

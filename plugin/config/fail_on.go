@@ -7,7 +7,7 @@ import (
 // FailOnValues returns the values of --fail-on and spec.failOn.
 func FailOnValues() []string {
 	return []string{
-		"added", "warning", "data", "endpoints", "missing-reference", "pods-refused",
+		"added", "drift", "warning", "data", "endpoints", "missing-reference", "pods-refused",
 		"broken-link", "no-node", "address", "no-eviction", "stored-objects", "rights", "stale-config", "restart",
 	}
 }

@@ -198,6 +198,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		{Key: "environments", Read: func(v *yamlio.Node, at string) { environments = d.environments(v, at) }},
 		{Key: "manifests", Read: func(v *yamlio.Node, at string) { d.List(v, at, d.entry) }},
 		{Key: "tfstates", Read: func(v *yamlio.Node, at string) { d.states(v, at) }},
+		d.rootField("recordNamespace", func(v *yamlio.Node, at string) { s.RecordNamespace = d.namespace(v, at) }),
 		{Key: "rules", Read: d.rules},
 		{Key: "removeAdded", Read: d.removeAdded},
 		{Key: "failOn", Read: d.failOn},

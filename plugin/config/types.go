@@ -54,6 +54,8 @@ type Spec struct {
 	// distinguished from records of manifests that were removed from this file. Project
 	// is a valid label value or empty. The value in an included file is ignored.
 	Project string
+	// RecordNamespace is the default of --record-namespace.
+	RecordNamespace string
 	// RemoveAdded and FailOn are the defaults of --remove-added and --fail-on. The values in an
 	// included file are ignored.
 	RemoveAdded bool
@@ -201,6 +203,8 @@ type LoadOptions struct {
 	// Environment is the value of -e. Templates can read it, and it selects the entry
 	// of spec.environments. It may be empty.
 	Environment string
+	// Vars replace declared variables of that environment. Others are ignored, see File.CheckVar.
+	Vars map[string]string
 	// Lenient turns errors about errors that older versions accepted into warnings:
 	// unknown fields, manifests without a name, and options without effect.
 	Lenient bool

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -70,7 +71,7 @@ func (l *loader) explainMissingVar(message string) string {
 	if asked == "" {
 		return "the variable " + m[1] + " is not set"
 	}
-	if _, ok := findEnvironment(l.declared, asked); !ok {
+	if _, ok := FindEnvironment(l.declared, asked); !ok {
 		return describeUnknown(asked, l.declared)
 	}
 	return fmt.Sprintf("environment %s has no variable %s%s", asked, m[1], wording.DidYouMean(m[1], slices.Sorted(maps.Keys(l.vars))))
@@ -95,4 +96,28 @@ func dropVars(root *parse.ListNode, text string) {
 
 func textNode(text string) parse.Node {
 	return &parse.TextNode{NodeType: parse.NodeText, Text: []byte(text)}
+}
+
+// overrideVars sets the declared variables that have a value in given. It is read like an unquoted scalar.
+func overrideVars(declared map[string]any, given map[string]string) map[string]any {
+	for name, text := range given {
+		if _, isDeclared := declared[name]; isDeclared {
+			declared[name] = Reader{}.varValue(&yamlio.Node{Kind: yamlio.ScalarNode, Value: text}, "")
+		}
+	}
+	return declared
+}
+
+// CheckVar returns an error unless --var may set a variable. f may be nil.
+func (f *File) CheckVar(name string) error {
+	if f == nil || f.Environment.Name == "" {
+		return errors.New("variables belong to an environment of a tazuna.yaml: use -e")
+	}
+	switch value, isDeclared := f.Environment.Vars[name]; {
+	case !isDeclared:
+		return fmt.Errorf("environment %s doesn't declare it in vars%s", f.Environment.Name, wording.DidYouMean(name, slices.Sorted(maps.Keys(f.Environment.Vars))))
+	case isCollection(value):
+		return errors.New("the variable is a list or a mapping: set it in the file")
+	}
+	return nil
 }

@@ -21,7 +21,7 @@ func Copy(ctx context.Context, client state.Client, from, to *state.Record) erro
 		err = target.replace(ctx, own)
 	}
 	if err != nil {
-		return fmt.Errorf("copying the history to Secret %s/%s: %w", state.Namespace, target.name(0), err)
+		return fmt.Errorf("copying the history to Secret %s/%s: %w", to.Home, target.name(0), err)
 	}
 	return nil
 }

@@ -81,7 +81,7 @@ func (s *secret) read(ctx context.Context) (*History, error) {
 		h, err = own.toHistory(s.record)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the history in Secret %s/%s: %w", state.Namespace, s.name(0), err)
+		return nil, fmt.Errorf("reading the history in Secret %s/%s: %w", s.record.Home.String(), s.name(0), err)
 	}
 	return h, nil
 }
@@ -140,7 +140,7 @@ func (s *secret) fetch(ctx context.Context) (err error) {
 
 // get returns nil for a missing Secret, and an error for one that isn't part of this history.
 func (s *secret) get(ctx context.Context, part int) (*unstructured.Unstructured, error) {
-	u, err := s.client.Get(ctx, secrets(), state.Namespace, s.name(part))
+	u, err := s.client.Get(ctx, secrets(), s.record.Home.String(), s.name(part))
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, nil
@@ -218,7 +218,7 @@ func (s *secret) putFirst(ctx context.Context, data []byte, parts []int) error {
 func (s *secret) put(ctx context.Context, part int, live *unstructured.Unstructured, data []byte, annotations map[string]string) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": state.HistoryType,
-		"metadata": map[string]any{"name": s.name(part), "namespace": state.Namespace},
+		"metadata": map[string]any{"name": s.name(part), "namespace": s.record.Home.String()},
 		"data":     map[string]any{dataKey: base64.StdEncoding.EncodeToString(data)},
 	}}
 	if annotations == nil {
@@ -268,7 +268,7 @@ func (s *secret) delete(ctx context.Context) error {
 }
 
 func (s *secret) deletePart(ctx context.Context, part int) error {
-	err := s.client.Delete(ctx, secrets(), state.Namespace, s.name(part), cluster.DeleteOptions{})
+	err := s.client.Delete(ctx, secrets(), s.record.Home.String(), s.name(part), cluster.DeleteOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil
 	}

@@ -46,6 +46,8 @@ type Host struct {
 	Namespace func(t Target) (string, error)
 	// TypedNamespace is the value of -n, or "".
 	TypedNamespace string
+	// RecordNamespace is the value of --record-namespace or of its variable, or "".
+	RecordNamespace string
 	// Registries returns the options for registries and chart repositories.
 	Registries func(offline, noCache bool) (registry.Options, error)
 }

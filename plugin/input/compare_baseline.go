@@ -68,7 +68,7 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 	}
 	var names []string
 	if out.hasFiles {
-		s.Files, s.Kustomize, s.Overrides = b.Files, "", override.Flags{}
+		s.Files, s.Kustomize, s.Chart, s.Overrides = b.Files, "", build.ChartFlags{}, override.Flags{}
 		for _, path := range b.Files {
 			names = append(names, mask.BareURL(streamName(path)))
 		}
@@ -101,19 +101,24 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile bool) (err error) {
 	s := &b.source
 	paths := s.Files
-	if s.Kustomize != "" {
-		paths = []string{s.Kustomize}
+	if len(paths) == 0 {
+		paths = []string{cmp.Or(s.Kustomize, s.Chart.Path(), ".")}
 	}
 	if at := slices.IndexFunc(paths, func(path string) bool { return IsStream(path) || strings.Contains(path, "://") }); at >= 0 {
 		return fmt.Errorf("wanted files of a git repository, found %s", mask.BareURL(streamName(paths[at])))
 	}
-	if b.revision, err = gitref.Open(ctx, paths[0], ref); err != nil {
+	for _, path := range paths { // some may lie outside of the repository
+		if b.revision, err = gitref.Open(ctx, path, ref); err == nil {
+			break
+		}
+	}
+	if err != nil {
 		return err
 	}
 	s.revision, s.AllowEmpty = b.revision, true
 	if s.hasNewFile = isTazunaFile && s.isNew(paths[0]); s.hasNewFile {
 		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
-	} else if paths = slices.DeleteFunc(slices.Clone(paths), b.noteIfNew); s.Kustomize == "" {
+	} else if paths = slices.DeleteFunc(slices.Clone(paths), b.noteIfNew); len(s.Files) > 0 {
 		s.Files = paths
 	}
 	b.isEmpty = len(paths) == 0

@@ -87,7 +87,7 @@ func (s Source) Environments() ([]config.Environment, error) {
 		return nil, ErrNoInput
 	case len(s.Files) == 1 && !IsStream(s.Files[0]):
 		path = s.Files[0]
-	case len(s.Files) > 0 || s.Kustomize != "":
+	case len(s.Files) > 0 || s.Kustomize != "" || s.Chart.Name != "":
 		return nil, nil
 	}
 	if is, err := s.IsTazunaFile(path); !is {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 )
 
@@ -17,7 +18,7 @@ func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
 		return s.selectRecordsByName()
 	}
 	file := s
-	byName := len(s.Manifests) > 0 && len(s.Tags) == 0 && s.Kustomize == ""
+	byName := len(s.Manifests) > 0 && len(s.Tags) == 0 && s.Kustomize == "" && s.Chart.Name == ""
 	if byName {
 		file.Manifests = nil // they may have been removed from the file
 	}
@@ -25,7 +26,7 @@ func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
 	switch {
 	case err != nil:
 		return nil, nil, err
-	case l.File == nil:
+	case !l.IsDeclared() || !l.IsRecorded:
 		return s.selectRecordsByName()
 	case byName:
 		names, _, err := s.selectRecordsByName()
@@ -43,7 +44,7 @@ func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
 
 // IsEmpty reports whether the source has no file and there is no default file.
 func (s Source) IsEmpty() bool {
-	if len(s.Files) > 0 || s.Kustomize != "" {
+	if len(s.Files) > 0 || s.Kustomize != "" || s.Chart != (build.ChartFlags{}) {
 		return false
 	}
 	if s.Generated != nil {

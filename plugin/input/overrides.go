@@ -26,6 +26,11 @@ func (h *Loader) loadOverrides(l *Loaded) (err error) {
 		}
 		return l.Source.readOldOrNew(path)
 	})
+	for _, item := range l.Overrides.Vars.Items() {
+		if mistake := l.File.CheckVar(item.Key); mistake != nil && !l.Source.isBaseline {
+			err = errors.Join(err, fmt.Errorf("%s: %w", item, mistake))
+		}
+	}
 	return err
 }
 
@@ -47,7 +52,7 @@ func (l *Loaded) selectOverrides(manifest string) override.Overrides {
 	if l.Selected[manifest] {
 		return l.Overrides
 	}
-	return override.Overrides{Images: l.Overrides.Images}
+	return override.Overrides{Images: l.Overrides.Images, Vars: l.Overrides.Vars}
 }
 
 // checkSingleChart refuses values for several manifests, since most charts have keys such as image.tag.

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -48,6 +49,8 @@ type Source struct {
 	Files []string
 	// Kustomize is a directory with a kustomization.yaml.
 	Kustomize string
+	// Chart replaces both.
+	Chart build.ChartFlags
 	// Recursive also reads the subdirectories of Files.
 	Recursive bool
 	// Manifests and Tags select manifests of a tazuna.yaml. Plain objects have one name in
@@ -118,6 +121,13 @@ func (h *Loader) Load(s Source) (*Loaded, error) {
 	if s.Offline && s.RemoteBases {
 		return nil, errors.New("--offline and --remote-bases can't be used together: remote bases are not cached")
 	}
+	vars, err := override.ParseVars(s.Overrides.Vars)
+	if err != nil {
+		return nil, err
+	}
+	if h.Hide != nil && len(vars) > 0 { // an error in the file may quote them
+		h.Hide(mask.NewSecrets(vars.Secrets()...))
+	}
 	l, err := h.find(s)
 	if err != nil {
 		return nil, err
@@ -138,6 +148,8 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 		return s.loadGenerated(), nil
 	case s.hasNewFile:
 		return h.loadTazunaFile(s, s.Files[0])
+	case s.Chart != build.ChartFlags{}:
+		return s.loadChart()
 	case len(s.Files) > 0 && s.Kustomize != "":
 		return nil, errors.New("-f and -k can't be used together")
 	case s.Kustomize != "":
@@ -158,6 +170,20 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 		}
 	}
 	return h.loadPlainFiles(s)
+}
+
+func (s Source) loadChart() (*Loaded, error) {
+	switch {
+	case s.Chart.Name == "":
+		return nil, errors.New("--chart-version and --create-namespace need --chart")
+	case len(s.Files) > 0 || s.Kustomize != "":
+		return nil, errors.New("--chart can't be used with -f or -k: for a file with values, use --values")
+	}
+	m, err := s.Chart.Manifest()
+	if err != nil {
+		return nil, err
+	}
+	return s.loadPlain(m)
 }
 
 // loadGenerated returns the manifests that the caller has generated.
@@ -222,6 +248,7 @@ func (h *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 // LoadOptions returns the options for reading the tazuna.yaml of a source.
 func (h *Loader) LoadOptions(s Source) config.LoadOptions {
 	options := config.LoadOptions{Files: s.revision, Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+	options.Vars, _ = override.ParseVars(s.Overrides.Vars) // Load reports the error
 	if s.hasNewFile {
 		options.ReadFile = s.readOldOrNew
 	}
@@ -353,10 +380,13 @@ func (l *Loaded) SelectedManifests() []config.Manifest {
 	return slices.DeleteFunc(slices.Clone(l.FileManifests()), func(m config.Manifest) bool { return !l.Selected[m.Name] })
 }
 
+// IsDeclared reports whether the source is a tazuna.yaml, or --chart, which stands for one.
+func (l *Loaded) IsDeclared() bool { return l.File != nil || l.Source.Chart.Name != "" }
+
 // NeedRecord refuses plain objects without --manifest.
 func (l *Loaded) NeedRecord() error {
 	if l.IsRecorded {
 		return nil
 	}
-	return errors.New("-f and -k need --manifest NAME: choose a name for this set of objects, such as --manifest web")
+	return errors.New("--chart, -f and -k need --manifest NAME: choose a name for this set of objects, such as --manifest web")
 }

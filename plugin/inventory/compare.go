@@ -3,6 +3,7 @@ package inventory
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -61,12 +62,19 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error)
 	if err != nil {
 		return Drift{}, err
 	}
-	rec = rec.Without(untouched)
-	live, err := Live(ctx, c.Client, entriesToRead(rec))
+	rest := rec.Without(untouched)
+	live, err := Live(ctx, c.Client, append(entriesToRead(rest), listUncounted(rec)...))
 	if err != nil {
 		return Drift{}, err
 	}
-	return c.DriftFrom(ctx, rec, live)
+	drift, err := c.DriftFrom(ctx, rest, live)
+	scaled := c.FindScaled(ctx, rec, live)
+	for _, e := range rec.Entries {
+		if text := scaled[e.Key]; text != "" {
+			drift.Notes = append(drift.Notes, fmt.Sprintf("%s is %s", e.Key.Ref(), text))
+		}
+	}
+	return drift, err
 }
 
 // DriftFrom is Drift for a caller that has read live objects. They aren't read again.

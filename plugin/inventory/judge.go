@@ -1,6 +1,8 @@
 package inventory
 
 import (
+	"cmp"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -41,7 +43,7 @@ func Judge(e state.Entry, f Found, wait []rules.WaitRule) Verdict {
 	v := readiness.Of(f.Object, rules.ReadinessRules(strategy, wait)...)
 	switch v.State {
 	case readiness.Ready:
-		return Verdict{Status: Ready, Reason: v.Note}
+		return Verdict{Status: Ready, Reason: cmp.Or(v.Note, describeIdle(e.Key, f.Object))}
 	case readiness.Failed:
 		return Verdict{Status: NotReady, Reason: "failed: " + v.Reason, Failed: true}
 	case readiness.Waiting:

@@ -70,22 +70,29 @@ const maxNamedFindings = 3
 // CheckFailOn returns an error if the plan has a finding of a type in FailOn.
 func (p *Plan) CheckFailOn() error {
 	kept := 0
+	var drifted []object.Ref
 	for _, o := range p.Objects {
+		if OverwritesDrift(o.Op, o.Missing, o.Differences) {
+			drifted = append(drifted, o.Ref)
+		}
 		for _, f := range o.Added {
 			if !f.Overwritten && !o.Removes(f) {
 				kept++
 			}
 		}
 	}
-	return CheckFindings(p.FailOn, kept, p.Effects)
+	return CheckFindings(p.FailOn, kept, drifted, p.Effects)
 }
 
 // CheckFindings returns an error for the findings that failOn names. added is the number of fields
 // that were added by hand and stay. The error quotes no values.
-func CheckFindings(failOn []string, added int, effects []Effect) error {
+func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []Effect) error {
 	var all []error
 	if added > 0 && slices.Contains(failOn, FailOnAdded) {
 		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it", wording.Count(added, "field")))
+	}
+	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
+		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none", wording.List(drifted, maxNamedFindings)))
 	}
 	var found []string
 	seen := map[string]bool{}
@@ -108,3 +115,11 @@ func CheckFindings(failOn []string, added int, effects []Effect) error {
 
 // AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
 const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
+
+// FailOnDrift is the value of --fail-on for a change in the cluster that the run would overwrite.
+const FailOnDrift = "drift"
+
+// OverwritesDrift reports whether an operation undoes a change in the cluster, which may be a deletion.
+func OverwritesDrift(op Op, isMissing bool, differences []Difference) bool {
+	return op.Writes() && (isMissing || slices.ContainsFunc(differences, func(d Difference) bool { return d.Verdict == VerdictDrift || d.Verdict == VerdictConflict }))
+}

@@ -31,7 +31,7 @@ func (r *Set) findAddresses(ctx context.Context, manifest string) ([]state.Addre
 		return all, nil
 	case i >= 0:
 		return all[i : i+1], nil
-	case len(all) > 0 && all[0].Environment == "" && (len(all) == 1 || r.loaded.File != nil) && r.mayHaveEnvironment(ctx, all[0]):
+	case len(all) > 0 && all[0].Environment == "" && !r.Store.IsPreview(r.environment) && (len(all) == 1 || r.loaded.File != nil) && r.mayHaveEnvironment(ctx, all[0]):
 		r.host.Note("the record of manifest %s doesn't name the environment of these objects yet: the next apply -e does that", manifest)
 		return all[:1], nil
 	case len(all) > 0 && r.loaded.File != nil:

@@ -30,21 +30,29 @@ type Lookup struct {
 	// rights has the answers of the server about the user's rights.
 	rights       map[cluster.Right]bool
 	hasSuggested bool
+	// others reads the records in other namespaces.
+	others map[state.Home]*state.Reader
 }
 
 // NewLookup connects to the cluster of a source. requests is as for Connect.
 func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests int) (*Lookup, error) {
+	home, err := chooseHome(h, l)
+	if err != nil {
+		return nil, err
+	}
 	client, err := h.ConnectFor(ctx, l, requests)
 	if err != nil {
 		return nil, err
 	}
 	k := &Lookup{
-		Client: client, Store: newStore(h, client, l.Target()), host: h, loaded: l,
+		Client: client, Store: newStore(h, client, l, home), host: h, loaded: l,
 		files: map[string]*input.Loaded{}, guards: map[string]error{}, rights: map[cluster.Right]bool{},
 	}
 	if k.Store.Namespaces = map[string]string{}; l.File != nil {
 		for _, e := range l.File.Declared {
-			k.Store.Namespaces[e.Name] = e.Namespace
+			if !e.IsPattern() {
+				k.Store.Namespaces[e.Name] = e.Namespace
+			}
 		}
 	}
 	k.Refresh()
@@ -52,7 +60,7 @@ func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests i
 }
 
 // Refresh makes the Lookup read records again.
-func (k *Lookup) Refresh() { k.Reader = k.Store.NewReader() }
+func (k *Lookup) Refresh() { k.Reader, k.others = k.Store.NewReader(), map[state.Home]*state.Reader{} }
 
 // Find returns the record of a manifest in the selected environment. It may not exist.
 func (k *Lookup) Find(ctx context.Context, manifest string) (*state.Record, error) {
@@ -103,7 +111,7 @@ func (k *Lookup) LoadEnvironment(name string) (*input.Loaded, error) {
 		return l, nil
 	}
 	s := k.loaded.Source
-	s.Environment = name
+	s.Environment, s.Overrides.Vars = name, nil
 	data, err := os.ReadFile(k.loaded.Path)
 	if err == nil && config.Accepts(data, name) {
 		l, s.Lenient = &input.Loaded{Source: s}, true
@@ -137,10 +145,13 @@ func DescribeMissing(rec *state.Record) string {
 }
 
 // newStore returns the store for a client of ConnectFor.
-func newStore(h *input.Loader, c *cluster.Client, t host.Target) *state.Store {
-	store := &state.Store{Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true}
+func newStore(h *input.Loader, c *cluster.Client, l *input.Loaded, home state.Home) *state.Store {
+	store := &state.Store{Client: c, Home: home, FindMapping: c.Mapping, IsPreview: l.File.IsPreview, Clock: h.Clock, Identity: h.Identity, LazyBodies: true}
 	if h.ClusterFlags != nil {
-		store.ClusterFlags = h.ClusterFlags(t)
+		store.ClusterFlags = h.ClusterFlags(l.Target())
+	}
+	if home != "" {
+		store.ClusterFlags += " --record-namespace " + home.String()
 	}
 	store.OnWait = func(l state.Lock) {
 		h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it", l, h.Program, l.Address, store.ClusterFlags)

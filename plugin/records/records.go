@@ -51,6 +51,9 @@ type Set struct {
 // the cluster.
 func Find(ctx context.Context, h *input.Loader, s input.Source) (*Set, error) {
 	names, l, err := h.FindRecorded(s)
+	if err != nil && s.Environment == "" {
+		names, l, err = loadAsPreview(h, s, err)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -78,17 +77,22 @@ func (k *Lookup) FinishMove(ctx context.Context, rec *state.Record) error {
 // move stores a record under another name. The old record is deleted last, so a second call completes a
 // killed one.
 func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record, operation string) error {
-	held, both := map[string]*state.Session{}, map[string]state.Address{from.Name(): from, to.Address().Name(): to.Address()}
+	held, both := map[state.Address]*state.Session{}, []state.Address{from, to.Address()}
+	stores := map[state.Home]*state.Store{from.Home: k.Store.At(from.Home)}
+	stores[k.Store.Home] = k.Store
 	k.Store.Expect(from.Name(), to.Address().Name())
-	for _, name := range slices.Sorted(maps.Keys(both)) {
-		session, err := k.Store.Begin(ctx, both[name], operation)
+	slices.SortFunc(both, func(a, b state.Address) int {
+		return cmp.Or(cmp.Compare(a.Home, b.Home), cmp.Compare(a.Name(), b.Name()))
+	})
+	for _, at := range both {
+		session, err := stores[at.Home].Begin(ctx, at, operation)
 		if err != nil {
 			return err
 		}
 		defer k.unlock(ctx, session)
-		held[name] = session
+		held[at] = session
 	}
-	old, next := held[from.Name()], held[to.Address().Name()]
+	old, next := held[from], held[to.Address()]
 	if next.Record().Revision() != to.Revision() {
 		return &ChangedError{Manifest: to.Manifest}
 	}
@@ -100,7 +104,7 @@ func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record,
 		err = relabel(ctx, k.Client, old.Record(), next.Record())
 	}
 	if err == nil {
-		err = dropRecord(ctx, k.host, k.Store, old)
+		err = dropRecord(ctx, k.host, stores[from.Home], old)
 	}
 	if err != nil {
 		return err
@@ -117,7 +121,7 @@ func CheckRenamable(rec *state.Record) error {
 	case len(rec.Damaged) > 0:
 		return host.Refuse("the record of manifest %s has unreadable entries: see state show", rec.Manifest)
 	case !rec.BodiesKnown && !rec.BodiesLost && !rec.LastRun.Time.IsZero() && len(rec.Notes) > 0:
-		return host.Refuse("the last applied objects in Secret %s/%s can't be read", state.Namespace, state.BodiesName(rec.Address().Name()))
+		return host.Refuse("the last applied objects in Secret %s/%s can't be read", rec.Home, state.BodiesName(rec.Address().Name()))
 	}
 	return nil
 }

@@ -1,9 +1,11 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/klog/v2"
@@ -96,4 +98,30 @@ func (k *Lookup) unlock(ctx context.Context, session *state.Session) {
 	if err := session.End(ctx); err != nil {
 		k.host.Warn("%s", err)
 	}
+}
+
+// maxFreezeWait is how long Freeze waits for a deployment that is underway.
+const maxFreezeWait = 15 * time.Minute
+
+// Freeze stores the mark that stops deployments. An empty message removes it.
+func (k *Lookup) Freeze(ctx context.Context, at state.Address, message string) error {
+	var mark *state.Freeze
+	if message != "" {
+		user, _ := k.Client.Username(ctx) // the local name stands in
+		who := k.host.Identity
+		mark = &state.Freeze{User: cmp.Or(user, who.User), Time: k.host.Clock.Now().UTC().Truncate(time.Second), Message: k.host.Masker(false).Scrub(message), JobURL: who.JobURL}
+	}
+	k.Store.Wait = maxFreezeWait
+	s, err := k.Store.Begin(ctx, at, "state lock")
+	if err != nil {
+		return err
+	}
+	defer k.unlock(ctx, s)
+	if !s.Record().Exists {
+		return &ChangedError{Manifest: at.Manifest}
+	}
+	s.SetOrigin(state.Origin{Commit: s.Record().GitCommitHash, RecordOnly: true})
+	s.KeepLastRun()
+	s.SetFreeze(mark)
+	return s.Save(ctx, true, s.Record().Metadata)
 }

@@ -31,7 +31,7 @@ func (k *Lookup) checkNames(ctx context.Context, at state.Address) error {
 		return fmt.Errorf("check the rights for the record of %s: %w", at, err)
 	}
 	if len(missing) > 0 {
-		return host.Refuse("for the record of %s, the user's Role in namespace %s needs these rules:\n%s", at, state.Namespace, at.FormatRoleRules())
+		return host.Refuse("for the record of %s, the user's Role in namespace %s needs these rules:\n%s", at, k.Store.Home, at.FormatRoleRules())
 	}
 	return nil
 }

@@ -23,6 +23,7 @@ import (
 type ManifestStatus struct {
 	state.Address
 	Objects []*ObjectStatus
+	Record  *state.Record
 	// LastRun has no time if the run is unknown.
 	LastRun history.Revision
 	// Added has the fields that people added. Unchecked has an error for each object whose added
@@ -39,6 +40,8 @@ type ManifestStatus struct {
 type ObjectStatus struct {
 	Key state.Key
 	inventory.Verdict
+	// Note describes a replica count that a person has set.
+	Note string
 	// Cause and Details are the short and the long explanation, see cause.Cause.
 	Cause, Details []string
 	// Summary replaces Reason and Cause for people. Its first line is the state of the object. It is
@@ -111,11 +114,11 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	var all []*ObjectStatus
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
-		m := ManifestStatus{Address: rec.Address(), LastRun: r.DescribeLastRun(ctx, rec)}
-		drift := r.findDrift(ctx, rec, live)
+		m := ManifestStatus{Address: rec.Address(), Record: rec, LastRun: r.DescribeLastRun(ctx, rec)}
+		drift, scaled := r.findDrift(ctx, rec, live), comparison.FindScaled(ctx, rec, live)
 		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {
-			o := &ObjectStatus{Key: e.Key, Verdict: inventory.Judge(e, live[e.Key], r.Rules.WaitRules), Drift: drift.objects[e.Key.Ref()], live: live[e.Key].Object}
+			o := &ObjectStatus{Key: e.Key, Note: scaled[e.Key], Verdict: inventory.Judge(e, live[e.Key], r.Rules.WaitRules), Drift: drift.objects[e.Key.Ref()], live: live[e.Key].Object}
 			added, err := comparison.Added(ctx, rec, e, live[e.Key])
 			if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
 				added = o.Drift.added
@@ -128,7 +131,7 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 		out, all = append(out, m), append(all, m.Objects...)
 	}
 	r.findCauses(ctx, all, live)
-	commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Target())}
+	commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Target()), PluginFlags: r.Store.ClusterFlags}
 	for _, o := range all {
 		o.explain(live[o.Key].Object, r.causes[o.Key], commands)
 	}
@@ -227,7 +230,7 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	next := &followedRecords{versions: map[state.Key]string{}, stop: cancel}
 	var entries []state.Entry
 	for _, at := range r.Records {
-		key := state.Key{Manifest: at.Manifest, Version: "v1", Kind: "ConfigMap", Namespace: state.Namespace, Name: state.StateName(at.Name())}
+		key := state.Key{Manifest: at.Manifest, Version: "v1", Kind: "ConfigMap", Namespace: r.Store.Home.String(), Name: state.StateName(at.Name())}
 		next.versions[key] = ""
 		entries = append(entries, state.Entry{Key: key})
 	}

@@ -5,14 +5,18 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // FindStrays returns the other records of a manifest that -e can't select. They have no environment, or
-// one that the file no longer declares.
+// one that the file no longer declares. A preview has none, since it never takes over a record.
 func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
 	return slices.DeleteFunc(slices.Clone(rec.Siblings), func(at state.Address) bool {
+		if k.Store.IsPreview(rec.Environment) || k.Store.IsPreview(at.Environment) {
+			return true
+		}
 		if _, isDeclared := k.Store.Namespaces[at.Environment]; isDeclared || at.Environment == "" || k.loaded.File == nil {
 			return at.Environment != ""
 		}
@@ -61,13 +65,16 @@ func (k *Lookup) FindRemoved(ctx context.Context) (found []state.Address, err er
 		if h.Project != k.loaded.Project() || k.loaded.HasManifest(h.Manifest) || selected != "" && h.Environment != "" && h.Environment != selected {
 			continue
 		}
+		if h.Environment != selected && (k.Store.IsPreview(selected) || k.Store.IsPreview(h.Environment)) {
+			continue // the files of a preview are those of another branch
+		}
 		environments, isRemoved := []string{h.Environment}, true
 		if h.Environment == "" {
 			environments = k.loaded.File.Tazuna.Spec.Environments
 		}
 		for _, name := range environments {
 			if name != selected && isRemoved {
-				l, err := k.LoadEnvironment(name)
+				l, err := k.LoadEnvironment(config.ExampleName(name))
 				if err != nil {
 					return nil, err
 				}

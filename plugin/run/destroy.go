@@ -45,10 +45,10 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err := p.readRecordsToDestroy(ctx, names); err != nil {
 		return nil, err
 	}
-	if err := checkMayDestroy(r.host, l); err != nil && !r.options.DryRun {
+	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.host, l)); err != nil && !r.options.DryRun {
 		return nil, err
 	}
-	if l.File != nil && !noHooks {
+	if l.IsDeclared() && !noHooks {
 		if err := p.renderDeletionHooks(ctx, names); err != nil {
 			return nil, err
 		}
@@ -102,7 +102,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 	}
 	for _, name := range slices.Backward(names) {
 		rec := p.records[name]
-		if err := p.loaded.CheckProject(rec); err != nil {
+		if err := cmp.Or(p.loaded.CheckProject(rec), p.lookup.RefuseIfElsewhere(ctx, rec, "")); err != nil {
 			return err
 		}
 		p.warnAboutDamage(rec)

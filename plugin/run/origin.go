@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -36,7 +35,7 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 // objects.
 func (p *Prepared) listInputs() []string {
 	s := p.loaded.Source
-	paths := append([]string{s.Kustomize}, s.Files...)
+	paths := append([]string{s.Kustomize, s.Chart.Path()}, s.Files...)
 	if p.loaded.File != nil {
 		paths = []string{p.loaded.File.Path}
 	}
@@ -58,24 +57,6 @@ func findJobCommit(getenv func(string) string) string {
 	for _, name := range []string{"GITHUB_SHA", "CI_COMMIT_SHA", "BUILDKITE_COMMIT", "CIRCLE_SHA1", "GIT_COMMIT"} {
 		if commitHash.MatchString(getenv(name)) {
 			return getenv(name)
-		}
-	}
-	return ""
-}
-
-// findJobURL returns the address of the CI job that runs this program, without credentials.
-func findJobURL(getenv func(string) string) string {
-	var candidates []string
-	if id := getenv("GITHUB_RUN_ID"); id != "" {
-		candidates = append(candidates, getenv("GITHUB_SERVER_URL")+"/"+getenv("GITHUB_REPOSITORY")+"/actions/runs/"+id)
-	}
-	for _, name := range []string{"CI_JOB_URL", "BUILDKITE_BUILD_URL", "CIRCLE_BUILD_URL", "BUILD_URL"} {
-		candidates = append(candidates, getenv(name))
-	}
-	for _, text := range candidates {
-		if u, err := url.Parse(text); err == nil && u.Host != "" {
-			u.User, u.RawQuery = nil, ""
-			return u.String()
 		}
 	}
 	return ""

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -15,7 +16,7 @@ func TestFindJobURL(t *testing.T) {
 		"https://ci.example/jobs/7":              {"CI_JOB_URL": "https://robot:word@ci.example/jobs/7?token=word"},
 		"https://git.example/a/b/actions/runs/9": {"GITHUB_SERVER_URL": "https://git.example", "GITHUB_REPOSITORY": "a/b", "GITHUB_RUN_ID": "9"},
 	} {
-		assert.Equal(t, want, findJobURL(func(name string) string { return env[name] }))
+		assert.Equal(t, want, host.FindJobURL(func(name string) string { return env[name] }))
 	}
 }
 

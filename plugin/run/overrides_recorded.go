@@ -90,7 +90,7 @@ func findMissingOverrides(last, given []string) []string {
 func normalizeOverride(name string) string {
 	flag, key, _ := strings.Cut(strings.TrimPrefix(name, "--"), " ")
 	switch {
-	case flag == override.FlagSetString:
+	case strings.HasPrefix(flag, override.FlagSet):
 		flag = override.FlagSet
 	case flag == override.FlagValues && (key == "-" || filepath.IsAbs(key)): // a pipe or a temporary file
 		key = ""

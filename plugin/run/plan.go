@@ -35,7 +35,7 @@ type Planned struct {
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
 func Plan(ctx context.Context, h *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
-	p, err := prepare(ctx, h, Options{Source: s}, h.Clock.Now(), true)
+	p, err := prepare(ctx, h, Options{Source: s, DryRun: true}, h.Clock.Now(), true)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +51,8 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	charts, prunes := p.releases(), policy.Prune
 
 	// Complete the policy and the inputs.
-	policy.Rules, policy.RecreateRuns = p.rules, policy.RecreateRuns || p.loaded.File != nil
+	policy.Rules, policy.RecreateRuns = p.rules, policy.RecreateRuns || p.loaded.IsDeclared()
+	policy.IsPreview = p.store.IsPreview
 	policy.WhyUnpruned = p.explainNoPruning(policy)
 	policy.Prune = prunes && policy.WhyUnpruned == ""
 	if policy.Prune && policy.ChangeNamespace {
@@ -59,6 +60,9 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	}
 	claims := p.readClaims()
 	inputs, takeovers, err := charts.PlanTakeovers(ctx, p.inputs, policy, claims)
+	if err == nil {
+		err = p.checkHome(ctx, inputs)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -88,6 +92,7 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	releases.AnnounceTakeovers(current, p.takeovers, policy.Prune)
 
 	// Warn about likely mistakes.
+	warnAboutFreezes(current)
 	charts.WarnAboutOthers(current)
 	current.Warnings = slices.Concat(current.Warnings, input.ListUnusedValues(p.results), p.warnAboutIgnoredNamespace())
 	if len(p.recordOnly) == 0 {

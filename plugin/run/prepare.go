@@ -90,6 +90,9 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
 	}
+	if err := p.checkFrozen(o); err != nil {
+		return nil, err
+	}
 	// These requests run during the build. The key follows the records, since another run creates it first.
 	p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
 	if willPlan && l.IsRecorded {
@@ -261,7 +264,7 @@ func (p *Prepared) setNamespaces(ctx context.Context, kinds *scopes) error {
 	if p.results, err = p.withoutExisting(ctx, results); err != nil {
 		return err
 	}
-	return refuseReserved(p.results)
+	return refuseReserved(p.store.Home, p.results)
 }
 
 // checkMayPrune refuses to delete the objects of a project if the files belong to no project.

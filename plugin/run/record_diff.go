@@ -25,7 +25,7 @@ type RecordDiff struct {
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
 // read live objects.
 func CompareWithRecords(ctx context.Context, h *input.Loader, s input.Source) (*RecordDiff, error) {
-	p, err := prepare(ctx, h, Options{Source: s}, h.Clock.Now(), false)
+	p, err := prepare(ctx, h, Options{Source: s, DryRun: true}, h.Clock.Now(), false)
 	if err != nil {
 		return nil, err
 	}

@@ -114,7 +114,7 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 }
 
 func (p *Prepared) describeRemoved(m removedManifest) string {
-	name, program, cluster := m.record.Manifest, p.host.Program, p.host.ClusterFlags(p.loaded.Target())
+	name, program, cluster := m.record.Manifest, p.host.Program, p.store.ClusterFlags
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
 	if rec := p.records[m.heir]; rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",

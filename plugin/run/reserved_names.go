@@ -3,7 +3,6 @@ package run
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -12,11 +11,11 @@ import (
 
 // refuseReserved refuses objects that would overwrite a record of this tool. Without its record, a
 // manifest no longer knows its objects.
-func refuseReserved(results []build.Result) error {
+func refuseReserved(home state.Home, results []build.Result) error {
 	var found []error
 	for _, r := range results {
 		for _, o := range r.Objects {
-			if isReserved(o.Ref()) {
+			if isReserved(home, o.Ref()) {
 				found = append(found, fmt.Errorf("%s: the name of %s is reserved for this tool's records: choose another name or namespace", o.Origin, o.Ref()))
 			}
 		}
@@ -24,21 +23,8 @@ func refuseReserved(results []build.Result) error {
 	return errors.Join(found...)
 }
 
-// isReserved reports whether an object has the name of a part of a record.
-func isReserved(ref object.Ref) bool {
-	if ref.Namespace != state.Namespace {
-		return false
-	}
-	switch (object.Ref{Group: ref.Group, Kind: ref.Kind}) {
-	case object.Ref{Kind: "ConfigMap"}:
-		return strings.HasPrefix(ref.Name, state.StateName(""))
-	case object.Ref{Kind: "Secret"}:
-		return strings.HasPrefix(ref.Name, state.BodiesName("")) || strings.HasPrefix(ref.Name, state.HistoryName("")) || ref.Name == state.HashKeyName
-	case object.Ref{Group: "coordination.k8s.io", Kind: "Lease"}:
-		return strings.HasPrefix(ref.Name, state.LockName(""))
-	default:
-		return false
-	}
+func isReserved(home state.Home, ref object.Ref) bool {
+	return (ref.Namespace == state.Namespace || ref.Namespace == home.String()) && state.IsReserved(ref)
 }
 
 // duplicateObjects returns the refused objects with the reason. An earlier manifest has the same object

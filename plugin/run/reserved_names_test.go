@@ -19,16 +19,17 @@ func TestNamesOfRecordsAreReserved(t *testing.T) {
 		{Group: "coordination.k8s.io", Kind: "Lease", Namespace: "tazuna", Name: state.LockName("web")},
 	}
 	for _, ref := range yes {
-		require.True(t, isReserved(ref), "%s", ref)
+		require.True(t, isReserved("", ref), "%s", ref)
 		elsewhere := ref
 		elsewhere.Namespace = "shop"
-		require.False(t, isReserved(elsewhere), "%s", elsewhere)
+		require.False(t, isReserved("", elsewhere), "%s", elsewhere)
+		require.True(t, isReserved("shop", elsewhere), "%s", elsewhere)
 		stranger := ref
 		stranger.Group = "demo.example"
-		require.False(t, isReserved(stranger), "%s", stranger)
+		require.False(t, isReserved("", stranger), "%s", stranger)
 	}
-	require.False(t, isReserved(object.Ref{Kind: "ConfigMap", Namespace: "tazuna", Name: "web"}))
-	require.False(t, isReserved(object.Ref{Kind: "Namespace", Name: "tazuna"}))
+	require.False(t, isReserved("", object.Ref{Kind: "ConfigMap", Namespace: "tazuna", Name: "web"}))
+	require.False(t, isReserved("", object.Ref{Kind: "Namespace", Name: "tazuna"}))
 }
 
 func TestReservedNameErrorHasFileAndLine(t *testing.T) {
@@ -40,7 +41,7 @@ func TestReservedNameErrorHasFileAndLine(t *testing.T) {
 			Origin: object.Origin{File: "a.yaml", Document: 2, Line: 7},
 		}
 	}
-	require.NoError(t, refuseReserved([]build.Result{{Objects: []object.Object{at("web")}}}))
-	err := refuseReserved([]build.Result{{Objects: []object.Object{at("web"), at(state.StateName("web"))}}})
+	require.NoError(t, refuseReserved("", []build.Result{{Objects: []object.Object{at("web")}}}))
+	err := refuseReserved("", []build.Result{{Objects: []object.Object{at("web"), at(state.StateName("web"))}}})
 	require.EqualError(t, err, "a.yaml: document 2, line 7: the name of ConfigMap tazuna/tazuna-state-web is reserved for this tool's records: choose another name or namespace")
 }

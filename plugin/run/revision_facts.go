@@ -33,7 +33,7 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 	rev := history.Revision{
 		Time: r.host.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
 		User: cmp.Or(r.origin.Username, history.LocalUser(r.host.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
-		JobURL: findJobURL(r.host.Getenv), Message: masker.Scrub(r.options.Message),
+		JobURL: r.host.Identity.JobURL, Message: masker.Scrub(r.options.Message),
 		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
 		Overrides: r.describeOverrides(manifest),
 		Settings: history.Settings{

@@ -57,7 +57,7 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		case err != nil && ctx.Err() == nil:
 			r.result.AddWarning("manifest %s: this run may be missing in the history: %v", name, err)
 		case w != nil && w.WasDamaged:
-			r.result.AddWarning("manifest %s: Secret %s/%s was damaged, so the history starts again", name, state.Namespace, state.HistoryName(held[name].Record().Address().Name()))
+			r.result.AddWarning("manifest %s: Secret %s/%s was damaged, so the history starts again", name, r.planned.store.Home, state.HistoryName(held[name].Record().Address().Name()))
 		}
 		if w != nil {
 			r.histories[name], origin.Revision = w, w.Number()
@@ -71,7 +71,7 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 	}
 	if len(forbidden) > 0 {
 		r.result.AddNote("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (%s)",
-			wording.List(forbidden, 3), state.Namespace, state.HistoryName(held[forbidden[0]].Record().Address().Name()), manual.RBAC)
+			wording.List(forbidden, 3), r.planned.store.Home, state.HistoryName(held[forbidden[0]].Record().Address().Name()), manual.RBAC)
 	}
 }
 

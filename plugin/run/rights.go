@@ -18,7 +18,7 @@ import (
 // a dry run, or if the run itself may grant the rights.
 func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
-	missing, err := r.planned.lookup.FindMissingRights(ctx, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
+	missing, err := r.planned.lookup.FindMissingRights(ctx, append(recordRights(r.planned.store.Home, r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
 		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
 		return nil
@@ -27,6 +27,11 @@ func (r *Run) checkRights(ctx context.Context) error {
 		return err
 	}
 	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):\n  cannot " + strings.Join(missing, "\n  cannot ")
+	if slices.ContainsFunc(missing, func(right string) bool {
+		return strings.HasSuffix(strings.ReplaceAll(right, `"`, ""), "namespace "+state.Namespace)
+	}) {
+		text += "\n" + state.HomeAdvice
+	}
 	if r.options.DryRun || r.mayGrantRights(ctx) {
 		r.planned.Plan.Warnings = append(r.planned.Plan.Warnings, text)
 		return nil
@@ -48,10 +53,10 @@ func (r *Run) mayGrantRights(ctx context.Context) bool {
 }
 
 // recordRights lists the rights to lock and to write records.
-func recordRights(manifests []plan.Manifest) []cluster.Right {
+func recordRights(home state.Home, manifests []plan.Manifest) []cluster.Right {
 	var out []cluster.Right
 	add := func(verb, resource, name string) {
-		out = append(out, cluster.Right{Verb: verb, Resource: schema.ParseGroupResource(resource), Namespace: state.Namespace, Name: name})
+		out = append(out, cluster.Right{Verb: verb, Resource: schema.ParseGroupResource(resource), Namespace: home.String(), Name: name})
 	}
 	for _, m := range manifests {
 		if m.Record == nil {

@@ -120,6 +120,9 @@ func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := p.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+		return nil, err
+	}
 	if !rec.Exists && len(rec.Siblings) > 0 {
 		return nil, errors.New(strings.Join(append([]string{records.DescribeMissing(rec)}, p.lookup.DescribeStrays(rec)...), "\n"))
 	}

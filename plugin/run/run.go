@@ -96,7 +96,8 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	if err := p.checkMayPrune(); err != nil && o.Plan.Prune {
 		return nil, err
 	}
-	if err := cmp.Or(p.checkUnnamedEnvironments(), p.placeRecords(ctx)); err != nil {
+	// The build may have led to the record of a former name.
+	if err := cmp.Or(p.checkFrozen(o), p.checkUnnamedEnvironments(), p.placeRecords(ctx)); err != nil {
 		return nil, err
 	}
 	return p.plan(ctx, withSettings(o.Plan, p.loaded))

@@ -89,7 +89,7 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 	if err != nil {
 		return nil, err
 	}
-	f.Values = hashValues(p.loaded.Overrides.Values, key)
+	f.Values = hashValues(p.loaded.Overrides, key)
 	return f, nil
 }
 

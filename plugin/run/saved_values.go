@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 )
 
-// hashValues returns the keys of --set and --set-string for a saved plan. key may be empty.
-func hashValues(values override.Values, key []byte) []saved.Value {
+// hashValues returns the keys of --set, its variants and --var for a saved plan. key may be empty.
+func hashValues(given override.Overrides, key []byte) []saved.Value {
 	var all []saved.Value
-	for _, k := range values.Keys {
+	for _, k := range slices.DeleteFunc(given.Items(), func(i override.Item) bool { return !i.IsValue() }) {
 		all = append(all, saved.Value{Flag: k.Flag, Key: k.Key, Hash: k.Hash(key)})
 	}
 	return all
@@ -25,7 +25,7 @@ func (s *SavedPlan) checkValueKeys(flags override.Flags) error {
 	if s == nil {
 		return nil
 	}
-	values, err := override.ParseValues(flags.Set, flags.SetString)
+	values, err := override.Parse(flags, func(string) ([]byte, error) { return nil, nil })
 	if err != nil {
 		return err
 	}
@@ -56,6 +56,6 @@ func (s *SavedPlan) checkValues(given []saved.Value) error {
 	if len(problems) == 0 {
 		return nil
 	}
-	return host.Refuse("%s doesn't store the values of --set and --set-string. Pass the same values as for plan --save, or save a new plan:\n  %s",
+	return host.Refuse("%s doesn't store the values of --set and similar flags. Pass the same values as for plan --save, or save a new plan:\n  %s",
 		s.Path, strings.Join(problems, "\n  "))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -110,7 +111,7 @@ func (o Options) secrets(ctx context.Context, client *cluster.Client) ([]*unstru
 // valid in this cluster.
 func isGeneratedSecret(u *unstructured.Unstructured) bool {
 	kind, _, _ := unstructured.NestedString(u.Object, "type")
-	return metav1.GetControllerOf(u) != nil || u.GetNamespace() == state.Namespace ||
+	return metav1.GetControllerOf(u) != nil || u.GetNamespace() == state.Namespace || state.IsReserved(object.Ref{Kind: "Secret", Name: u.GetName()}) ||
 		kind == "kubernetes.io/service-account-token" || kind == "bootstrap.kubernetes.io/token" || strings.HasPrefix(kind, "helm.sh/release")
 }
 

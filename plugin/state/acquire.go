@@ -45,7 +45,7 @@ func (s *Store) acquire(ctx context.Context, at Address, operation string) (l *l
 // recreates the Lease. sentAt is when the caller tried to create it.
 func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watched *watchedLease) (taken bool, err error) {
 	for {
-		u, err := s.Client.Get(ctx, leases(), Namespace, LockName(l.manifest))
+		u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(l.manifest))
 		if apierrors.IsNotFound(err) {
 			return false, nil
 		}
@@ -117,7 +117,7 @@ func (s *Store) newLease(at Address, operation string) (*lease, error) {
 		clock:    s.clock(),
 		manifest: at.Name(),
 		address:  at,
-		holder:   s.Identity.holder(operation),
+		holder:   s.Identity.holder(operation, at.Environment),
 		session:  hex.EncodeToString(name),
 		renewing: make(chan struct{}, 1),
 	}, nil

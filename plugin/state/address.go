@@ -21,6 +21,8 @@ type Address struct {
 	name string
 	// succession is nil unless the next write gives the record the entries of another one.
 	succession *succession
+	// Home is set in the addresses that a Store returns.
+	Home Home
 }
 
 // Name returns the suffix of the names of the record's objects. Older versions read it as the manifest.
@@ -30,13 +32,13 @@ func (a Address) Name() string { return cmp.Or(a.name, a.Manifest) }
 func (a Address) String() string { return strings.TrimSuffix(a.Manifest+"/"+a.Environment, "/") }
 
 // ApplySetID returns the value of PartOfLabel for the objects of the record.
-func (a Address) ApplySetID() string { return ApplySetID(StateName(a.Name()), Namespace) }
+func (a Address) ApplySetID() string { return ApplySetID(StateName(a.Name()), a.Home.String()) }
 
-func newAddress(manifest, environment, name string) Address {
+func (h Home) newAddress(manifest, environment, name string) Address {
 	if name == manifest {
 		name = ""
 	}
-	return Address{Manifest: manifest, Environment: environment, name: name}
+	return Address{Manifest: manifest, Environment: environment, name: name, Home: h}
 }
 
 func compareAddresses(a, b Address) int {
@@ -59,7 +61,7 @@ func chooseOwnName(manifest, environment string, isTaken func(name string) bool)
 func (a Address) ListRights() (rights []cluster.Right) {
 	add := func(m cluster.Mapping, name string) {
 		for _, verb := range []string{"get", "update"} {
-			rights = append(rights, cluster.Right{Verb: verb, Resource: m.GVR.GroupResource(), Namespace: Namespace, Name: name})
+			rights = append(rights, cluster.Right{Verb: verb, Resource: m.GVR.GroupResource(), Namespace: a.Home.String(), Name: name})
 		}
 	}
 	add(configMaps(), StateName(a.Name()))

@@ -47,17 +47,17 @@ func (r *Record) ApplySetID() string {
 	if r.configMap == "" {
 		return ""
 	}
-	return ApplySetID(r.configMap, Namespace)
+	return ApplySetID(r.configMap, r.Home.String())
 }
 
 // parentMetadata returns label and annotations for the parent of these objects. It returns nil if
 // their namespaces don't fit into an annotation: a parent with an incomplete list would hide
 // objects from other tools.
-func parentMetadata(configMap, toolVersion string, members iter.Seq[Key]) (labels, annotations map[string]string) {
+func (h Home) parentMetadata(configMap, toolVersion string, members iter.Seq[Key]) (labels, annotations map[string]string) {
 	kinds, spaces := map[string]bool{}, map[string]bool{}
 	for k := range members {
 		kinds[k.Ref().GroupKind().String()] = true
-		if ns := k.Namespace; ns != "" && ns != Namespace {
+		if ns := k.Namespace; ns != "" && ns != h.String() {
 			spaces[ns] = true
 		}
 	}
@@ -65,7 +65,7 @@ func parentMetadata(configMap, toolVersion string, members iter.Seq[Key]) (label
 	if len(inSpaces) > maxNamespacesText {
 		return nil, nil
 	}
-	labels = map[string]string{ParentIDLabel: ApplySetID(configMap, Namespace)}
+	labels = map[string]string{ParentIDLabel: ApplySetID(configMap, h.String())}
 	annotations = map[string]string{
 		ToolingAnnotation:    toolName + "/" + toolingVersion(toolVersion),
 		GroupKindsAnnotation: strings.Join(slices.Sorted(maps.Keys(kinds)), ","),
@@ -87,13 +87,13 @@ func toolingVersion(v string) string {
 }
 
 // checkTooling refuses a parent that another tool manages.
-func checkTooling(configMap, tooling string) error {
+func (h Home) checkTooling(configMap, tooling string) error {
 	i := strings.LastIndex(tooling, "/")
 	if tooling == "" || i >= 0 && tooling[:i] == toolName {
 		return nil
 	}
 	return fmt.Errorf("ConfigMap %s/%s is the parent of an ApplySet that %s manages (annotation %s); "+
-		"release the ConfigMap with that tool first", Namespace, configMap, tooling, ToolingAnnotation)
+		"release the ConfigMap with that tool first", h.String(), configMap, tooling, ToolingAnnotation)
 }
 
 // ListApplySetIDs returns the labels that the objects of the record may have. A shared object has that of
@@ -104,7 +104,7 @@ func (r *Record) ListApplySetIDs() []string {
 		ids = append(ids, at.ApplySetID())
 	}
 	if r.name != "" {
-		ids = append(ids, Address{Manifest: r.Manifest}.ApplySetID())
+		ids = append(ids, Address{Manifest: r.Manifest, Home: r.Home}.ApplySetID())
 	}
 	return ids
 }

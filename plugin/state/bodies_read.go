@@ -74,7 +74,7 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 		rec.BodiesLost = rec.FieldManager != ""
 	}
 	rec.Notes = append(rec.Notes, fmt.Sprintf("the previously applied fields are inferred from field owners, "+
-		"since the bodies in Secret %s/%s are unavailable: %s", Namespace, BodiesName(rec.Manifest), why))
+		"since the bodies in Secret %s/%s are unavailable: %s", s.Home.String(), BodiesName(rec.Manifest), why))
 	return bodies
 }
 
@@ -87,7 +87,7 @@ func (r *Record) applied() bool {
 func (s *Store) fetchBodies(ctx context.Context, manifest string) (parts []bodyPart, all []bodyEntry, err error) {
 	count := 1
 	for i := 0; i < count; i++ {
-		u, err := s.Client.Get(ctx, secrets(), Namespace, shardName(BodiesName(manifest), i))
+		u, err := s.Client.Get(ctx, secrets(), s.Home.String(), shardName(BodiesName(manifest), i))
 		if err != nil {
 			return parts, all, err
 		}

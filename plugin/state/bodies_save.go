@@ -38,7 +38,7 @@ func (s *Session) saveBodies(ctx context.Context, final bool) {
 			why = "this user may not write it"
 		}
 		s.addNotes(fmt.Sprintf("the last-applied bodies could not be saved in Secret %s/%s, so the next diff will be less precise: %s",
-			Namespace, BodiesName(s.draft.manifest), why))
+			s.store.Home.String(), BodiesName(s.draft.manifest), why))
 		s.mu.Lock()
 		s.bodiesDirty = true // a later save of this run tries again
 		s.mu.Unlock()
@@ -119,7 +119,7 @@ func (s *Session) sendPart(ctx context.Context, live *unstructured.Unstructured,
 // foreignPart reads a Secret that another run has changed. A Secret that doesn't belong to this
 // record is an error.
 func (s *Session) foreignPart(ctx context.Context, i int) (*unstructured.Unstructured, error) {
-	u, err := s.store.Client.Get(ctx, secrets(), Namespace, shardName(BodiesName(s.draft.manifest), i))
+	u, err := s.store.Client.Get(ctx, secrets(), s.store.Home.String(), shardName(BodiesName(s.draft.manifest), i))
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -136,7 +136,7 @@ func (s *Session) foreignPart(ctx context.Context, i int) (*unstructured.Unstruc
 func (s *Session) renderPart(i, count int, packed []byte, renderings []storedRendering, live *unstructured.Unstructured) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": bodiesType,
-		"metadata": map[string]any{"name": shardName(BodiesName(s.draft.manifest), i), "namespace": Namespace},
+		"metadata": map[string]any{"name": shardName(BodiesName(s.draft.manifest), i), "namespace": s.store.Home.String()},
 	}}
 	if live != nil {
 		u.SetUID(live.GetUID())
@@ -163,7 +163,7 @@ func (s *Session) renderPart(i, count int, packed []byte, renderings []storedRen
 func (s *Session) removeParts(ctx context.Context, count int) error {
 	for i := len(s.parts) - 1; i >= count; i-- {
 		name := shardName(BodiesName(s.draft.manifest), i)
-		err := s.store.Client.Delete(ctx, secrets(), Namespace, name, cluster.DeleteOptions{})
+		err := s.store.Client.Delete(ctx, secrets(), s.store.Home.String(), name, cluster.DeleteOptions{})
 		if err != nil && !apierrors.IsNotFound(err) {
 			return err
 		}

@@ -13,6 +13,7 @@ type MovedError struct {
 	Manifest string
 	// ConfigMap is the changed part of the record.
 	ConfigMap string
+	Home      Home
 	// Deleted says that the ConfigMap was deleted.
 	Deleted bool
 	// By names the run or the field manager that wrote it; empty if unknown.
@@ -28,7 +29,7 @@ func (e *MovedError) Error() string {
 		what = "was deleted"
 	}
 	text := fmt.Sprintf("the record of manifest %q (ConfigMap %s/%s) %s during this run",
-		e.Manifest, Namespace, e.ConfigMap, what)
+		e.Manifest, e.Home, e.ConfigMap, what)
 	if e.By != "" {
 		text += " by " + e.By
 	}
@@ -39,8 +40,8 @@ func (e *MovedError) Error() string {
 }
 
 // movedError returns an error that names the last writer of a ConfigMap.
-func movedError(manifest string, s *shard, now *unstructured.Unstructured) *MovedError {
-	e := &MovedError{Manifest: manifest, ConfigMap: s.name}
+func (h Home) movedError(manifest string, s *shard, now *unstructured.Unstructured) *MovedError {
+	e := &MovedError{Home: h, Manifest: manifest, ConfigMap: s.name}
 	if now == nil {
 		e.Deleted = true
 		return e
@@ -61,5 +62,5 @@ func movedError(manifest string, s *shard, now *unstructured.Unstructured) *Move
 
 // who names the user and the process of a run.
 func (r Run) who() string {
-	return Identity{User: r.User, Host: r.Host, PID: r.PID}.holder(r.Operation)
+	return Identity{User: r.User, Host: r.Host, PID: r.PID}.holder(r.Operation, r.Environment)
 }

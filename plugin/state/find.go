@@ -71,7 +71,7 @@ func (r *Reader) find(ctx context.Context, manifest, environment string, chooses
 	if _, listErr := r.List(ctx); plain == nil && (listErr != nil || slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == "" })) {
 		return nil, err // the unreadable record may be that of the environment
 	}
-	return r.newRecord(ctx, Address{Manifest: manifest, Environment: environment}, plain, listed), nil
+	return r.newRecord(ctx, r.store.Home.newAddress(manifest, environment, ""), plain, listed), nil
 }
 
 // FindAll returns the addresses of all records of a manifest. Read reports those that can't be read.
@@ -103,11 +103,11 @@ func (r *Reader) listManifest(ctx context.Context, manifest, environment string)
 	if environment == "" {
 		return nil, nil
 	}
-	at := newAddress(manifest, environment, chooseOwnName(manifest, environment, r.wanted.Has))
+	at := r.store.Home.newAddress(manifest, environment, chooseOwnName(manifest, environment, r.wanted.Has))
 	g, err := r.readGroup(ctx, at.name)
 	exists := err == nil && g.manifest == manifest && g.records[environment] != nil
 	if apierrors.IsForbidden(err) { // RBAC can't limit create to names
-		probe := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": StateName(at.name), "namespace": Namespace}}
+		probe := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()}}
 		_, err = r.store.Client.Create(ctx, configMaps(), probe, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
 		if exists = apierrors.IsAlreadyExists(err); exists || apierrors.IsForbidden(err) {
 			err = nil
@@ -126,7 +126,7 @@ func (g *group) correctHeaders(manifest string, listed []Header) []Header {
 	}
 	listed = slices.DeleteFunc(slices.Clone(listed), func(h Header) bool { return h.name == "" })
 	for _, rec := range g.records {
-		listed = append(listed, Header{rec.Address(), rec.Project})
+		listed = append(listed, Header{Address: rec.Address(), Project: rec.Project})
 	}
 	slices.SortFunc(listed, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })
 	return listed
@@ -163,6 +163,9 @@ func (r *Reader) readWithSiblings(ctx context.Context, at Address, listed []Head
 
 // newRecord returns a record that doesn't exist yet. plain is nil if the user may not read it.
 func (r *Reader) newRecord(ctx context.Context, at Address, plain *group, listed []Header) *Record {
+	if r.store.IsPreview != nil && r.store.IsPreview(at.Environment) {
+		plain = nil // the plain name stays free for an environment that lasts
+	}
 	rec := newEmptyGroup(at).open(at)
 	if plain != nil && plain.manifest == at.Manifest {
 		rec.plain = plain
@@ -188,7 +191,7 @@ func (r *Reader) addSiblings(ctx context.Context, rec *Record, listed []Header) 
 
 // AtOwnName returns an empty record for the same environment under a free name. r is a result of Find.
 func (r *Record) AtOwnName() *Record {
-	at := newAddress(r.Manifest, r.Environment, r.ownName)
+	at := r.Home.newAddress(r.Manifest, r.Environment, r.ownName)
 	return r.reopen(newEmptyGroup(at), at)
 }
 

@@ -75,7 +75,7 @@ func readMembers(shards []*shard) map[string]map[string]string {
 
 func newEmptyGroup(at Address) *group {
 	d, _ := newDraft(at.Name(), nil)
-	g := new(Store).newGroup(newRecord(d, nil), d, storedBodies{})
+	g := (&Store{Home: at.Home}).newGroup(newRecord(d, nil), d, storedBodies{})
 	g.manifest = at.Manifest
 	return g
 }
@@ -83,7 +83,7 @@ func newEmptyGroup(at Address) *group {
 // newGroup divides the content of a name's objects into records.
 func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 	g := &group{manifest: d.manifest, records: map[string]*Record{}, blank: Record{
-		Project: whole.Project, Damaged: whole.Damaged, PartBytes: whole.PartBytes, revision: whole.revision, configMap: whole.configMap,
+		Home: s.Home, Project: whole.Project, Damaged: whole.Damaged, PartBytes: whole.PartBytes, revision: whole.revision, configMap: whole.configMap,
 	}}
 	if !whole.Exists {
 		return g
@@ -99,8 +99,8 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 			rec.fill(own, s.LazyBodies)
 		}
 		rec.Renderings = bodies.selectRenderings(environment, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
-		rec.OldCopy = rec.LastRun.OldCopy
-		rec.Manifest, rec.Environment, rec.name = g.manifest, environment, newAddress(g.manifest, "", d.manifest).name
+		rec.OldCopy, rec.Freeze = rec.LastRun.OldCopy, readFreeze(d.first(), environment)
+		rec.Manifest, rec.Environment, rec.name = g.manifest, environment, s.Home.newAddress(g.manifest, "", d.manifest).name
 		for i := range rec.Entries {
 			rec.Entries[i].Key.Manifest, rec.Entries[i].environments = g.manifest, nil
 		}

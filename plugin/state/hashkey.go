@@ -20,7 +20,7 @@ const (
 
 // ErrNoHashKey is returned if there is no hash key. If there was one before, the hashes made with
 // it are useless now.
-var ErrNoHashKey = errors.New("Secret " + Namespace + "/" + HashKeyName + " does not exist")
+var ErrNoHashKey = errors.New(HashKeyName + " does not exist")
 
 // HashKey returns the key for content hashes of masked kinds, which has 32 random bytes. With
 // create it creates a missing key. Two runs that do so at once get the same key.
@@ -29,22 +29,22 @@ var ErrNoHashKey = errors.New("Secret " + Namespace + "/" + HashKeyName + " does
 // Hasher with such a key matches no recorded hash, so the entries count as modified. After any
 // other error the key is nil, and the entries count as unknown.
 func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
-	u, err := s.Client.Get(ctx, secrets(), Namespace, HashKeyName)
+	u, err := s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName)
 	switch {
 	case err == nil:
 		return readHashKey(u)
 	case !apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("reading the key for hashes of Secrets: %w", err)
 	case !create:
-		return []byte{}, ErrNoHashKey
+		return []byte{}, fmt.Errorf("%s %s/%w", secrets().GVK.Kind, s.Home, ErrNoHashKey)
 	}
 	key := make([]byte, hashKeySize)
 	if _, err := io.ReadFull(s.rand(), key); err != nil {
 		return nil, fmt.Errorf("creating the key for hashes of Secrets: %w", err)
 	}
-	_, _, err = s.create(ctx, secrets(), hashKeyBody(key))
+	_, _, err = s.create(ctx, secrets(), s.hashKeyBody(key))
 	if apierrors.IsAlreadyExists(err) {
-		if u, err = s.Client.Get(ctx, secrets(), Namespace, HashKeyName); err == nil {
+		if u, err = s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName); err == nil {
 			return readHashKey(u)
 		}
 	}
@@ -56,11 +56,11 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 
 // hashKeyBody returns an immutable Secret, since with another key every recorded Secret would count
 // as modified.
-func hashKeyBody(key []byte) map[string]any {
+func (s *Store) hashKeyBody(key []byte) map[string]any {
 	return map[string]any{
 		"apiVersion": "v1",
 		"kind":       "Secret",
-		"metadata":   map[string]any{"name": HashKeyName, "namespace": Namespace},
+		"metadata":   map[string]any{"name": HashKeyName, "namespace": s.Home.String()},
 		"immutable":  true,
 		"data":       map[string]any{hashKeyData: base64.StdEncoding.EncodeToString(key)},
 	}
@@ -70,11 +70,8 @@ func readHashKey(u *unstructured.Unstructured) ([]byte, error) {
 	text, _, _ := unstructured.NestedString(u.Object, "data", hashKeyData)
 	key, err := base64.StdEncoding.DecodeString(text)
 	if err != nil || len(key) != hashKeySize {
-		return nil, errDamagedHashKey
+		return nil, fmt.Errorf("%s %s/%s: wanted 32 bytes under data key %q, found something else; delete the Secret to generate a new key. "+
+			"Every recorded Secret then counts as modified once", secrets().GVK.Kind, u.GetNamespace(), HashKeyName, hashKeyData)
 	}
 	return key, nil
 }
-
-var errDamagedHashKey = errors.New("Secret " + Namespace + "/" + HashKeyName + ": wanted 32 bytes under data key \"" +
-	hashKeyData + "\", found something else; delete the Secret to generate a new key. " +
-	"Every recorded Secret then counts as modified once")

@@ -41,7 +41,7 @@ func TestHashKeyRace(t *testing.T) {
 	f.before = func(verb, kind, _ string) error {
 		if verb == "create" && kind == "Secret" {
 			f.before = nil
-			f.put(hashKeyBody(theirs))
+			f.put(new(Store).hashKeyBody(theirs))
 		}
 		return nil
 	}
@@ -70,7 +70,7 @@ func TestHashKeyDamaged(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "%", base64.StdEncoding.EncodeToString([]byte("short"))} {
 		f := newFakeCluster(t).withNamespace()
-		body := hashKeyBody(nil)
+		body := new(Store).hashKeyBody(nil)
 		body["data"] = map[string]any{hashKeyData: text}
 		f.put(body)
 		_, err := newStore(f).HashKey(t.Context(), true)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -18,11 +19,16 @@ import (
 type Header struct {
 	Address
 	Project string
+	Created time.Time
 }
 
 // listHeaders returns the headers of all records in the cluster, sorted. It sends one request.
-func listHeaders(ctx context.Context, c Client) ([]Header, error) {
-	list, err := c.List(ctx, configMaps(), cluster.ListOptions{Namespace: Namespace, MetadataOnly: true})
+func (s *Store) listHeaders(ctx context.Context) ([]Header, error) {
+	options := cluster.ListOptions{Namespace: s.Home.String(), MetadataOnly: true}
+	if s.Home != "" { // only records of the original tool lack the label
+		options.LabelSelector = ParentIDLabel
+	}
+	list, err := s.Client.List(ctx, configMaps(), options)
 	if err != nil {
 		return nil, fmt.Errorf("listing records: %w", err)
 	}
@@ -31,7 +37,7 @@ func listHeaders(ctx context.Context, c Client) ([]Header, error) {
 		first := parts[0]
 		manifest := cmp.Or(first.GetAnnotations()[AnnotationRecordOf], name)
 		for _, environment := range listEnvironments(first) {
-			all = append(all, Header{newAddress(manifest, environment, name), readProject(first)})
+			all = append(all, Header{s.Home.newAddress(manifest, environment, name), readProject(first), first.GetCreationTimestamp().Time})
 		}
 	}
 	slices.SortFunc(all, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })

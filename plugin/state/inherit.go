@@ -1,6 +1,9 @@
 package state
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Inherit adds the entries of another record that this one lacks. A new record also gets everything
 // else that the other one stores, including its last run. Save writes the change.
@@ -23,7 +26,10 @@ func (s *Session) Inherit(old *Record) {
 	}
 	s.mu.Lock()
 	s.inherited, s.touched = from.LastRun, true
-	s.oldCopy = &OldCopy{old.Manifest, old.Environment, old.name, old.LastRun.Time}
+	s.freeze = cmp.Or(s.freeze, old.Freeze)
+	if old.Home == s.record.Home { // a record must not make a run change one in another namespace
+		s.oldCopy = &OldCopy{old.Manifest, old.Environment, old.name, old.LastRun.Time}
+	}
 	s.mu.Unlock()
 	s.Describe(RunInfo{
 		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,

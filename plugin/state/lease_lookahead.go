@@ -43,7 +43,7 @@ func (s *Store) readAhead(ctx context.Context, present string) {
 		if manifest == present || s.ahead.seen[manifest] != nil {
 			continue
 		}
-		u, err := s.Client.Get(ctx, leases(), Namespace, LockName(manifest))
+		u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(manifest))
 		if err != nil {
 			continue
 		}

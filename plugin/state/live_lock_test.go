@@ -39,7 +39,7 @@ func TestLiveLock(t *testing.T) {
 	stop()
 	var locked *LockedError
 	require.ErrorAs(t, err, &locked)
-	assert.Equal(t, dead.Identity.holder("apply"), locked.Lock.Holder)
+	assert.Equal(t, dead.Identity.holder("apply", ""), locked.Lock.Holder)
 
 	// The holder is dead and no longer renews the Lease.
 	second.OnWait = nil
@@ -50,7 +50,7 @@ func TestLiveLock(t *testing.T) {
 	require.Error(t, first.lease.renew(t.Context(), always))
 	var lost *LostError
 	require.ErrorAs(t, first.Alive(), &lost)
-	assert.Equal(t, second.Identity.holder("state sync"), lost.By)
+	assert.Equal(t, second.Identity.holder("state sync", ""), lost.By)
 	require.NoError(t, first.End(t.Context()))
 	require.NoError(t, taken.lease.renew(t.Context(), always))
 	require.NoError(t, taken.Alive(), "ending the first session doesn't release the new lock")

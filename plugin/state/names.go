@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 const (
-	// Namespace contains every object of this package.
+	// Namespace is the default Home of the objects of this package.
 	Namespace = "tazuna"
 
 	statePrefix = "tazuna-state-"
@@ -93,4 +95,18 @@ func splitShardName(name string) (base string, shard int, ok bool) {
 		return name, 0, false
 	}
 	return base, n, true
+}
+
+// IsReserved reports whether an object has the name of a part of a record. It ignores the namespace.
+func IsReserved(ref object.Ref) bool {
+	switch (object.Ref{Group: ref.Group, Kind: ref.Kind}) {
+	case object.Ref{Kind: "ConfigMap"}:
+		return strings.HasPrefix(ref.Name, StateName(""))
+	case object.Ref{Kind: "Secret"}:
+		return strings.HasPrefix(ref.Name, BodiesName("")) || strings.HasPrefix(ref.Name, HistoryName("")) || ref.Name == HashKeyName
+	case object.Ref{Group: "coordination.k8s.io", Kind: "Lease"}:
+		return strings.HasPrefix(ref.Name, LockName(""))
+	default:
+		return false
+	}
 }

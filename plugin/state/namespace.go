@@ -10,11 +10,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// create creates an object in the namespace of the records. If the namespace is missing, create
+// create creates an object in the namespace of the records. If the default one is missing, create
 // adds it first and returns createdNamespace.
 func (s *Store) create(ctx context.Context, m cluster.Mapping, body map[string]any) (u *unstructured.Unstructured, createdNamespace bool, err error) {
 	u, err = s.Client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
-	if !apierrors.IsNotFound(err) {
+	if !apierrors.IsNotFound(err) || s.Home != "" {
 		return u, false, err
 	}
 	if err := s.createNamespace(ctx); err != nil {
@@ -36,5 +36,5 @@ func (s *Store) createNamespace(ctx context.Context) error {
 		return nil
 	}
 	return fmt.Errorf("records are kept in namespace %q, which does not exist and could not be created; "+
-		"create it once with: kubectl create namespace %s: %w", Namespace, Namespace, err)
+		"create it once with: kubectl create namespace %s: %w", Namespace, Namespace, s.Home.explain(err))
 }

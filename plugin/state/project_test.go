@@ -39,5 +39,5 @@ func TestProjectOfARecord(t *testing.T) {
 
 	all, err := s.NewReader().List(t.Context())
 	require.NoError(t, err)
-	assert.Equal(t, []Header{{Address{Manifest: "m"}, "shop"}}, all)
+	assert.Equal(t, []Header{{Address{Manifest: "m"}, "shop", all[0].Created}}, all)
 }

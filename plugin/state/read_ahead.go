@@ -43,13 +43,13 @@ type Reader struct {
 
 // NewReader returns a Reader that has read nothing yet.
 func (s *Store) NewReader() *Reader {
-	return &Reader{store: &Store{Client: s.Client, LazyBodies: s.LazyBodies, Namespaces: s.Namespaces}}
+	return &Reader{store: s.At(s.Home)}
 }
 
 // List returns the headers of all records in the cluster, sorted by manifest and environment.
 func (r *Reader) List(ctx context.Context) ([]Header, error) {
 	r.listing.Do(func() {
-		r.headers, r.listErr = listHeaders(ctx, r.store.Client)
+		r.headers, r.listErr = r.store.listHeaders(ctx)
 		r.byManifest, r.stored = map[string][]Header{}, sets.New[string]()
 		for _, h := range r.headers {
 			r.byManifest[h.Manifest] = append(r.byManifest[h.Manifest], h)
@@ -62,16 +62,17 @@ func (r *Reader) List(ctx context.Context) ([]Header, error) {
 // Manifests returns the sorted names of all manifests with a record in the cluster.
 func (r *Reader) Manifests(ctx context.Context) ([]string, error) {
 	_, err := r.List(ctx)
-	return slices.Sorted(maps.Keys(r.byManifest)), err
+	return slices.Sorted(maps.Keys(r.byManifest)), r.store.Home.explain(err)
 }
 
 // Read does the same as [Store.Read].
 func (r *Reader) Read(ctx context.Context, at Address) (*Record, error) {
+	at.Home = r.store.Home
 	g, err := r.readGroup(ctx, at.Name())
 	switch {
 	case apierrors.IsForbidden(err) && at.Environment != "":
 		return nil, fmt.Errorf("%w\nfor environment %s of manifest %s, the user's Role in namespace %s needs these rules:\n%s",
-			err, at.Environment, at.Manifest, Namespace, at.FormatRoleRules())
+			err, at.Environment, at.Manifest, at.Home, at.FormatRoleRules())
 	case err != nil:
 		return nil, err
 	case g.manifest != at.Manifest:
@@ -109,7 +110,7 @@ func (r *Reader) ReadAhead(ctx context.Context, manifests []string, environment 
 
 // isWorthListing reports whether lists of all records are cheaper than reading the wanted ones.
 func (r *Reader) isWorthListing(ctx context.Context) bool {
-	if len(r.wanted) < minListedRecords {
+	if len(r.wanted) < minListedRecords || r.store.Home != "" { // such a namespace has other Secrets too
 		return false
 	}
 	_, err := r.List(ctx)

@@ -13,6 +13,9 @@ import (
 // was read from the cluster.
 type Record struct {
 	Manifest string
+	Home     Home
+	// Freeze is nil unless a user has stopped deployments.
+	Freeze *Freeze
 	// Environment is empty for a record without one. IsUnclear is then set if older versions have left its
 	// entries, which may belong to any environment.
 	Environment string
@@ -71,7 +74,9 @@ type Record struct {
 }
 
 // Address returns the address at which the record is read and written.
-func (r *Record) Address() Address { return Address{r.Manifest, r.Environment, r.name, r.succession} }
+func (r *Record) Address() Address {
+	return Address{r.Manifest, r.Environment, r.name, r.succession, r.Home}
+}
 
 // Namespaces returns the namespaces of the objects, sorted.
 func (r *Record) Namespaces() []string { return sets.List(r.namespaces) }

@@ -18,6 +18,9 @@ const renderingsDataKey = "releases"
 type Rendering struct {
 	Release   string `json:"release"`
 	Namespace string `json:"namespace,omitempty"`
+	// Chart and Version are empty if they are unknown, as in the records of older versions.
+	Chart   string `json:"chart,omitempty"`
+	Version string `json:"version,omitempty"`
 	// Revision is 1 for an installation and higher for an upgrade.
 	Revision int `json:"revision"`
 	// Inputs is a hash of the chart and its values.

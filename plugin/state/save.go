@@ -187,9 +187,9 @@ func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*u
 // that the record didn't count, its entries are added to the draft, and nil is returned. Otherwise
 // another user wrote it, which is an error.
 func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[string]string) (*unstructured.Unstructured, error) {
-	u, err := s.store.Client.Get(ctx, configMaps(), Namespace, sh.name)
+	u, err := s.store.Client.Get(ctx, configMaps(), s.store.Home.String(), sh.name)
 	if apierrors.IsNotFound(err) {
-		return nil, movedError(s.draft.manifest, sh, nil)
+		return nil, s.store.Home.movedError(s.draft.manifest, sh, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -205,14 +205,14 @@ func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[strin
 		s.draft.merge(sh, found)
 		return nil, nil
 	}
-	return nil, movedError(s.draft.manifest, sh, u)
+	return nil, s.store.Home.movedError(s.draft.manifest, sh, u)
 }
 
 // render returns the ConfigMap to send. It keeps labels and annotations of other tools.
 func (s *Session) render(sh *shard, result string) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "ConfigMap",
-		"metadata": map[string]any{"name": sh.name, "namespace": Namespace},
+		"metadata": map[string]any{"name": sh.name, "namespace": s.store.Home.String()},
 	}}
 	if sh.live != nil {
 		u = sh.live.DeepCopy()
@@ -257,6 +257,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	}
 	if sh.index == 0 {
 		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
+		values[annotationFreezes] = s.encodeFreezes()
 		values[AnnotationDefaultNamespace], values[AnnotationFieldManager] = own.DefaultNamespace, own.FieldManager
 	}
 	for name, value := range values {
@@ -282,7 +283,7 @@ func (s *Session) describeRecord(sh *shard, result string, labels, annotations m
 	set(AnnotationHiddenValues, hidden, hidden != "")
 	found := s.foundAnnotation()
 	set(AnnotationFoundByLabel, found, found != "")
-	id, parent := parentMetadata(sh.name, s.store.Identity.ToolVersion, s.draft.keys())
+	id, parent := s.store.Home.parentMetadata(sh.name, s.store.Identity.ToolVersion, s.draft.keys())
 	for _, name := range []string{ToolingAnnotation, GroupKindsAnnotation, NamespacesAnnotation} {
 		value, wanted := parent[name]
 		set(name, value, wanted)

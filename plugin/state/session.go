@@ -46,6 +46,7 @@ type Session struct {
 	// inherited is the last run that the record keeps instead of this one.
 	inherited Run
 	oldCopy   *OldCopy
+	freeze    *Freeze
 	// isCancelled reports whether the user has stopped the run.
 	isCancelled func() bool
 	// hiding has the objects in which this run is going to hide further values.
@@ -65,6 +66,7 @@ func (s *Store) Begin(ctx context.Context, at Address, operation string) (*Sessi
 	if err := ValidateManifest(at.Name()); err != nil {
 		return nil, err
 	}
+	at.Home = s.Home
 	l, fresh, err := s.acquire(ctx, at, operation)
 	if err != nil {
 		return nil, err
@@ -94,7 +96,7 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 	}
 	rec, first := s.record, s.draft.first()
 	if g.manifest != at.Manifest {
-		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name", Namespace, first.name, g.manifest)
+		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name", s.store.Home.String(), first.name, g.manifest)
 	}
 	s.savedRenderings, s.metadata, s.oldCopy = rec.Renderings, rec.Metadata, rec.LastRun.OldCopy
 	s.touched, s.bodiesDirty = at.succession != nil, at.succession != nil
@@ -102,7 +104,8 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
 	}
 	s.loadEntries()
-	return checkTooling(rec.configMap, first.annotation(ToolingAnnotation))
+	s.freeze = rec.Freeze
+	return s.store.Home.checkTooling(rec.configMap, first.annotation(ToolingAnnotation))
 }
 
 func (s *Session) loadEntries() {

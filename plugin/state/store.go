@@ -1,17 +1,26 @@
 package state
 
 import (
+	"context"
 	"crypto/rand"
 	"fmt"
 	"io"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
 // Store reads and writes the records of one cluster.
 type Store struct {
 	Client Client
+	// Home is the namespace of the records. FindMapping may only be nil for the default one.
+	Home        Home
+	FindMapping func(ctx context.Context, kind schema.GroupKind, version string) (cluster.Mapping, error)
+	// IsPreview reports whether an environment is declared by a pattern. It may be nil.
+	IsPreview func(environment string) bool
 	// Identity names this process in the Lease and in the record.
 	Identity Identity
 	// Clock is the real one if nil. Its Now must carry the monotonic reading.
@@ -42,11 +51,24 @@ type Identity struct {
 	PID        int
 	// ToolVersion is the version of this program.
 	ToolVersion string
+	// JobURL is the address of the CI job, or "".
+	JobURL string
 }
 
-// holder is the text in the Lease: user, host, process and operation.
-func (i Identity) holder(operation string) string {
-	return fmt.Sprintf("%s@%s pid %d %s", i.User, i.Host, i.PID, operation)
+// holder is the text in the Lease.
+func (i Identity) holder(operation, environment string) string {
+	text := fmt.Sprintf("%s@%s pid %d %s", i.User, i.Host, i.PID, operation)
+	if environment != "" {
+		text += " -e " + environment
+	}
+	return text + describeJob(i.JobURL)
+}
+
+func describeJob(url string) string {
+	if url == "" {
+		return ""
+	}
+	return " (job " + url + ")"
 }
 
 func (s *Store) clock() clock.WithTicker {

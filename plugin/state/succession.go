@@ -76,7 +76,7 @@ func (r *Record) WithUnclear() *Record {
 }
 
 func (r *Record) succeed(old *Record, objects sets.Set[object.Ref]) *Record {
-	next := r.reopen(old.group, Address{r.Manifest, r.Environment, old.name, &succession{old.Environment, objects}})
+	next := r.reopen(old.group, Address{r.Manifest, r.Environment, old.name, &succession{old.Environment, objects}, r.Home})
 	next.Siblings = slices.DeleteFunc(slices.Clone(r.Siblings), func(at Address) bool {
 		return at.Environment == old.Environment && next.group.records[old.Environment] == nil
 	})
@@ -100,7 +100,7 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 	}
 	sortEntries(entries)
 	heir = heir.WithEntries(entries)
-	heir.Environment, heir.IsUnclear = environment, false
+	heir.Environment, heir.IsUnclear, heir.Freeze = environment, false, cmp.Or(heir.Freeze, old.Freeze)
 	next.records[environment] = heir
 	delete(next.records, s.from)
 	if rest := old.withoutClaimed(isTaken); rest != nil {

@@ -18,6 +18,9 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 		} else if back != k {
 			return fmt.Errorf("%s can't be recorded: a part of its key contains a \"/\"", k.Ref())
 		}
+		if err := s.store.CheckInside(ctx, k.Ref()); err != nil {
+			return err
+		}
 		if k.Manifest != s.record.Manifest {
 			return fmt.Errorf("%s can't be recorded for manifest %q: its key belongs to manifest %q",
 				k.Ref(), s.record.Manifest, k.Manifest)
@@ -69,7 +72,7 @@ func (s *Session) isParent() bool {
 	if first.live == nil {
 		return false
 	}
-	labels, annotations := parentMetadata(first.name, s.store.Identity.ToolVersion, s.draft.keys())
+	labels, annotations := s.store.Home.parentMetadata(first.name, s.store.Identity.ToolVersion, s.draft.keys())
 	have := first.live.GetAnnotations()
 	for name, value := range annotations {
 		if name != ToolingAnnotation && have[name] != value {

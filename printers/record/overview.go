@@ -97,6 +97,7 @@ func (v Overview) Print(o printers.Options) error {
 	}
 	p.Table(v.newTable(p, v.Manifests))
 	v.printBody(p, v.listObjects(p))
+	p.printPreviews(v.Previews)
 	p.Part()
 	summary, context, separator := v.summarize(p), withPrefix("Context: ", printers.Paint(p.Paint.Header, printers.CleanCell(v.Context))), " "
 	if ansi.StringWidth(summary+separator+context) > p.Options.TerminalColumns() {
@@ -158,7 +159,7 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	var byUrgency [urgencyNone + 1][]printers.ObjectRow
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
-			if u := o.urgency(); u != urgencyNone || v.All {
+			if u := o.urgency(); u != urgencyNone || v.All || o.Note != "" {
 				byUrgency[u] = append(byUrgency[u], p.objectRow(o, v.All))
 			}
 		}
@@ -171,13 +172,17 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	return slices.Concat(byUrgency[:]...)
 }
 
-// listNotes returns rows for the facts of whole manifests that aren't checked.
+// listNotes returns rows for locked manifests, and for their facts that aren't checked.
 func listNotes(manifests []StatusManifest) []printers.ObjectRow {
 	var rows []printers.ObjectRow
 	for _, m := range manifests {
+		name := "Manifest " + printers.CleanCell(formatTitle(m.Manifest, m.Environment))
+		if m.Locked != nil {
+			rows = append(rows, printers.ObjectRow{Mark: printers.MarkProblem, Name: name, Facts: printers.CleanCell(m.Locked.String())})
+		}
 		for _, text := range slices.Concat([]string{withPrefix("drift not checked: ", m.DriftUnknown)}, m.Notes) {
 			if text != "" {
-				rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: "Manifest " + printers.CleanCell(formatTitle(m.Manifest, m.Environment)), Facts: printers.CleanParagraph(text, "")})
+				rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: name, Facts: printers.CleanParagraph(text, "")})
 			}
 		}
 	}
@@ -199,6 +204,9 @@ func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
 		row.Mark, row.Facts = printers.MarkDone, joinTexts(": ", "ready", reason)
 	default:
 		row = p.driftRow(o, all)
+	}
+	if o.Note != "" {
+		row.Details = append(row.Details, o.Note)
 	}
 	for _, line := range omitLog(o.Cause) {
 		row.Details = append(row.Details, p.Options.Names.Shorten(printers.CleanCell(line)))

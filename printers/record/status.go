@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
@@ -34,6 +35,8 @@ type ObjectStatus struct {
 	Status string `json:"status"`
 	// Reason explains the status. A ready object may also have one.
 	Reason string `json:"reason,omitempty"`
+	// Note describes a replica count that a person has set.
+	Note string `json:"note,omitempty"`
 	// Cause has a few lines from the object's Pod, its log or its events.
 	Cause []string `json:"cause,omitempty"`
 	// Dependents are only set with --tree.
@@ -90,6 +93,10 @@ type StatusManifest struct {
 	Flags   string         `json:"-"`
 	Orphan  bool           `json:"orphan,omitempty"`
 	Objects []ObjectStatus `json:"objects"`
+	// Locked is the mark of "state lock".
+	Locked *state.Freeze `json:"locked,omitempty"`
+	// Record is for PrintWide.
+	Record *state.Record `json:"-"`
 	// LastRun is nil if the record names no run.
 	LastRun *LastRun `json:"lastRun,omitempty"`
 	// DriftUnknown is the reason why more objects may have drifted. Notes name other facts that
@@ -103,6 +110,8 @@ type Status struct {
 	APIVersion string           `json:"apiVersion"`
 	Kind       string           `json:"kind"`
 	Manifests  []StatusManifest `json:"manifests"`
+	// Previews are those of the tazuna.yaml, the oldest first.
+	Previews []Preview `json:"previews,omitempty"`
 	// Added has the fields that people added to the objects.
 	Added []planreport.AddedField `json:"added,omitempty"`
 	// Ready is the number of ready objects. Total is the number of all objects.
@@ -163,9 +172,13 @@ func (s *Status) Print(o printers.Options) error {
 			p.dependents(object.Dependents)
 		}
 		p.lastRun(m.LastRun)
+		if m.Locked != nil {
+			p.Note(m.Locked.String())
+		}
 		p.Line()
 	}
 	review.PrintAdded(p.Printer, s.Added, printers.RemoveAddedElsewhere)
+	p.printPreviews(s.Previews)
 	return p.Flush()
 }
 
@@ -178,6 +191,9 @@ func (p *printer) objectStatus(o ObjectStatus) string {
 	lines := []string{text}
 	for _, line := range o.Cause {
 		lines = append(lines, printers.CleanCell(line))
+	}
+	if o.Note != "" {
+		lines = append(lines, o.Note)
 	}
 	return strings.Join(lines, "\n            ")
 }

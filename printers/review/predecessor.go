@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// addPredecessor adds the changes since the predecessor. A new object then looks like an update.
+// addPredecessor adds the changes since the predecessor. A new object then shows only these.
 func (o layout) addPredecessor(e *entry) {
 	r := e.object
 	if r.Predecessor == nil {
@@ -32,7 +32,7 @@ func (o layout) addPredecessor(e *entry) {
 		}
 	}
 	if r.Op == plan.OpCreate && !r.Missing {
-		e.title, e.attention = o.newTitle(printers.MarkUpdate, r), attentionChange
+		e.attention = attentionChange
 		e.facts = unstyled(wording.Count(fieldsIn(e.items), "change") + ", new name (was " + name + ")")
 	}
 }
@@ -65,7 +65,7 @@ func (e *entry) foldConsequences(successors report.Successors) {
 	var labels, texts []string
 	if len(names) > 0 {
 		labels = append(labels, wording.Count(len(names), "reference"))
-		texts = append(texts, "renamed to "+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
+		texts = append(texts, "now to the new name "+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
 	}
 	if len(checksums) > 0 {
 		labels, texts = append(labels, wording.Count(len(checksums), "checksum")), append(texts, strings.Join(checksums, ", ")+" changed")

@@ -18,7 +18,7 @@ func Review(r *report.Plan, options printers.Options) error {
 	o := newLayout(r, options)
 	groups := groupByManifest(r, o.entries(r))
 	for i := range groups {
-		groups[i].entries = share(groups[i].entries)
+		groups[i].entries = foldAdoptions(share(groups[i].entries))
 	}
 	// The entries already name the objects that the server didn't verify.
 	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.ShowIgnored), func(line string) bool { return line == printers.UnverifiedLine(r) })
@@ -204,4 +204,18 @@ func (o layout) documentNotes(r *report.Plan) []string {
 		out = append(out, "note: "+printers.CleanParagraph(o.Names.Shorten(n), "    "))
 	}
 	return append(out, o.Names.NoteLines(r, o.ShowIgnored)...)
+}
+
+// maxListedAdoptions is the number of unchanged adopted objects that get a line each.
+const maxListedAdoptions = 3
+
+// foldAdoptions replaces many adoptions without a remark by one line.
+func foldAdoptions(entries []entry) []entry {
+	rest := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.object.Op == plan.OpAdopt && len(e.items) == 0 })
+	n := len(entries) - len(rest)
+	if n <= maxListedAdoptions {
+		return entries
+	}
+	title := styled{markPiece(printers.MarkForOp(plan.OpAdopt)), {" " + wording.Count(n, "object"), styleName}}
+	return append(rest, entry{title: title, facts: unstyled("to adopt, no value changes (--summary lists them)")})
 }

@@ -64,7 +64,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
-	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/inventory": {"plugin/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	"plugin/logs":      {"plugin/podlog", "plugin/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory"},
 	"plugin/host":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
 	"plugin/input":     {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/trace", "plugin/tfstate"},

@@ -11,18 +11,22 @@ import (
 
 // The names of the flags.
 const (
-	FlagImage     = "image"
-	FlagValues    = "values"
-	FlagSet       = "set"
-	FlagSetString = "set-string"
+	FlagImage      = "image"
+	FlagValues     = "values"
+	FlagSet        = "set"
+	FlagSetString  = "set-string"
+	FlagSetJSON    = "set-json"
+	FlagSetFile    = "set-file"
+	FlagSetLiteral = "set-literal"
+	FlagVar        = "var"
 )
 
 // Flags has the arguments of the flags, in the order of the command line.
 type Flags struct {
-	Images, Values, Set, SetString []string
+	Images, Values, Set, SetString, SetJSON, SetFile, SetLiteral, Vars []string
 }
 
-// Item is one image, one values file, or one key of --set or --set-string.
+// Item is one image, one values file, one variable, or one key of --set or a similar flag.
 type Item struct {
 	Flag string
 	// Key is the name of the image, the path of the file, or the key of the value.
@@ -45,20 +49,22 @@ func (i Item) Hash(key []byte) string {
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// IsValue reports whether the item comes from --set or --set-string.
-func (i Item) IsValue() bool { return i.Flag == FlagSet || i.Flag == FlagSetString }
+// IsValue reports whether the item has a value that may be secret.
+func (i Item) IsValue() bool { return i.Flag != FlagImage && i.Flag != FlagValues }
 
 // Overrides are parsed Flags. The zero value changes nothing.
 type Overrides struct {
 	Images Images
 	Values Values
+	Vars   Vars
 }
 
-// Parse checks the flags. It uses read for the files of --values.
+// Parse checks the flags. It uses read for the files of --values and --set-file.
 func Parse(f Flags, read func(path string) ([]byte, error)) (Overrides, error) {
 	images, imageErr := parseImages(f.Images)
-	values, valueErr := ParseValues(f.Set, f.SetString)
-	errs := []error{imageErr, valueErr}
+	values, valueErr := ParseValues(f, read)
+	vars, varErr := ParseVars(f.Vars)
+	errs := []error{imageErr, valueErr, varErr}
 	for _, path := range f.Values {
 		data, err := read(path)
 		if err != nil {
@@ -66,8 +72,10 @@ func Parse(f Flags, read func(path string) ([]byte, error)) (Overrides, error) {
 		}
 		values.Files = append(values.Files, File{Path: path, Data: data})
 	}
-	return Overrides{Images: images, Values: values}, errors.Join(errs...)
+	return Overrides{Images: images, Values: values, Vars: vars}, errors.Join(errs...)
 }
 
 // Items lists all overrides.
-func (o Overrides) Items() []Item { return slices.Concat(o.Images.Items(), o.Values.Items()) }
+func (o Overrides) Items() []Item {
+	return slices.Concat(o.Images.Items(), o.Values.Items(), o.Vars.Items())
+}

@@ -87,7 +87,7 @@ func TestMistakesInImagesAreRefused(t *testing.T) {
 }
 
 func TestValuesFollowHelm(t *testing.T) {
-	v, err := ParseValues([]string{`a.b=1,c\.d=x\,y`, "env[1].value=true", "text=1"}, []string{"text=2"})
+	v, err := ParseValues(Flags{Set: []string{`a.b=1,c\.d=x\,y`, "env[1].value=true", "text=1"}, SetString: []string{"text=2"}}, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []Item{{FlagSet, "a.b", "1"}, {FlagSet, `c\.d`, "x,y"}, {FlagSet, "env[1].value", "true"}, {FlagSetString, "text", "2"}}, v.Items())
 	assert.Equal(t, []string{"env"}, v.Keys[2].Path)
@@ -104,14 +104,14 @@ func TestValuesFollowHelm(t *testing.T) {
 
 func TestErrorsQuoteNoValue(t *testing.T) {
 	for _, arguments := range []string{"hunter2", "=hunter2", "a=x,hunter2", "a[x]=hunter2", "a=hunter2 a.b=hunter2"} {
-		_, err := ParseValues(strings.Fields(arguments), nil)
+		_, err := ParseValues(Flags{Set: strings.Fields(arguments)}, nil)
 		require.Error(t, err, arguments)
 		assert.NotContains(t, err.Error(), "hunter2")
 	}
 }
 
 func TestValuesWithSecretNamesAreSecrets(t *testing.T) {
-	v, err := ParseValues([]string{"auth.password=first,auth.user=admin,existingSecret=login,tokenTTL=60,tokens={second},url=db://me:third@host"}, nil)
+	v, err := ParseValues(Flags{Set: []string{"auth.password=first,auth.user=admin,existingSecret=login,tokenTTL=60,tokens={second},url=db://me:third@host"}}, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"first", "second", "third"}, v.Secrets())
 }

@@ -1,6 +1,8 @@
 package override
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,17 +10,27 @@ import (
 
 	"helm.sh/helm/v4/pkg/strvals"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Values are the overrides for charts. As in Helm, --set wins over Files, and --set-string over both.
+// Values are the overrides for charts. As in Helm, --set and its variants win over Files.
 type Values struct {
-	Files          []File
-	Set, SetString []string
-	// Keys has the result of Set and SetString, with one entry for each single value.
+	Files []File
+	// Set has the arguments of --set.
+	Set []string
+	// Keys has the result of --set and its variants, with one entry for each single value.
 	Keys    []Key
+	setters []setter
 	secrets []string
+}
+
+// setter is --set or one of its variants.
+type setter struct {
+	flag      string
+	arguments []string
+	parse     func(argument string, into map[string]any) error
 }
 
 // File is a file of --values. It may be encrypted.
@@ -27,34 +39,71 @@ type File struct {
 	Data []byte
 }
 
-// Key is one value of --set or --set-string.
+// Key is one value of --set or one of its variants.
 type Key struct {
 	Item
 	// Path has the names in the key, up to the first list.
 	Path []string
 }
 
-// ParseValues parses the arguments of --set and --set-string.
-func ParseValues(set, setString []string) (Values, error) {
-	v := Values{Set: set, SetString: setString}
+// ParseValues parses the arguments of --set and its variants. It uses read for the files of --set-file.
+func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error) {
+	var readErr error
+	files := map[string]string{}
+	readOnce := func(path []rune) (any, error) {
+		if _, isRead := files[string(path)]; !isRead {
+			data, err := read(string(path))
+			files[string(path)], readErr = string(data), cmp.Or(readErr, err)
+		}
+		return files[string(path)], nil
+	}
+	v := Values{Set: f.Set, setters: []setter{ // in Helm's order: the last one wins
+		{FlagSetJSON, f.SetJSON, parseJSON},
+		{FlagSet, f.Set, strvals.ParseInto},
+		{FlagSetString, f.SetString, strvals.ParseIntoString},
+		{FlagSetFile, f.SetFile, func(argument string, into map[string]any) error {
+			return strvals.ParseIntoFile(argument, into, readOnce)
+		}},
+		{FlagSetLiteral, f.SetLiteral, strvals.ParseLiteralInto},
+	}}
 	all, err := v.Apply(nil)
+	if readErr != nil {
+		err = fmt.Errorf("--%s: %w", FlagSetFile, readErr)
+	}
 	if err != nil {
 		return Values{}, err
 	}
-	v.secrets = mask.FindInFlags(all)
-	texts, err := Values{SetString: setString}.Apply(nil)
-	textKeys := appendKeys(nil, Key{}, texts, false)
-	v.Keys = appendKeys(nil, Key{Item: Item{Flag: FlagSet}}, all, false)
-	for i, key := range v.Keys {
-		if slices.ContainsFunc(textKeys, func(k Key) bool { return k.Key == key.Key }) {
-			v.Keys[i].Flag = FlagSetString
+	flags := map[string]string{}
+	for _, s := range v.setters {
+		own := map[string]any{}
+		err = cmp.Or(err, s.apply(own))
+		for _, key := range appendKeys(nil, Key{}, own, false) {
+			flags[key.Key] = s.flag
 		}
+	}
+	v.secrets, v.Keys = mask.FindInFlags(all), appendKeys(nil, Key{}, all, false)
+	for i, key := range v.Keys {
+		v.Keys[i].Flag = flags[key.Key]
 	}
 	return v, err
 }
 
+// parseJSON reads KEY=JSON pairs, or one object.
+func parseJSON(argument string, into map[string]any) error {
+	if !isJSONObject(argument) {
+		return strvals.ParseJSON(argument, into)
+	}
+	var given map[string]any
+	err := json.Unmarshal([]byte(argument), &given)
+	maps.Copy(into, chart.MergeValues(into, given))
+	return err
+}
+
+func isJSONObject(argument string) bool { return strings.HasPrefix(strings.TrimSpace(argument), "{") }
+
 // appendKeys lists the single values below a key.
 func appendKeys(all []Key, at Key, value any, inList bool) []Key {
+	before := len(all)
 	switch value := value.(type) {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
@@ -72,30 +121,39 @@ func appendKeys(all []Key, at Key, value any, inList bool) []Key {
 				all = appendKeys(all, next, item, true)
 			}
 		}
-	default:
+	}
+	if len(all) == before && at.Key != "" { // also an empty mapping or list
 		at.Value = fmt.Sprint(value)
 		all = append(all, at)
 	}
 	return all
 }
 
-// Apply returns the values of a release with Set and SetString. The caller merges Files before.
+// Apply returns the values of a release with --set and its variants. The caller merges Files before.
 func (v Values) Apply(values map[string]any) (map[string]any, error) {
 	out := map[string]any{}
 	maps.Copy(out, object.Copy(values))
-	if err := parseInto(out, FlagSet, v.Set, strvals.ParseInto); err != nil {
-		return nil, err
+	for _, s := range v.setters {
+		if err := s.apply(out); err != nil {
+			return nil, err
+		}
 	}
-	return out, parseInto(out, FlagSetString, v.SetString, strvals.ParseIntoString)
+	return out, nil
 }
 
-// parseInto replaces the errors of Helm's parser, which quote the text after a comma in a value.
-func parseInto(values map[string]any, flag string, arguments []string, parse func(string, map[string]any) error) error {
-	for _, argument := range arguments {
+// apply replaces the errors of Helm's parser, which quote the text after a comma in a value.
+func (s setter) apply(values map[string]any) error {
+	flag, parse := s.flag, s.parse
+	for _, argument := range s.arguments {
 		key, _, hasValue := strings.Cut(argument, "=")
+		if flag == FlagSetJSON && isJSONObject(argument) {
+			key, hasValue = "{…}", true
+		}
 		switch {
 		case !hasValue || key == "":
 			return fmt.Errorf("--%s: wanted KEY=VALUE", flag)
+		case flag == FlagSetJSON && parse(argument, map[string]any{}) != nil:
+			return fmt.Errorf("--%s %s: wanted valid JSON", flag, key)
 		case parse(argument, map[string]any{}) != nil:
 			return fmt.Errorf(`--%s %s: wanted KEY=VALUE pairs with commas between them. Write a comma in a value as \,`, flag, key)
 		case parse(argument, values) != nil:

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/user"
@@ -43,6 +44,8 @@ type Env struct {
 	color string
 	// Verbosity is the log level of the libraries.
 	Verbosity int
+	// RecordNamespace is the value of --record-namespace.
+	RecordNamespace string
 	// profile has the value of --profile.
 	profile profile
 	// tracing has the value of --otlp-endpoint.
@@ -93,7 +96,7 @@ func (e *Env) Host() *host.Host {
 		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Masker: e.Masker, Clock: e.Clock, Version: e.Version, Program: e.Name,
 		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
 		Connect: e.connectTo, HasCluster: e.HasCluster, Namespace: e.namespaceFor, Registries: e.registries, ClusterFlags: e.clusterFlags,
-		TypedNamespace: e.Namespace(),
+		TypedNamespace: e.Namespace(), RecordNamespace: cmp.Or(e.RecordNamespace, e.Getenv("TAZUNA_RECORD_NAMESPACE")),
 	}
 }
 
@@ -183,7 +186,7 @@ func (e *Env) lookupEnv(name string) (string, bool) {
 
 // identity describes the user, host and process of this run.
 func (e *Env) identity() state.Identity {
-	id := state.Identity{PID: os.Getpid(), ToolVersion: e.Version}
+	id := state.Identity{PID: os.Getpid(), ToolVersion: e.Version, JobURL: host.FindJobURL(e.Getenv)}
 	if u, err := user.Current(); err == nil {
 		id.User = u.Username
 	}

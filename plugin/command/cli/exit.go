@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // These are the exit codes. See docs/reference/exit-codes.md#exit-codes.
@@ -60,6 +61,8 @@ func ExitCode(ctx context.Context, err error) (code int, message string) {
 		return e.Code, ""
 	case errors.As(err, &e):
 		return e.Code, err.Error()
+	case errors.As(err, new(*state.OutsideError)):
+		return ExitRefused, err.Error()
 	case errors.As(err, &ended):
 		return chooseExitCode(ended.Ending), err.Error()
 	default:

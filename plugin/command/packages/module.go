@@ -83,9 +83,8 @@ type moduleOptions struct {
 }
 
 func (o *moduleOptions) addFlags(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask before applications are uninstalled")
-	cmd.Flags().StringVar(&o.dryRun, "dry-run", "none", "With client, only name the applications and claims that would be removed")
-	cmd.Flags().Lookup("dry-run").NoOptDefVal = "client"
+	cli.AddYesFlag(cmd, &o.yes)
+	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "With client, only name the applications and claims that would be removed")
 	completeFlag(cmd, "dry-run", cobra.FixedCompletions([]string{"none", "client"}, cobra.ShellCompDirectiveNoFileComp))
 }
 

@@ -291,7 +291,7 @@ func TestHookThatNeedsALaterObject(t *testing.T) {
 	w := newWorld(t)
 	needs := strings.Replace(job("d8a-shop-before", "helm.sh/hook: pre-install", ""), "image: job}", "image: job, envFrom: [{configMapRef: {name: d8a-shop-config}}]}", 1)
 	_, err := w.fail(config + needs)
-	assert.ErrorContains(t, err, "Job "+w.ns+"/d8a-shop-before is deployed in stage pre and its Pods need ConfigMap "+w.ns+"/d8a-shop-config, which is created only in stage main")
+	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-before is deployed in stage pre and its Pods need ConfigMap "+w.ns+"/d8a-shop-config, which is created only in stage main")
 	assert.Empty(t, w.history())
 	w.make(configMap("d8a-shop-config", w.marks()), "user")
 	w.upgrade(config + needs) // the object already exists

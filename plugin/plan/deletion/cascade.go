@@ -27,9 +27,14 @@ func checkCascades(ctx context.Context, c *check) {
 			continue
 		}
 		inside := c.readContents(ctx, o)
-		if slices.Contains(c.Implicit, o.Ref) && len(inside.kept)+inside.foreign > 0 {
-			c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because it still contains other objects", o.Ref))
-			continue
+		if slices.Contains(c.Implicit, o.Ref) {
+			if reason := c.explainKeptNamespace(inside); reason != "" {
+				c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because %s", o.Ref, reason))
+				continue
+			}
+			if notes := noteEachClaim(inside); notes != nil {
+				inside.notes = notes
+			}
 		}
 		o.Notes, o.Dependents = append(o.Notes, inside.notes...), append(o.Dependents, inside.dependents...)
 		if text := describeCascade(desired.find(o), inside, len(c.plan.Omitted) > 0); text != "" {

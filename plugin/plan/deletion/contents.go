@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -32,8 +31,9 @@ type contents struct {
 	dependents []plan.Dependent
 	// untracked counts the objects of users that no record lists.
 	untracked int
-	// foreign counts claims and the objects of others, including Pods, but not those of chart hooks.
-	foreign int
+	// objects is the content of a Namespace. isComplete is set if all kinds were listed.
+	objects    map[object.Ref]*unstructured.Unstructured
+	isComplete bool
 }
 
 // kindLister lists the kinds of a cluster. cluster.Client implements it.
@@ -86,7 +86,11 @@ func (c *check) readNamespace(ctx context.Context, name string) (inside contents
 	}
 	complete = lists.Wait() == nil && complete
 	var claims []*unstructured.Unstructured
+	inside.objects, inside.isComplete = map[object.Ref]*unstructured.Unstructured{}, complete
 	for i, m := range served {
+		for _, u := range results[i].objects {
+			inside.objects[object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: name, Name: u.GetName()}] = u
+		}
 		c.sort(ctx, &inside, m.GVK.GroupKind(), results[i].objects)
 		if m.GVK.GroupKind() == claimKind {
 			claims = slices.DeleteFunc(results[i].objects, isEphemeral)
@@ -119,9 +123,6 @@ func (c *check) sort(ctx context.Context, inside *contents, kind schema.GroupKin
 		}
 		if kind != kinds.Pod {
 			inside.dependents = append(inside.dependents, newDependent(u, kind))
-		}
-		if kind == claimKind || u.GetAnnotations()[helm.HookAnnotation] == "" {
-			inside.foreign++
 		}
 	}
 }

@@ -13,6 +13,7 @@ func adjustSteps() []step {
 		blockRejected,       // blocked or failed: the server refuses the update
 		recreateBlocked,     // replaced: it is blocked, and the user allows a replacement
 		refuseClaimed,       // refused: it is new to the record, and another manifest tracks it
+		checkUnknownRecord,  // refused: a record in another namespace may track it
 		skipOlderDefinition, // skipped: it is a definition of others that would lose fields in use
 		applyUpdateStrategy, // skipped or replaced: its annotation asks for that
 		refuseForeign,       // refused: the policy finds another owner, such as an application

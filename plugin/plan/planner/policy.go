@@ -81,6 +81,8 @@ type Policy struct {
 	FailOn []string
 	// WhyUnpruned is the reason for left-over objects that no guard keeps, if Prune was turned off.
 	WhyUnpruned string
+	// IsPreview reports whether an environment is a preview. It may be nil.
+	IsPreview func(environment string) bool
 	// OnlyAdopts refuses changes of values.
 	OnlyAdopts bool
 }

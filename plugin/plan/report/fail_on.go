@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -10,5 +11,11 @@ import (
 // the plan removes doesn't count.
 func (r *Plan) CheckFailOn() error {
 	kept := len(slices.DeleteFunc(slices.Clone(r.Added), func(f AddedField) bool { return f.Removed }))
-	return plan.CheckFindings(r.FailOn, kept, r.Effects)
+	var drifted []object.Ref
+	for _, o := range r.Objects {
+		if plan.OverwritesDrift(o.Op, o.Missing, o.Differences) {
+			drifted = append(drifted, object.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name})
+		}
+	}
+	return plan.CheckFindings(r.FailOn, kept, drifted, r.Effects)
 }

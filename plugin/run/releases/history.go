@@ -102,7 +102,7 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 	for _, r := range result.Releases {
 		next := state.Rendering{
 			Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs, EmptyFiles: baseNames(result.EmptyValues),
-			Hooks: s.hashHooks(r),
+			Hooks: s.hashHooks(r), Chart: r.Chart.Name, Version: r.Chart.Version,
 		}
 		if !r.Exists && s.Listed[s.key(r)] > 0 { // this chart doesn't read the revision, but a later version may
 			next.Revision = max(next.Revision, s.Listed[s.key(r)]+1)

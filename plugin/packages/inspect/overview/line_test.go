@@ -21,7 +21,7 @@ func TestChangesOfDumpsFormATimeline(t *testing.T) {
 }
 
 func TestLastEventOfAnAwaitedObjectMayBeNormal(t *testing.T) {
-	o := &report.Overview{Namespace: "demo", Events: []report.EventLine{
+	o := &report.Overview{ApplicationLine: report.ApplicationLine{Namespace: "demo"}, Events: []report.EventLine{
 		{Last: "1", Type: "Warning", Object: "PersistentVolumeClaim/data", Reason: "Old"},
 		{Last: "2", Type: "Normal", Object: "PersistentVolumeClaim/data", Reason: "FailedBinding", Message: "no volumes"},
 		{Last: "3", Type: "Normal", Object: "Pod/other"},

@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// AddYesFlag adds --yes.
+func AddYesFlag(cmd *cobra.Command, yes *bool) {
+	cmd.Flags().BoolVarP(yes, "yes", "y", false, "Don't ask for confirmation")
+}
+
+// AddFieldManagerFlag adds --field-manager.
+func AddFieldManagerFlag(cmd *cobra.Command, manager *string) {
+	cmd.Flags().StringVar(manager, "field-manager", plan.DefaultFieldManager, "Field manager for server-side apply")
+}
+
+// AddDryRunFlag adds --dry-run. Without a value it means client, unless the command always makes a dry run.
+func AddDryRunFlag(cmd *cobra.Command, mode *string, initial, usage string) {
+	cmd.Flags().StringVar(mode, "dry-run", initial, usage)
+	cmd.Flag("dry-run").NoOptDefVal = strings.Replace(initial, "none", "client", 1)
+}
+
+// joinDryRun turns "--dry-run server" into one argument, since pflag only reads an optional value after "=".
+func joinDryRun(args []string) (joined []string) {
+	for i, arg := range args {
+		if i > 0 && args[i-1] == "--dry-run" && slices.Contains([]string{"none", "client", "server"}, arg) {
+			joined[len(joined)-1] += "=" + arg
+		} else {
+			joined = append(joined, arg)
+		}
+	}
+	return append([]string{}, joined...) // for nil, cobra would read os.Args
+}

@@ -1,0 +1,44 @@
+package records
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// loadAsPreview reads a file that needs -e for its first pattern, since a user can't know the names of
+// the previews. It returns failure if that doesn't help.
+func loadAsPreview(h *input.Loader, s input.Source, failure error) ([]string, *input.Loaded, error) {
+	declared, _ := s.Environments() // failure has the error
+	i := slices.IndexFunc(declared, config.Environment.IsPattern)
+	if i < 0 {
+		return nil, nil, failure
+	}
+	s.Environment = config.ExampleName(declared[i].Name)
+	names, l, err := h.FindRecorded(s)
+	if err != nil {
+		return nil, nil, failure
+	}
+	h.Note("%s needs an environment, so this shows the manifests and the cluster of %s", l.Path, declared[i].Name)
+	l.Source.Environment, l.File.Environment.Namespace = "", ""
+	return names, l, nil
+}
+
+// ListPreviews returns the oldest record of each preview of the file, the oldest first.
+func (r *Set) ListPreviews(ctx context.Context) (found []state.Header) {
+	if r.loaded.File == nil {
+		return nil
+	}
+	headers, _ := r.Reader.List(ctx) // FindNamed has reported all errors but a missing right
+	seen := map[string]bool{}
+	for _, h := range slices.SortedStableFunc(slices.Values(headers), func(a, b state.Header) int { return a.Created.Compare(b.Created) }) {
+		isOfFile := h.Project == r.loaded.Project() && (h.Project != "" || r.loaded.HasManifest(h.Manifest))
+		if isOfFile && r.Store.IsPreview(h.Environment) && !seen[h.Environment] {
+			found, seen[h.Environment] = append(found, h), true
+		}
+	}
+	return found
+}

@@ -1,0 +1,61 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
+func (p *Prepared) checkFrozen(o Options) error {
+	for _, name := range slices.Sorted(maps.Keys(p.records)) {
+		if rec := p.records[name]; rec.Freeze != nil && !o.DryRun && (o.Plan.Destroys || p.loaded.Selected[name]) {
+			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s state unlock %s%s",
+				describeFreeze(rec), p.host.Program, host.QuoteArgument(rec.Address().String()), p.store.ClusterFlags)
+		}
+	}
+	return nil
+}
+
+// warnAboutFreezes is for the runs that checkFrozen lets pass, and for a rollback.
+func warnAboutFreezes(current *plan.Plan) {
+	for _, m := range current.Manifests {
+		if m.Record != nil && m.Record.Freeze != nil {
+			current.Warnings = append(current.Warnings, describeFreeze(m.Record))
+		}
+	}
+}
+
+func describeFreeze(rec *state.Record) string {
+	return fmt.Sprintf("manifest %s is %s", rec.Address(), rec.Freeze)
+}
+
+// checkHome refuses a second record for a manifest, and objects that a record in its namespace must not list.
+func (p *Prepared) checkHome(ctx context.Context, inputs []planner.Input) error {
+	for _, in := range inputs {
+		if in.Record == nil || in.Unselected || in.Record.Exists && p.store.Home == "" {
+			continue
+		}
+		refs, namespace := slices.Clone(in.Hooks), ""
+		for _, o := range in.Objects {
+			refs, namespace = append(refs, o.Ref()), cmp.Or(namespace, o.Namespace())
+		}
+		for _, f := range in.Former {
+			refs = append(refs, f.Entry.Key.Ref())
+		}
+		if err := p.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
+			return err
+		}
+		if err := p.store.CheckInside(ctx, refs...); err != nil {
+			return fmt.Errorf("manifest %s: %w", in.Manifest, err)
+		}
+	}
+	return nil
+}

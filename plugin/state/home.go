@@ -1,0 +1,91 @@
+package state
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Home is the namespace in which records are stored. The zero value means Namespace. Everyone who may
+// edit another namespace can write the records there, so they may only list objects of that namespace.
+type Home string
+
+// NewHome returns the Home for a namespace, which may be empty.
+func NewHome(namespace string) Home {
+	if namespace == Namespace {
+		return ""
+	}
+	return Home(namespace)
+}
+
+// String returns the namespace.
+func (h Home) String() string { return cmp.Or(string(h), Namespace) }
+
+// explain adds the way out for a user who may not use the default namespace.
+func (h Home) explain(err error) error {
+	if h != "" || !apierrors.IsForbidden(err) {
+		return err
+	}
+	return fmt.Errorf("%w\n%s", err, HomeAdvice)
+}
+
+// HomeAdvice is for a user without rights in Namespace.
+const HomeAdvice = "to keep records in a namespace that you may edit, use --record-namespace"
+
+// At returns a store for the records in another namespace.
+func (s *Store) At(home Home) *Store {
+	return &Store{
+		Client: s.Client, Home: home, FindMapping: s.FindMapping, Identity: s.Identity, Clock: s.Clock, Rand: s.Rand, Wait: s.Wait,
+		LazyBodies: s.LazyBodies, OnWait: s.OnWait, ClusterFlags: s.ClusterFlags, Namespaces: s.Namespaces, IsPreview: s.IsPreview,
+	}
+}
+
+// OutsideError reports an object that a record in its Home must not list.
+type OutsideError struct {
+	Home   Home
+	Object object.Ref
+}
+
+// Error names the object.
+func (e *OutsideError) Error() string {
+	return fmt.Sprintf("a record in namespace %s may only list objects of that namespace, but %s isn't in it", e.Home, e.Object)
+}
+
+// CheckInside returns an *OutsideError for an object outside the Home. The namespace in a reference proves
+// nothing, since the server ignores it for a cluster-scoped kind.
+func (s *Store) CheckInside(ctx context.Context, refs ...object.Ref) error {
+	if s.Home == "" {
+		return nil
+	}
+	for _, ref := range refs {
+		m, err := s.FindMapping(ctx, ref.GroupKind(), "")
+		if _, isUnserved := errors.AsType[*cluster.ErrNoKind](err); err != nil && !isUnserved {
+			return err
+		}
+		if ref.Namespace != s.Home.String() || err == nil && !m.Namespaced {
+			return &OutsideError{s.Home, ref}
+		}
+	}
+	return nil
+}
+
+// CheckEntries calls CheckInside for the keys and the bodies of entries.
+func (s *Store) CheckEntries(ctx context.Context, entries []Entry) error {
+	if s.Home == "" {
+		return nil
+	}
+	var refs []object.Ref
+	for _, e := range entries {
+		refs = append(refs, e.Key.Ref())
+		if body := e.LastApplied(); body != nil {
+			refs = append(refs, object.RefOf(body))
+		}
+	}
+	return s.CheckInside(ctx, refs...)
+}
