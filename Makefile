@@ -49,6 +49,10 @@ help: ## Show this list
 build: ## Build bin/kubectl-tazuna
 	@LDFLAGS='$(LDFLAGS)' sh test/tools/build.sh bin/kubectl-tazuna ./cmd/kubectl-tazuna
 
+.PHONY: archive
+archive: build ## Pack this machine's program into bin/krew, for kubectl krew install
+	@sh test/tools/archive.sh
+
 .PHONY: build-all
 build-all: ## Cross-compile every released platform into dist/
 	@LDFLAGS='$(LDFLAGS)' sh test/tools/build-all.sh dist

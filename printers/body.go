@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Encoded is an object as text, for the comparison.

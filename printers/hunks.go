@@ -3,7 +3,7 @@ package printers
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 )
 
 // RowKind is the type of a row in a diff.

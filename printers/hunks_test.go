@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 )
 
 // drawn formats rows compactly, with the kind and text of each.

@@ -53,6 +53,11 @@ type Span struct{ From, To int }
 // indentation. The blanks at a break belong to no line. A URL, an absolute path and a command stay
 // whole even if they are too long, so that the user can copy them.
 func FindLines(text string, columns, indent int) []Span {
+	if label := nextLabel.FindString(text); label != "" {
+		if length, isWhole := measureWord(text[len(label):]); isWhole && len(label)+length == len(text) {
+			return []Span{{0, len(text)}}
+		}
+	}
 	var out []Span
 	line, room := Span{}, columns
 	fits := func(to int) bool { return ansi.StringWidth(text[line.From:to]) <= room }
@@ -85,6 +90,9 @@ var (
 	commandStart = regexp.MustCompile("^[(`\"']?(?:kubectl-tazuna|(?:kubectl|helm|git) (?:-\\S+|tazuna|annotate|apply|auth|config|create|delete|" +
 		"dependency|describe|edit|events|exec|fetch|get|krew|label|logs|patch|registry|repo|rollout|scale|uninstall))\\b")
 	argument = regexp.MustCompile(`^ (?:'[^']*'|"[^"]*"|[^ ])+`)
+	// nextLabel stays on the line of its command. The value of a nameFlag may look like prose.
+	nextLabel = regexp.MustCompile(`^(?:Next|Logs|Status): `)
+	nameFlag  = regexp.MustCompile(` (?:-[cen]|--manifest|--context|--as|--record-namespace)$`)
 	// prose matches the word with which a sentence continues after a command.
 	prose = regexp.MustCompile(`^ (?:\(|(?:a|and|first|for|if|in|is|it|lists|or|shows|that|the|them|then|to|when|which|with|without)[,.;:]?(?: |$))`)
 )
@@ -95,7 +103,7 @@ func measureWord(text string) (length int, isWhole bool) {
 		return len(word.FindString(text)), address.MatchString(text)
 	}
 	length = len(word.FindString(text))
-	for !endsClause(text[:length]) && !prose.MatchString(text[length:]) {
+	for !endsClause(text[:length]) && (nameFlag.MatchString(text[:length]) || !prose.MatchString(text[length:])) {
 		next := argument.FindString(text[length:])
 		if next == "" {
 			break

@@ -3,6 +3,8 @@ package printers
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestWrapBreaksBetweenWords(t *testing.T) {
@@ -44,4 +46,9 @@ func TestObjectLinesAlignFacts(t *testing.T) {
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
+}
+
+func TestNextCommandStaysOnOneLine(t *testing.T) {
+	const line = "Next: kubectl tazuna rollback --manifest first -e a --to 4 --context production"
+	assert.Equal(t, []string{line}, Wrap(line, 40, 2))
 }

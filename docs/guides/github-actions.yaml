@@ -2,17 +2,19 @@
 #
 # Create the environments prod-plan and prod in the repository, each with the secrets KUBECONFIG and
 # TAZUNA_PLAN_KEY. Limit both to the branch main, and let prod require a reviewer.
+# The environment preview needs a KUBECONFIG without rights in production, since every branch can read it.
 name: deploy
 
 on:
   pull_request:
+    types: [opened, reopened, synchronize, closed]
   push:
     branches: [main]
 
 permissions:
   contents: read
 
-concurrency: deploy-${{ github.ref }}
+concurrency: deploy-${{ github.event.number || github.ref }}
 
 defaults:
   run:
@@ -25,7 +27,7 @@ env:
 
 jobs:
   diff:
-    if: github.event_name == 'pull_request'
+    if: github.event_name == 'pull_request' && github.event.action != 'closed'
     runs-on: ubuntu-latest
     permissions:
       contents: read
@@ -43,6 +45,28 @@ jobs:
         run: gh pr comment "$NUMBER" --body-file comment.md --edit-last --create-if-none
         env:
           GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.number }}
+
+  preview: # needs the environment "pr-*" in the tazuna.yaml
+    if: github.event.pull_request.head.repo.full_name == github.repository
+    runs-on: ubuntu-latest
+    environment: preview
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          if [ "$ACTION" = closed ]; then
+            TAZUNA_DESTROY_EXECUTABLE=true kubectl-tazuna destroy -e "pr-$NUMBER" --prune-protected --yes
+          else
+            kubectl-tazuna apply -e "pr-$NUMBER" --prune --image "$IMAGE:$GITHUB_SHA" --yes
+          fi
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
+          ACTION: ${{ github.event.action }}
           NUMBER: ${{ github.event.number }}
 
   plan:

@@ -66,7 +66,7 @@ func dependencyReason(n *node, d *dependant) *explanation {
 	if d.edge.Why != "" {
 		why = " (" + d.edge.Why + ")"
 	}
-	if n.planned.Leaves() && d.node.planned != nil && d.node.planned.Leaves() {
+	if n.planned.IsRemovedFromFiles() && d.node.planned != nil && d.node.planned.IsRemovedFromFiles() {
 		return &explanation{reason: fmt.Sprintf("%s %s and needs it%s", n.name(), describeOutcome(n), why)}
 	}
 	return &explanation{reason: fmt.Sprintf("it depends on %s%s, which %s", n.name(), why, describeOutcome(n))}
@@ -121,7 +121,7 @@ func (r *run) startNode(n *node) {
 	}
 	switch n.planned.Op {
 	case plan.OpNone, plan.OpSkip:
-		if n.planned.Joins && r.exec.Sessions[n.planned.Manifest] != nil {
+		if n.planned.IsNewToRecord && r.exec.Sessions[n.planned.Manifest] != nil {
 			n.step = stepJoin
 			r.enqueue(n)
 			return

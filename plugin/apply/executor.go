@@ -6,10 +6,10 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 

@@ -27,7 +27,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // fakeCluster keeps objects in memory and returns scripted responses. It supports preconditions,
@@ -45,7 +45,7 @@ type fakeCluster struct {
 	// delay is how long every write takes.
 	delay       time.Duration
 	inFlight    int
-	mostAtOnce  int
+	maxInFlight int
 	invalidated int
 	bodies      []map[string]any
 	options     []cluster.ApplyOptions
@@ -84,7 +84,7 @@ func (f *fakeCluster) called(call string) error {
 func (f *fakeCluster) enter(ctx context.Context) error {
 	f.mu.Lock()
 	f.inFlight++
-	f.mostAtOnce = max(f.mostAtOnce, f.inFlight)
+	f.maxInFlight = max(f.maxInFlight, f.inFlight)
 	f.mu.Unlock()
 	defer func() {
 		f.mu.Lock()

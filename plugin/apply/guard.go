@@ -68,7 +68,7 @@ func (r *run) isIgnoredByDeletions(n *node) bool {
 // deletions. The result is empty if no object blocks them.
 func (r *run) findIncomplete() string {
 	for _, n := range r.nodes {
-		if n.planned == nil || n.planned.Leaves() {
+		if n.planned == nil || n.planned.IsRemovedFromFiles() {
 			continue
 		}
 		switch {

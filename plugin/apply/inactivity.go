@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -29,7 +29,7 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 		}
 	}
 	for _, other := range r.plan.Objects {
-		if other.Leaves() {
+		if other.IsRemovedFromFiles() {
 			add(other.Ref, other.Live)
 		}
 	}

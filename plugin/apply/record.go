@@ -88,7 +88,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 	keys := map[string][]state.Key{}
 	for _, o := range r.plan.Objects {
 		writes := o.Op.Writes() && o.Op != plan.OpDelete
-		if writes || o.Joins || o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref] {
+		if writes || o.IsNewToRecord || o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref] {
 			keys[o.Manifest] = append(keys[o.Manifest], o.Key)
 		}
 	}

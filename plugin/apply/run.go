@@ -12,11 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -108,7 +108,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 // are still missing is retried.
 func (r *run) indexPlan() {
 	for _, o := range r.plan.Objects {
-		if o.Leaves() {
+		if o.IsRemovedFromFiles() {
 			r.deletes = r.deletes || o.Op == plan.OpDelete
 			continue
 		}

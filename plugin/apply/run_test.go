@@ -185,7 +185,7 @@ func TestRunKeepsTheBound(t *testing.T) {
 		}
 		r := h.run(creates(t, strings.Join(text, "\n---\n"))...)
 		assert.Equal(t, 40, r.Counts.Created)
-		return h.cluster.mostAtOnce
+		return h.cluster.maxInFlight
 	}
 	t.Run("16 by default", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { assert.Equal(t, 16, many(t, nil)) })

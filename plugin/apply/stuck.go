@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -78,7 +78,7 @@ func (r *run) mayRecover(n *node, t readiness.Trouble) bool {
 	}
 	isRepaired, references := !n.isUntouched(), links.FindInPod(t.Pod.Object)
 	for _, other := range r.nodes {
-		if o := other.planned; o == nil || other == n || !o.Op.Writes() || o.Leaves() {
+		if o := other.planned; o == nil || other == n || !o.Op.Writes() || o.IsRemovedFromFiles() {
 			continue
 		} else if other.isBusy() || other.phase == phaseQueued {
 			return true

@@ -23,7 +23,7 @@ type EmptyError struct {
 
 // Error names the manifest and the flag that allows an empty one.
 func (e *EmptyError) Error() string {
-	text := fmt.Sprintf("%s has no objects", named(e.Manifest, e.Path))
+	text := fmt.Sprintf("%s has no objects", describeManifest(e.Manifest, e.Path))
 	if e.Reason != "" {
 		text += ": " + e.Reason
 	}
@@ -59,8 +59,8 @@ func (c *content) add(other content) {
 	c.emptyFiles = append(c.emptyFiles, other.emptyFiles...)
 }
 
-// empty reports whether there is nothing to apply.
-func (c content) empty() bool {
+// isEmpty reports whether there is nothing to apply.
+func (c content) isEmpty() bool {
 	others := 0
 	for _, r := range c.releases {
 		others += len(r.Hooks) + len(r.InstallOnly)
@@ -86,12 +86,12 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		err = b.overrideImages(&set)
 	}
 	if err != nil {
-		return Result{}, fmt.Errorf("build %s: %w%s", named(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
+		return Result{}, fmt.Errorf("build %s: %w%s", describeManifest(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
 	}
-	if set.empty() && !m.AllowEmpty && !b.hasUnreadFiles() {
+	if set.isEmpty() && !m.AllowEmpty && !b.hasUnreadFiles() {
 		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: b.emptyReason(m), hint: valuesHint(m)}
 	}
-	if set.empty() { // the caller allows that
+	if set.isEmpty() { // the caller allows that
 		set.emptyFiles = nil
 	}
 	return Result{
@@ -102,8 +102,8 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	}, nil
 }
 
-// named returns the name of a manifest for messages.
-func named(name, path string) string {
+// describeManifest returns the name of a manifest for messages.
+func describeManifest(name, path string) string {
 	switch path = mask.BareURL(path); {
 	case name == "":
 		return path

@@ -39,7 +39,7 @@ type ChartUse struct {
 func (b Builder) Charts(ctx context.Context, m Manifest) ([]ChartUse, error) {
 	uses, err := chartsOf(ctx, b, m)
 	if err != nil {
-		return nil, fmt.Errorf("list the charts of %s: %w", named(m.Name, m.Path), err)
+		return nil, fmt.Errorf("list the charts of %s: %w", describeManifest(m.Name, m.Path), err)
 	}
 	return uses, nil
 }
@@ -52,10 +52,10 @@ func chartsOf(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error) {
 }
 
 func chartsOfORAS(ctx context.Context, b Builder, m Manifest) (all []ChartUse, err error) {
-	err = unpacked(ctx, b, m, func(o *orasOptions, inner Manifest, dir string) error {
+	err = unpackArtifact(ctx, b, m, func(o *orasOptions, inner Manifest, dir string) error {
 		all, err = chartsOf(ctx, b, inner)
 		for i := range all {
-			all[i].File, all[i].Chart = o.named(all[i].File, dir), o.named(all[i].Chart, dir)
+			all[i].File, all[i].Chart = o.replaceTempDir(all[i].File, dir), o.replaceTempDir(all[i].Chart, dir)
 		}
 		return err
 	})

@@ -13,10 +13,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // chartPatches is the block kustomize of a manifest of type helm.
@@ -112,14 +112,14 @@ func (p *chartPatches) patch(ctx context.Context, objects []object.Object) (map[
 }
 
 func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]object.Object, error) {
-	dir, disk := canonical(p.tree, filepath.Dir(p.file)), newOverlay(p.tree)
+	dir, disk := canonicalPath(p.tree, filepath.Dir(p.file)), newOverlay(p.tree)
 	read := &reading{tree: p.tree, file: p.file, texts: map[string]bool{}}
 	for _, o := range objects {
-		read.keep(o.Body)
+		read.recordSecret(o.Body)
 	}
-	for _, d := range read.documents(p.file, p.text) {
+	for _, d := range read.parseDocuments(p.file, p.text) {
 		if patches := valueOf(d.Root, "patches"); patches != nil {
-			each(patches, kustomization{reading: read, dir: dir, file: p.file}.patch)
+			forEachItem(patches, kustomization{reading: read, dir: dir, file: p.file}.patch)
 		}
 	}
 	rendered, err := streamOf(objects)
@@ -134,7 +134,7 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 	if err != nil {
 		return nil, read.explain(err)
 	}
-	set, err := read.objects(built)
+	set, err := read.loadOutput(built)
 	return set.Objects, err
 }
 

@@ -93,9 +93,9 @@ func (b Builder) releaseNamespace(r release) string {
 	return "default"
 }
 
-// rendered converts the result of a release. It sets the release's namespace as the
+// toContent converts the result of a release. It sets the release's namespace as the
 // Home of every object.
-func (b Builder) rendered(r release, result *chart.Result) content {
+func (b Builder) toContent(r release, result *chart.Result) content {
 	var all content
 	all.Objects = slices.Concat(result.CRDs, result.Objects)
 	for i := range all.Objects {
@@ -105,7 +105,7 @@ func (b Builder) rendered(r release, result *chart.Result) content {
 	if b.Cluster == nil && len(result.Lookups) > 0 {
 		all.Warnings = append(all.Warnings, object.Warning{Text: fmt.Sprintf(
 			"release %s: the chart looks up objects in the cluster (%s). Without a cluster it finds none, so its output may differ",
-			r.name, asked(result.Lookups))})
+			r.name, describeLookups(result.Lookups))})
 	}
 	hooks := slices.Clone(result.Hooks)
 	for i := range hooks {
@@ -123,7 +123,7 @@ func (b Builder) rendered(r release, result *chart.Result) content {
 	return all
 }
 
-func asked(lookups []chart.Lookup) string {
+func describeLookups(lookups []chart.Lookup) string {
 	first := lookups[0]
 	text := fmt.Sprintf("%s %s", first.Kind, first.Name)
 	if first.Name == "" {

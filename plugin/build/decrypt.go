@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // collected has the facts that the steps of one build report besides their objects.
@@ -37,8 +37,8 @@ type SecretFile struct {
 	IsRead bool
 }
 
-// plain returns the text of an input file. It decrypts a file of SOPS.
-func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
+// readPlainText returns the text of an input file. It decrypts a file of SOPS.
+func (b Builder) readPlainText(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
 	if data = yamlio.Text(data); m.Within != "" && secretsource.SOPSFormat(data, name) != "" {
 		return nil, fmt.Errorf("%s is encrypted with SOPS: files of an artifact aren't decrypted with your keys", name)
 	}
@@ -57,7 +57,7 @@ func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string
 func (b Builder) addSecretFile(path string, data []byte, isRead bool) {
 	b.collected.mu.Lock()
 	defer b.collected.mu.Unlock()
-	b.collected.secretFiles = append(b.collected.secretFiles, SecretFile{canonical(b.Files, path), fmt.Sprintf("%x", sha256.Sum256(data)), isRead})
+	b.collected.secretFiles = append(b.collected.secretFiles, SecretFile{canonicalPath(b.Files, path), fmt.Sprintf("%x", sha256.Sum256(data)), isRead})
 }
 
 // hasUnreadFiles reports whether the build has used placeholders so far.
@@ -92,7 +92,7 @@ func (b Builder) plainValues(ctx context.Context, m Manifest, data []byte, file 
 		b.collected.empty = append(b.collected.empty, file)
 		b.collected.mu.Unlock()
 	}
-	return b.plain(ctx, m, data, file)
+	return b.readPlainText(ctx, m, data, file)
 }
 
 // secrets returns the decrypted values, and the sensitive values from Terraform.

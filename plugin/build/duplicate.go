@@ -40,10 +40,10 @@ func (e *DuplicateError) Error() string {
 	return text
 }
 
-// unique checks whether o was built before. A different one in the same manifest is an
+// checkUnique checks whether o was built before. A different one in the same manifest is an
 // error. A duplicate in another manifest is a warning if the contents are equal, and is
 // added to Claimed if they differ.
-func (f *finisher) unique(r *Result, o object.Object) {
+func (f *finisher) checkUnique(r *Result, o object.Object) {
 	ref, here := o.Ref(), Place{r.Manifest, o}
 	first, twice := f.seen[identify(o)]
 	switch {

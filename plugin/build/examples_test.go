@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // example is a code block of a document, or a whole file.

@@ -50,7 +50,7 @@ func Finish(ctx context.Context, results []Result, s Scoper, defaultNamespace st
 			r.DefaultNamespace = defaultNamespace
 		}
 		r.Warnings = slices.Clone(r.Warnings)
-		f.result(r)
+		f.finishResult(r)
 	}
 	if err := errors.Join(f.errs...); err != nil {
 		return nil, err
@@ -80,25 +80,25 @@ type finisher struct {
 	errs   []error
 }
 
-// result gives the objects of a manifest their namespaces. Equal copies of an object count once.
-func (f *finisher) result(r *Result) {
+// finishResult gives the objects of a manifest their namespaces. Equal copies of an object count once.
+func (f *finisher) finishResult(r *Result) {
 	kept := make([]object.Object, 0, len(r.Objects))
 	copies := map[object.Ref][]map[string]any{}
 	for _, built := range r.Objects {
-		o, err := f.placed(r, built)
+		o, err := f.withNamespace(r, built)
 		switch {
 		case err != nil:
 			f.errs = append(f.errs, err)
 		case !slices.ContainsFunc(copies[identify(o)], func(body map[string]any) bool { return object.Equal(body, o.Body) }):
-			f.unique(r, o)
+			f.checkUnique(r, o)
 			kept, copies[identify(o)] = append(kept, o), append(copies[identify(o)], o.Body)
 		}
 	}
 	r.Objects = kept
 }
 
-// placed returns the object with its final namespace.
-func (f *finisher) placed(r *Result, o object.Object) (object.Object, error) {
+// withNamespace returns the object with its final namespace.
+func (f *finisher) withNamespace(r *Result, o object.Object) (object.Object, error) {
 	namespaced, known, err := f.scopes.namespaced(o.GVK())
 	switch {
 	case err != nil:

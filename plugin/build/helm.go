@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // TypeHelm is the type for one release of a Helm chart.
@@ -112,18 +112,18 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	if r.source.Username, r.source.Password, err = o.server.credentials(b.LookupEnv); err != nil {
 		return content{}, err
 	}
-	if r.values, err = mergedValues(m.inside(o.valueFiles), b.reader(ctx, m), o.values, o.valuesAt); err != nil {
+	if r.values, err = mergedValues(m.resolvePaths(o.valueFiles), b.reader(ctx, m), o.values, o.valuesAt); err != nil {
 		return content{}, err
 	}
 	all, err := b.render(ctx, r)
 	if err == nil && o.makesHome {
-		all.Objects = append(home(cmp.Or(o.namespace, b.Namespace), m.Path), all.Objects...)
+		all.Objects = append(newNamespace(cmp.Or(o.namespace, b.Namespace), m.Path), all.Objects...)
 	}
 	return all, err
 }
 
-// home returns the Namespace object for a release.
-func home(namespace, path string) []object.Object {
+// newNamespace returns the Namespace object for a release.
+func newNamespace(namespace, path string) []object.Object {
 	return []object.Object{{
 		Body:   map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}},
 		Origin: object.Origin{File: path}, IfMissing: true,

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // TypeHelmfile is the type for helmfiles.
@@ -71,7 +71,7 @@ func buildHelmfile(ctx context.Context, b Builder, m Manifest) (content, error) 
 	if err != nil {
 		return content{}, err
 	}
-	all, err := b.releases(ctx, o, m, file)
+	all, err := b.renderReleases(ctx, o, m, file)
 	all.secrets = all.secrets.With(mask.NewSecrets(file.Hidden...))
 	for _, w := range file.Warnings {
 		all.Warnings = append(all.Warnings, w.Warning())
@@ -149,7 +149,7 @@ func (b Builder) applyHintFile(given helmfile.Values, m Manifest, path string, l
 func (b Builder) helmfileVar(ctx context.Context, v helmfile.Var) (any, error) {
 	switch {
 	case v.Env != "":
-		return environment(b.LookupEnv, v.Env)
+		return readVariable(b.LookupEnv, v.Env)
 	case v.State != "":
 		return b.States.Lookup(ctx, v.State, v.Address)
 	case v.OnePassword == nil:
@@ -175,9 +175,9 @@ func (b Builder) helmfilePath(path string) (string, error) {
 	return "", &helmfile.UnreadableError{Text: fmt.Sprintf("%s has no helmfile: wanted one of %v", path, helmfile.Names())}
 }
 
-// releases renders the releases concurrently. The objects keep the order of the
+// renderReleases renders the releases concurrently. The objects keep the order of the
 // releases.
-func (b Builder) releases(ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File) (content, error) {
+func (b Builder) renderReleases(ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File) (content, error) {
 	parts := make([]helmfilePart, len(file.Releases))
 	errs := make([]error, len(file.Releases))
 	var group errgroup.Group

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // helmfilePart is a release of a helmfile with its content. Both engines create it.
@@ -78,7 +78,7 @@ func listNamespaces(file *helmfile.File, releases []helmfile.Release, m Manifest
 		if name == "" || !file.CreatesNamespace(r) || inEveryCluster(name) || slices.ContainsFunc(all, isKnown) {
 			continue
 		}
-		made := home(name, file.Path)
+		made := newNamespace(name, file.Path)
 		made[0].Origin.Line = r.Line
 		all = append(all, made...)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // TypeKustomize is the type for directories with a kustomization file.
@@ -43,7 +43,7 @@ func readKustomizeOptions(r config.Reader, block *yamlio.Node, at string, m *con
 // written. Then it runs kustomize and loads the output with the strict reader.
 func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error) {
 	fetched := b.Remote && m.Within == "" // an artifact may be untrusted
-	if err := b.kustomizable(m, fetched); err != nil {
+	if err := b.checkKustomizePath(m, fetched); err != nil {
 		return content{}, err
 	}
 	read, err := survey(b.Files, m.Path, fetched)
@@ -58,7 +58,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		case isKustomization(filepath.Base(path)) && (fetched || read.texts[path] && read.hasCharts):
 			return charts.inflate(ctx, path, yamlio.Text(data))
 		case read.texts[path]:
-			return b.plain(ctx, m, data, path)
+			return b.readPlainText(ctx, m, data, path)
 		}
 		if w := (object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted}); secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {
 			encrypted = append(encrypted, w)
@@ -72,19 +72,19 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 	if err != nil {
 		return content{}, markUnavailable(read.explain(cmp.Or(disk.failed, err)), fetched || IsUnavailable(disk.failed))
 	}
-	set, err := read.objects(built)
+	set, err := read.loadOutput(built)
 	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted)
 	return content{Set: set, emptyFiles: read.emptyFiles}, err
 }
 
-// kustomizable refuses every path except a directory, and with fetched a repository.
-func (b Builder) kustomizable(m Manifest, fetched bool) error {
+// checkKustomizePath refuses every path except a directory, and with fetched a repository.
+func (b Builder) checkKustomizePath(m Manifest, fetched bool) error {
 	switch {
 	case m.Inline != nil || m.Path == "-":
 		return errors.New("a kustomization cannot be read from standard input")
-	case remote(m.Path) && fetched:
+	case isRemote(m.Path) && fetched:
 		return nil
-	case remote(m.Path):
+	case isRemote(m.Path):
 		return errors.New("remote kustomizations are not fetched without --remote-bases")
 	}
 	info, err := b.Files.Stat(m.Path)
@@ -136,8 +136,8 @@ func runUntil(ctx context.Context, disk *overlayFS, dir string) (resmap.ResMap, 
 // error, so that the other manifests are still reported. kustomize itself writes notes
 // about deprecated fields to standard error.
 func run(disk *overlayFS, dir string) (built resmap.ResMap, err error) {
-	if !remote(dir) {
-		dir = canonical(disk.tree, dir)
+	if !isRemote(dir) {
+		dir = canonicalPath(disk.tree, dir)
 	}
 	defer func() {
 		if reason := recover(); reason != nil {

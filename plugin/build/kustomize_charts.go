@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // renderHelmChart renders one chart. Its hooks are ordinary objects, as in kustomize.
@@ -87,7 +87,7 @@ func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmCh
 		if err != nil {
 			return nil, fmt.Errorf("wanted a file in or below the directory of the kustomization: %w", err)
 		}
-		return b.plain(ctx, m, data, below(dir, file))
+		return b.readPlainText(ctx, m, data, below(dir, file))
 	}
 	values, err := mergedValues(slices.DeleteFunc([]string{c.ValuesFile}, func(f string) bool { return f == "" }), read, nil, "")
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 // explain shortens kustomize's error and removes secrets. If kustomize reports a
 // duplicate object, explain adds the positions of both objects.
 func (r *reading) explain(err error) error {
-	text := shorter(r.scrubError(err).Error())
-	if places := r.places(text); len(places) > 1 {
+	text := dropFailedAttempts(r.scrubError(err).Error())
+	if places := r.findPositions(text); len(places) > 1 {
 		text += "; defined at " + strings.Join(places, "; and ")
 	}
 	return errors.New(text)
@@ -27,18 +27,18 @@ func (r *reading) scrubError(err error) error {
 	return errors.New(mask.Scrub(text, r.secrets...))
 }
 
-// shorter removes the messages about kustomize's failed attempts. kustomize tries each
+// dropFailedAttempts removes the messages about kustomize's failed attempts. kustomize tries each
 // resource as a file and as a directory, and reports both failures.
-func shorter(text string) string {
+func dropFailedAttempts(text string) string {
 	directory := regexp.MustCompile(`accumulation err='accumulating resources from '[^']*': '[^']*' must resolve to a file': `)
 	text = directory.ReplaceAllString(text, "")
 	file := regexp.MustCompile(`(?s)accumulating resources: accumulation err='accumulating resources from '([^']*)': (.*)': must build at directory: [^\n]*: file is not directory`)
 	return file.ReplaceAllString(text, "resource $1: $2")
 }
 
-// places returns the positions of an object that kustomize reports as already
+// findPositions returns the positions of an object that kustomize reports as already
 // registered. The error contains "id: Kind.version.group/name.namespace".
-func (r *reading) places(text string) []string {
+func (r *reading) findPositions(text string) []string {
 	id := regexp.MustCompile(`already registered id: (\w+)\.\S*/(\S+)\.`).FindStringSubmatch(text)
 	if id == nil {
 		return nil

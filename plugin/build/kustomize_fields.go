@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // kustomization reads the fields of one kustomization file.
@@ -18,33 +18,33 @@ type kustomization struct {
 	plugins bool
 }
 
-// fields reads every field that refers to files. It leaves unknown fields to kustomize,
+// readFields reads every field that refers to files. It leaves unknown fields to kustomize,
 // which refuses them. kustomize ignores the case of keys.
-func (k kustomization) fields(root *yamlio.Node) {
-	entries(root, func(key, value *yamlio.Node) {
-		switch folded(key.Value) {
+func (k kustomization) readFields(root *yamlio.Node) {
+	forEachEntry(root, func(key, value *yamlio.Node) {
+		switch foldKey(key.Value) {
 		case "nameprefix":
 			k.prefixes = append(k.prefixes, value.Value)
 		case "namesuffix":
 			k.suffixes = append(k.suffixes, value.Value)
 		case "resources", "bases", "components":
-			each(value, k.resource)
+			forEachItem(value, k.readResource)
 		case "generators", "transformers", "validators":
-			each(value, k.plugin)
+			forEachItem(value, k.readPlugin)
 		case "patches", "patchesstrategicmerge", "patchesjson6902":
-			each(value, k.patch)
+			forEachItem(value, k.patch)
 		case "secretgenerator":
-			k.paths(value)
-			each(value, k.secret)
+			k.checkPaths(value)
+			forEachItem(value, k.readSecretGenerator)
 		case "configmapgenerator":
-			k.paths(value)
+			k.checkPaths(value)
 		case "replacements", "openapi":
-			k.paths(value)
-			each(value, func(c *yamlio.Node) { k.sizes(valueOf(c, "path")) })
-			k.sizes(valueOf(value, "path"))
+			k.checkPaths(value)
+			forEachItem(value, func(c *yamlio.Node) { k.checkSize(valueOf(c, "path")) })
+			k.checkSize(valueOf(value, "path"))
 		case "crds", "configurations":
 			k.path(value)
-			each(value, k.sizes)
+			forEachItem(value, k.checkSize)
 		}
 	})
 }
@@ -56,23 +56,23 @@ func (k kustomization) refuse(n *yamlio.Node, text string) {
 // join returns a path relative to the working directory of the process.
 func (k kustomization) join(path string) string { return below(k.dir, path) }
 
-// resource reads a resource file, or the kustomization in a directory.
-func (k kustomization) resource(n *yamlio.Node) {
+// readResource reads a resource file, or the kustomization in a directory.
+func (k kustomization) readResource(n *yamlio.Node) {
 	path, info, ok := k.find(n)
 	switch {
 	case !ok:
 	case info.IsDir():
-		k.directory(path, k.plugins)
+		k.readDirectory(path, k.plugins)
 	case k.plugins:
 		k.pluginFile(path)
 	default:
-		k.objects(path)
+		k.recordObjects(path)
 	}
 }
 
-// sizes refuses a file that is too large for kustomize. kustomize reports other errors.
-func (k kustomization) sizes(n *yamlio.Node) {
-	if n == nil || n.Kind != yamlio.ScalarNode || remote(n.Value) {
+// checkSize refuses a file that is too large for kustomize. kustomize reports other errors.
+func (k kustomization) checkSize(n *yamlio.Node) {
+	if n == nil || n.Kind != yamlio.ScalarNode || isRemote(n.Value) {
 		return
 	}
 	data, err := k.readInput(k.join(n.Value))
@@ -80,12 +80,12 @@ func (k kustomization) sizes(n *yamlio.Node) {
 		return
 	}
 	_, large := parseWithinLimits(k.join(n.Value), data)
-	k.failed(yamlio.NewError(large))
+	k.addError(yamlio.NewError(large))
 }
 
 // find returns the path of a resource entry. ok is false if the entry was refused.
 func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok bool) {
-	if n.Kind != yamlio.ScalarNode || !k.local(n, n.Value) {
+	if n.Kind != yamlio.ScalarNode || !k.checkLocal(n, n.Value) {
 		return "", nil, false
 	}
 	path = k.join(n.Value)
@@ -96,34 +96,34 @@ func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok b
 	return path, info, err == nil
 }
 
-// objects records the objects and Secrets of a resource file.
-func (k kustomization) objects(path string) {
-	k.texts[canonical(k.tree, path)] = true
+// recordObjects records the objects and Secrets of a resource file.
+func (k kustomization) recordObjects(path string) {
+	k.texts[canonicalPath(k.tree, path)] = true
 	data, err := k.readInput(path)
-	k.failed(err)
-	if err == nil && blank(data) {
+	k.addError(err)
+	if err == nil && isBlank(data) {
 		k.emptyFiles = append(k.emptyFiles, path)
 	}
 	text := yamlio.NewSourceText(data)
-	for _, d := range k.documents(path, data) {
-		k.source(d.Root, object.Origin{File: path, Document: d.Number}, text)
+	for _, d := range k.parseDocuments(path, data) {
+		k.recordSource(d.Root, object.Origin{File: path, Document: d.Number}, text)
 		k.keepSecrets(d.Root)
 	}
 }
 
-// plugin reads the configuration of a built-in plugin. The configuration may be inline,
+// readPlugin reads the configuration of a built-in plugin. The configuration may be inline,
 // in a file, or the output of another kustomization. kustomize refuses all other
 // plugins.
-func (k kustomization) plugin(n *yamlio.Node) {
+func (k kustomization) readPlugin(n *yamlio.Node) {
 	if isInline(n) {
-		k.configuration(k.file, []byte(n.Value))
+		k.checkPluginPaths(k.file, []byte(n.Value))
 		return
 	}
 	path, info, ok := k.find(n)
 	switch {
 	case !ok:
 	case info.IsDir():
-		k.directory(path, true)
+		k.readDirectory(path, true)
 	default:
 		k.pluginFile(path)
 	}
@@ -131,23 +131,23 @@ func (k kustomization) plugin(n *yamlio.Node) {
 
 func (k kustomization) pluginFile(path string) {
 	data, err := k.readInput(path)
-	k.failed(err)
-	k.configuration(path, data)
+	k.addError(err)
+	k.checkPluginPaths(path, data)
 }
 
-// configuration checks the paths in a plugin's configuration.
-func (k kustomization) configuration(file string, data []byte) {
+// checkPluginPaths checks the paths in a plugin's configuration.
+func (k kustomization) checkPluginPaths(file string, data []byte) {
 	k.file = file
-	for _, d := range k.documents(file, data) {
-		k.paths(d.Root)
+	for _, d := range k.parseDocuments(file, data) {
+		k.checkPaths(d.Root)
 	}
 }
 
 // patch reads the Secrets of a patch. The patch is inline text, a path, or a mapping
 // with one of them.
 func (k kustomization) patch(n *yamlio.Node) {
-	entries(n, func(key, value *yamlio.Node) {
-		switch folded(key.Value) {
+	forEachEntry(n, func(key, value *yamlio.Node) {
+		switch foldKey(key.Value) {
 		case "patch":
 			k.patchSecrets(value)
 		case "path":
@@ -164,24 +164,24 @@ func (k kustomization) patch(n *yamlio.Node) {
 }
 
 func (k kustomization) patchFile(n *yamlio.Node) {
-	if !k.local(n, n.Value) {
+	if !k.checkLocal(n, n.Value) {
 		return
 	}
 	path := k.join(n.Value)
-	k.texts[canonical(k.tree, path)] = true
+	k.texts[canonicalPath(k.tree, path)] = true
 	data, err := k.readInput(path)
 	if err != nil {
 		return // kustomize reports the error more clearly
 	}
-	for _, d := range k.documents(path, data) {
+	for _, d := range k.parseDocuments(path, data) {
 		k.keepSecrets(d.Root)
 	}
 }
 
-// folded returns a key in the form in which kustomize compares it. kustomize uses
+// foldKey returns a key in the form in which kustomize compares it. kustomize uses
 // encoding/json, which ignores case and also treats a few non-ASCII letters as equal to
 // ASCII letters.
-func folded(key string) string { return strings.ToLower(strings.ToUpper(key)) }
+func foldKey(key string) string { return strings.ToLower(strings.ToUpper(key)) }
 
 // isInline reports whether the value is inline text. kustomize accepts inline text and
 // a path in the same field.

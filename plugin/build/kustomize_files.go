@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 )
 
 // overlayFS is the disk as kustomize sees it, with some files in memory.
@@ -63,8 +63,8 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 	return data, err
 }
 
-// canonical returns a path as kustomize reads it. kustomize reports a path that doesn't exist.
-func canonical(tree *gitref.Tree, path string) string {
+// canonicalPath returns a path as kustomize reads it. kustomize reports a path that doesn't exist.
+func canonicalPath(tree *gitref.Tree, path string) string {
 	if resolved, err := tree.Resolve(path); err == nil {
 		return resolved
 	}

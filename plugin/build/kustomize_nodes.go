@@ -3,18 +3,18 @@ package build
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
-// documents parses YAML text and reports duplicate keys. kustomize would silently use
+// parseDocuments parses YAML text and reports duplicate keys. kustomize would silently use
 // one of them.
-func (r *reading) documents(file string, data []byte) []yamlio.Document {
+func (r *reading) parseDocuments(file string, data []byte) []yamlio.Document {
 	reader := &yamlio.Reader{File: file}
 	documents := reader.Documents(data)
 	for _, d := range documents {
 		reader.Value(d.Root, "")
 	}
-	r.failed(reader.Err())
+	r.addError(reader.Err())
 	return documents
 }
 
@@ -26,9 +26,9 @@ func parseWithinLimits(file string, data []byte) ([]yamlio.Document, []yamlio.Fi
 	return documents, slices.DeleteFunc(reader.Faults, func(f yamlio.Finding) bool { return !f.TooLarge })
 }
 
-// entries calls read for every entry of a mapping, including the entries from merge
+// forEachEntry calls read for every entry of a mapping, including the entries from merge
 // keys that another entry overrides: kustomize may use either. It does nothing for other nodes.
-func entries(n *yamlio.Node, read func(key, value *yamlio.Node)) {
+func forEachEntry(n *yamlio.Node, read func(key, value *yamlio.Node)) {
 	walkEntries(n, map[*yamlio.Node]bool{}, read)
 }
 
@@ -44,7 +44,7 @@ func walkEntries(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, valu
 		case key.Tag != "!!merge":
 			read(key, value)
 		case value.Kind == yamlio.SequenceNode:
-			each(value, func(c *yamlio.Node) { walkEntries(c, seen, read) })
+			forEachItem(value, func(c *yamlio.Node) { walkEntries(c, seen, read) })
 		default:
 			walkEntries(value, seen, read)
 		}
@@ -53,16 +53,16 @@ func walkEntries(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, valu
 
 // valueOf returns the value of a key in a mapping, or nil.
 func valueOf(n *yamlio.Node, name string) (found *yamlio.Node) {
-	entries(n, func(key, value *yamlio.Node) {
-		if folded(key.Value) == name {
+	forEachEntry(n, func(key, value *yamlio.Node) {
+		if foldKey(key.Value) == name {
 			found = value
 		}
 	})
 	return found
 }
 
-// each calls read for every element of a list. It does nothing for other nodes.
-func each(n *yamlio.Node, read func(*yamlio.Node)) {
+// forEachItem calls read for every element of a list. It does nothing for other nodes.
+func forEachItem(n *yamlio.Node, read func(*yamlio.Node)) {
 	if n.Kind != yamlio.SequenceNode {
 		return
 	}

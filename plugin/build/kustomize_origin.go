@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // source is an object in a resource file, before kustomize has changed it.
@@ -17,11 +17,11 @@ type source struct {
 	text   object.Source
 }
 
-// source records the object of a document, or the items of a List. file is the text of the
+// recordSource records the object of a document, or the items of a List. file is the text of the
 // whole file.
-func (r *reading) source(root *yamlio.Node, at object.Origin, file *yamlio.SourceText) {
+func (r *reading) recordSource(root *yamlio.Node, at object.Origin, file *yamlio.SourceText) {
 	var s source
-	entries(root, func(key, value *yamlio.Node) {
+	forEachEntry(root, func(key, value *yamlio.Node) {
 		switch key.Value {
 		case "apiVersion":
 			version, err := schema.ParseGroupVersion(value.Value)
@@ -31,13 +31,13 @@ func (r *reading) source(root *yamlio.Node, at object.Origin, file *yamlio.Sourc
 		case "kind":
 			s.kind.Kind = value.Value
 		case "metadata":
-			entries(value, func(key, value *yamlio.Node) {
+			forEachEntry(value, func(key, value *yamlio.Node) {
 				if key.Value == "name" {
 					s.name = value.Value
 				}
 			})
 		case "items":
-			each(value, func(item *yamlio.Node) { r.source(item, at, file) })
+			forEachItem(value, func(item *yamlio.Node) { r.recordSource(item, at, file) })
 		}
 	})
 	at.Line = root.Line
@@ -53,7 +53,7 @@ func (r *reading) source(root *yamlio.Node, at object.Origin, file *yamlio.Sourc
 // kustomization file: a vague position is better than a wrong one.
 func (r *reading) origin(o object.Object) source {
 	names := map[string]bool{}
-	r.bare(o.Name(), names)
+	r.collectOriginalNames(o.Name(), names)
 	unknown := source{origin: object.Origin{File: r.file}}
 	at, found := unknown, 0
 	for _, s := range r.sources {
@@ -68,17 +68,17 @@ func (r *reading) origin(o object.Object) source {
 	return at
 }
 
-// bare collects the names that an object may have had before kustomize added prefixes
+// collectOriginalNames collects the names that an object may have had before kustomize added prefixes
 // and suffixes.
-func (r *reading) bare(name string, names map[string]bool) {
+func (r *reading) collectOriginalNames(name string, names map[string]bool) {
 	if name == "" || names[name] {
 		return
 	}
 	names[name] = true
 	for _, prefix := range r.prefixes {
-		r.bare(strings.TrimPrefix(name, prefix), names)
+		r.collectOriginalNames(strings.TrimPrefix(name, prefix), names)
 	}
 	for _, suffix := range r.suffixes {
-		r.bare(strings.TrimSuffix(name, suffix), names)
+		r.collectOriginalNames(strings.TrimSuffix(name, suffix), names)
 	}
 }

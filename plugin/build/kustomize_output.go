@@ -10,12 +10,12 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
-// objects loads kustomize's output. It loads one resource at a time, so that each
+// loadOutput loads kustomize's output. It loads one resource at a time, so that each
 // object gets its own position.
-func (r *reading) objects(built resmap.ResMap) (object.Set, error) {
+func (r *reading) loadOutput(built resmap.ResMap) (object.Set, error) {
 	var all object.Set
 	var errs []error
 	for _, res := range built.Resources() {

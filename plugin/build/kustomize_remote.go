@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
-// remote reports whether kustomize might fetch path from a network or run git for it.
+// isRemote reports whether kustomize might fetch path from a network or run git for it.
 // Paths with a scheme always count as remote. Plain relative paths never do.
 //
 // kustomize treats these as remote: the schemes http, https, ssh and file, the host
 // github.com, user@host followed by a repository path, and all of these after "git::".
-func remote(path string) bool {
+func isRemote(path string) bool {
 	if filepath.IsAbs(path) {
 		return false
 	}
@@ -39,22 +39,22 @@ func isRepository(path string) bool {
 		strings.Contains(path, "git") || strings.Count(path, "/") >= 2
 }
 
-// local reports whether kustomize reads the path from disk. If the path is remote,
+// checkLocal reports whether kustomize reads the path from disk. If the path is remote,
 // local refuses it, unless kustomize may fetch it.
-func (k kustomization) local(n *yamlio.Node, path string) bool {
-	if !remote(path) {
+func (k kustomization) checkLocal(n *yamlio.Node, path string) bool {
+	if !isRemote(path) {
 		return true
 	}
 	if k.fetched {
-		k.keep(mask.AsSecret(mask.URLSecrets(path)))
+		k.recordSecret(mask.AsSecret(mask.URLSecrets(path)))
 		return false
 	}
 	k.refuse(n, mask.BareURL(path)+": remote files and bases are not fetched without --remote-bases. Copy the files next to the kustomization, or use the flag to fetch them on every run")
 	return false
 }
 
-// paths checks the values of all keys that refer to files, at any depth.
-func (k kustomization) paths(n *yamlio.Node) {
+// checkPaths checks the values of all keys that refer to files, at any depth.
+func (k kustomization) checkPaths(n *yamlio.Node) {
 	k.pathsBelow(n, map[*yamlio.Node]bool{})
 }
 
@@ -69,7 +69,7 @@ func (k kustomization) pathsBelow(n *yamlio.Node, seen map[*yamlio.Node]bool) {
 		if n.Kind != yamlio.MappingNode || i%2 == 0 {
 			continue
 		}
-		key := folded(n.Content[i-1].Value)
+		key := foldKey(n.Content[i-1].Value)
 		if slices.Contains(pathKeys(), key) {
 			k.path(yamlio.Resolve(c))
 		}
@@ -81,9 +81,9 @@ func (k kustomization) pathsBelow(n *yamlio.Node, seen map[*yamlio.Node]bool) {
 
 // envFile marks an env file of a generator, or a list of them, as text that kustomize parses.
 func (k kustomization) envFile(n *yamlio.Node) {
-	each(n, k.envFile)
+	forEachItem(n, k.envFile)
 	if n.Kind == yamlio.ScalarNode {
-		k.texts[canonical(k.tree, k.join(n.Value))] = true
+		k.texts[canonicalPath(k.tree, k.join(n.Value))] = true
 	}
 }
 
@@ -96,13 +96,13 @@ func pathKeys() []string {
 // path checks a path or a list of paths. In generators, a path may have the form
 // KEY=PATH.
 func (k kustomization) path(n *yamlio.Node) {
-	each(n, k.path)
+	forEachItem(n, k.path)
 	if n.Kind != yamlio.ScalarNode {
 		return
 	}
 	path := n.Value
-	if _, after, keyed := strings.Cut(path, "="); keyed && !remote(path) {
+	if _, after, keyed := strings.Cut(path, "="); keyed && !isRemote(path) {
 		path = after
 	}
-	k.local(n, path)
+	k.checkLocal(n, path)
 }

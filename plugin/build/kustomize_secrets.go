@@ -4,11 +4,11 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
-// keep records the body of a Secret and ignores other objects.
-func (r *reading) keep(body map[string]any) {
+// recordSecret records the body of a Secret and ignores other objects.
+func (r *reading) recordSecret(body map[string]any) {
 	if body["kind"] == "Secret" {
 		r.secrets = append(r.secrets, body)
 	}
@@ -20,11 +20,11 @@ func (r *reading) keepSecrets(root *yamlio.Node) {
 	if root.Decode(&body) != nil {
 		return
 	}
-	r.keep(body)
+	r.recordSecret(body)
 	items, _ := body["items"].([]any)
 	for _, item := range items {
 		if body, ok := item.(map[string]any); ok {
-			r.keep(body)
+			r.recordSecret(body)
 		}
 	}
 }
@@ -41,19 +41,19 @@ func (k kustomization) patchSecrets(patch *yamlio.Node) {
 	}
 }
 
-// secret records the values of a secretGenerator.
-func (k kustomization) secret(n *yamlio.Node) {
-	entries(n, func(key, value *yamlio.Node) {
+// readSecretGenerator records the values of a secretGenerator.
+func (k kustomization) readSecretGenerator(n *yamlio.Node) {
+	forEachEntry(n, func(key, value *yamlio.Node) {
 		read := func(c *yamlio.Node) {
-			switch folded(key.Value) {
+			switch foldKey(key.Value) {
 			case "literals":
-				k.keep(mask.AsSecret(withValue(c.Value)))
+				k.recordSecret(mask.AsSecret(withValue(c.Value)))
 			case "env", "envs", "files":
 				k.secretFile(c.Value)
 			}
 		}
 		read(value)
-		each(value, read)
+		forEachItem(value, read)
 	})
 }
 
@@ -71,7 +71,7 @@ func (k kustomization) secretFile(entry string) {
 	for line := range strings.Lines(string(yamlio.Text(data))) {
 		values = append(values, withValue(strings.TrimSpace(line))...)
 	}
-	k.keep(mask.AsSecret(values))
+	k.recordSecret(mask.AsSecret(values))
 }
 
 // withValue returns KEY=VALUE and also VALUE alone, because messages may quote either.

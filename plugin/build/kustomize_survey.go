@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // reading is the information about a kustomization's input files, collected before
@@ -45,40 +45,40 @@ type reading struct {
 // duplicate keys, and remote files unless fetched is set.
 func survey(tree *gitref.Tree, dir string, fetched bool) (*reading, error) {
 	r := &reading{tree: tree, seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
-	if remote(dir) {
+	if isRemote(dir) {
 		r.file = mask.BareURL(dir)
-		r.keep(mask.AsSecret(mask.URLSecrets(dir)))
+		r.recordSecret(mask.AsSecret(mask.URLSecrets(dir)))
 		return r, nil
 	}
-	r.file = r.directory(dir, false)
+	r.file = r.readDirectory(dir, false)
 	return r, errors.Join(r.errs...)
 }
 
-// directory reads the kustomization in a directory and returns the path of its file. It
+// readDirectory reads the kustomization in a directory and returns the path of its file. It
 // skips a directory that was read before. kustomize itself reports loops.
-func (r *reading) directory(dir string, plugins bool) string {
+func (r *reading) readDirectory(dir string, plugins bool) string {
 	file, err := kustomizationFile(r.tree, dir)
 	if err != nil {
-		r.failed(err)
+		r.addError(err)
 		return dir
 	}
 	resolved, err := r.tree.Resolve(dir)
 	key := fmt.Sprint(plugins, resolved)
 	if err != nil || r.seen[key] {
-		r.failed(err)
+		r.addError(err)
 		return file
 	}
-	r.seen[key], r.texts[canonical(r.tree, file)] = true, true
+	r.seen[key], r.texts[canonicalPath(r.tree, file)] = true, true
 	data, err := r.readInput(file)
-	r.failed(err)
+	r.addError(err)
 	r.hasCharts = r.hasCharts || mentionsCharts(data)
-	for _, d := range r.documents(file, data) {
-		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.fields(d.Root)
+	for _, d := range r.parseDocuments(file, data) {
+		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.readFields(d.Root)
 	}
 	return file
 }
 
-func (r *reading) failed(err error) {
+func (r *reading) addError(err error) {
 	if err != nil {
 		r.errs = append(r.errs, err)
 	}

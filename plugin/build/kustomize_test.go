@@ -396,13 +396,13 @@ func TestRemote(t *testing.T) {
 		"git::https://example.com/a", "github.com/org/repo", "GitHub.com/org/repo/dir?ref=v1", "github.com:org/repo",
 		"git@github.com:org/repo.git", "git@example.com/org/repo", "user@host:path", "me@host/org/repo//dir",
 	} {
-		assert.True(t, remote(path), path)
+		assert.True(t, isRemote(path), path)
 	}
 	for _, path := range []string{
 		".", "../base", "a.yaml", "overlays/eu@2", "base@v1", "base@v1/x", "/github.com/org/repo", "vendor/github.com/org/repo",
 		"a b/c", "git/base", "ssh", "https", "k=v", "@x/y/z",
 	} {
-		assert.False(t, remote(path), path)
+		assert.False(t, isRemote(path), path)
 	}
 }
 

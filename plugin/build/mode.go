@@ -48,15 +48,15 @@ func (m modes) render(ctx context.Context) (content, error) {
 		return content{}, err
 	}
 	if m.History == nil {
-		return m.as(ctx, 1, false, inputs)
+		return m.renderAs(ctx, 1, false, inputs)
 	}
 	of := Release{Name: m.release.name, Namespace: m.release.namespace, Inputs: inputs}
 	revision, known := m.History.Revision(of)
 	if !m.asksForMode() {
-		return m.as(ctx, revision, revision > 1, inputs)
+		return m.renderAs(ctx, revision, revision > 1, inputs)
 	}
 	if !known { // only live objects show whether the release exists
-		install, err := m.as(ctx, 1, false, inputs)
+		install, err := m.renderAs(ctx, 1, false, inputs)
 		if err == nil {
 			of = install.releases[0]
 		}
@@ -65,7 +65,7 @@ func (m modes) render(ctx context.Context) (content, error) {
 		}
 		revision = max(revision, 2)
 	}
-	return m.existing(ctx, max(revision, m.History.HelmRevision(ctx, of)+1), inputs)
+	return m.renderExisting(ctx, max(revision, m.History.HelmRevision(ctx, of)+1), inputs)
 }
 
 // asksForMode reports whether the chart can render something else for an upgrade.
@@ -75,10 +75,10 @@ func (m modes) asksForMode() bool {
 	})
 }
 
-// existing renders a release that exists, and determines its install-only objects.
-func (m modes) existing(ctx context.Context, revision int, inputs string) (content, error) {
-	install, installErr := m.as(ctx, revision, false, inputs)
-	upgrade, upgradeErr := m.as(ctx, revision, true, inputs)
+// renderExisting renders a release that exists, and determines its install-only objects.
+func (m modes) renderExisting(ctx context.Context, revision int, inputs string) (content, error) {
+	install, installErr := m.renderAs(ctx, revision, false, inputs)
+	upgrade, upgradeErr := m.renderAs(ctx, revision, true, inputs)
 	if revision == 1 && installErr == nil {
 		install.releases[0].Exists = true
 		if upgradeErr == nil { // a chart can refuse to be upgraded with these values
@@ -101,8 +101,8 @@ func (m modes) existing(ctx context.Context, revision int, inputs string) (conte
 	return upgrade, nil
 }
 
-// as renders the release in one mode.
-func (m modes) as(ctx context.Context, revision int, upgrade bool, inputs string) (content, error) {
+// renderAs renders the release in one mode.
+func (m modes) renderAs(ctx context.Context, revision int, upgrade bool, inputs string) (content, error) {
 	m.request.Release.Revision, m.request.Release.Upgrade = revision, upgrade
 	result, err := m.renderSample(ctx, chart.NoSample)
 	if err != nil {
@@ -114,7 +114,7 @@ func (m modes) as(ctx context.Context, revision int, upgrade bool, inputs string
 		}
 	}
 	hookSamples := m.compareSamples(ctx, result, inputs)
-	all := m.rendered(m.release, result)
+	all := m.toContent(m.release, result)
 	all.releases[0].Revision, all.releases[0].Inputs, all.releases[0].HookSamples = revision, inputs, hookSamples
 	return all, nil
 }

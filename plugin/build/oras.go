@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // TypeORAS is the type for artifacts in an OCI registry that contain a manifest of
@@ -109,17 +109,17 @@ func readDelegate(r config.Reader, n *yamlio.Node, at string, o *orasOptions) {
 // buildORAS pulls the artifact, unpacks it to a temporary directory and builds the
 // manifest in it.
 func buildORAS(ctx context.Context, b Builder, m Manifest) (all content, err error) {
-	err = unpacked(ctx, b, m, func(o *orasOptions, inner Manifest, dir string) error {
-		all, err = inner.typed(ctx, b)
+	err = unpackArtifact(ctx, b, m, func(o *orasOptions, inner Manifest, dir string) error {
+		all, err = inner.buildUnpacked(ctx, b)
 		o.rename(&all, dir)
 		return err
 	})
 	return all, err
 }
 
-// unpacked pulls the artifact of a manifest and unpacks it to a temporary directory. It
+// unpackArtifact pulls the artifact of a manifest and unpacks it to a temporary directory. It
 // calls use with the manifest in the artifact, and then removes the directory.
-func unpacked(ctx context.Context, b Builder, m Manifest, use func(o *orasOptions, inner Manifest, dir string) error) (err error) {
+func unpackArtifact(ctx context.Context, b Builder, m Manifest, use func(o *orasOptions, inner Manifest, dir string) error) (err error) {
 	o, ok := m.Options.(*orasOptions)
 	if !ok {
 		return errors.New("the manifest has no oras options")
@@ -132,8 +132,8 @@ func unpacked(ctx context.Context, b Builder, m Manifest, use func(o *orasOption
 	if err := o.unpack(ctx, b, dir); err != nil {
 		return err
 	}
-	if err := use(o, o.inner(m, dir), dir); err != nil {
-		return errors.New(o.named(err.Error(), dir))
+	if err := use(o, o.innerManifest(m, dir), dir); err != nil {
+		return errors.New(o.replaceTempDir(err.Error(), dir))
 	}
 	return nil
 }
@@ -142,11 +142,11 @@ func unpacked(ctx context.Context, b Builder, m Manifest, use func(o *orasOption
 // the artifact.
 func (o *orasOptions) rename(all *content, dir string) {
 	for i := range all.Objects {
-		all.Objects[i].Origin.File = o.named(all.Objects[i].Origin.File, dir)
+		all.Objects[i].Origin.File = o.replaceTempDir(all.Objects[i].Origin.File, dir)
 	}
 	for i := range all.Warnings {
-		all.Warnings[i].Origin.File = o.named(all.Warnings[i].Origin.File, dir)
-		all.Warnings[i].Text = o.named(all.Warnings[i].Text, dir)
+		all.Warnings[i].Origin.File = o.replaceTempDir(all.Warnings[i].Origin.File, dir)
+		all.Warnings[i].Text = o.replaceTempDir(all.Warnings[i].Text, dir)
 	}
 }
 
@@ -179,17 +179,17 @@ func (o *orasOptions) unpack(ctx context.Context, b Builder, dir string) error {
 	return errors.Join(artifact.ExtractInto(ctx, dir, archive.DefaultLimits()), artifact.Close())
 }
 
-// inner returns the manifest in the unpacked artifact. The manifest must not read files
+// innerManifest returns the manifest in the unpacked artifact. The manifest must not read files
 // outside of the artifact.
-func (o *orasOptions) inner(m Manifest, dir string) Manifest {
+func (o *orasOptions) innerManifest(m Manifest, dir string) Manifest {
 	inner := FromConfig(o.delegate)
 	inner.Name, inner.AllowEmpty, inner.Within = m.Name, m.AllowEmpty, dir
 	inner.Path = filepath.Join(dir, o.target)
 	return inner
 }
 
-// typed builds the manifest of an unpacked artifact.
-func (m Manifest) typed(ctx context.Context, b Builder) (content, error) {
+// buildUnpacked builds the manifest of an unpacked artifact.
+func (m Manifest) buildUnpacked(ctx context.Context, b Builder) (content, error) {
 	for _, t := range delegateTypes() {
 		if t.Name == m.Type {
 			return t.build(ctx, b, m)
@@ -198,7 +198,7 @@ func (m Manifest) typed(ctx context.Context, b Builder) (content, error) {
 	return content{}, fmt.Errorf("the delegate has the unknown type %s", m.Type)
 }
 
-// named replaces the temporary directory in a text with the reference of the artifact.
-func (o *orasOptions) named(text, dir string) string {
+// replaceTempDir replaces the temporary directory in a text with the reference of the artifact.
+func (o *orasOptions) replaceTempDir(text, dir string) string {
 	return strings.NewReplacer(dir+"/", o.reference+"//", dir, o.reference).Replace(text)
 }

@@ -22,11 +22,12 @@ kind: Tazuna
 spec:
   minimumSupportedTazunaVersion: v1.0.0
   project: shop
+  recordNamespace: shop
   removeAdded: true
   failOn: [added]
   context_matches: [^dev-]
   context_match_mode: and
-  environments: {prod: {context_matches: [^prod-], context_match_mode: or, context: prod-eu, namespace: shop, cluster: 5f0c, vars: {tag: "1.0"}}}
+  environments: {prod: {context_matches: [^prod-], context_match_mode: or, context: prod-eu, namespace: shop, recordNamespace: shop, cluster: 5f0c, vars: {tag: "1.0"}}}
   rules: []
   tests:
   - {type: ExistNonExist, existNonExist: {resource: {apiVersion: v1, kind: Pod}, namespace: a, name: b, shouldExist: true}}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // serverOptions are the connection settings for a registry or a chart repository.
@@ -50,15 +50,15 @@ func (o serverOptions) credentials(lookup func(string) (string, bool)) (username
 		if v.name == "" {
 			continue
 		}
-		if *v.into, err = environment(lookup, v.name); err != nil {
+		if *v.into, err = readVariable(lookup, v.name); err != nil {
 			return "", "", fmt.Errorf("auth: %w", err)
 		}
 	}
 	return username, password, nil
 }
 
-// environment reads an environment variable. The variable must be set but may be empty.
-func environment(lookup func(string) (string, bool), name string) (string, error) {
+// readVariable reads an environment variable. The variable must be set but may be empty.
+func readVariable(lookup func(string) (string, bool), name string) (string, error) {
 	if lookup != nil {
 		if value, ok := lookup(name); ok {
 			return value, nil

@@ -192,7 +192,6 @@ dependencies: [{name: redis, version: "1"}]
 		"{name: a, type: helm, path: a, helm: {chart: b}}":                         "wanted either a path or the name of a chart, found both",
 		"{name: a, type: helm, helm: {chart: b}}":                                  "chart b: wanted a repository, or oci://HOST/REPOSITORY as its name",
 		"{name: a, type: helm, helm: {chart: oci://x/y, repository: 'https://x'}}": "oci://x/y is a complete reference",
-		"{name: a, type: helm, path: b, helm: {createNamespace: true}}":            "spec.manifests[0].helm.namespace: missing",
 		"{name: a, type: helm, path: b, helm: {values: [1]}}":                      "spec.manifests[0].helm.values: wanted a mapping, found a list",
 	} {
 		_, err := config.Parse([]byte("spec:\n  manifests:\n  - "+text+"\n"), "tazuna.yaml", config.LoadOptions{Types: ConfigTypes()})

@@ -15,15 +15,15 @@ func (b Builder) readWithin(within, file string) ([]byte, error) {
 		below, err := filepath.Rel(dir, path)
 		return err == nil && filepath.IsLocal(below)
 	}
-	if resolved, err := b.Files.Resolve(file); !isBelow(within, file) || err == nil && !isBelow(canonical(b.Files, within), resolved) {
+	if resolved, err := b.Files.Resolve(file); !isBelow(within, file) || err == nil && !isBelow(canonicalPath(b.Files, within), resolved) {
 		return nil, fmt.Errorf("%s is outside the artifact", file)
 	}
 	return b.Files.ReadFile(file)
 }
 
-// inside resolves file paths of a manifest. In an artifact, they are relative to the
+// resolvePaths resolves file paths of a manifest. In an artifact, they are relative to the
 // manifest's path.
-func (m Manifest) inside(files []string) []string {
+func (m Manifest) resolvePaths(files []string) []string {
 	if m.Within == "" {
 		return files
 	}

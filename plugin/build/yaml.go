@@ -12,10 +12,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // TypeYAML is the type for files with objects and for directories of such files.
@@ -100,10 +100,10 @@ func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string)
 	if err != nil {
 		return content{}, fmt.Errorf("read %s: %w", file, err)
 	}
-	if data, err = b.plain(ctx, m, data, file); err != nil {
+	if data, err = b.readPlainText(ctx, m, data, file); err != nil {
 		return content{}, err
 	}
-	if blank(data) {
+	if isBlank(data) {
 		return content{emptyFiles: []string{file}}, nil
 	}
 	loader := &rules.Loader{Lenient: b.Lenient}
@@ -114,9 +114,9 @@ func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string)
 	return content{Set: set, rules: found}, err
 }
 
-// blank reports whether a file has no content at all. A file that only has comments was
+// isBlank reports whether a file has no content at all. A file that only has comments was
 // written on purpose.
-func blank(data []byte) bool {
+func isBlank(data []byte) bool {
 	return len(bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\xef\xbb\xbf")))) == 0
 }
 
@@ -150,14 +150,14 @@ func (l *lister) list(dir string) error {
 		return err
 	}
 	for _, e := range entries {
-		if err := l.entry(filepath.Join(dir, e.Name())); err != nil {
+		if err := l.visitEntry(filepath.Join(dir, e.Name())); err != nil {
 			l.errs = append(l.errs, err)
 		}
 	}
 	return nil
 }
 
-func (l *lister) entry(path string) error {
+func (l *lister) visitEntry(path string) error {
 	if !l.recursive && !hasObjectSuffix(path) {
 		return nil
 	}

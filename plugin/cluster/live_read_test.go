@@ -21,7 +21,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 )
 
 func fromYAML(t *testing.T, text string) map[string]any {

@@ -16,7 +16,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 )
 
 // schemaStore caches OpenAPI documents in memory, and in a reduced form on disk below

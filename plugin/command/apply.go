@@ -35,6 +35,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 
   # a published chart
   %[1]s apply --chart oci://r.example/web --manifest web -n shop
+
   # exactly the plan of "plan --save plan.json"
   %[1]s apply --plan plan.json --yes`, env.Name),
 		Args: noArgs,

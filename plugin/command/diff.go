@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 type diffOptions struct {

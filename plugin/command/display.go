@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
@@ -85,7 +85,7 @@ func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
 // doesn't show.
 func (d *display) noteDeletions(p *plan.Plan) {
 	for _, o := range p.Objects {
-		if !o.Leaves() {
+		if !o.IsRemovedFromFiles() {
 			continue
 		}
 		for _, text := range o.Notes {
@@ -125,7 +125,7 @@ func (d *display) reportUnfinishedRuns(p *plan.Plan) {
 func (d *display) reportInterruptedRollback(p *plan.Plan, manifest string) {
 	names := map[bool][]string{}
 	for _, o := range p.Objects {
-		if o.Manifest == manifest && o.Live != nil && !o.Leaves() {
+		if o.Manifest == manifest && o.Live != nil && !o.IsRemovedFromFiles() {
 			names[o.Op == plan.OpNone] = append(names[o.Op == plan.OpNone], o.Ref.String())
 		}
 	}

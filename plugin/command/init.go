@@ -15,8 +15,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/repository"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/repository"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // schemaAddress is the URL of the schema of tazuna.yaml, for editors.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/logs"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/logs"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )

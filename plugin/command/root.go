@@ -5,7 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 

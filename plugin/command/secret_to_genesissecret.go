@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/secretexport"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/secretexport"
 )
 
 type exportOptions struct {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 func newStateMigrate(env *cli.Env) *cobra.Command {

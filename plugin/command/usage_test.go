@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // output runs a command that needs no cluster and returns its output.

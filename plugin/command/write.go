@@ -12,11 +12,11 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // writeOptions are the common flags of all commands that write to a cluster. Most of

@@ -1,7 +1,7 @@
 package config
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // FailOnValues returns the values of --fail-on and spec.failOn.

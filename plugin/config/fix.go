@@ -5,7 +5,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Fixed is a file in which the manifests without a name have received one.

@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // MaxNameLength is the maximum length of a manifest's name in bytes. Together with the
@@ -117,8 +117,8 @@ func deriveName(kind, path string, taken func(name string) bool) string {
 	if last = strings.Trim(last, "-"); last != "" {
 		base += "-" + last
 	}
-	if most := MaxNameLength - len("-9999"); len(base) > most {
-		base = strings.TrimRight(base[:most], "-")
+	if maxLength := MaxNameLength - len("-9999"); len(base) > maxLength {
+		base = strings.TrimRight(base[:maxLength], "-")
 	}
 	name := base
 	for i := 2; taken(name); i++ {

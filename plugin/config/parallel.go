@@ -3,7 +3,7 @@ package config
 import (
 	"strconv"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // typeParallel is an obsolete type for an entry that contains other entries. It is also

@@ -3,7 +3,7 @@ package config
 import (
 	"strconv"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // providers reads the list of providers for secret values.

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // rules reads the files with kapp configuration that a tazuna.yaml names. Their rules

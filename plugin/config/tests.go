@@ -3,7 +3,7 @@ package config
 import (
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // defaultInterval is the default time between two checks of a test.

@@ -9,9 +9,9 @@ import (
 	"text/template"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // stateTime limits the download of a state for a template.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"text/template"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Type describes a manifest type for the reader of tazuna.yaml. Package build lists all

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // These are the values of apiVersion and kind in a tazuna.yaml. Both keys are optional.

@@ -3,7 +3,7 @@ package config
 import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // testTypes returns two example types, because this package doesn't know the real ones.

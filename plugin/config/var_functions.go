@@ -11,8 +11,8 @@ import (
 	"text/template"
 	"text/template/parse"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // literal is an unquoted scalar that YAML doesn't read as a string, such as no or 1.10. It prints as it is written.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"text/template/parse"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // observeFunction is the name of varUses.observe in templates.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"text/template/parse"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 var (
@@ -98,10 +98,15 @@ func textNode(text string) parse.Node {
 	return &parse.TextNode{NodeType: parse.NodeText, Text: []byte(text)}
 }
 
-// overrideVars sets the declared variables that have a value in given. It is read like an unquoted scalar.
+// overrideVars sets the declared variables that have a value in given. A string stays a string, and other
+// values are read like an unquoted scalar.
 func overrideVars(declared map[string]any, given map[string]string) map[string]any {
 	for name, text := range given {
-		if _, isDeclared := declared[name]; isDeclared {
+		switch declared[name].(type) {
+		case nil:
+		case string:
+			declared[name] = text
+		default:
 			declared[name] = Reader{}.varValue(&yamlio.Node{Kind: yamlio.ScalarNode, Value: text}, "")
 		}
 	}

@@ -6,8 +6,8 @@ import (
 
 	"helm.sh/helm/v4/pkg/release/v1/util"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // Event is a point in the life cycle of a release at which hooks run.

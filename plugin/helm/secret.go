@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Helm stores each revision of a release in a Secret with this type, prefix of the name, and labels.

@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Baseline describes how the old side of a comparison differs from the source. Its fields combine.

@@ -3,8 +3,8 @@ package mask
 import (
 	"errors"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // ErrNoHashKey reports that an object has secret values and the key for hashing them is

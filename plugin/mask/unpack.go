@@ -43,7 +43,7 @@ func unpack(text string) (layers []string, complete bool) {
 
 // unpackOnce reverses one encoding or compression. ok is false if it fails or the
 // result has more than most bytes.
-func unpackOnce(text string, most int) (inner []byte, packed, ok bool) {
+func unpackOnce(text string, maxBytes int) (inner []byte, packed, ok bool) {
 	if !isCompressed(text) {
 		inner, packed = decodeText(text)
 		return inner, packed, true
@@ -63,8 +63,8 @@ func unpackOnce(text string, most int) (inner []byte, packed, ok bool) {
 	if err != nil {
 		return nil, true, false
 	}
-	inner, err = io.ReadAll(io.LimitReader(r, int64(most)+1))
-	return inner, true, err == nil && len(inner) <= most
+	inner, err = io.ReadAll(io.LimitReader(r, int64(maxBytes)+1))
+	return inner, true, err == nil && len(inner) <= maxBytes
 }
 
 // isCompressed recognises compression formats by their first bytes.

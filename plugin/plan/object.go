@@ -80,10 +80,10 @@ type Object struct {
 	Marks map[string]string
 	// TakenFrom has the records that tracked the object with other content before --force-conflicts.
 	TakenFrom []state.Address
-	// Disputed is set if the object is refused because another manifest in the file has it.
-	Disputed bool
-	// Joins is set for an unchanged object that its record lists for the first time.
-	Joins bool
+	// IsInOtherManifest is set if the object is refused because another manifest in the file has it.
+	IsInOtherManifest bool
+	// IsNewToRecord is set for an unchanged object that its record lists for the first time.
+	IsNewToRecord bool
 	// FollowsHook is set if a hook replaces or deletes the object during the run. Apply plans the
 	// object again after the hook.
 	FollowsHook bool
@@ -145,9 +145,9 @@ type Patch struct {
 	Owner metav1.ManagedFieldsEntry
 }
 
-// Leaves reports whether the object was removed from the files. A filter may still refuse its
+// IsRemovedFromFiles reports whether the object was removed from the files. A filter may still refuse its
 // deletion.
-func (o *Object) Leaves() bool { return o.Desired.Body == nil }
+func (o *Object) IsRemovedFromFiles() bool { return o.Desired.Body == nil }
 
 // OverriddenOwners returns the managers that --force-conflicts takes fields from. A manager may
 // appear more than once.

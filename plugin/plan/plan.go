@@ -130,7 +130,7 @@ func (p *Plan) Writes() bool {
 
 // Partial reports whether the plan omits an object of a manifest that differs or left the files.
 func (p *Plan) Partial(manifest string) bool {
-	return slices.ContainsFunc(p.Omitted, func(o *Object) bool { return o.Manifest == manifest && (o.Op != OpNone || o.Leaves()) })
+	return slices.ContainsFunc(p.Omitted, func(o *Object) bool { return o.Manifest == manifest && (o.Op != OpNone || o.IsRemovedFromFiles()) })
 }
 
 // OmittedChanges counts the omitted objects that differ.

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // Trouble is the reason why a Pod isn't ready, or hasn't finished. Its texts aren't masked.

@@ -3,9 +3,9 @@ package rules
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // ExcludedPaths returns the paths of an object that are compared with the last-applied object

@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // FieldRule is a rule about one field.

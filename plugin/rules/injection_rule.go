@@ -3,7 +3,7 @@ package rules
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 )
 
 // InjectionPaths returns the paths of the live object at which injectionRules let a platform add

@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // LabelScopingRule is a FieldRule. kapp has an option that turns off those with IsDefault.

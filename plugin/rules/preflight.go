@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // PreflightRule names a check before the first write.

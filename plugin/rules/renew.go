@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 // Renews reports whether an object asks for an update although its content is unchanged.

@@ -3,7 +3,7 @@ package rules
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 // Rulings has the paths that rules have applied to, with these rules, in the order of application.

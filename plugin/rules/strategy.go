@@ -9,9 +9,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/expression"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules/expression"
 )
 
 // Strategy has the options in the annotations of an object. The zero value is the default
@@ -224,9 +224,9 @@ func (a *annotationReader) expression(key string) *expression.Condition {
 
 // brief shortens a user's text for a message.
 func brief(text string) string {
-	const most = 40
-	if len(text) <= most {
+	const maxLength = 40
+	if len(text) <= maxLength {
 		return text
 	}
-	return strings.ToValidUTF8(text[:most], "") + "…"
+	return strings.ToValidUTF8(text[:maxLength], "") + "…"
 }

@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // TemplateRule defines which objects refer to the matching versioned objects.

@@ -120,7 +120,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		if err != nil {
 			return err
 		}
-		p.addRecorded(rec, planner.Input{DefaultNamespace: rec.DefaultNamespace, Former: claims})
+		p.addRecorded(rec, planner.Input{DefaultNamespace: rec.DefaultNamespace, Former: claims, Implicit: findCreatedNamespaces(rec)})
 	}
 	return nil
 }

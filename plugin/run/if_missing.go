@@ -7,6 +7,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // withoutExisting returns the results without IfMissing objects that others have created.
@@ -50,4 +52,16 @@ func (p *Prepared) exists(ctx context.Context, o object.Object) (bool, error) {
 		return true, nil
 	}
 	return len(found) > 0, err
+}
+
+// findCreatedNamespaces returns the Namespaces of createNamespace without the files. They have only a
+// name, while one from a chart's templates has Helm's annotations.
+func findCreatedNamespaces(rec *state.Record) (found []object.Ref) {
+	for _, r := range rec.Renderings {
+		ref := object.Ref{Kind: "Namespace", Name: r.Namespace}
+		if e, _ := rec.Find(ref); e.HasBody() && fields.MapAt(e.LastApplied(), "metadata", "annotations") == nil {
+			found = append(found, ref)
+		}
+	}
+	return found
 }

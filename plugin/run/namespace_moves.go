@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // warnAboutMove warns if -n names another namespace than the record. A manifest with a
@@ -65,7 +65,7 @@ func (p *Planned) refuseMoves() error {
 func countMoved(objects []*plan.Object, m plan.Manifest, from string) int {
 	arrives := map[object.Ref]bool{}
 	for _, o := range objects {
-		if o.Manifest == m.Name && !o.Leaves() && m.Record != nil {
+		if o.Manifest == m.Name && !o.IsRemovedFromFiles() && m.Record != nil {
 			_, listed := m.Record.Find(o.Ref)
 			arrives[o.Ref] = !listed
 		}

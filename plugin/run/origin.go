@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 

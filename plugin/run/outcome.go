@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
@@ -13,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // judgeOutcome returns an error unless all objects have succeeded.
@@ -33,7 +35,11 @@ func judgeOutcome(result apply.Result) error {
 	}
 	var all []error
 	for _, g := range result.Gates {
-		all = append(all, g)
+		if errors.Is(g, hooks.ErrFailed) {
+			all = append(all, g.Err)
+		} else {
+			all = append(all, g)
+		}
 	}
 	if result.Counts.Failed > 0 || len(all) == 0 {
 		all = append(all, errors.New(listObjects(result, apply.OutcomeFailed, apply.OutcomeSkipped)))

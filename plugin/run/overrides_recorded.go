@@ -8,9 +8,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // A revision has the overrides of its run. The record has only their names, so that the next run can

@@ -9,6 +9,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
@@ -17,7 +18,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"

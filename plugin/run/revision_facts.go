@@ -13,13 +13,13 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // maxDriftFields limits the overwritten fields that one revision lists.
@@ -149,7 +149,7 @@ func (p *Planned) findObjects(manifest string) []*plan.Object {
 
 func (p *Planned) findDesired(manifest string) (desired []object.Object) {
 	for _, o := range p.findObjects(manifest) {
-		if !o.Leaves() {
+		if !o.IsRemovedFromFiles() {
 			desired = append(desired, o.Desired)
 		}
 	}
@@ -160,7 +160,7 @@ func (p *Planned) findDesired(manifest string) (desired []object.Object) {
 func (p *Planned) filesDigest(manifest string) string {
 	hashes := map[object.Ref]string{}
 	for _, o := range p.findObjects(manifest) {
-		if !o.Leaves() {
+		if !o.IsRemovedFromFiles() {
 			hashes[o.Ref] = o.ContentHash
 		}
 	}
@@ -173,7 +173,7 @@ func (p *Planned) filesDigest(manifest string) string {
 // findLeftover returns the recorded objects that the files of a manifest no longer have.
 func (p *Planned) findLeftover(manifest string) (refs []object.Ref) {
 	for _, o := range p.findObjects(manifest) {
-		if o.Leaves() {
+		if o.IsRemovedFromFiles() {
 			refs = append(refs, o.Ref)
 		}
 	}
@@ -205,7 +205,7 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 			continue
 		}
 		delete(entries, old.Key)
-		if o.Leaves() {
+		if o.IsRemovedFromFiles() {
 			continue
 		}
 		e := state.Entry{Key: o.Key, ContentHash: o.ContentHash}
@@ -223,7 +223,7 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object.Ref]bool {
 	found := map[object.Ref]bool{}
 	for _, o := range p.Plan.Objects {
-		if o.Manifest == manifest && o.Op.Writes() && !o.Leaves() {
+		if o.Manifest == manifest && o.Op.Writes() && !o.IsRemovedFromFiles() {
 			e, _ := rec.Find(o.Ref)
 			hidden := p.hasher.Hidden(o.Desired.Body)
 			found[o.Ref] = len(hidden) > 0 && !slices.EqualFunc(mask.AnchorPaths(o.Desired.Body, hidden), mask.AnchorPaths(e.LastApplied(), e.Hidden), slices.Equal)
@@ -237,7 +237,7 @@ func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object
 func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.Record) (r history.Revision, moved []state.Entry) {
 	reader := p.store.NewReader()
 	for _, o := range p.Plan.Objects {
-		if e, _ := rec.Find(o.Ref); o.Manifest != manifest || e.ContentHash != "" || o.Untracked || o.Live == nil || o.Leaves() || o.Op.IsRefusal() {
+		if e, _ := rec.Find(o.Ref); o.Manifest != manifest || e.ContentHash != "" || o.Untracked || o.Live == nil || o.IsRemovedFromFiles() || o.Op.IsRefusal() {
 			continue
 		}
 		claims, err := p.result.Planner.Claims(ctx, o.Ref)

@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
@@ -43,7 +43,7 @@ func (r *Run) checkRights(ctx context.Context) error {
 // clusters make the creator of a Namespace its administrator.
 func (r *Run) mayGrantRights(ctx context.Context) bool {
 	granting := slices.DeleteFunc(slices.Clone(r.planned.Plan.Objects), func(o *plan.Object) bool {
-		return !o.Op.Writes() || o.Leaves() || o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace"
+		return !o.Op.Writes() || o.IsRemovedFromFiles() || o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace"
 	})
 	if i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" }); i >= 0 {
 		granting = granting[i : i+1]

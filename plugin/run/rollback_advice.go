@@ -9,12 +9,12 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // warnAboutRolledBackFiles warns if the plan applies the files again that a rollback has undone. It only
@@ -71,11 +71,11 @@ func (r *Run) findRetryFlags() string {
 	var wanted, impossible []string
 	for _, o := range p.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
-		if !o.Leaves() { // a held-back deletion turns --prune off, since the filter below only omits desired objects
+		if !o.IsRemovedFromFiles() { // a held-back deletion turns --prune off, since the filter below only omits desired objects
 			o = o.FindObstacle()
 		}
 		switch {
-		case o.Leaves():
+		case o.IsRemovedFromFiles():
 			policy.Prune = policy.Prune && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
 		case o.Op == plan.OpRefuse && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:
 			policy.ForceConflicts = true

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -16,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // Options are the options of a run that writes.

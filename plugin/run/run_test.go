@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
 
 // A run that writes has a question. Other runs end with a reason, or because nothing has

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host/trace"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/trace"
 )
 
 // heartbeat is the longest time without output. CI systems stop jobs that print nothing for
@@ -90,7 +90,7 @@ func (r *Run) makeHashKey(ctx context.Context) error {
 	p := r.planned
 	needed := p.Plan.NeedsHashKey()
 	hasHooks := p.releases().HasHooksToHash()
-	if len(p.hasher.Key) > 0 || !needed && !hasHooks && len(p.loaded.Overrides.Values.Keys) == 0 {
+	if len(p.hasher.Key) > 0 || !needed && !hasHooks && len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) == 0 {
 		return nil
 	}
 	key, err := p.store.HashKey(ctx, true)

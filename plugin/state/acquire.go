@@ -192,8 +192,8 @@ func (w *watchedLease) unchangedFor(now time.Time) time.Duration { return now.Su
 // leaseTTL is this run's TTL, or the holder's TTL if it is longer.
 func leaseTTL(u *unstructured.Unstructured) time.Duration {
 	seconds, _, _ := unstructured.NestedInt64(u.Object, "spec", "leaseDurationSeconds")
-	const most = int64(10 * time.Minute / time.Second)
-	return max(lockTTL, time.Duration(min(seconds, most))*time.Second)
+	const maxSeconds = int64(10 * time.Minute / time.Second)
+	return max(lockTTL, time.Duration(min(seconds, maxSeconds))*time.Second)
 }
 
 // sleep waits for a time, or until ctx ends.

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

@@ -73,8 +73,8 @@ func eventLine(p printers.Palette, e Event) string {
 	return line
 }
 
-// mostPending is the maximum number of objects in a progress message.
-const mostPending = 5
+// maxPendingNames is the maximum number of objects in a progress message.
+const maxPendingNames = 5
 
 // pendingText returns the text of a progress message, with the number of finished
 // objects and the unfinished ones.
@@ -82,7 +82,7 @@ func pendingText(e Event) string {
 	lines := []string{fmt.Sprintf("%d of %d objects done after %s, %d pending",
 		e.Settled, e.Total, seconds(e.Seconds), len(e.Pending))}
 	for i, p := range e.Pending {
-		if i == mostPending {
+		if i == maxPendingNames {
 			lines = append(lines, fmt.Sprintf("  and %d more", len(e.Pending)-i))
 			break
 		}

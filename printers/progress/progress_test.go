@@ -83,7 +83,7 @@ func TestProgressLimitsPendingObjects(t *testing.T) {
 		e.Pending = append(e.Pending, Pending{Object: *eventObject("ConfigMap a/b")})
 	}
 	require.NoError(t, NewProgress(&out, false).Print(e))
-	require.Equal(t, mostPending, strings.Count(out.String(), "ConfigMap a/b"))
+	require.Equal(t, maxPendingNames, strings.Count(out.String(), "ConfigMap a/b"))
 	require.Contains(t, out.String(), "and 7 more\n")
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

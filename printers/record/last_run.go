@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

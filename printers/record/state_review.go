@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )

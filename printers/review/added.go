@@ -3,7 +3,7 @@ package review
 import (
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"

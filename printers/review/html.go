@@ -11,8 +11,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -176,12 +176,12 @@ func (f fold) withContent() fold {
 }
 
 // markdown returns the part, with its lines cut to the given number of bytes.
-func (f fold) markdown(most int) (text string, whole bool) {
+func (f fold) markdown(maxBytes int) (text string, whole bool) {
 	if len(f.lines) == 0 {
 		return "<div>" + f.summary + "</div>\n\n", true
 	}
 	lines := f.lines
-	over := slices.IndexFunc(lines, func(line string) bool { most -= len(line) + 1; return most < 0 })
+	over := slices.IndexFunc(lines, func(line string) bool { maxBytes -= len(line) + 1; return maxBytes < 0 })
 	if over >= 0 {
 		lines = append(slices.Clip(lines[:over]), "… "+wording.Count(len(lines)-over, "more line"))
 	}

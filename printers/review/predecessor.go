@@ -6,7 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -65,7 +65,11 @@ func (e *entry) foldConsequences(successors report.Successors) {
 	var labels, texts []string
 	if len(names) > 0 {
 		labels = append(labels, wording.Count(len(names), "reference"))
-		texts = append(texts, "now to the new name "+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
+		verb := "now point to "
+		if len(names) == 1 {
+			verb = "now points to "
+		}
+		texts = append(texts, verb+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
 	}
 	if len(checksums) > 0 {
 		labels, texts = append(labels, wording.Count(len(checksums), "checksum")), append(texts, strings.Join(checksums, ", ")+" changed")

@@ -7,15 +7,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 const (
 	// leastSharing is the minimum number of objects for showing an equal change only once.
 	leastSharing = 3
-	// mostSharersNamed is the maximum number of objects that a shared change lists by name.
-	mostSharersNamed = 6
+	// maxSharerNames is the maximum number of objects that a shared change lists by name.
+	maxSharerNames = 6
 )
 
 // signature is equal for equal items. It is empty if an item can't be shared.
@@ -142,7 +142,7 @@ func describeSharers(objects []entry) string {
 	kinds := slices.SortedFunc(maps.Keys(names), func(a, b string) int { return cmp.Or(len(names[b])-len(names[a]), cmp.Compare(a, b)) })
 	var parts []string
 	rest := len(objects)
-	if rest <= mostSharersNamed {
+	if rest <= maxSharerNames {
 		for _, kind := range kinds {
 			parts = append(parts, kind+" "+strings.Join(names[kind], ", "))
 		}

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

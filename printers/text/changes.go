@@ -3,9 +3,9 @@ package text
 import (
 	"fmt"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

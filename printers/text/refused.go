@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

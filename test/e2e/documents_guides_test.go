@@ -133,6 +133,8 @@ func guideReaders() map[string]reader {
 			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
 			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
 		},
+		"docs/guides/previews.md":      {env: asOnTerminal(), prepare: inProd + "site\n" + webChart},
+		"docs/guides/one-namespace.md": {env: asOnTerminal(), prepare: inProd + "team\n" + threeConfigMaps},
 		"docs/guides/rename-and-remove.md": {
 			env: asOnTerminal(), prepare: inProd + "wiki\n" + threeConfigMaps,
 			// The guide has just renamed the manifest with apply.

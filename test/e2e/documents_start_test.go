@@ -7,13 +7,15 @@ func startReaders() map[string]reader {
 		"README.md": {
 			prepare: "mkdir -p overlays/prod\n" + oneObject + `overlays/prod/settings.yaml
 echo 'resources: [settings.yaml]' >overlays/prod/kustomization.yaml
-`,
-			skip: map[string]string{"make ": "CI runs the make targets", "cp bin/": "writes outside the sandbox"},
+` + webChart,
+			fill: []string{"oci://registry.example.com/cache", "./chart --dry-run"},
+			skip: map[string]string{"make ": "CI runs the make targets", "kubectl krew": "needs krew"},
 		},
 		"docs/install.md": {
 			skip: map[string]string{
-				"make build": "the binary under test is already built",
-				"cp bin/":    "writes outside the sandbox",
+				"kubectl krew": "needs krew",
+				"make ":        "the binary under test is already built",
+				"cp bin/":      "writes outside the sandbox",
 				"kubectl tazuna completion kubectl --install": "see completion.txtar and release-check",
 			},
 		},

@@ -34,6 +34,8 @@ type planting struct {
 	// objects are the templates of the chart. An expression is written as "@N", an index of planted.
 	objects []m
 	planted []string
+	// flags set secret values on the command line.
+	flags []string
 }
 
 var podTemplateResource = schema.GroupVersionResource{Version: "v1", Resource: "podtemplates"}
@@ -54,9 +56,9 @@ func (w *planting) run(t *testing.T) {
 		w.objects = append(w.objects, w.configMap(name), w.podTemplate(name))
 	}
 	w.writeChart(t)
-	require.NotEmpty(t, w.leak(w.must(t, "build", "--show-secrets", "-f", w.project()).stdout), "the test doesn't detect the secrets")
+	require.NotEmpty(t, w.leak(w.must(t, w.withInput("build", "--show-secrets")...).stdout), "the test doesn't detect the secrets")
 	w.lookAsEveryone(t)
-	w.apply(t, "--prune", "-f", w.project())
+	w.apply(t, w.withInput("--prune")...)
 
 	w.shiftLists(t)
 	w.lookAsEveryone(t)
@@ -66,19 +68,30 @@ func (w *planting) run(t *testing.T) {
 	w.objects = append(w.objects[2:4], w.configMap("third"), w.podTemplate("third"))
 	w.writeChart(t)
 	w.lookAsEveryone(t)
-	w.apply(t, "--plan", w.savedPlan(""))
+	w.apply(t, w.withInput("--plan", w.savedPlan(""))...)
 
 	w.objects = []m{{"apiVersion": "v1", "kind": "ConfigMap", "metadata": m{"name": "refused", "labels": m{"bad": w.plant()}}, "immutable": w.plant()}}
 	w.writeChart(t)
-	w.exec(t, nil, "apply", "--yes", "-f", w.project())
+	w.exec(t, nil, w.withInput("apply", "--yes")...)
 	w.objects[0] = m{"failure": w.expression(w.source() + " | fail")}
 	w.writeChart(t)
-	w.exec(t, nil, "diff", "-f", w.project())
+	w.exec(t, nil, w.withInput("diff")...)
+	for _, command := range []string{
+		"history", "history -o=json", "history --revision=2", "history --revision=2 -o=json", "logs", "status -o=json", "status -o=wide", "state list -o=json",
+		"rollback --to=1 --prune --yes", "rollback --to=1 --prune --yes --keep-current-secrets -o=events", "destroy --dry-run -o=json", "destroy --dry-run -o=html",
+	} {
+		w.exec(t, nil, append(strings.Fields(command), "--manifest", w.manifest)...)
+	}
+	w.kept(t)
+	require.Zero(t, w.exec(t, nil, "destroy", "--yes", "--summary=false", "--manifest", w.manifest).code)
 	w.files(t)
 	t.Logf("%d outputs contain none of %d secret fragments", w.outputs, len(w.runs))
 }
 
-func (w *planting) project() string { return filepath.Join(w.home, "tazuna.yaml") }
+// withInput adds the flags for a build.
+func (w *planting) withInput(args ...string) []string {
+	return slices.Concat(args, []string{"-f", filepath.Join(w.home, "tazuna.yaml"), "-e", "prod"}, w.flags)
+}
 
 // writeProject writes the files that never change, and the rights of the viewer.
 func (w *planting) writeProject(t *testing.T) {
@@ -87,11 +100,13 @@ func (w *planting) writeProject(t *testing.T) {
 	w.file(t, "chart/Chart.yaml", "{apiVersion: v2, name: app, version: 1.0.0}")
 	w.file(t, "helmfile.yaml", "releases: [{name: app, chart: ./chart, values: [{{ toJson .Values }}]}]")
 	w.file(t, "tazuna.yaml", encode(m{"spec": m{
-		"tfstates": list(m{"name": "infra", "backend": m{"type": "local", "local": m{"path": "infra.tfstate"}}}),
+		"environments": m{"prod": m{"vars": m{"token": "none"}}},
+		"tfstates":     list(m{"name": "infra", "backend": m{"type": "local", "local": m{"path": "infra.tfstate"}}}),
 		"manifests": list(m{"name": w.manifest, "type": "helmfile", "path": "helmfile.yaml", "helmfile": m{
 			"extraValueFiles": list("sops.json"),
 			"vars": m{
 				"op":        m{"from": "op", "op": m{"key": "label", "vault": "Infra", "item": "db", "field": "word"}},
+				"variable":  m{"from": "static", "static": "{{ .Vars.token }}"},
 				"env":       m{"from": "env", "env": "DB_PASSWORD"},
 				"output":    m{"from": "tfstate", "tfstate": m{"source": "infra", "address": "output.word"}},
 				"attribute": m{"from": "tfstate", "tfstate": m{"source": "infra", "address": "aws_ssm_parameter.db.value"}},
@@ -129,6 +144,11 @@ func (w *planting) writeSecrets(t *testing.T) {
 		"apiVersion": "v1", "kind": "Secret", "metadata": m{"name": "foreign"}, "stringData": m{"word": w.password(), "user": "admin"},
 	})))
 	w.encrypt(t)
+	w.sources = append(w.sources, ".Values.variable", ".Values.dbpass", ".Values.secrets.literal", ".Values.secrets.file", ".Values.secrets.json")
+	w.flags = []string{
+		"--var=token=" + w.keep("x"+w.word(15)), "--set=dbpass=" + w.keep("x"+w.word(15)), "--set-literal=secrets.literal=" + w.password(),
+		"--set-file=secrets.file=" + w.file(t, "word.txt", w.password()), "--set-json=" + encode(m{"secrets": m{"json": w.password()}}),
+	}
 }
 
 // encrypt writes a values file with SOPS, if it is installed.
@@ -197,7 +217,7 @@ func (w *planting) podTemplate(name string) m {
 
 func (w *planting) writeChart(t *testing.T) {
 	t.Helper()
-	var text string
+	text := "{{ $all := toJson .Values }}\n" // so that every key of --set is in use
 	for _, o := range w.objects {
 		text += "---\n" + encode(o) + "\n"
 	}
@@ -228,6 +248,7 @@ func (w *planting) shiftLists(t *testing.T) {
 		insert(spec, "containers", m{"name": "theirs", "image": "registry.example/proxy:1"})
 		insert(spec["dnsConfig"].(m), "options", m{"name": "option", "value": "theirs"})
 		spec["hostname"] = "theirs"
+		spec["nodeSelector"] = m{"password": w.keep("x" + w.word(15))}
 		require.NoError(t, unstructured.SetNestedMap(u.Object, spec, "template", "spec"))
 		_, err := client.Update(t.Context(), &u, metav1.UpdateOptions{FieldManager: "other-user"})
 		require.NoError(t, err)
@@ -240,10 +261,10 @@ func (w *planting) lookAsEveryone(t *testing.T) {
 	for _, name := range []string{"", w.namespace} {
 		user := "--as=" + name
 		for _, view := range []string{"--view=changes", "--view=text", "--view=fields", "--view=server", "--explain", "-o=json", "-o=markdown", "-o=html"} {
-			result := w.exec(t, nil, "diff", user, view, "--prune", "--show-ignored", "-f", w.project())
+			result := w.exec(t, nil, w.withInput("diff", user, view, "--prune", "--show-ignored")...)
 			require.Contains(t, result.stdout, "second", "diff %s %s: %s", user, view, result.stderr)
 		}
-		w.exec(t, nil, "plan", user, "--prune", "--force-conflicts", "--save", w.savedPlan(name), "-f", w.project())
+		w.exec(t, nil, w.withInput("plan", user, "--prune", "--force-conflicts", "--save", w.savedPlan(name))...)
 		w.walk(t, func(path, text string) { w.clean(t, path, text) })
 		for _, command := range []string{"status", "state drift", "state drift -o=json", "destroy --dry-run=client"} {
 			w.exec(t, nil, append(strings.Fields(command), user, "--manifest", w.manifest)...)
@@ -262,5 +283,5 @@ func (w *planting) apply(t *testing.T, args ...string) {
 	w.clean(t, "the output of apply", result.stdout+result.stderr)
 	w.kept(t)
 	assert.Contains(t, w.must(t, "state", "show", w.manifest, "configmap/second").stdout, "open: admin")
-	w.must(t, "diff", "--prune", "-f", w.project())
+	w.must(t, w.withInput("diff", "--prune")...)
 }

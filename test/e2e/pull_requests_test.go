@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // pullRequest creates a branch that changes a timeout. The guide has written tazuna.yaml before.
@@ -58,6 +58,11 @@ func TestPullRequestGuide(t *testing.T) {
 		assert.Equal(t, "registry.example.com/shop/web:"+pipeline.tag, out)
 	}
 
+	b.file(t, "tazuna.yaml", strings.ReplaceAll(fence.FindStringSubmatch(read("previews.md"))[2], "site", b.namespace+"-site"))
+	preview := findPluginSteps(t, read(workflow), "preview")
+	require.Zero(t, b.inHome(t, jobVariables+"NUMBER=7 ACTION=opened\n"+preview+"kubectl get deployment web -n preview-pr-7"))
+	require.Zero(t, b.inHome(t, jobVariables+"NUMBER=7 ACTION=closed\n"+preview+"! kubectl get namespace preview-pr-7"))
+
 	t.Run("actionlint", func(t *testing.T) {
 		t.Parallel()
 		if _, code := b.shell(t, "command -v actionlint"); code != 0 {
@@ -82,7 +87,7 @@ func findPluginSteps(t *testing.T, pipeline, name string) string {
 	require.NoError(t, yamlio.Unmarshal([]byte(pipeline), name, &file))
 	steps := map[string]job{"diff": file.Diff, "plan": file.Plan, "apply": file.Apply}[name].Script
 	for _, step := range file.Jobs[name].Steps {
-		if strings.Contains(step.Run, "kubectl-tazuna "+name) {
+		if strings.Contains(step.Run, "kubectl-tazuna ") {
 			steps = append(steps, step.Run)
 		}
 	}

@@ -22,65 +22,65 @@ const module = "github.com/kubectl-tazuna/kubectl-tazuna/"
 // on which layer it is.
 var mayImport = map[string][]string{
 	// Values without access to a cluster.
-	"plugin/object":     {},
-	"plugin/mask":       {"plugin/object"},
-	"plugin/kinds":      {"plugin/fields"},
-	"plugin/links":      {"plugin/fields"},
-	"plugin/expression": {},
-	"plugin/readiness":  {"plugin/fields"},
-	"plugin/trace":      {},
-	"plugin/yamlio":     {},
-	"plugin/linediff":   {},
-	"plugin/wording":    {},
-	"plugin/manual":     {},
-	"plugin/openapi":    {},
-	"plugin/gitref":     {},
-	"plugin/repository": {},
+	"plugin/object":           {},
+	"plugin/mask":             {"plugin/object"},
+	"plugin/object/kinds":     {"plugin/object/fields"},
+	"plugin/object/links":     {"plugin/object/fields"},
+	"plugin/rules/expression": {},
+	"plugin/readiness":        {"plugin/object/fields"},
+	"plugin/host/trace":       {},
+	"plugin/text/yamlio":      {},
+	"plugin/text/linediff":    {},
+	"plugin/text/wording":     {},
+	"plugin/text/manual":      {},
+	"plugin/object/openapi":   {},
+	"plugin/input/gitref":     {},
+	"plugin/input/repository": {},
 	// Access to the cluster, and the records in it.
-	"plugin/cluster": {"plugin/object", "plugin/mask"},
-	"plugin/pods":    {"plugin/helm", "plugin/cluster", "plugin/fields", "plugin/readiness"},
-	"plugin/podlog":  {"plugin/cluster", "plugin/mask", "plugin/pods"},
-	"plugin/cause":   {"plugin/pods", "plugin/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
-	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
-	"plugin/history": {"plugin/mask", "plugin/cluster", "plugin/state"},
+	"plugin/cluster":        {"plugin/object", "plugin/mask"},
+	"plugin/cluster/pods":   {"plugin/helm", "plugin/cluster", "plugin/object/fields", "plugin/readiness"},
+	"plugin/cluster/podlog": {"plugin/cluster", "plugin/mask", "plugin/cluster/pods"},
+	"plugin/inspect/cause":  {"plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
+	"plugin/state":          {"plugin/object", "plugin/mask", "plugin/cluster"},
+	"plugin/state/history":  {"plugin/mask", "plugin/cluster", "plugin/state"},
 	// Helm's conventions, and its releases in a cluster.
-	"plugin/helm":         {"plugin/object", "plugin/yamlio"},
+	"plugin/helm":         {"plugin/object", "plugin/text/yamlio"},
 	"plugin/helm/storage": {"plugin/helm", "plugin/object", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
-	"plugin/fields": {"plugin/object"},
-	"plugin/rules":  {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields", "plugin/expression", "plugin/readiness"},
+	"plugin/object/fields": {"plugin/object"},
+	"plugin/rules":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/object/fields", "plugin/rules/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
-	"plugin/tfstate": {"plugin/object", "plugin/mask"},
-	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/rules"},
-	"plugin/build":   {"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
+	"plugin/input/tfstate": {"plugin/object", "plugin/mask"},
+	"plugin/config":        {"plugin/object", "plugin/mask", "plugin/input/tfstate", "plugin/rules"},
+	"plugin/build":         {"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/input/tfstate"},
 	// Plans and their execution.
-	"plugin/plan":          {"plugin/pods", "plugin/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
-	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
+	"plugin/plan":          {"plugin/cluster/pods", "plugin/text/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/object/fields", "plugin/rules", "plugin/readiness"},
+	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/object/fields"},
 	"plugin/plan/apierror": {},
-	"plugin/plan/check":    {"plugin/fields"},
-	"plugin/plan/deletion": {"plugin/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
-	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
-	"plugin/plan/effects":  {"plugin/pods", "plugin/cluster", "plugin/fields", "plugin/plan"},
+	"plugin/plan/check":    {"plugin/object/fields"},
+	"plugin/plan/deletion": {"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
+	"plugin/plan/order":    {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},
+	"plugin/plan/effects":  {"plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":         {"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/apply":         {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
-	"plugin/inventory": {"plugin/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/logs":      {"plugin/podlog", "plugin/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory"},
-	"plugin/host":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
-	"plugin/input":     {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/trace", "plugin/tfstate"},
+	"plugin/inspect/inventory": {"plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/inspect/logs":      {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
+	"plugin/host":              {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
+	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/input/tfstate"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
-		"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/readiness", "plugin/fields", "plugin/history", "plugin/host", "plugin/input", "plugin/records",
+		"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
+		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records",
 	},
-	"plugin/run/releases":  {"plugin/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
+	"plugin/run/releases":  {"plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
 	"plugin/run/unchanged": {},
-	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
-	"plugin/run/hooks":     {"plugin/host", "plugin/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
-	"plugin/run/rollback":  {"plugin/history", "plugin/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
+	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/rollback":  {"plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/records":      {"plugin/podlog", "plugin/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
-	"plugin/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
+	"plugin/inspect/records":    {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
 	"plugin/packages/report":    {"plugin/packages/api"},
@@ -89,27 +89,27 @@ var mayImport = map[string][]string{
 	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
 	"plugin/packages/recording": {"plugin/object", "plugin/mask", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
 	"plugin/packages/release": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/expression", "plugin/pods", "plugin/packages/api", "plugin/packages/hook",
+		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/rules/expression", "plugin/cluster/pods", "plugin/packages/api", "plugin/packages/hook",
 	},
 	"plugin/packages/author": {
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/controller": {
-		"plugin/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
+		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/inspect": {
-		"plugin/podlog", "plugin/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
+		"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
-		"plugin/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
+		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers":             {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/history", "plugin/plan", "plugin/packages/report"},
+	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/packages/report"},
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/records", "plugin/logs", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "plugin/history", "plugin/repository", "printers",
+		"plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/inspect/records", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},
@@ -126,7 +126,13 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/gitref", "plugin/kinds", "plugin/links", "plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
+var shared = []string{"plugin/input/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+
+// separate lists packages that their folder only groups. The right to import the folder doesn't include them.
+var separate = []string{
+	"plugin/input/repository", "plugin/input/tfstate", "plugin/input/secretexport", "plugin/cluster/pods", "plugin/cluster/podlog",
+	"plugin/object/fields", "plugin/rules/expression", "plugin/state/history", "plugin/host/trace",
+}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {
@@ -143,10 +149,10 @@ func TestImports(t *testing.T) {
 		}
 		for _, imported := range p.Imports {
 			other, ours := strings.CutPrefix(imported, module)
-			if !ours || within(other, line) || slices.Contains(shared, other) {
+			if !ours || within(other, line) && !slices.Contains(separate, other) || slices.Contains(shared, other) {
 				continue
 			}
-			allowed := slices.ContainsFunc(mayImport[line], func(a string) bool { return within(other, a) })
+			allowed := slices.ContainsFunc(mayImport[line], func(a string) bool { return within(other, a) && (other == a || !slices.Contains(separate, other)) })
 			assert.True(t, allowed, "%s must not import %s", name, other)
 		}
 	}
@@ -187,7 +193,7 @@ func goPackages(t *testing.T) []goPackage {
 	return packages
 }
 
-// writesYAML lists the only files outside plugin/yamlio that import a YAML library. Each needs the
+// writesYAML lists the only files outside plugin/text/yamlio that import a YAML library. Each needs the
 // layout of another program, and none reads the input of a user for its values.
 var writesYAML = []string{
 	"plugin/build/helmfile/template.go",          // toYaml, as in helmfile
@@ -205,17 +211,17 @@ func TestOnlyYamlioParsesYAML(t *testing.T) {
 	for name, text := range textFiles(t) {
 		isProduct := within(name, "plugin") || within(name, "printers") || within(name, "cmd")
 		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
-		if isProduct && isSource && !within(name, "plugin/yamlio") && library.MatchString(text) {
+		if isProduct && isSource && !within(name, "plugin/text/yamlio") && library.MatchString(text) {
 			importers = append(importers, name)
 		}
 	}
-	assert.ElementsMatch(t, writesYAML, importers, "read files with plugin/yamlio")
+	assert.ElementsMatch(t, writesYAML, importers, "read files with plugin/text/yamlio")
 }
 
 // The method that opens a log belongs to the client, which most packages import. So the rule is about its name.
 func TestPodsAndLogsHaveOneReader(t *testing.T) {
 	for pattern, allowed := range map[string][]string{
-		`\.OpenLog\b|\.GetLogs\(|(newRequest|JoinPath|SubResource)\(.*"log"`: {"plugin/cluster/logs.go", "plugin/podlog/lines.go"},
+		`\.OpenLog\b|\.GetLogs\(|(newRequest|JoinPath|SubResource)\(.*"log"`: {"plugin/cluster/logs.go", "plugin/cluster/podlog/lines.go"},
 		`Resource(: |\()"pods"|\.(List|Collect)\(.*pods\.Mapping`:            {"plugin/cluster/logs.go"},
 	} {
 		var found []string
@@ -225,7 +231,7 @@ func TestPodsAndLogsHaveOneReader(t *testing.T) {
 				found = append(found, name)
 			}
 		}
-		assert.ElementsMatch(t, allowed, found, "read Pods with plugin/pods, and logs with plugin/podlog")
+		assert.ElementsMatch(t, allowed, found, "read Pods with plugin/cluster/pods, and logs with plugin/cluster/podlog")
 	}
 }
 
@@ -250,10 +256,10 @@ func TestRunPassesItsMaskerOn(t *testing.T) {
 		}
 	}
 	assert.ElementsMatch(t, []string{
-		"plugin/command/cli/env.go",       // makes it
-		"plugin/plan/masking.go",          // a plan carries the rules and secrets of its run
-		"plugin/state/storable.go",        // a second check, which must not depend on the run
-		"plugin/build/registry/client.go", // hides its own logins, before the run's masker sees the text
-		"plugin/podlog/controller.go",     // the log of the packages controller
+		"plugin/command/cli/env.go",           // makes it
+		"plugin/plan/masking.go",              // a plan carries the rules and secrets of its run
+		"plugin/state/storable.go",            // a second check, which must not depend on the run
+		"plugin/build/registry/client.go",     // hides its own logins, before the run's masker sees the text
+		"plugin/cluster/podlog/controller.go", // the log of the packages controller
 	}, found, "use Host.Masker or Plan.Masker")
 }

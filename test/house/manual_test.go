@@ -19,7 +19,7 @@ var (
 
 func TestAddressesOfTheManualExist(t *testing.T) {
 	files := textFiles(t)
-	source := files["plugin/manual/pages.go"]
+	source := files["plugin/text/manual/pages.go"]
 	addresses := manualAddress.FindAllStringSubmatch(source, -1)
 	require.Len(t, addresses, strings.Count(source, " = ")-1, "each address except the repository's is a sum of two parts")
 	for _, match := range addresses {
@@ -34,14 +34,14 @@ func TestAddressesOfTheManualExist(t *testing.T) {
 // A user has the program without the repository.
 func TestTextsNameNoFileOfTheRepository(t *testing.T) {
 	eachFile(t, func(name string, set *token.FileSet, file *ast.File) {
-		if strings.HasSuffix(name, "_test.go") || within(name, "test") || within(name, "plugin/manual") {
+		if strings.HasSuffix(name, "_test.go") || within(name, "test") || within(name, "plugin/text/manual") {
 			return
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
 			if literal, ok := n.(*ast.BasicLit); ok {
 				for _, match := range repositoryPath.FindAllStringSubmatch(strings.ReplaceAll(literal.Value, `\n`, " "), -1) {
 					if match[1] != "docs/README.md" { // a file of an application package
-						t.Errorf("%s: use an address of plugin/manual instead of %s", set.Position(literal.Pos()), match[1])
+						t.Errorf("%s: use an address of plugin/text/manual instead of %s", set.Position(literal.Pos()), match[1])
 					}
 				}
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // document is one document of a template's output.
@@ -24,9 +24,9 @@ type document struct {
 	line   int // line of the output where it begins, counted from 1
 }
 
-// documents splits output as Helm does, without its slow regular expression. Helm differs from YAML:
+// splitDocuments splits output as Helm does, without its slow regular expression. Helm differs from YAML:
 // text may follow "---" on the same line, and leading blanks of a document are dropped.
-func documents(file, text string) (all []document) {
+func splitDocuments(file, text string) (all []document) {
 	const marker = "---"
 	line := 1
 	skipBlanks := func(part string) string {

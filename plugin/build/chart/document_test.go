@@ -15,7 +15,7 @@ func FuzzDocumentsAreSplitAsInHelm(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		got := map[string]string{}
-		for _, d := range documents("f", text) {
+		for _, d := range splitDocuments("f", text) {
 			got[fmt.Sprint("manifest-", d.number-1)] = d.text
 			first, _, _ := strings.Cut(d.text, "\n")
 			assert.True(t, strings.HasSuffix(strings.Split(text, "\n")[d.line-1], first))

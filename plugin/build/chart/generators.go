@@ -80,7 +80,7 @@ func (s Sample) constants() map[string]any {
 		"uuidv4": func() string {
 			return strings.ReplaceAll("xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx", "x", s.repeat("ab")(1))
 		},
-		"shuffle":       func(text string) string { return string(arrange(s, []rune(text))) },
+		"shuffle":       func(text string) string { return string(orderForSample(s, []rune(text))) },
 		"keys":          s.keys,
 		"values":        s.values,
 		"encryptAES":    func(password, text string) string { return s.hash(password, text) },
@@ -129,7 +129,7 @@ func (s Sample) pem(kind string, args ...any) string {
 func (s Sample) keys(dicts ...map[string]any) []string {
 	keys := []string{}
 	for _, dict := range dicts {
-		keys = append(keys, arrange(s, slices.Sorted(maps.Keys(dict)))...)
+		keys = append(keys, orderForSample(s, slices.Sorted(maps.Keys(dict)))...)
 	}
 	return keys
 }
@@ -142,8 +142,8 @@ func (s Sample) values(dict map[string]any) []any {
 	return values
 }
 
-// arrange reverses a list for the second sample.
-func arrange[T any](s Sample, list []T) []T {
+// orderForSample reverses a list for the second sample.
+func orderForSample[T any](s Sample, list []T) []T {
 	if s == SecondSample {
 		slices.Reverse(list)
 	}

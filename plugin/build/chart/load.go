@@ -34,7 +34,7 @@ func ReadFiles(fsys fs.FS, skip func(name string) bool) ([]File, error) {
 	if err := r.readIgnore(); err != nil {
 		return nil, err
 	}
-	if err := r.directory("."); err != nil {
+	if err := r.readDirectory("."); err != nil {
 		return nil, fmt.Errorf("read chart: %w", err)
 	}
 	return r.files, nil
@@ -100,7 +100,7 @@ func (r *reader) readIgnore() error {
 	case err != nil:
 		return fmt.Errorf("read chart: %w", err)
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("read chart: %w", irregular(ignore.HelmIgnore, info))
+		return fmt.Errorf("read chart: %w", irregularFileError(ignore.HelmIgnore, info))
 	default:
 		data, err := r.read(ignore.HelmIgnore)
 		if err != nil {
@@ -120,7 +120,7 @@ const (
 	maxEntries = 100_000
 )
 
-func (r *reader) directory(dir string) error {
+func (r *reader) readDirectory(dir string) error {
 	if strings.Count(dir, "/") > maxDepth {
 		return fmt.Errorf("%s: more than %d directories deep; is there a link to a parent?", dir, maxDepth)
 	}
@@ -133,14 +133,14 @@ func (r *reader) directory(dir string) error {
 		if dir != "." {
 			name = dir + "/" + name
 		}
-		if err := r.entry(name); err != nil {
+		if err := r.readEntry(name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *reader) entry(name string) error {
+func (r *reader) readEntry(name string) error {
 	if r.skip != nil && r.skip(name) {
 		return nil
 	}
@@ -155,9 +155,9 @@ func (r *reader) entry(name string) error {
 	case r.rules.Ignore(name, info):
 		return nil
 	case info.IsDir():
-		return r.directory(name)
+		return r.readDirectory(name)
 	case !info.Mode().IsRegular():
-		return irregular(name, info)
+		return irregularFileError(name, info)
 	}
 	data, err := r.read(name)
 	if err != nil {
@@ -167,9 +167,9 @@ func (r *reader) entry(name string) error {
 	return nil
 }
 
-// irregular returns the error for a file that must not be opened. Opening a pipe would
+// irregularFileError returns the error for a file that must not be opened. Opening a pipe would
 // block.
-func irregular(name string, info fs.FileInfo) error {
+func irregularFileError(name string, info fs.FileInfo) error {
 	return fmt.Errorf("%s: wanted a file or a directory, found %s", name, info.Mode().Type())
 }
 

@@ -13,7 +13,7 @@ import (
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // prepared is a chart with its enabled sub-charts and the values for its templates.
@@ -25,11 +25,11 @@ type prepared struct {
 
 func (c *Chart) prepare(r Request) (*prepared, error) {
 	loaded := copyChart(c.loaded)
-	capabilities, err := r.Capabilities.helm()
+	capabilities, err := r.Capabilities.toHelm()
 	if err != nil {
 		return nil, err
 	}
-	if err := fit(loaded, capabilities); err != nil {
+	if err := checkRequirements(loaded, capabilities); err != nil {
 		return nil, err
 	}
 	dropEmptySections(loaded)
@@ -40,7 +40,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	if err := chartutil.ProcessDependencies(loaded, given); err != nil {
 		return nil, fmt.Errorf("choose sub-charts: %w", err)
 	}
-	if err := distinct(loaded); err != nil {
+	if err := checkSubchartNames(loaded); err != nil {
 		return nil, err
 	}
 	p := &prepared{chart: loaded, warnings: warnOfChangedTypes(loaded, given, "")}
@@ -69,8 +69,8 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	return p, nil
 }
 
-// helm converts to Helm's type and fills in Helm's defaults.
-func (c Capabilities) helm() (*common.Capabilities, error) {
+// toHelm converts to Helm's type and fills in Helm's defaults.
+func (c Capabilities) toHelm() (*common.Capabilities, error) {
 	capabilities := common.DefaultCapabilities.Copy()
 	version := c.KubeVersion
 	if version == "" {
@@ -88,9 +88,9 @@ func (c Capabilities) helm() (*common.Capabilities, error) {
 	return capabilities, nil
 }
 
-// fit checks the requirements in Chart.yaml: chart type, Kubernetes version and
+// checkRequirements checks the requirements in Chart.yaml: chart type, Kubernetes version and
 // dependencies.
-func fit(c *helmchart.Chart, capabilities *common.Capabilities) error {
+func checkRequirements(c *helmchart.Chart, capabilities *common.Capabilities) error {
 	if strings.EqualFold(c.Metadata.Type, "library") {
 		return errors.New("a library chart (type in Chart.yaml) can't be installed")
 	}
@@ -138,9 +138,9 @@ func fitKubeVersion(wanted string, found common.KubeVersion) error {
 	return nil
 }
 
-// distinct refuses two sub-charts with the same name. One would hide the other at
+// checkSubchartNames refuses two sub-charts with the same name. One would hide the other at
 // random.
-func distinct(c *helmchart.Chart) error {
+func checkSubchartNames(c *helmchart.Chart) error {
 	seen := map[string]string{}
 	for _, child := range c.Dependencies() {
 		if other, found := seen[child.Name()]; found {
@@ -148,7 +148,7 @@ func distinct(c *helmchart.Chart) error {
 				c.Name(), child.Name(), other, child.Metadata.Version)
 		}
 		seen[child.Name()] = child.Metadata.Version
-		if err := distinct(child); err != nil {
+		if err := checkSubchartNames(child); err != nil {
 			return err
 		}
 	}

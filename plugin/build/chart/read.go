@@ -11,7 +11,7 @@ import (
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 const notesFile = "NOTES.txt"
@@ -22,7 +22,7 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 	var all []document
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
 		if !isRoots(file) && !strings.HasSuffix(file, notesFile) {
-			all = append(all, documents(file, texts[file])...)
+			all = append(all, splitDocuments(file, texts[file])...)
 		}
 	}
 	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.loadRendered(strictKeys) })
@@ -51,7 +51,7 @@ func (r *Result) readCRDs(c *helmchart.Chart) error {
 	slices.SortFunc(files, func(a, b helmchart.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
 	var all []document
 	for _, f := range files {
-		all = append(all, documents(f.Filename, string(f.File.Data))...)
+		all = append(all, splitDocuments(f.Filename, string(f.File.Data))...)
 	}
 	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
 	r.CRDs, r.Warnings = set.Objects, append(r.Warnings, set.Warnings...)

@@ -13,7 +13,7 @@ import (
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 const schemaFile = "values.schema.json"
@@ -62,7 +62,7 @@ func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]
 	case !errors.As(err, &invalid):
 		return []yamlio.Finding{{File: origin.File, Text: "the values can't be checked"}}, nil
 	}
-	return leaves(invalid, origin), nil
+	return innermostFaults(invalid, origin), nil
 }
 
 func compileSchema(schema []byte) (*jsonschema.Schema, error) {
@@ -79,14 +79,14 @@ func compileSchema(schema []byte) (*jsonschema.Schema, error) {
 	return compiler.Compile(name)
 }
 
-// leaves returns the innermost faults, sorted by path.
-func leaves(e *jsonschema.ValidationError, origin object.Origin) []yamlio.Finding {
+// innermostFaults returns the innermost faults, sorted by path.
+func innermostFaults(e *jsonschema.ValidationError, origin object.Origin) []yamlio.Finding {
 	if len(e.Causes) == 0 {
 		return []yamlio.Finding{{File: origin.File, Key: keyPath(e.InstanceLocation), Text: schemaText(e.ErrorKind)}}
 	}
 	var findings []yamlio.Finding
 	for _, cause := range e.Causes {
-		findings = append(findings, leaves(cause, origin)...)
+		findings = append(findings, innermostFaults(cause, origin)...)
 	}
 	slices.SortStableFunc(findings, func(a, b yamlio.Finding) int { return strings.Compare(a.Key+a.Text, b.Key+b.Text) })
 	return slices.Compact(findings)

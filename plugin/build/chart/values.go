@@ -8,7 +8,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // findMisplacedValues finds values of sub-charts that aren't maps. Helm's own error for them
@@ -76,7 +76,7 @@ func subNames(c *helmchart.Chart) []string {
 // warnOfChangedTypes warns about values whose type differs from the chart's default, such as text
 // instead of a map. Helm uses such values too, but templates rarely expect them.
 func warnOfChangedTypes(c *helmchart.Chart, given map[string]any, prefix string) []object.Warning {
-	warnings := shapes(c.ChartFullPath()+"/values.yaml", c.Values, given, prefix)
+	warnings := compareShapes(c.ChartFullPath()+"/values.yaml", c.Values, given, prefix)
 	all := loader.MergeMaps(c.Values, given)
 	for _, child := range c.Dependencies() {
 		sub, _ := all[child.Name()].(map[string]any)
@@ -85,7 +85,7 @@ func warnOfChangedTypes(c *helmchart.Chart, given map[string]any, prefix string)
 	return warnings
 }
 
-func shapes(file string, own, given map[string]any, prefix string) []object.Warning {
+func compareShapes(file string, own, given map[string]any, prefix string) []object.Warning {
 	var warnings []object.Warning
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		mine, known := own[key]
@@ -96,7 +96,7 @@ func shapes(file string, own, given map[string]any, prefix string) []object.Warn
 		givenMap, givenIsMap := given[key].(map[string]any)
 		switch {
 		case mineIsMap && givenIsMap:
-			warnings = append(warnings, shapes(file, mineMap, givenMap, prefix+key+".")...)
+			warnings = append(warnings, compareShapes(file, mineMap, givenMap, prefix+key+".")...)
 		case mineIsMap != givenIsMap:
 			warnings = append(warnings, object.Warning{
 				Origin: object.Origin{File: file},

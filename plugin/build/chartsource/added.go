@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // addedRepository is an entry of the file that "helm repo add" writes.
@@ -20,9 +20,9 @@ type addedRepository struct {
 	PassCredentials               bool `json:"pass_credentials_all"`
 }
 
-// added completes a source from the repositories of "helm repo add": the address for the name
+// useAddedRepository completes a source from the repositories of "helm repo add": the address for the name
 // REPOSITORY/CHART, and the logins and certificates for an address.
-func (f Fetcher) added(s Source) (Source, error) {
+func (f Fetcher) useAddedRepository(s Source) (Source, error) {
 	if s.Path != "" || IsOCI(s.Name) {
 		return s, nil
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // deepest ends a circle of dependencies.
@@ -53,7 +53,7 @@ func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Char
 }
 
 func sourceOf(d chart.Dependency, parent Source, c *chart.Chart) (Source, error) {
-	version, err := locked(d, c)
+	version, err := findLockedVersion(d, c)
 	s := Source{Name: d.Name, Version: version, CAFile: parent.CAFile, PlainHTTP: parent.PlainHTTP}
 	switch path, local := strings.CutPrefix(d.Repository, "file://"); {
 	case d.Repository == "" || parent.Path == "": // a downloaded chart must not name files or servers
@@ -72,8 +72,8 @@ func sourceOf(d chart.Dependency, parent Source, c *chart.Chart) (Source, error)
 	return s, err
 }
 
-// locked returns the version of a dependency in the lock file, or its constraint without one.
-func locked(d chart.Dependency, c *chart.Chart) (string, error) {
+// findLockedVersion returns the version of a dependency in the lock file, or its constraint without one.
+func findLockedVersion(d chart.Dependency, c *chart.Chart) (string, error) {
 	for _, file := range c.Files() {
 		if file.Name != "Chart.lock" && file.Name != "requirements.lock" {
 			continue
@@ -85,7 +85,7 @@ func locked(d chart.Dependency, c *chart.Chart) (string, error) {
 			return "", err
 		}
 		for _, l := range lock.Dependencies {
-			if _, err := best(d.Version, []string{l.Version}); l.Name == d.Name && err == nil {
+			if _, err := chooseVersion(d.Version, []string{l.Version}); l.Name == d.Name && err == nil {
 				return l.Version, nil
 			}
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 )
 
 // Fetcher fetches charts. The zero value reads local charts, and reads from servers
@@ -38,7 +38,7 @@ func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
-	s, err := f.added(s)
+	s, err := f.useAddedRepository(s)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
 
 // readLocal reads a chart from a directory or an archive on disk.
 func (f Fetcher) readLocal(s Source) (*chart.Chart, error) {
-	path, err := confined(s)
+	path, err := resolveInside(s)
 	if err != nil {
 		return nil, err
 	}
@@ -91,8 +91,8 @@ func (f Fetcher) readLocal(s Source) (*chart.Chart, error) {
 	return c, errors.Join(err, root.Close())
 }
 
-// confined resolves links in the path. It refuses a path that leads out of Within.
-func confined(s Source) (string, error) {
+// resolveInside resolves links in the path. It refuses a path that leads out of Within.
+func resolveInside(s Source) (string, error) {
 	if s.Within == "" {
 		return s.Path, nil
 	}

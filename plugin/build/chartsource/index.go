@@ -12,7 +12,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // index holds the fields of index.yaml that this package uses.
@@ -131,7 +131,7 @@ func splitIndex(data []byte, size int) iter.Seq[[]byte] {
 
 // fetchIndex fetches index.yaml. An offline run uses the cached copy.
 func (w *web) fetchIndex(ctx context.Context) ([]byte, error) {
-	kept := w.kept("index-" + sumOf([]byte(w.base.String())) + ".yaml")
+	kept := w.cachePath("index-" + sumOf([]byte(w.base.String())) + ".yaml")
 	if w.offline {
 		data, err := os.ReadFile(kept)
 		if err != nil {
@@ -143,5 +143,5 @@ func (w *web) fetchIndex(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return data, w.keep(kept, data)
+	return data, w.writeCache(kept, data)
 }

@@ -18,7 +18,7 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 		return "", err
 	}
 	var versions []string
-	s, err := f.added(s)
+	s, err := f.useAddedRepository(s)
 	if err != nil {
 		return "", err
 	}
@@ -33,7 +33,7 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("chart %s: %w", s, err)
 	}
-	latest, err := best("", versions)
+	latest, err := chooseVersion("", versions)
 	if err != nil {
 		return "", fmt.Errorf("chart %s: %w", s, err)
 	}

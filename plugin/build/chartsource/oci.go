@@ -41,16 +41,16 @@ func (f Fetcher) fromRegistry(ctx context.Context, s Source) (*chart.Chart, erro
 	if err != nil {
 		return nil, err
 	}
-	c, err := unpacked(ctx, artifact)
+	c, err := readArtifactChart(ctx, artifact)
 	if err := errors.Join(err, artifact.Close()); err != nil {
 		return nil, err
 	}
 	return c, matches(s.Version, c)
 }
 
-// unpacked reads the chart from an artifact. It reads the whole layer, because the
+// readArtifactChart reads the chart from an artifact. It reads the whole layer, because the
 // digest is only verified at the end.
-func unpacked(ctx context.Context, artifact *registry.Artifact) (*chart.Chart, error) {
+func readArtifactChart(ctx context.Context, artifact *registry.Artifact) (*chart.Chart, error) {
 	layer, err := artifact.FindLayer(chartLayer, oldChartLayer)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func tagOf(ctx context.Context, client *registry.Client, ref registry.Reference,
 	for i, t := range tags {
 		tags[i] = strings.ReplaceAll(t, "_", "+")
 	}
-	version, err := best(wanted, tags)
+	version, err := chooseVersion(wanted, tags)
 	return strings.ReplaceAll(version, "+", "_"), err
 }
 
@@ -88,7 +88,7 @@ func matches(wanted string, c *chart.Chart) error {
 	if wanted == "" {
 		return nil
 	}
-	if _, err := best(wanted, []string{c.Metadata().Version}); err != nil {
+	if _, err := chooseVersion(wanted, []string{c.Metadata().Version}); err != nil {
 		return fmt.Errorf("wanted version %s, found %s in Chart.yaml", wanted, c.Metadata().Version)
 	}
 	return nil

@@ -29,7 +29,7 @@ func (f Fetcher) fromRepository(ctx context.Context, s Source) (*chart.Chart, er
 	if IsOCI(entry.URLs[0]) { // the login of the repository isn't for that host
 		return f.fromRegistry(ctx, Source{Name: entry.URLs[0], Version: entry.Version, CAFile: s.CAFile, Insecure: s.Insecure, PlainHTTP: s.PlainHTTP})
 	}
-	data, err := w.archive(ctx, entry)
+	data, err := w.fetchArchive(ctx, entry)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func (f Fetcher) repository(s Source) (*web, error) {
 		if err != nil || base.Host == "" {
 			return nil, errors.New("the repository isn't a valid URL") // err may contain a password
 		}
-		return f.web(s, base)
+		return f.newWeb(s, base)
 	})
 }
 
@@ -74,7 +74,7 @@ func (w *web) find(ctx context.Context, s Source) (indexEntry, error) {
 	if err != nil {
 		return indexEntry{}, err
 	}
-	version, err := best(s.Version, versionsOf(entries))
+	version, err := chooseVersion(s.Version, versionsOf(entries))
 	if err != nil {
 		return indexEntry{}, err
 	}
@@ -89,12 +89,12 @@ func (w *web) find(ctx context.Context, s Source) (indexEntry, error) {
 	return indexEntry{}, fmt.Errorf("index.yaml has no URL for version %s", version)
 }
 
-// archive fetches the archive of an index entry and verifies its digest.
-func (w *web) archive(ctx context.Context, e indexEntry) ([]byte, error) {
+// fetchArchive fetches the archive of an index entry and verifies its digest.
+func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 	digest := strings.TrimPrefix(e.Digest, "sha256:")
 	kept := ""
 	if len(digest) == sha256.Size*2 && filepath.IsLocal(digest) {
-		kept = w.kept("sha256-" + digest + ".tgz")
+		kept = w.cachePath("sha256-" + digest + ".tgz")
 		if data, err := os.ReadFile(kept); err == nil && sumOf(data) == digest {
 			return data, nil
 		}
@@ -119,7 +119,7 @@ func (w *web) archive(ctx context.Context, e indexEntry) ([]byte, error) {
 	if kept == "" {
 		return data, nil
 	}
-	return data, w.keep(kept, data)
+	return data, w.writeCache(kept, data)
 }
 
 func sumOf(data []byte) string {

@@ -8,10 +8,10 @@ import (
 	"github.com/Masterminds/semver/v3"
 )
 
-// best returns the highest version that the constraint allows. An empty constraint
+// chooseVersion returns the highest version that the constraint allows. An empty constraint
 // allows every version except pre-releases. Entries that aren't versions are ignored.
 // An exact version only matches itself, including its build metadata.
-func best(wanted string, versions []string) (string, error) {
+func chooseVersion(wanted string, versions []string) (string, error) {
 	if slices.Contains(versions, wanted) {
 		return wanted, nil
 	}
@@ -31,7 +31,7 @@ func best(wanted string, versions []string) (string, error) {
 		}
 	}
 	if found == nil {
-		return "", unlistedError{fmt.Errorf("wanted %s, found these versions: %s", describe(wanted), newest(versions))}
+		return "", unlistedError{fmt.Errorf("wanted %s, found these versions: %s", describe(wanted), describeNewest(versions))}
 	}
 	return found.Original(), nil
 }
@@ -43,11 +43,11 @@ func describe(wanted string) string {
 	return "version " + wanted
 }
 
-// mostListed is the number of versions that an error lists.
-const mostListed = 5
+// maxListedVersions is the number of versions that an error lists.
+const maxListedVersions = 5
 
-// newest formats the highest versions for an error.
-func newest(versions []string) string {
+// describeNewest formats the highest versions for an error.
+func describeNewest(versions []string) string {
 	var all []*semver.Version
 	for _, v := range versions {
 		if version, err := semver.NewVersion(v); err == nil {
@@ -59,11 +59,11 @@ func newest(versions []string) string {
 	}
 	slices.SortFunc(all, func(a, b *semver.Version) int { return b.Compare(a) })
 	var names []string
-	for _, v := range all[:min(len(all), mostListed)] {
+	for _, v := range all[:min(len(all), maxListedVersions)] {
 		names = append(names, v.Original())
 	}
 	text := strings.Join(names, ", ")
-	if len(all) > mostListed {
+	if len(all) > maxListedVersions {
 		text += " …"
 	}
 	return text

@@ -35,7 +35,7 @@ type web struct {
 	indexErr  error
 }
 
-func (f Fetcher) web(s Source, base *url.URL) (*web, error) {
+func (f Fetcher) newWeb(s Source, base *url.URL) (*web, error) {
 	o := f.options(s, base.Host)
 	transport, err := registry.NewTransport(o)
 	if err != nil {
@@ -57,15 +57,15 @@ func (f Fetcher) web(s Source, base *url.URL) (*web, error) {
 	return w, nil
 }
 
-func (w *web) kept(name string) string {
+func (w *web) cachePath(name string) string {
 	if w.dir == "" {
 		return ""
 	}
 	return filepath.Join(w.dir, name)
 }
 
-// keep writes a file of the cache atomically.
-func (w *web) keep(path string, data []byte) error {
+// writeCache writes a file of the cache atomically.
+func (w *web) writeCache(path string, data []byte) error {
 	if path == "" {
 		return nil
 	}
@@ -105,6 +105,6 @@ func (f Fetcher) openURL(s Source, address string) (*web, *url.URL, error) {
 	if f.Registry.Offline {
 		return nil, nil, errors.New("a URL can't be read with --offline")
 	}
-	w, err := f.web(s, u)
+	w, err := f.newWeb(s, u)
 	return w, u, err
 }

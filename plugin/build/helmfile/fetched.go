@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // fetchedValues returns the values that helmfile may have fetched from a secret store. helmfile
@@ -37,7 +37,7 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 		}
 	}
 	var secrets []string
-	keepsNoFiles := len(matching(p.valuesDir(), "*")) == 0
+	keepsNoFiles := len(matchPaths(p.valuesDir(), "*")) == 0
 	for _, s := range states {
 		var addresses []string
 		for _, one := range s.parts() {
@@ -57,7 +57,7 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 		}
 		secrets = append(secrets, resolved...)
 	}
-	return append(secrets, in.unwritten(passed)...), nil
+	return append(secrets, in.findFetchedValues(passed)...), nil
 }
 
 // hasValues reports whether helmfile must have generated a values file for a release.
@@ -69,7 +69,7 @@ func hasValues(in *inputs, s state, release part) bool {
 // generatedValues returns the values of the values files and patches that helmfile has generated.
 func (p Program) generatedValues() ([]scalar, error) {
 	var all []scalar
-	for _, path := range matching(p.valuesDir(), "*") {
+	for _, path := range matchPaths(p.valuesDir(), "*") {
 		data, err := readRegular(path)
 		if errors.Is(err, os.ErrInvalid) {
 			continue

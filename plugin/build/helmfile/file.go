@@ -9,8 +9,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Names lists the file names of a helmfile. If a directory has several, the first name

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // HintFile is the name of the file that describes the variables of a helmfile. It is in
@@ -185,7 +185,7 @@ func (r hintReader) root(n *yamlio.Node) {
 			})
 		}},
 	)
-	r.references(rules)
+	r.checkReferences(rules)
 }
 
 func (r hintReader) variable(name string, n *yamlio.Node, at string) HintVar {
@@ -194,7 +194,7 @@ func (r hintReader) variable(name string, n *yamlio.Node, at string) HintVar {
 	r.Mapping(n, at,
 		yamlio.Field{Key: "type", Read: func(n *yamlio.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") }},
 		yamlio.Field{Key: "required", Read: func(n *yamlio.Node, at string) { v.Required = r.Bool(n, at) }},
-		yamlio.Field{Key: "default", Read: func(n *yamlio.Node, at string) { v.Default = r.anything(n, at) }},
+		yamlio.Field{Key: "default", Read: func(n *yamlio.Node, at string) { v.Default = r.readAny(n, at) }},
 		yamlio.Field{Key: "description", Read: func(n *yamlio.Node, at string) { r.Text(n, at) }},
 		yamlio.Field{Key: "format", Read: func(n *yamlio.Node, at string) {
 			v.Format = r.OneOf(n, at, slices.Sorted(maps.Keys(formats()))...)
@@ -227,7 +227,7 @@ func (r hintReader) checkConsistency(n *yamlio.Node, at string, v HintVar) {
 	}
 }
 
-func (r hintReader) anything(n *yamlio.Node, at string) any {
+func (r hintReader) readAny(n *yamlio.Node, at string) any {
 	var value any
 	if err := n.Decode(&value); err != nil {
 		r.Found(n, at, "%v", err)
@@ -253,8 +253,8 @@ func (r hintReader) rule(n *yamlio.Node, at string) HintRule {
 	return rule
 }
 
-// references reports references to undeclared variables.
-func (r hintReader) references(rules []*yamlio.Node) {
+// checkReferences reports references to undeclared variables.
+func (r hintReader) checkReferences(rules []*yamlio.Node) {
 	declared := func(name string) bool {
 		return slices.ContainsFunc(r.hint.Vars, func(v HintVar) bool { return v.Name == name })
 	}

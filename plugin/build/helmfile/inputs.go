@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // addressMark begins an address that helmfile resolves with the library vals.
@@ -49,7 +49,7 @@ func newInputs(p Program) *inputs {
 	in.addPublic(string(vars))
 	in.addPublic(p.environment() + "\n" + p.Namespace)
 	in.addresses = in.addresses || address.MatchString(strings.Join(os.Environ(), "\n"))
-	for _, path := range append(matching(p.Path, "*.y*ml*"), p.Path) {
+	for _, path := range append(matchPaths(p.Path, "*.y*ml*"), p.Path) {
 		in.addHelmfile(path)
 	}
 	return in
@@ -82,7 +82,7 @@ func (in *inputs) addFile(path, dir string, public bool) {
 	// "helmfile build" only lists the bases of the last document.
 	for _, name := range fileName.FindAllString(address.ReplaceAllString(templateAction.ReplaceAllString(text, "*"), ""), -1) {
 		if strings.HasSuffix(name, ".gotmpl") || !strings.Contains(name, "*") {
-			for _, other := range append(matching(dir, name), matching(filepath.Dir(path), name)...) {
+			for _, other := range append(matchPaths(dir, name), matchPaths(filepath.Dir(path), name)...) {
 				in.addFile(other, dir, false)
 			}
 		}
@@ -91,10 +91,10 @@ func (in *inputs) addFile(path, dir string, public bool) {
 
 // addTemplate adds the files that a template in the directory own reads or includes.
 func (in *inputs) addTemplate(text, own, dir string, public bool) {
-	files := matching(own, "_*.tpl")
+	files := matchPaths(own, "_*.tpl")
 	for _, action := range templateAction.FindAllString(text, -1) {
 		for _, read := range fixedRead.FindAllStringSubmatch(action, -1) {
-			files = append(append(files, matching(own, read[1])...), matching(dir, read[1])...)
+			files = append(append(files, matchPaths(own, read[1])...), matchPaths(dir, read[1])...)
 		}
 		in.opaque = in.opaque || opaqueCall.MatchString(fixedRead.ReplaceAllString(action, ""))
 	}
@@ -114,16 +114,16 @@ func (in *inputs) scan(text string) {
 
 func (in *inputs) addPublic(text string) {
 	in.scan(text)
-	in.public.WriteString(searchable(text))
+	in.public.WriteString(toSearchText(text))
 }
 
 func (in *inputs) addBuilt(text string) {
 	in.scan(text)
-	in.built.WriteString(searchable(text))
+	in.built.WriteString(toSearchText(text))
 }
 
-// searchable returns a text without addresses, followed by its YAML values without quotes and escapes.
-func searchable(text string) string {
+// toSearchText returns a text without addresses, followed by its YAML values without quotes and escapes.
+func toSearchText(text string) string {
 	lines := []string{text}
 	values, _ := scalarsOf([]byte(text)) // a template often isn't YAML
 	for _, s := range values {
@@ -132,9 +132,9 @@ func searchable(text string) string {
 	return address.ReplaceAllString(strings.Join(lines, "\n"), addressMark) + "\n"
 }
 
-// unwritten returns the values that no input has. helmfile may have fetched each of them. If a value
+// findFetchedValues returns the values that no input has. helmfile may have fetched each of them. If a value
 // mixes written lines with other lines, only the other lines are returned.
-func (in *inputs) unwritten(values []scalar) []string {
+func (in *inputs) findFetchedValues(values []scalar) []string {
 	written := in.public.String()
 	if !in.opaque { // templates then can't put a secret into the output of "helmfile build"
 		written += in.built.String()
@@ -183,8 +183,8 @@ func hasWord(text, word string) bool {
 	return false
 }
 
-// matching returns the paths that match a pattern, which may be relative to dir.
-func matching(dir, pattern string) []string {
+// matchPaths returns the paths that match a pattern, which may be relative to dir.
+func matchPaths(dir, pattern string) []string {
 	if !filepath.IsAbs(pattern) {
 		escape := strings.NewReplacer("[", "[[]", "*", "[*]", "?", "[?]")
 		pattern = filepath.Join(escape.Replace(dir), pattern)

@@ -75,8 +75,8 @@ a: in-the-store
 		{"other", "a key\nof two lines\n"}:    {"a key\nof two lines\n"},
 		{"text", "first line\nsecond: fetch"}: {"second: fetch"},
 	} {
-		assert.Equal(t, want, in.unwritten([]scalar{value}), "%q", value)
+		assert.Equal(t, want, in.findFetchedValues([]scalar{value}), "%q", value)
 	}
 	in.opaque = true
-	assert.Equal(t, []string{"production"}, in.unwritten([]scalar{{"other", "production"}}), "a template may have fetched it")
+	assert.Equal(t, []string{"production"}, in.findFetchedValues([]scalar{{"other", "production"}}), "a template may have fetched it")
 }

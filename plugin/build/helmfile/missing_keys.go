@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // maxMissingKeys limits the warnings about missing keys in one file.
@@ -19,7 +19,7 @@ var missingKey = regexp.MustCompile(`^template: file:(\d+):\d+: executing ".*?" 
 // helmfile fails on such a key, but the original tazuna accepts it. A template stops at the first
 // one, so it runs again with that key added.
 func findMissingKeys(text []byte, path string, variables map[string]any) (warnings []yamlio.Finding) {
-	strict, err := base().New("file").Option("missingkey=error").Parse(string(yamlio.Text(text)))
+	strict, err := newTemplate().New("file").Option("missingkey=error").Parse(string(yamlio.Text(text)))
 	if err != nil {
 		return nil // Parse reports the error
 	}

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Options are the options of Parse.
@@ -26,8 +26,8 @@ type Options struct {
 	OnlyGotmpl bool
 }
 
-// harmless lists the keys that don't change the rendered objects.
-func harmless() []string {
+// harmlessKeys lists the keys that don't change the rendered objects.
+func harmlessKeys() []string {
 	return []string{
 		"helmBinary", "commonLabels", "lockFilePath", "labels", "wait", "waitForJobs",
 		"timeout", "atomic", "cleanupOnFail", "historyMax", "force", "recreatePods",
@@ -42,7 +42,7 @@ func Parse(text []byte, path string, o Options) (*File, error) {
 		text = bytes.ReplaceAll(yamlio.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
 	}
 	missing := findMissingKeys(text, path, variables(o))
-	warnings, err := config.ReadTemplate(text, path, "a helmfile with releases", o.Lenient, base(), variables(o),
+	warnings, err := config.ReadTemplate(text, path, "a helmfile with releases", o.Lenient, newTemplate(), variables(o),
 		func(r config.Reader, root *yamlio.Node) { parser{r, f}.root(root) })
 	if err != nil {
 		// A template can put any value into its own error message.
@@ -68,7 +68,7 @@ type parser struct {
 }
 
 func (p parser) root(n *yamlio.Node) {
-	p.known(n, "",
+	p.readKnownFields(n, "",
 		yamlio.Field{Key: "helmDefaults", Read: p.defaults},
 		yamlio.Field{Key: "repositories", Read: func(v *yamlio.Node, at string) {
 			p.List(v, at, func(v *yamlio.Node, at string) { p.repository(v, at) })
@@ -108,10 +108,10 @@ const unsupported = "the built-in engine doesn't support this field, which may c
 // withoutEffect is the warning about a harmless key.
 const withoutEffect = "has no effect here: it doesn't change the rendered objects"
 
-// known reads the given fields of a mapping. Other keys cause a warning if they are
+// readKnownFields reads the given fields of a mapping. Other keys cause a warning if they are
 // harmless, and otherwise an error.
-func (p parser) known(n *yamlio.Node, at string, fields ...yamlio.Field) {
-	for _, key := range harmless() {
+func (p parser) readKnownFields(n *yamlio.Node, at string, fields ...yamlio.Field) {
+	for _, key := range harmlessKeys() {
 		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yamlio.Node, at string) {
 			p.Warn(v, at, withoutEffect)
 		}})
@@ -153,7 +153,7 @@ func (p parser) repository(n *yamlio.Node, at string) {
 func (p parser) release(n *yamlio.Node, at string) {
 	r := Release{Line: p.Line(n)}
 	before := p.Findings()
-	p.known(n, at,
+	p.readKnownFields(n, at,
 		yamlio.Field{Key: "name", Read: func(v *yamlio.Node, at string) { r.Name = p.Text(v, at) }},
 		yamlio.Field{Key: "namespace", Read: func(v *yamlio.Node, at string) { r.Namespace = p.Namespace(v, at) }},
 		yamlio.Field{Key: "createNamespace", Read: func(v *yamlio.Node, at string) {

@@ -51,7 +51,7 @@ func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, 
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(p.dir)) }()
 	in := newInputs(p)
-	states, err := p.states(ctx, in)
+	states, err := p.buildStates(ctx, in)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // state is one helmfile as "helmfile build" prints it: templates are executed, and addresses of
@@ -81,8 +81,8 @@ func findContextFlag(args []scalar) (context string) {
 	return context
 }
 
-// states runs "helmfile build" for the helmfile and those that it includes. It adds their files to in.
-func (p Program) states(ctx context.Context, in *inputs) ([]state, error) {
+// buildStates runs "helmfile build" for the helmfile and those that it includes. It adds their files to in.
+func (p Program) buildStates(ctx context.Context, in *inputs) ([]state, error) {
 	out, err := p.runOnFile(ctx, in, "build")
 	if err != nil {
 		return nil, err
@@ -134,8 +134,8 @@ func (p Program) addFiles(in *inputs, s state) error {
 // objectTemplates returns the templates of a local directory that has plain objects and no chart.
 // helmfile executes them with its own functions.
 func objectTemplates(dir, chart string) []string {
-	roots := matching(dir, chart)
-	if chart == "" || len(roots) != 1 || len(matching(roots[0], "Chart.yaml")) > 0 {
+	roots := matchPaths(dir, chart)
+	if chart == "" || len(roots) != 1 || len(matchPaths(roots[0], "Chart.yaml")) > 0 {
 		return nil
 	}
 	var all []string
@@ -168,7 +168,7 @@ func filesOf(in *inputs, dir, prefix string, entries []any) (paths []string, has
 		case strings.Contains(pattern, "://"):
 			in.opaque = true
 		default:
-			paths = append(paths, matching(dir, prefix+pattern)...)
+			paths = append(paths, matchPaths(dir, prefix+pattern)...)
 		}
 	}
 	return paths, hasInline

@@ -7,7 +7,7 @@ import (
 	"github.com/Masterminds/sprig/v3"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // variables returns the top-level names for the template of a helmfile.
@@ -26,10 +26,10 @@ func variables(o Options) map[string]any {
 	}
 }
 
-// base returns a template with the functions of a helmfile: the functions of sprig,
+// newTemplate returns a template with the functions of a helmfile: the functions of sprig,
 // except those that read from the machine, and functions for YAML and JSON. A missing
 // key has the zero value.
-func base() *template.Template {
+func newTemplate() *template.Template {
 	functions := sprig.TxtFuncMap()
 	for _, outside := range []string{"env", "expandenv", "getHostByName"} {
 		delete(functions, outside)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Var describes the source of a variable's value. Exactly one source is set.
@@ -128,15 +128,15 @@ func (r varReader) read() Var {
 		r.Missing(r.node, r.at, "from")
 		return r.of
 	}
-	r.only(from, given)
+	r.checkSingleSource(from, given)
 	if len(statics) == 1 {
 		r.of.Static = statics[0]
 	}
 	return r.of
 }
 
-// only reports values for other sources than from, and a missing value for from.
-func (r varReader) only(from string, given map[string]int) {
+// checkSingleSource reports values for other sources than from, and a missing value for from.
+func (r varReader) checkSingleSource(from string, given map[string]int) {
 	for _, source := range []string{"env", "op", "static", "tfstate"} {
 		switch {
 		case source == from && given[source] == 1:

@@ -90,7 +90,7 @@ type Layer struct {
 // file.
 func (l Layer) Title() string { return l.Annotations[ocispec.AnnotationTitle] }
 
-func (l Layer) oci() ocispec.Descriptor {
+func (l Layer) toDescriptor() ocispec.Descriptor {
 	return ocispec.Descriptor{MediaType: l.MediaType, Digest: digest.Digest(l.Digest), Size: l.Size}
 }
 
@@ -98,11 +98,11 @@ func (l Layer) oci() ocispec.Descriptor {
 // wrong, the last Read returns ErrCorrupt instead of io.EOF. Callers must not trust the
 // content before the end.
 func (l Layer) Open(ctx context.Context) (io.ReadCloser, error) {
-	in, err := l.from.Fetch(ctx, l.oci())
+	in, err := l.from.Fetch(ctx, l.toDescriptor())
 	if err != nil {
 		return nil, fmt.Errorf("open layer %s: %w", l.Digest, err)
 	}
-	return newVerified(in, l.oci()), nil
+	return newVerified(in, l.toDescriptor()), nil
 }
 
 // ReadAll returns the whole content, verified. The content is held in memory, so
@@ -139,11 +139,11 @@ func (v *verified) Read(p []byte) (int, error) {
 		return n, nil
 	case errors.Is(err, io.EOF):
 		if bad := v.reader.Verify(); bad != nil {
-			return n, corrupt(v.want, bad)
+			return n, corruptError(v.want, bad)
 		}
 		return n, io.EOF
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, corrupt(v.want, err)
+		return n, corruptError(v.want, err)
 	}
 	return n, err
 }
@@ -151,8 +151,8 @@ func (v *verified) Read(p []byte) (int, error) {
 // Close implements io.Closer.
 func (v *verified) Close() error { return v.in.Close() }
 
-// corrupt returns the error for content that doesn't match its descriptor.
-func corrupt(want ocispec.Descriptor, err error) error {
+// corruptError returns the error for content that doesn't match its descriptor.
+func corruptError(want ocispec.Descriptor, err error) error {
 	return fmt.Errorf("%w: wanted %d bytes with digest %s: %w", ErrCorrupt, want.Size, want.Digest, err)
 }
 

@@ -106,8 +106,8 @@ func (c *cache) refPath(ref Reference) string {
 	return filepath.Join(c.dir, "refs", hex.EncodeToString(sum[:]))
 }
 
-// note records the manifest of a reference.
-func (c *cache) note(ref Reference, manifest ocispec.Descriptor, now time.Time) error {
+// storeManifest records the manifest of a reference.
+func (c *cache) storeManifest(ref Reference, manifest ocispec.Descriptor, now time.Time) error {
 	path := c.refPath(ref)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("registry cache: %w", err)
@@ -124,8 +124,8 @@ func (c *cache) note(ref Reference, manifest ocispec.Descriptor, now time.Time) 
 	return nil
 }
 
-// recall returns the manifest that was recorded for a reference.
-func (c *cache) recall(ref Reference, now time.Time) (ocispec.Descriptor, error) {
+// findManifest returns the manifest that was recorded for a reference.
+func (c *cache) findManifest(ref Reference, now time.Time) (ocispec.Descriptor, error) {
 	path := c.refPath(ref)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

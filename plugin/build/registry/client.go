@@ -41,7 +41,7 @@ func New(o Options) (*Client, error) {
 	c.stores = sync.OnceValues(func() ([]credentialStore, error) { return openStores(o.DockerConfig, o.CredentialFiles) })
 	c.cache = sync.OnceValue(c.openCache)
 	c.masker = mask.Default()
-	c.remember(o.Credentials.Password, o.Credentials.Token)
+	c.addSecrets(o.Credentials.Password, o.Credentials.Token)
 	c.logins = &logins{
 		client: &http.Client{Transport: transport}, userAgent: o.UserAgent, find: c.credential,
 		clients: map[int]*auth.Client{}, accepted: map[string]int{},
@@ -56,7 +56,7 @@ func (c *Client) repository(ref Reference) (*remote.Repository, error) {
 	}
 	return &remote.Repository{
 		Client:           c.logins,
-		Reference:        ref.WithTag("").oras(),
+		Reference:        ref.WithTag("").toORAS(),
 		PlainHTTP:        c.options.PlainHTTP,
 		TagListMaxPages:  c.options.Limits.Tags/100 + 1,
 		MaxMetadataBytes: c.options.Limits.Manifest,

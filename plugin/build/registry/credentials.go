@@ -51,7 +51,7 @@ func (c *Client) credential(ctx context.Context, host string, position int) (aut
 		return auth.EmptyCredential, err
 	}
 	if found != auth.EmptyCredential {
-		c.remember(found.Username+":"+found.Password, found.Password, found.RefreshToken, found.AccessToken)
+		c.addSecrets(found.Username+":"+found.Password, found.Password, found.RefreshToken, found.AccessToken)
 		c.mu.Lock()
 		c.authenticated = true
 		c.mu.Unlock()
@@ -63,7 +63,7 @@ func (c *Client) credential(ctx context.Context, host string, position int) (aut
 func (c *Client) findCredential(ctx context.Context, host string, position int) (auth.Credential, error) {
 	var all []auth.Credential
 	given := c.options.Credentials
-	if !given.empty() && (given.Host == "" || serverAddress(given.Host) == serverAddress(host)) {
+	if !given.isEmpty() && (given.Host == "" || serverAddress(given.Host) == serverAddress(host)) {
 		all = append(all, auth.Credential{Username: given.Username, Password: given.Password, RefreshToken: given.Token})
 	}
 	if position < len(all) {

@@ -80,7 +80,7 @@ func TestRetriesEndWithTheirContext(t *testing.T) {
 	c := newClient(t, Options{Retry: Retry{Attempts: 5, MinWait: time.Hour, MaxWait: time.Hour}})
 	ctx, cancel := context.WithCancel(t.Context())
 	tries := 0
-	err := c.repeat(ctx, func(context.Context) error {
+	err := c.retryTransfer(ctx, func(context.Context) error {
 		tries++
 		time.AfterFunc(time.Millisecond, cancel)
 		return errStalled
@@ -90,7 +90,7 @@ func TestRetriesEndWithTheirContext(t *testing.T) {
 	assert.Equal(t, 1, tries)
 	disk := &os.PathError{Op: "write", Path: "x", Err: os.ErrPermission}
 	tries = 0
-	err = c.repeat(t.Context(), func(context.Context) error { tries++; return disk })
+	err = c.retryTransfer(t.Context(), func(context.Context) error { tries++; return disk })
 	require.ErrorIs(t, err, os.ErrPermission)
 	assert.Equal(t, 1, tries, "a full disk isn't retried")
 }

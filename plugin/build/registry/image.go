@@ -67,7 +67,7 @@ func (i Image) pack() (packed, error) {
 	p := packed{blobs: []piece{{describe(config), config.Data}}}
 	for _, l := range i.Layers {
 		manifest.Layers = append(manifest.Layers, describe(l))
-		p.blobs = append(p.blobs, piece{plain(describe(l)), l.Data})
+		p.blobs = append(p.blobs, piece{bareDescriptor(describe(l)), l.Data})
 	}
 	data, err := json.Marshal(manifest)
 	if err != nil {

@@ -121,8 +121,8 @@ func matches(m ocispec.Descriptor, ref Reference) bool {
 	return true
 }
 
-// plain reduces a descriptor to the fields that identify content.
-func plain(d ocispec.Descriptor) ocispec.Descriptor {
+// bareDescriptor reduces a descriptor to the fields that identify content.
+func bareDescriptor(d ocispec.Descriptor) ocispec.Descriptor {
 	return ocispec.Descriptor{MediaType: d.MediaType, Digest: d.Digest, Size: d.Size}
 }
 

@@ -81,7 +81,7 @@ type Credentials struct {
 	Username, Password, Token string
 }
 
-func (c Credentials) empty() bool { return c.Username == "" && c.Password == "" && c.Token == "" }
+func (c Credentials) isEmpty() bool { return c.Username == "" && c.Password == "" && c.Token == "" }
 
 // Limits are the limits for one artifact. They are checked against the manifest before
 // its content is fetched. The fetched content must match the manifest.
@@ -185,7 +185,7 @@ func FromEnvironment(getenv func(string) string, home, cache string) (Options, e
 		CredentialFiles:  credentialFiles(getenv, home),
 		HelmRepositories: cmp.Or(getenv("HELM_REPOSITORY_CONFIG"), helmFile(getenv, home, runtime.GOOS, "repositories.yaml")),
 	}
-	if !o.Credentials.empty() && o.Credentials.Host == "" {
+	if !o.Credentials.isEmpty() && o.Credentials.Host == "" {
 		return Options{}, errors.New("the environment has registry credentials, but no host for them: set " + HostVariable)
 	}
 	if cache != "" {

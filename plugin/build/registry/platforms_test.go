@@ -17,7 +17,7 @@ func TestHelmFilesOfEachSystem(t *testing.T) {
 }
 
 func TestDefaultVariantMatchesItsArchitecture(t *testing.T) {
-	got, err := choose(ocispec.Index{Manifests: []ocispec.Descriptor{
+	got, err := choosePlatform(ocispec.Index{Manifests: []ocispec.Descriptor{
 		{Platform: &ocispec.Platform{OS: "linux", Architecture: "amd64"}},
 		{Platform: &ocispec.Platform{OS: "linux", Architecture: "arm64", Variant: "v8"}},
 	}}, "linux/arm64")

@@ -148,7 +148,7 @@ func labels(ctx context.Context, config Layer) (map[string]string, error) {
 // manifest reads the manifest. If d describes an index, it selects the manifest for the
 // platform.
 func (p *puller) manifest(ctx context.Context, d ocispec.Descriptor) (ocispec.Descriptor, []byte, error) {
-	data, err := p.small(ctx, d)
+	data, err := p.fetchDocument(ctx, d)
 	if err != nil {
 		return d, nil, err
 	}
@@ -163,25 +163,25 @@ func (p *puller) manifest(ctx context.Context, d ocispec.Descriptor) (ocispec.De
 	if err := json.Unmarshal(data, &index); err != nil {
 		return d, nil, fmt.Errorf("index %s: %w", d.Digest, err)
 	}
-	chosen, err := choose(index, p.client.options.Platform)
+	chosen, err := choosePlatform(index, p.client.options.Platform)
 	if err != nil {
 		return d, nil, err
 	}
-	if data, err = p.small(ctx, chosen); err != nil {
+	if data, err = p.fetchDocument(ctx, chosen); err != nil {
 		return d, nil, err
 	}
 	return chosen, data, nil
 }
 
-// small fetches a manifest or an index and returns its content.
-func (p *puller) small(ctx context.Context, d ocispec.Descriptor) ([]byte, error) {
+// fetchDocument fetches a manifest or an index and returns its content.
+func (p *puller) fetchDocument(ctx context.Context, d ocispec.Descriptor) ([]byte, error) {
 	if limit := p.client.options.Limits.Manifest; d.Size < 0 || d.Size > limit {
 		return nil, fmt.Errorf("%w: a manifest of %d bytes, the limit is %d", ErrTooLarge, d.Size, limit)
 	}
 	if err := p.fetch(ctx, d); err != nil {
 		return nil, err
 	}
-	data, err := content.FetchAll(ctx, p.store, plain(d))
+	data, err := content.FetchAll(ctx, p.store, bareDescriptor(d))
 	if err != nil {
 		return nil, fmt.Errorf("manifest %s: %w", d.Digest, err)
 	}
@@ -205,29 +205,29 @@ func (p *puller) fetchAll(ctx context.Context, blobs []ocispec.Descriptor) error
 // fetch writes one blob to the store, unless the store already has it. A damaged blob
 // in the cache is fetched again.
 func (p *puller) fetch(ctx context.Context, d ocispec.Descriptor) error {
-	d = plain(d)
+	d = bareDescriptor(d)
 	if err := d.Digest.Validate(); err != nil {
 		return fmt.Errorf("%w: digest %q: %w", ErrCorrupt, d.Digest, err)
 	}
 	if p.into == nil {
-		return p.present(ctx, d)
+		return p.checkExists(ctx, d)
 	}
 	if p.cache != nil && p.cache.has(ctx, d, p.client.options.Now()) {
 		return nil
 	}
-	return p.client.repeat(ctx, func(ctx context.Context) error {
+	return p.client.retryTransfer(ctx, func(ctx context.Context) error {
 		in, err := p.from.Fetch(ctx, d)
 		if err != nil {
 			return err
 		}
 		defer in.Close()
-		return stored(p.into.Push(ctx, d, newVerified(in, d)))
+		return ignoreExists(p.into.Push(ctx, d, newVerified(in, d)))
 	})
 }
 
-// present checks that the source has the content. It is used for a layout and for
+// checkExists checks that the source has the content. It is used for a layout and for
 // offline pulls.
-func (p *puller) present(ctx context.Context, d ocispec.Descriptor) error {
+func (p *puller) checkExists(ctx context.Context, d ocispec.Descriptor) error {
 	in, err := p.from.Fetch(ctx, d)
 	if err != nil {
 		return fmt.Errorf("%s: %w", d.Digest, err)
@@ -235,15 +235,15 @@ func (p *puller) present(ctx context.Context, d ocispec.Descriptor) error {
 	return in.Close()
 }
 
-// choose selects the manifest for a platform from an index. If the index has only one
+// choosePlatform selects the manifest for a platform from an index. If the index has only one
 // manifest, choose returns it for every platform, because artifacts without programs
 // are often built for one platform only.
-func choose(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
+func choosePlatform(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
 	var all []ocispec.Descriptor
 	var names []string
 	for _, m := range index.Manifests {
 		name := platformName(m.Platform)
-		if baseline(name) == baseline(platform) {
+		if withoutDefaultVariant(name) == withoutDefaultVariant(platform) {
 			return m, nil
 		}
 		if name == "unknown/unknown" { // attestations
@@ -257,8 +257,8 @@ func choose(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
 	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has no entry for %s; it has %s", ErrNotFound, platform, listOrNothing(names))
 }
 
-// baseline removes the variant that an architecture has by default.
-func baseline(platform string) string {
+// withoutDefaultVariant removes the variant that an architecture has by default.
+func withoutDefaultVariant(platform string) string {
 	return strings.NewReplacer("/arm64/v8", "/arm64", "/amd64/v1", "/amd64").Replace(platform)
 }
 

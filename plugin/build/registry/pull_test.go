@@ -160,7 +160,7 @@ func TestChoose(t *testing.T) {
 		"attestation is requested": {"unknown/unknown", []ocispec.Descriptor{amd, proof}, proof, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := choose(ocispec.Index{Manifests: tt.manifests}, tt.platform)
+			got, err := choosePlatform(ocispec.Index{Manifests: tt.manifests}, tt.platform)
 			if tt.err != "" {
 				require.ErrorContains(t, err, tt.err)
 				return

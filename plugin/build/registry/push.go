@@ -41,7 +41,7 @@ func (c *Client) push(ctx context.Context, ref Reference, image Image, o PushOpt
 		return Pushed{}, err
 	}
 	pushed := Pushed{Descriptor: fromOCI(p.manifest.descriptor)}
-	there, err := c.at(ctx, ref)
+	there, err := c.resolveTag(ctx, ref)
 	switch {
 	case err != nil:
 		return Pushed{}, err
@@ -61,8 +61,8 @@ func (c *Client) push(ctx context.Context, ref Reference, image Image, o PushOpt
 	return pushed, c.upload(ctx, repository, p, ref.Tag)
 }
 
-// at returns the current digest of a tag, or "" if the tag doesn't exist.
-func (c *Client) at(ctx context.Context, ref Reference) (string, error) {
+// resolveTag returns the current digest of a tag, or "" if the tag doesn't exist.
+func (c *Client) resolveTag(ctx context.Context, ref Reference) (string, error) {
 	if ref.IsLayout() && !IsLayout(ref.Layout) {
 		return "", nil
 	}
@@ -78,18 +78,18 @@ func (c *Client) at(ctx context.Context, ref Reference) (string, error) {
 
 func (c *Client) upload(ctx context.Context, to *remote.Repository, p packed, tag string) error {
 	for _, b := range p.blobs {
-		err := c.repeat(ctx, func(ctx context.Context) error {
+		err := c.retryTransfer(ctx, func(ctx context.Context) error {
 			there, err := to.Exists(ctx, b.descriptor)
 			if err != nil || there {
 				return err
 			}
-			return stored(to.Push(ctx, b.descriptor, b.reader()))
+			return ignoreExists(to.Push(ctx, b.descriptor, b.reader()))
 		})
 		if err != nil {
 			return fmt.Errorf("upload %s: %w", b.descriptor.Digest, err)
 		}
 	}
-	return c.repeat(ctx, func(ctx context.Context) error {
+	return c.retryTransfer(ctx, func(ctx context.Context) error {
 		return to.PushReference(ctx, p.manifest.descriptor, p.manifest.reader(), tag)
 	})
 }

@@ -82,7 +82,7 @@ func parseRemote(text string) (Reference, error) {
 			return Reference{}, fmt.Errorf("reference %q: the tag after the colon is empty", text)
 		}
 	}
-	if err := r.oras().Validate(); err != nil {
+	if err := r.toORAS().Validate(); err != nil {
 		return Reference{}, fmt.Errorf("reference %q: %w", text, err)
 	}
 	return r, nil
@@ -108,8 +108,8 @@ func looksLikeHost(s string) bool {
 	return strings.ContainsAny(s, ".:") && s != "." && s != ".." || s == "localhost"
 }
 
-// oras converts the reference to the library's type, without the digest.
-func (r Reference) oras() orasregistry.Reference {
+// toORAS converts the reference to the library's type, without the digest.
+func (r Reference) toORAS() orasregistry.Reference {
 	return orasregistry.Reference{Registry: r.Host, Repository: r.Repository, Reference: r.Tag}
 }
 

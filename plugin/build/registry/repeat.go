@@ -11,10 +11,10 @@ import (
 	"oras.land/oras-go/v2/errdef"
 )
 
-// repeat repeats a transfer until it succeeds, fails permanently or reaches the maximum
+// retryTransfer repeats a transfer until it succeeds, fails permanently or reaches the maximum
 // number of attempts. The transport already repeats single requests. repeat handles
 // connections that break during a response.
-func (c *Client) repeat(ctx context.Context, try func(ctx context.Context) error) error {
+func (c *Client) retryTransfer(ctx context.Context, try func(ctx context.Context) error) error {
 	wait := c.options.Retry.MinWait
 	for attempt := 1; ; attempt++ {
 		err := try(ctx)
@@ -43,9 +43,9 @@ func isTransient(err error) bool {
 	return errors.As(err, &network)
 }
 
-// stored ignores the error that content already exists, because another process may
+// ignoreExists ignores the error that content already exists, because another process may
 // have stored it first.
-func stored(err error) error {
+func ignoreExists(err error) error {
 	if errors.Is(err, errdef.ErrAlreadyExists) {
 		return nil
 	}

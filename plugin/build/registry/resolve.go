@@ -96,7 +96,7 @@ func (c *Client) fromCache(ref Reference) (*source, error) {
 	if ref.Digest != "" {
 		ref.Tag = ""
 	}
-	manifest, err := cache.recall(ref, c.options.Now())
+	manifest, err := cache.findManifest(ref, c.options.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -111,9 +111,9 @@ func (c *Client) noteSeen(ref Reference, manifest ocispec.Descriptor) error {
 	}
 	now := c.options.Now()
 	c.pruneOnce()
-	byDigest := cache.note(ref.WithDigest(manifest.Digest.String()), manifest, now)
+	byDigest := cache.storeManifest(ref.WithDigest(manifest.Digest.String()), manifest, now)
 	if ref.Digest != "" {
 		return byDigest
 	}
-	return errors.Join(byDigest, cache.note(ref.WithTag(ref.selector()), manifest, now))
+	return errors.Join(byDigest, cache.storeManifest(ref.WithTag(ref.selector()), manifest, now))
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
-// remember records secrets that error texts must not contain.
-func (c *Client) remember(secrets ...string) {
+// addSecrets records secrets that error texts must not contain.
+func (c *Client) addSecrets(secrets ...string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.masker = c.masker.With(mask.AsSecret(secrets))

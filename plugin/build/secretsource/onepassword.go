@@ -140,12 +140,12 @@ func (o *onePassword) item(ctx context.Context, of vaultItem) ([]opField, error)
 	// recall is inside of the call, so that a call that starts just after another one
 	// has ended finds its result.
 	answer, err, _ := o.calls.Do(of.vault+"/"+of.item, func() (any, error) {
-		if fields, known := o.recall(of); known {
+		if fields, known := o.findCached(of); known {
 			return fields, nil
 		}
-		fields, err := o.ask(ctx, of)
+		fields, err := o.fetchItem(ctx, of)
 		if err == nil {
-			o.keep(of, fields)
+			o.cacheItem(of, fields)
 		}
 		return fields, err
 	})
@@ -156,14 +156,14 @@ func (o *onePassword) item(ctx context.Context, of vaultItem) ([]opField, error)
 	return fields, nil
 }
 
-func (o *onePassword) recall(of vaultItem) ([]opField, bool) {
+func (o *onePassword) findCached(of vaultItem) ([]opField, bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	fields, known := o.known[of]
 	return fields, known
 }
 
-func (o *onePassword) keep(of vaultItem, fields []opField) {
+func (o *onePassword) cacheItem(of vaultItem, fields []opField) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.known == nil {
@@ -172,7 +172,7 @@ func (o *onePassword) keep(of vaultItem, fields []opField) {
 	o.known[of] = fields
 }
 
-func (o *onePassword) ask(ctx context.Context, of vaultItem) ([]opField, error) {
+func (o *onePassword) fetchItem(ctx context.Context, of vaultItem) ([]opField, error) {
 	out, err := o.run(ctx, "op", "--format", "json", "item", "get", "--vault", of.vault, of.item)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -26,6 +25,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // timeoutVariable is the environment variable that limits the duration of an apply in

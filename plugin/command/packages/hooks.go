@@ -13,7 +13,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/trial"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -23,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install/module"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 func newModule(env *cli.Env) *cobra.Command {

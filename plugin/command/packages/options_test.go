@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // testEnv returns an environment with the given standard input and namespace.

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // inputOptions configure the settings and values of a package.

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 

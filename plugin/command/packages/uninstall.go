@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Remover deletes the objects of a record and then the record, as "destroy" does.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Paths in a bundle.
@@ -63,7 +63,7 @@ type Changelog struct {
 // to an error.
 func Read(fsys fs.FS) (*Bundle, []yamlio.Finding, error) {
 	r := &bundleReader{fsys: fsys, bundle: &Bundle{FS: fsys}}
-	for _, step := range []func() error{r.definition, r.digests, r.schemas, r.conversions, r.chart, r.changelog, r.names} {
+	for _, step := range []func() error{r.definition, r.digests, r.schemas, r.conversions, r.checkChart, r.changelog, r.checkFileNames} {
 		if err := step(); err != nil {
 			return nil, nil, fmt.Errorf("read package: %w", err)
 		}
@@ -164,8 +164,8 @@ func (r *bundleReader) schemas() error {
 	return err
 }
 
-// chart checks whether the package can be rendered, and warns about crds/, which is ignored.
-func (r *bundleReader) chart() error {
+// checkChart checks whether the package can be rendered, and warns about crds/, which is ignored.
+func (r *bundleReader) checkChart() error {
 	templates, err := r.entries(TemplatesDir)
 	if err != nil {
 		return err

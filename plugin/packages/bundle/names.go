@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // topNames returns the known files and directories at the top of a package.
@@ -21,22 +21,22 @@ func schemaNames() []string {
 	return []string{"settings.yaml", "values.yaml", "config-values.yaml", "conversions"}
 }
 
-// names warns about files whose names look like misspelt known names.
-func (r *bundleReader) names() error {
+// checkFileNames warns about files whose names look like misspelt known names.
+func (r *bundleReader) checkFileNames() error {
 	top, err := r.entries(".")
 	if err != nil {
 		return err
 	}
-	r.almost("", top, topNames())
+	r.warnAboutTypos("", top, topNames())
 	schemas, err := r.entries("openapi")
 	if err != nil {
 		return err
 	}
-	r.almost("openapi/", schemas, schemaNames())
+	r.warnAboutTypos("openapi/", schemas, schemaNames())
 	return nil
 }
 
-func (r *bundleReader) almost(dir string, entries []fs.DirEntry, known []string) {
+func (r *bundleReader) warnAboutTypos(dir string, entries []fs.DirEntry, known []string) {
 	for _, e := range entries {
 		name := e.Name()
 		if slices.Contains(known, name) || strings.HasPrefix(name, ".") {

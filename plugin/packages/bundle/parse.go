@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // DefinitionFile is the file that makes a directory a package.
@@ -56,12 +56,12 @@ func (p *parser) read(value *yamlio.Node) {
 		{Key: "subsystems", Read: p.moduleOnly},
 	})
 	if ok {
-		p.complete(value)
+		p.checkRequiredKeys(value)
 	}
 }
 
-// complete reports missing keys, and packages of type Module.
-func (p *parser) complete(value *yamlio.Node) {
+// checkRequiredKeys reports missing keys, and packages of type Module.
+func (p *parser) checkRequiredKeys(value *yamlio.Node) {
 	for _, key := range []string{"type", "name"} {
 		if yamlio.IsNull(p.Lookup(value, key)) {
 			p.Found(value, "", "%s is missing", key)

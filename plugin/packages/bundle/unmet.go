@@ -41,10 +41,10 @@ func (r Requirements) Unmet(f Facts) []Unmet {
 	add(versionUnmet("kubernetes", r.Kubernetes, f.Kubernetes))
 	add(versionUnmet("deckhouse", r.Deckhouse, f.Deckhouse))
 	for _, m := range r.Mandatory {
-		add(f.missing(m, true))
+		add(f.findUnmet(m, true))
 	}
 	for _, m := range r.Conditional {
-		add(f.missing(m, false))
+		add(f.findUnmet(m, false))
 	}
 	for _, g := range r.AnyOf {
 		add(f.noneFits(g))
@@ -70,8 +70,8 @@ func orUnknown(version string) string {
 	return version
 }
 
-// fits reports whether a module is enabled and its version satisfies the constraint.
-func (f Facts) fits(m ModuleRequirement) bool {
+// isSatisfied reports whether a module is enabled and its version satisfies the constraint.
+func (f Facts) isSatisfied(m ModuleRequirement) bool {
 	version, enabled := f.Modules[m.Name]
 	if !enabled {
 		return false
@@ -80,10 +80,10 @@ func (f Facts) fits(m ModuleRequirement) bool {
 	return err == nil && ok
 }
 
-func (f Facts) missing(m ModuleRequirement, mandatory bool) *Unmet {
+func (f Facts) findUnmet(m ModuleRequirement, mandatory bool) *Unmet {
 	version, enabled := f.Modules[m.Name]
 	switch {
-	case f.fits(m) || (!enabled && !mandatory):
+	case f.isSatisfied(m) || (!enabled && !mandatory):
 		return nil
 	case !enabled:
 		return &Unmet{Requirement: "module " + m.Name, Wanted: wantedOf(m), Found: "no enabled module"}
@@ -102,7 +102,7 @@ func (f Facts) noneFits(g ModuleGroup) *Unmet {
 	var found []string
 	unchecked := false
 	for _, m := range g.Modules {
-		u := f.missing(m, true)
+		u := f.findUnmet(m, true)
 		if u == nil {
 			return nil
 		}
@@ -119,7 +119,7 @@ func (f Facts) noneFits(g ModuleGroup) *Unmet {
 func (f Facts) someFits(g ModuleGroup) *Unmet {
 	var found []string
 	for _, m := range g.Modules {
-		if f.fits(m) {
+		if f.isSatisfied(m) {
 			found = append(found, strings.TrimSpace(m.Name+" "+f.Modules[m.Name]))
 		}
 	}

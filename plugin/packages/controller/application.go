@@ -41,7 +41,7 @@ func (r *applications) Reconcile(ctx context.Context, request reconcile.Request)
 	app := &api.Application{}
 	err := r.client.Get(ctx, request.NamespacedName, app)
 	if apierrors.IsNotFound(err) {
-		return reconcile.Result{}, r.forget(request.NamespacedName)
+		return reconcile.Result{}, r.handleMissing(request.NamespacedName)
 	}
 	if err != nil {
 		return reconcile.Result{}, fmt.Errorf("get Application %s: %w", request, err)
@@ -50,14 +50,14 @@ func (r *applications) Reconcile(ctx context.Context, request reconcile.Request)
 		return reconcile.Result{}, r.remove(ctx, app)
 	}
 	if controllerutil.ContainsFinalizer(app, api.FinalizerApplication) {
-		return r.submit(ctx, app)
+		return r.submitDesired(ctx, app)
 	}
 	base := app.DeepCopy()
 	controllerutil.AddFinalizer(app, api.FinalizerApplication)
 	if err := r.client.Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
 		return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to Application %s: %w", request, err))
 	}
-	return r.submit(ctx, app)
+	return r.submitDesired(ctx, app)
 }
 
 // ignoreStale drops the error of a patch if the object was changed or deleted since it was
@@ -69,8 +69,8 @@ func ignoreStale(err error) error {
 	return err
 }
 
-// submit passes the desired state to the Runtime and writes the status.
-func (r *applications) submit(ctx context.Context, app *api.Application) (reconcile.Result, error) {
+// submitDesired passes the desired state to the Runtime and writes the status.
+func (r *applications) submitDesired(ctx context.Context, app *api.Application) (reconcile.Result, error) {
 	name := api.InstanceName(app.Namespace, app.Name)
 	r.gauge.set(app)
 	if err := r.planUpdate(ctx, app); err != nil {
@@ -92,7 +92,7 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 	}
 	var full *QuotaError
 	if err := r.takeSettings(ctx, app, desired); errors.As(err, &full) {
-		return reconcile.Result{RequeueAfter: quotaPause}, r.refuse(ctx, app, desired, full)
+		return reconcile.Result{RequeueAfter: quotaPause}, r.refuseSettings(ctx, app, desired, full)
 	} else if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -260,9 +260,9 @@ func (r *applications) remove(ctx context.Context, app *api.Application) error {
 	return nil
 }
 
-// forget handles an Application that no longer exists. If another user removed its
+// handleMissing handles an Application that no longer exists. If another user removed its
 // finalizer, its remaining objects are deleted here.
-func (r *applications) forget(of types.NamespacedName) error {
+func (r *applications) handleMissing(of types.NamespacedName) error {
 	r.gauge.forget(of.Namespace, of.Name)
 	name := api.InstanceName(of.Namespace, of.Name)
 	if _, known := r.store.Get(name); !known {

@@ -33,9 +33,9 @@ func (r *applications) takeSettings(ctx context.Context, app *api.Application, d
 	return nil
 }
 
-// refuse reports why the settings are refused. A running application keeps its current
+// refuseSettings reports why the settings are refused. A running application keeps its current
 // settings. After a restart of the controller, these are the settings of the last apply.
-func (r *applications) refuse(ctx context.Context, app *api.Application, d Desired, why *QuotaError) error {
+func (r *applications) refuseSettings(ctx context.Context, app *api.Application, d Desired, why *QuotaError) error {
 	name := d.InstanceName()
 	if known, _ := r.store.Get(name); known.Version == "" && d.AppliedVersion != "" {
 		d.Settings, d.Version, d.Format = d.Applied, d.AppliedVersion, d.AppliedFormat

@@ -62,7 +62,7 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 		}
 	}
 	name := api.InstanceName(app.Namespace, app.Name)
-	reason, message := r.obstacle(app, published[app.InstalledVersion()], published[app.TargetVersion()])
+	reason, message := r.findUpdateObstacle(app, published[app.InstalledVersion()], published[app.TargetVersion()])
 	if refusal != "" && app.TargetVersion() == app.InstalledVersion() {
 		reason, message = status.ReasonIncompatibleSettings, refusal
 	}
@@ -112,8 +112,8 @@ func isSettled(app *api.Application) bool {
 	return meta.IsStatusConditionTrue(app.Status.Conditions, status.ExternalReady) && !isUpdating && app.Spec.Maintenance == ""
 }
 
-// obstacle returns why an update must not start. An update that has started continues.
-func (r *applications) obstacle(app *api.Application, from, to *api.ApplicationPackageVersion) (reason, message string) {
+// findUpdateObstacle returns why an update must not start. An update that has started continues.
+func (r *applications) findUpdateObstacle(app *api.Application, from, to *api.ApplicationPackageVersion) (reason, message string) {
 	name := api.InstanceName(app.Namespace, app.Name)
 	known, _ := r.store.Get(name)
 	if from == nil || to == nil || from == to || known.Version == to.Spec.PackageVersion {

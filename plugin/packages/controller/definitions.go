@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -28,8 +28,8 @@ const FieldManager = "tazuna-packages"
 var ErrDeckhouse = errors.New("this cluster runs Deckhouse, which already manages application packages. " +
 	"Two controllers would overwrite each other's changes")
 
-// refuse returns ErrDeckhouse if the cluster runs Deckhouse.
-func refuse(ctx context.Context, c client.Client) error {
+// refuseDeckhouse returns ErrDeckhouse if the cluster runs Deckhouse.
+func refuseDeckhouse(ctx context.Context, c client.Client) error {
 	deployment := &unstructured.Unstructured{}
 	deployment.SetAPIVersion("apps/v1")
 	deployment.SetKind("Deployment")
@@ -40,9 +40,9 @@ func refuse(ctx context.Context, c client.Client) error {
 // CustomResourceDefinitions.
 const establishTimeout = time.Minute
 
-// establish waits until the server serves the CustomResourceDefinitions. If write is set,
+// waitForDefinitions waits until the server serves the CustomResourceDefinitions. If write is set,
 // it applies them first.
-func establish(ctx context.Context, c client.Client, write bool) error {
+func waitForDefinitions(ctx context.Context, c client.Client, write bool) error {
 	crds, err := api.CRDs()
 	if err != nil {
 		return err

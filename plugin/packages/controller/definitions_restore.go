@@ -55,14 +55,14 @@ func (k *definitionRestorer) Start(ctx context.Context) error {
 			return nil
 		case <-k.wake:
 		}
-		if err := k.look(ctx); err != nil && ctx.Err() == nil {
+		if err := k.checkOnce(ctx); err != nil && ctx.Err() == nil {
 			return err
 		}
 	}
 }
 
-// look checks the definitions once. It returns only errors that a retry can't fix.
-func (k *definitionRestorer) look(ctx context.Context) error {
+// checkOnce checks the definitions once. It returns only errors that a retry can't fix.
+func (k *definitionRestorer) checkOnce(ctx context.Context) error {
 	missing, err := k.findMissingDefinition(ctx)
 	switch {
 	case err != nil:
@@ -74,7 +74,7 @@ func (k *definitionRestorer) look(ctx context.Context) error {
 		return fmt.Errorf("CustomResourceDefinition %s was deleted: %w", missing, ErrDefinitionGone)
 	}
 	k.log.Warn("recreating a CustomResourceDefinition that was deleted with all objects of its kind", "definition", missing)
-	if err := establish(ctx, k.client, true); err != nil {
+	if err := waitForDefinitions(ctx, k.client, true); err != nil {
 		k.log.Error("can't apply the CustomResourceDefinitions", "error", err.Error())
 	}
 	return nil

@@ -71,7 +71,7 @@ func (r *facts) collect(ctx context.Context) (Facts, error) {
 		return f, fmt.Errorf("get the server version: %w", err)
 	}
 	f.Kubernetes = version.GitVersion
-	r.note(f.Kubernetes)
+	r.logVersionChange(f.Kubernetes)
 	list := &api.ModuleList{}
 	if err := r.client.List(ctx, list); err != nil {
 		return f, fmt.Errorf("list modules: %w", err)
@@ -85,8 +85,8 @@ func (r *facts) collect(ctx context.Context) (Facts, error) {
 	return f, nil
 }
 
-// note logs a change of the Kubernetes version.
-func (r *facts) note(version string) {
+// logVersionChange logs a change of the Kubernetes version.
+func (r *facts) logVersionChange(version string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.lastVersion != "" && r.lastVersion != version {

@@ -25,9 +25,9 @@ const (
 	partOf       = "kubectl-tazuna"
 )
 
-// together is the maximum difference between the renewal times of two leaders that count as
+// maxRenewalGap is the maximum difference between the renewal times of two leaders that count as
 // running at the same time. It is several times the renewal interval.
-const together = time.Minute
+const maxRenewalGap = time.Minute
 
 // leaseLabels returns the labels of the leader's Lease. It omits a version or Pod that is
 // empty or isn't a valid label value.
@@ -80,7 +80,7 @@ func FindLeaders(ctx context.Context, c *cluster.Client) ([]Leader, error) {
 // ReadLeader returns the leader recorded in the Lease of one namespace, or nil if no controller
 // leads. It returns an error if the user may not read the Lease.
 func ReadLeader(ctx context.Context, c *cluster.Client, namespace string) (*Leader, error) {
-	lease, err := c.Get(ctx, leases(), namespace, LeaseName)
+	lease, err := c.Get(ctx, leaseMapping(), namespace, LeaseName)
 	if apierrors.IsNotFound(err) {
 		return nil, nil //nolint:nilnil // without a Lease there is no leader
 	}
@@ -94,18 +94,18 @@ func ReadLeader(ctx context.Context, c *cluster.Client, namespace string) (*Lead
 	return &leader, nil
 }
 
-// leases returns the mapping of Leases without discovery requests.
-func leases() cluster.Mapping {
+// leaseMapping returns the mapping of Leases without discovery requests.
+func leaseMapping() cluster.Mapping {
 	gvk := coordinationv1.SchemeGroupVersion.WithKind("Lease")
 	return cluster.Mapping{GVK: gvk, GVR: gvk.GroupVersion().WithResource("leases"), Namespaced: true}
 }
 
 func findLeases(ctx context.Context, c *cluster.Client) ([]*unstructured.Unstructured, error) {
-	all, err := c.List(ctx, leases(), cluster.ListOptions{LabelSelector: partOfLabel + "=" + partOf})
+	all, err := c.List(ctx, leaseMapping(), cluster.ListOptions{LabelSelector: partOfLabel + "=" + partOf})
 	if err == nil || !apierrors.IsForbidden(err) {
 		return all, err
 	}
-	lease, err := c.Get(ctx, leases(), DefaultSystemNamespace, LeaseName)
+	lease, err := c.Get(ctx, leaseMapping(), DefaultSystemNamespace, LeaseName)
 	if err != nil {
 		return nil, err
 	}
@@ -128,14 +128,14 @@ func findHolders(all []*unstructured.Unstructured) ([]Leader, error) {
 		}
 	}
 	slices.SortFunc(found, func(a, b Leader) int {
-		return cmp.Or(place(a)-place(b), b.Renewed.Compare(a.Renewed), cmp.Compare(a.Namespace, b.Namespace))
+		return cmp.Or(rankLeader(a)-rankLeader(b), b.Renewed.Compare(a.Renewed), cmp.Compare(a.Namespace, b.Namespace))
 	})
-	return slices.DeleteFunc(found, func(l Leader) bool { return found[0].Renewed.Sub(l.Renewed) > together }), nil
+	return slices.DeleteFunc(found, func(l Leader) bool { return found[0].Renewed.Sub(l.Renewed) > maxRenewalGap }), nil
 }
 
-// place sorts the leader in DefaultSystemNamespace first: only administrators write Leases
+// rankLeader sorts the leader in DefaultSystemNamespace first: only administrators write Leases
 // there.
-func place(l Leader) int {
+func rankLeader(l Leader) int {
 	if l.Namespace == DefaultSystemNamespace {
 		return 0
 	}

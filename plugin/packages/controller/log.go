@@ -17,7 +17,7 @@ func libraryLog(l *slog.Logger) logr.Logger {
 // quietHandler turns info messages, and errors caused by a graceful stop, into debug messages.
 type quietHandler struct{ slog.Handler }
 
-func demote(level slog.Level) slog.Level {
+func lowerLevel(level slog.Level) slog.Level {
 	if level == slog.LevelInfo {
 		return slog.LevelDebug
 	}
@@ -26,12 +26,12 @@ func demote(level slog.Level) slog.Level {
 
 // Enabled implements slog.Handler.
 func (d quietHandler) Enabled(ctx context.Context, level slog.Level) bool {
-	return d.Handler.Enabled(ctx, demote(level))
+	return d.Handler.Enabled(ctx, lowerLevel(level))
 }
 
 // Handle implements slog.Handler.
 func (d quietHandler) Handle(ctx context.Context, r slog.Record) error {
-	r.Level = demote(r.Level)
+	r.Level = lowerLevel(r.Level)
 	if isCausedByStop(r) {
 		r.Level = slog.LevelDebug
 	}

@@ -51,7 +51,7 @@ func Run(ctx context.Context, o Options, ready func()) error {
 	if err != nil {
 		return fmt.Errorf("create the controller: %w", err)
 	}
-	if err := index(ctx, m); err != nil {
+	if err := addIndexes(ctx, m); err != nil {
 		return err
 	}
 	o.Log.Info("starting the controller", "namespaces", o.Namespaces, "leaderElection", o.LeaderElection)
@@ -81,10 +81,10 @@ func prepare(ctx context.Context, o Options, scheme *runtime.Scheme) (client.Cli
 	if err != nil {
 		return nil, fmt.Errorf("connect to the cluster: %w", err)
 	}
-	if err := refuse(ctx, c); err != nil {
+	if err := refuseDeckhouse(ctx, c); err != nil {
 		return nil, err
 	}
-	if err := establish(ctx, c, o.InstallDefinitions); err != nil {
+	if err := waitForDefinitions(ctx, c, o.InstallDefinitions); err != nil {
 		return nil, err
 	}
 	kinds, err := newDiscovery(o)
@@ -169,7 +169,7 @@ func withoutSchemas(o any) (any, error) {
 	return o, nil
 }
 
-func index(ctx context.Context, m manager.Manager) error {
+func addIndexes(ctx context.Context, m manager.Manager) error {
 	indexer := m.GetFieldIndexer()
 	application := func(field string, of func(*api.Application) []string) error {
 		return indexer.IndexField(ctx, &api.Application{}, field, func(o client.Object) []string {

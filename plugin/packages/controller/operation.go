@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/scan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // operations reconciles PackageRepositoryOperations: it scans repositories.
@@ -53,7 +53,7 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	if isCompleted(o) || !o.DeletionTimestamp.IsZero() {
 		return reconcile.Result{}, nil
 	}
-	leave, ok := r.gate.enter(o.Spec.PackageRepositoryName, request)
+	leave, ok := r.gate.tryAcquire(o.Spec.PackageRepositoryName, request)
 	if !ok {
 		return reconcile.Result{}, nil // the gate queues the request again
 	}
@@ -169,12 +169,12 @@ func (r *operations) scan(ctx context.Context, p *api.PackageRepository, options
 	case err != nil:
 		return outcome{reason: api.ReasonListingFailed, message: err.Error()}, nil
 	}
-	known, err := r.known(ctx, p)
+	known, err := r.listKnown(ctx, p)
 	if err != nil {
 		return outcome{}, err
 	}
 	result := scan.Decide(known, found, options != nil && options.FullScan)
-	refused, err := r.make(ctx, p, result)
+	refused, err := r.createResults(ctx, p, result)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -196,8 +196,8 @@ func brokenText(broken []api.FailedPackage) string {
 	return strings.Join(wording.Shorten(all, 3), "; ")
 }
 
-// known returns the packages and versions of a repository that the cluster already has.
-func (r *operations) known(ctx context.Context, p *api.PackageRepository) (scan.Known, error) {
+// listKnown returns the packages and versions of a repository that the cluster already has.
+func (r *operations) listKnown(ctx context.Context, p *api.PackageRepository) (scan.Known, error) {
 	list := &api.ApplicationPackageVersionList{}
 	if err := r.client.List(ctx, list, client.MatchingLabels{api.LabelRepository: p.Name}); err != nil {
 		return scan.Known{}, fmt.Errorf("list the versions of PackageRepository %s: %w", p.Name, err)
@@ -264,9 +264,9 @@ func (r *operations) recordChecksum(ctx context.Context, p *api.PackageRepositor
 	return nil
 }
 
-// make creates and labels the objects that result from a scan. It returns the versions that can't
+// createResults creates and labels the objects that result from a scan. It returns the versions that can't
 // have an object in refused. The error contains only failures that a retry may fix.
-func (r *operations) make(ctx context.Context, p *api.PackageRepository, result scan.Result) (refused map[scan.Version]string, err error) {
+func (r *operations) createResults(ctx context.Context, p *api.PackageRepository, result scan.Result) (refused map[scan.Version]string, err error) {
 	var faults []error
 	refused = map[scan.Version]string{}
 	made := map[string]bool{}

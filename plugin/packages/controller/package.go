@@ -27,11 +27,11 @@ type packages struct {
 // Reconcile handles one package. The package exists as long as a repository offers it or an
 // Application uses it.
 func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	repositories, err := r.repositories(ctx, request.Name)
+	repositories, err := r.listRepositories(ctx, request.Name)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	users, err := r.users(ctx, request.Name)
+	users, err := r.listApplications(ctx, request.Name)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -70,8 +70,8 @@ func newPackage(name string) *api.ApplicationPackage {
 	return &api.ApplicationPackage{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{api.LabelHeritage: api.HeritageDeckhouse}}}
 }
 
-// repositories lists the repositories whose registry has a version of the package.
-func (r *packages) repositories(ctx context.Context, name string) ([]string, error) {
+// listRepositories lists the repositories whose registry has a version of the package.
+func (r *packages) listRepositories(ctx context.Context, name string) ([]string, error) {
 	list := &api.ApplicationPackageVersionList{}
 	if err := r.client.List(ctx, list, client.MatchingLabels{api.LabelPackage: name}); err != nil {
 		return nil, fmt.Errorf("list the versions of package %s: %w", name, err)
@@ -87,8 +87,8 @@ func (r *packages) repositories(ctx context.Context, name string) ([]string, err
 	return slices.Compact(all), nil
 }
 
-// users lists the Applications of a package, sorted.
-func (r *packages) users(ctx context.Context, name string) ([]api.PackageUser, error) {
+// listApplications lists the Applications of a package, sorted.
+func (r *packages) listApplications(ctx context.Context, name string) ([]api.PackageUser, error) {
 	list := &api.ApplicationList{}
 	if err := r.client.List(ctx, list, client.MatchingFields{packageIndex: name}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list the Applications of %s: %w", name, err)

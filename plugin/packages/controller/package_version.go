@@ -43,14 +43,14 @@ func (r *versions) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if err := r.hold(ctx, v, len(users) > 0); err != nil || !v.DeletionTimestamp.IsZero() {
+	if err := r.updateFinalizer(ctx, v, len(users) > 0); err != nil || !v.DeletionTimestamp.IsZero() {
 		return reconcile.Result{}, ignoreStale(err)
 	}
 	return reconcile.Result{}, r.load(ctx, request, v, users)
 }
 
-// hold adds a finalizer to a version that is in use, and removes it from an unused one.
-func (r *versions) hold(ctx context.Context, v *api.ApplicationPackageVersion, used bool) error {
+// updateFinalizer adds a finalizer to a version that is in use, and removes it from an unused one.
+func (r *versions) updateFinalizer(ctx context.Context, v *api.ApplicationPackageVersion, used bool) error {
 	base := v.DeepCopy()
 	var changed bool
 	if used {
@@ -75,7 +75,7 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 	_, done := isUsable(v)
 	var fault error
 	if !done {
-		leave, ok := r.gate.enter(v.Spec.PackageRepositoryName, request)
+		leave, ok := r.gate.tryAcquire(v.Spec.PackageRepositoryName, request)
 		if !ok {
 			return nil // the gate queues the request again
 		}
@@ -118,7 +118,7 @@ func (r *versions) reportTooLarge(ctx context.Context, v, base *api.ApplicationP
 // fetch writes the metadata to the status, and a condition that says whether that
 // succeeded.
 func (r *versions) fetch(ctx context.Context, v *api.ApplicationPackageVersion) error {
-	reason, err := r.metadata(ctx, v)
+	reason, err := r.loadMetadata(ctx, v)
 	c := metav1.Condition{Type: api.ConditionMetadataLoaded, Status: metav1.ConditionTrue, Reason: api.ConditionMetadataLoaded, ObservedGeneration: v.Generation}
 	if err != nil {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, reason, err.Error()
@@ -127,8 +127,8 @@ func (r *versions) fetch(ctx context.Context, v *api.ApplicationPackageVersion) 
 	return err
 }
 
-// metadata loads the metadata from the registry. The reason is for the condition.
-func (r *versions) metadata(ctx context.Context, v *api.ApplicationPackageVersion) (reason string, err error) {
+// loadMetadata loads the metadata from the registry. The reason is for the condition.
+func (r *versions) loadMetadata(ctx context.Context, v *api.ApplicationPackageVersion) (reason string, err error) {
 	repository := &api.PackageRepository{}
 	if err := r.client.Get(ctx, types.NamespacedName{Name: v.Spec.PackageRepositoryName}, repository); err != nil {
 		if apierrors.IsNotFound(err) {

@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // keptOperations is the number of completed operations that are kept per repository.
@@ -53,10 +53,10 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 			return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to PackageRepository %s: %w", p.Name, err))
 		}
 	}
-	if err := r.phase(ctx, p, api.PhaseActive, p.Status.Message); err != nil {
+	if err := r.setPhase(ctx, p, api.PhaseActive, p.Status.Message); err != nil {
 		return reconcile.Result{}, err
 	}
-	operations, err := r.operations(ctx, p.Name)
+	operations, err := r.listOperations(ctx, p.Name)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -139,10 +139,10 @@ func (r *repositories) scan(ctx context.Context, name string) (reconcile.Result,
 	if n.in > 0 {
 		return reconcile.Result{RequeueAfter: n.in}, nil
 	}
-	return reconcile.Result{}, r.begin(ctx, p, n.full)
+	return reconcile.Result{}, r.startScan(ctx, p, n.full)
 }
 
-func (r *repositories) begin(ctx context.Context, p *api.PackageRepository, full bool) error {
+func (r *repositories) startScan(ctx context.Context, p *api.PackageRepository, full bool) error {
 	o := &api.PackageRepositoryOperation{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: p.Name + "-" + strconv.FormatInt(r.clock.Now().UnixMilli(), 36),
@@ -165,8 +165,8 @@ func ownerReference(p *api.PackageRepository) metav1.OwnerReference {
 	return metav1.OwnerReference{APIVersion: api.GroupVersion().String(), Kind: api.KindPackageRepository, Name: p.Name, UID: p.UID}
 }
 
-// operations lists the operations of a repository, newest first.
-func (r *repositories) operations(ctx context.Context, name string) ([]api.PackageRepositoryOperation, error) {
+// listOperations lists the operations of a repository, newest first.
+func (r *repositories) listOperations(ctx context.Context, name string) ([]api.PackageRepositoryOperation, error) {
 	list := &api.PackageRepositoryOperationList{}
 	if err := r.client.List(ctx, list, client.MatchingFields{repositoryIndex: name}); err != nil {
 		return nil, fmt.Errorf("list the operations of PackageRepository %s: %w", name, err)
@@ -190,7 +190,7 @@ func (r *repositories) prune(ctx context.Context, newestFirst []api.PackageRepos
 	return nil
 }
 
-func (r *repositories) phase(ctx context.Context, p *api.PackageRepository, phase api.Phase, message string) error {
+func (r *repositories) setPhase(ctx context.Context, p *api.PackageRepository, phase api.Phase, message string) error {
 	base := p.DeepCopy()
 	p.Status.Phase, p.Status.Message = phase, message
 	if equality.Semantic.DeepEqual(base.Status, p.Status) {
@@ -234,5 +234,5 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 		slices.Sort(used)
 		message = fmt.Sprintf("Applications still use versions from this repository: %s", wording.List(slices.Compact(used), 5))
 	}
-	return r.phase(ctx, p, api.PhaseTerminating, message)
+	return r.setPhase(ctx, p, api.PhaseTerminating, message)
 }

@@ -39,16 +39,16 @@ type QuotaError struct {
 // Error names the sizes and what to do.
 func (e *QuotaError) Error() string {
 	return fmt.Sprintf("settings of %s exceed the limit: other Applications in namespace %s use %s of %s. Reduce the settings, or raise the controller's --settings-limit",
-		kib(e.Settings), e.Namespace, kib(e.Others), kib(e.Limit))
+		toKiB(e.Settings), e.Namespace, toKiB(e.Others), toKiB(e.Limit))
 }
 
-// kib rounds up, so that a size over the limit never looks equal to it.
-func kib(bytes int64) string { return fmt.Sprintf("%d KiB", (bytes+1<<10-1)>>10) }
+// toKiB rounds up, so that a size over the limit never looks equal to it.
+func toKiB(bytes int64) string { return fmt.Sprintf("%d KiB", (bytes+1<<10-1)>>10) }
 
 // Admit checks whether an Application may be stored with its settings. All other
 // Applications of the namespace count.
 func (r *SettingsQuota) Admit(ctx context.Context, app *api.Application) error {
-	others, err := r.others(ctx, app)
+	others, err := r.listOthers(ctx, app)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (r *SettingsQuota) Admit(ctx context.Context, app *api.Application) error {
 	for _, other := range others {
 		sum += settingsSize(other)
 	}
-	return r.judge(app, sum)
+	return r.checkSize(app, sum)
 }
 
 // admit checks whether the controller may use the settings of a stored Application. Settings
@@ -65,23 +65,23 @@ func (r *SettingsQuota) admit(ctx context.Context, app *api.Application) error {
 	if isTaken(app) {
 		return nil
 	}
-	others, err := r.others(ctx, app)
+	others, err := r.listOthers(ctx, app)
 	if err != nil {
 		return err
 	}
-	return r.judge(app, before(app, others, r.Limit))
+	return r.checkSize(app, sumPrecedingBytes(app, others, r.Limit))
 }
 
-func (r *SettingsQuota) judge(app *api.Application, others int64) error {
+func (r *SettingsQuota) checkSize(app *api.Application, others int64) error {
 	if size := settingsSize(app); r.Limit > 0 && size > 0 && size+others > r.Limit {
 		return &QuotaError{Namespace: app.Namespace, Settings: size, Others: others, Limit: r.Limit}
 	}
 	return nil
 }
 
-// others lists the other Applications of a namespace. The result points into the cache:
+// listOthers lists the other Applications of a namespace. The result points into the cache:
 // don't change it.
-func (r *SettingsQuota) others(ctx context.Context, app *api.Application) ([]*api.Application, error) {
+func (r *SettingsQuota) listOthers(ctx context.Context, app *api.Application) ([]*api.Application, error) {
 	if r.Limit <= 0 || r.reader == nil || settingsSize(app) == 0 {
 		return nil, nil
 	}
@@ -98,9 +98,9 @@ func (r *SettingsQuota) others(ctx context.Context, app *api.Application) ([]*ap
 	return others, nil
 }
 
-// before returns the total size of the settings that take precedence over an Application:
+// sumPrecedingBytes returns the total size of the settings that take precedence over an Application:
 // those in use, then the new settings of older Applications.
-func before(app *api.Application, others []*api.Application, limit int64) int64 {
+func sumPrecedingBytes(app *api.Application, others []*api.Application, limit int64) int64 {
 	var sum int64
 	var waiting []*api.Application
 	for _, other := range others {
@@ -109,11 +109,11 @@ func before(app *api.Application, others []*api.Application, limit int64) int64 
 			continue
 		}
 		sum += appliedSize(other)
-		if older(other, app) < 0 {
+		if compareAge(other, app) < 0 {
 			waiting = append(waiting, other)
 		}
 	}
-	slices.SortFunc(waiting, older)
+	slices.SortFunc(waiting, compareAge)
 	for _, other := range waiting {
 		if more := settingsSize(other) - appliedSize(other); more > 0 && sum+more <= limit {
 			sum += more // a larger one is refused itself
@@ -128,7 +128,7 @@ func isTaken(app *api.Application) bool {
 	return c != nil && c.Status == "True" && c.ObservedGeneration == app.Generation
 }
 
-func older(a, b *api.Application) int {
+func compareAge(a, b *api.Application) int {
 	return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 }
 

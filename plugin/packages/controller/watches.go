@@ -62,8 +62,8 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 	)
 }
 
-// settings returns the controller options: the number of workers and the retry delays.
-func (o Options) settings(concurrent int) controller.Options {
+// controllerOptions returns the controller options: the number of workers and the retry delays.
+func (o Options) controllerOptions(concurrent int) controller.Options {
 	unnamed := true
 	return controller.Options{
 		MaxConcurrentReconciles: concurrent, SkipNameValidation: &unnamed,
@@ -71,9 +71,9 @@ func (o Options) settings(concurrent int) controller.Options {
 	}
 }
 
-// quick returns the options for reconcilers that use only the API server. They retry fast,
+// apiOnlyOptions returns the options for reconcilers that use only the API server. They retry fast,
 // because conflicts resolve quickly.
-func quick(concurrent int) controller.Options {
+func apiOnlyOptions(concurrent int) controller.Options {
 	unnamed := true
 	return controller.Options{MaxConcurrentReconciles: concurrent, SkipNameValidation: &unnamed}
 }
@@ -83,10 +83,10 @@ func watchApplications(m manager.Manager, o Options, r reconcile.Reconciler) err
 	return builder.ControllerManagedBy(m).Named("application").
 		For(&api.Application{}).
 		WatchesRawSource(o.Changes).
-		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex, client.Object.GetName), builder.WithPredicates(updates(hasLoadedChanged))).
+		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex, client.Object.GetName), builder.WithPredicates(filterUpdates(hasLoadedChanged))).
 		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, packageIndex, indexByPackage), builder.WithPredicates(predicate.LabelChangedPredicate{})).
-		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(updates(hasRepositoryChanged))).
-		WithOptions(quick(4)).Complete(r)
+		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(filterUpdates(hasRepositoryChanged))).
+		WithOptions(apiOnlyOptions(4)).Complete(r)
 }
 
 func watchVersions(m manager.Manager, o Options, r *versions) error {
@@ -97,10 +97,10 @@ func watchVersions(m manager.Manager, o Options, r *versions) error {
 				return indexByVersions(a)
 			}
 			return nil
-		}), builder.WithPredicates(updates(hasUsageChanged))).
+		}), builder.WithPredicates(filterUpdates(hasUsageChanged))).
 		Watches(&api.PackageRepository{}, enqueueDrafts(m.GetClient()), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(r.gate).
-		WithOptions(o.settings(workers)).Complete(r)
+		WithOptions(o.controllerOptions(workers)).Complete(r)
 }
 
 func watchPackages(m manager.Manager, r reconcile.Reconciler) error {
@@ -111,14 +111,14 @@ func watchPackages(m manager.Manager, r reconcile.Reconciler) error {
 				return []string{v.Spec.PackageName}
 			}
 			return nil
-		}), builder.WithPredicates(updates(haveLabelsChanged))).
+		}), builder.WithPredicates(filterUpdates(haveLabelsChanged))).
 		Watches(&api.Application{}, toNames(func(o client.Object) []string {
 			if a, ok := o.(*api.Application); ok {
 				return []string{a.Spec.PackageName}
 			}
 			return nil
-		}), builder.WithPredicates(updates(hasUsageChanged))).
-		WithOptions(quick(2)).Complete(r)
+		}), builder.WithPredicates(filterUpdates(hasUsageChanged))).
+		WithOptions(apiOnlyOptions(2)).Complete(r)
 }
 
 func watchRepositories(m manager.Manager, r reconcile.Reconciler) error {
@@ -135,15 +135,15 @@ func watchRepositories(m manager.Manager, r reconcile.Reconciler) error {
 				return []string{v.Spec.PackageRepositoryName}
 			}
 			return nil
-		}), builder.WithPredicates(updates(haveUsersChanged))).
-		WithOptions(quick(2)).Complete(r)
+		}), builder.WithPredicates(filterUpdates(haveUsersChanged))).
+		WithOptions(apiOnlyOptions(2)).Complete(r)
 }
 
 func watchOperations(m manager.Manager, o Options, r *operations) error {
 	return builder.ControllerManagedBy(m).Named("operation").
 		For(&api.PackageRepositoryOperation{}).
 		WatchesRawSource(r.gate).
-		WithOptions(o.settings(workers)).Complete(r)
+		WithOptions(o.controllerOptions(workers)).Complete(r)
 }
 
 // watchFacts maps every event to the same request.
@@ -155,11 +155,11 @@ func watchFacts(m manager.Manager, r reconcile.Reconciler) error {
 		Watches(&api.Module{}, same).
 		Watches(&corev1.ConfigMap{}, same).
 		Watches(&corev1.Service{}, same).
-		WithOptions(quick(1)).Complete(r)
+		WithOptions(apiOnlyOptions(1)).Complete(r)
 }
 
-// updates accepts all creations and deletions, and updates for which matter returns true.
-func updates(matter func(before, after client.Object) bool) predicate.Predicate {
+// filterUpdates accepts all creations and deletions, and updates for which matter returns true.
+func filterUpdates(matter func(before, after client.Object) bool) predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return e.ObjectOld == nil || e.ObjectNew == nil || matter(e.ObjectOld, e.ObjectNew)
 	}}

@@ -13,7 +13,7 @@ import (
 // worker leaves. The gate is a source of controller-runtime for one reconciler.
 type workerLimit struct {
 	// most is the maximum number of workers per repository.
-	most int
+	maxWorkers int
 
 	mu      sync.Mutex
 	inside  map[string]int
@@ -21,8 +21,8 @@ type workerLimit struct {
 	queue   workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
 
-func newWorkerLimit(most int) *workerLimit {
-	return &workerLimit{most: most, inside: map[string]int{}, waiting: map[string][]reconcile.Request{}}
+func newWorkerLimit(maxWorkers int) *workerLimit {
+	return &workerLimit{maxWorkers: maxWorkers, inside: map[string]int{}, waiting: map[string][]reconcile.Request{}}
 }
 
 // Start sets the queue of the reconciler.
@@ -33,20 +33,20 @@ func (g *workerLimit) Start(_ context.Context, queue workqueue.TypedRateLimiting
 	return nil
 }
 
-// enter reports whether a request may query the repository now. If so, the caller must call
+// tryAcquire reports whether a request may query the repository now. If so, the caller must call
 // leave afterwards.
-func (g *workerLimit) enter(repository string, request reconcile.Request) (leave func(), ok bool) {
+func (g *workerLimit) tryAcquire(repository string, request reconcile.Request) (leave func(), ok bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.inside[repository] >= g.most {
+	if g.inside[repository] >= g.maxWorkers {
 		g.waiting[repository] = append(g.waiting[repository], request)
 		return nil, false
 	}
 	g.inside[repository]++
-	return func() { g.leave(repository) }, true
+	return func() { g.release(repository) }, true
 }
 
-func (g *workerLimit) leave(repository string) {
+func (g *workerLimit) release(repository string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.inside[repository]--; g.inside[repository] == 0 {

@@ -23,7 +23,7 @@ func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string
 	if err != nil {
 		return verdict, &Error{Hook: c.File, Doing: doing, Err: err}
 	}
-	defer f.removed(&err)
+	defer f.removeOnReturn(&err)
 	if err := f.createJSON(checkFile, settings); err != nil {
 		return verdict, &Error{Hook: c.File, Doing: doing, Err: err}
 	}

@@ -50,7 +50,7 @@ func (h *Hook) contexts(ctx context.Context, triggers []Trigger, source Source) 
 	}
 	var names []string
 	for _, t := range c.triggers {
-		if err := h.bound(t); err != nil {
+		if err := h.checkBinding(t); err != nil {
 			return nil, err
 		}
 		needed, _ := h.snapshotsOf(t)
@@ -63,8 +63,8 @@ func (h *Hook) contexts(ctx context.Context, triggers []Trigger, source Source) 
 	return c, c.read(ctx, slices.Compact(names), source)
 }
 
-// bound returns an error if the configuration of the hook has no binding for the trigger.
-func (h *Hook) bound(t Trigger) error {
+// checkBinding returns an error if the configuration of the hook has no binding for the trigger.
+func (h *Hook) checkBinding(t Trigger) error {
 	var known bool
 	switch t.Binding {
 	case binding.OnSchedule:

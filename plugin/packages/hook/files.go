@@ -159,9 +159,9 @@ func (f *files) remove() error {
 	return nil
 }
 
-// removed removes the directory when a function returns. It joins a failure to the function's
+// removeOnReturn removes the directory when a function returns. It joins a failure to the function's
 // error.
-func (f *files) removed(err *error) {
+func (f *files) removeOnReturn(err *error) {
 	if failed := f.remove(); failed != nil {
 		*err = errors.Join(*err, failed)
 	}

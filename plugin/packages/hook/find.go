@@ -179,7 +179,7 @@ func (f *finder) file(file, full string, entry fs.DirEntry) error {
 }
 
 func (f *finder) regular(file, full string, info fs.FileInfo) error {
-	start, err := beginning(full)
+	start, err := readHead(full)
 	script := strings.HasPrefix(start, "#!")
 	if info.Mode().Perm()&0o111 == 0 {
 		f.skip(file, "not executable")
@@ -195,8 +195,8 @@ func (f *finder) regular(file, full string, info fs.FileInfo) error {
 	return nil
 }
 
-// beginning reads the first bytes of a file.
-func beginning(full string) (string, error) {
+// readHead reads the first bytes of a file.
+func readHead(full string) (string, error) {
 	in, err := os.Open(full)
 	if err != nil {
 		return "", err

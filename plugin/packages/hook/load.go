@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Loader finds the hooks of a bundle and reads their configuration.
@@ -97,7 +97,7 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 	}
 	failures := found.failed
 	for _, c := range found.found {
-		err := l.ask(ctx, c, set)
+		err := l.detectProtocol(ctx, c, set)
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("load hooks: %w", context.Cause(ctx))
 		}
@@ -117,8 +117,8 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 	return set, nil
 }
 
-// ask detects which protocol a program implements, and adds its hooks to the set.
-func (l Loader) ask(ctx context.Context, c candidate, set *Set) error {
+// detectProtocol detects which protocol a program implements, and adds its hooks to the set.
+func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error {
 	if err := checkInterpreter(c.path, l.Env); err != nil {
 		return err
 	}

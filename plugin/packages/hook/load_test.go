@@ -18,7 +18,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 func hookIDs(hooks []*Hook) []string {

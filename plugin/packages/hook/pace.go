@@ -65,7 +65,7 @@ func (p *Pace) wait(ctx context.Context, h *Hook, triggers []Trigger) error {
 // bucket returns the bucket that counts a run, or nil if the run isn't limited.
 func (p *Pace) bucket(h *Hook, triggers []Trigger) *rate.Limiter {
 	settings := h.Config.Settings
-	if p == nil || settings.MinInterval <= 0 || !paced(triggers) {
+	if p == nil || settings.MinInterval <= 0 || !isPaced(triggers) {
 		return nil
 	}
 	p.mu.Lock()
@@ -101,9 +101,9 @@ func (p *Pace) clock() clock.Clock {
 	return p.Clock
 }
 
-// paced reports whether events and schedules are the only triggers. A run that the package
+// isPaced reports whether events and schedules are the only triggers. A run that the package
 // waits for is never delayed, even if other triggers were merged into it.
-func paced(triggers []Trigger) bool {
+func isPaced(triggers []Trigger) bool {
 	for _, t := range triggers {
 		if t.Binding != binding.OnSchedule && (t.Binding != binding.OnKubernetes || t.Change == nil) {
 			return false

@@ -106,7 +106,7 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	if err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
-	defer f.removed(&err)
+	defer f.removeOnReturn(&err)
 	if err := r.prepare(f, input, q); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}

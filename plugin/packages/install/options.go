@@ -150,10 +150,10 @@ func (o Options) Validate() error {
 			return fmt.Errorf("--pod-annotation %q: %s", name, reasons[0])
 		}
 	}
-	return errors.Join(quantities("--requests", o.Requests), quantities("--limits", o.Limits), o.Operators.Validate(o.Protect), o.checkArgs())
+	return errors.Join(checkQuantities("--requests", o.Requests), checkQuantities("--limits", o.Limits), o.Operators.Validate(o.Protect), o.checkArgs())
 }
 
-func quantities(flag string, of map[string]string) error {
+func checkQuantities(flag string, of map[string]string) error {
 	for name, text := range of {
 		if _, err := resource.ParseQuantity(text); err != nil {
 			return fmt.Errorf("%s %s: wanted a quantity such as 100m or 256Mi, found %q", flag, name, text)

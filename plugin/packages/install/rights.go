@@ -50,8 +50,8 @@ const (
 	writes = reads + ",create,update,patch,delete"
 )
 
-// right creates a rule from comma-separated lists. An empty group means the core group.
-func right(why, groups, resources, verbs string, names ...string) rule {
+// newRule creates a rule from comma-separated lists. An empty group means the core group.
+func newRule(why, groups, resources, verbs string, names ...string) rule {
 	of := func(words string) []string { return strings.Split(words, ",") }
 	return rule{why: why, groups: of(groups), resources: of(resources), verbs: of(verbs), names: names}
 }
@@ -60,27 +60,27 @@ func right(why, groups, resources, verbs string, names ...string) rule {
 // controller.
 func clusterRules(o Options, definitions []string) []rule {
 	rules := []rule{
-		right("Wait until the controller's own kinds are served.",
+		newRule("Wait until the controller's own kinds are served.",
 			"apiextensions.k8s.io", "customresourcedefinitions", "get", definitions...),
-		right("Scan repositories, and keep a finalizer on them while they have versions.",
+		newRule("Scan repositories, and keep a finalizer on them while they have versions.",
 			api.Group, "packagerepositories", "get,list,watch,update,patch"),
-		right("Create, update and delete scans, and the packages and versions that they find.",
+		newRule("Create, update and delete scans, and the packages and versions that they find.",
 			api.Group, "packagerepositoryoperations,applicationpackages,applicationpackageversions", writes),
-		right("Update the status of these objects.",
+		newRule("Update the status of these objects.",
 			api.Group, "packagerepositories/status,packagerepositoryoperations/status,applicationpackages/status,applicationpackageversions/status", "get,update,patch"),
-		right("Set blockOwnerDeletion in owner references. Some clusters check this permission.",
+		newRule("Set blockOwnerDeletion in owner references. Some clusters check this permission.",
 			api.Group, "packagerepositories/finalizers,packagerepositoryoperations/finalizers,applicationpackages/finalizers,applicationpackageversions/finalizers", "update"),
-		right("Show in a diff whether a deleted claim loses its volume.",
+		newRule("Show in a diff whether a deleted claim loses its volume.",
 			"", "persistentvolumes", "list"),
-		right("Check the modules that packages require.",
+		newRule("Check the modules that packages require.",
 			api.Group, "modules", reads),
-		right("Detect Deckhouse. The controller doesn't start in a cluster that runs it.",
+		newRule("Detect Deckhouse. The controller doesn't start in a cluster that runs it.",
 			"apps", "deployments", "get", "deckhouse"),
-		right("Read the UID of kube-system. It identifies the cluster in the name of the debug socket.",
+		newRule("Read the UID of kube-system. It identifies the cluster in the name of the debug socket.",
 			"", "namespaces", "get", "kube-system", o.Namespace),
 	}
 	if o.Webhook {
-		rules = append(rules, right("Write the CA bundle of the webhook, whose certificate is recreated at each start. The controller can't create or change other configurations.",
+		rules = append(rules, newRule("Write the CA bundle of the webhook, whose certificate is recreated at each start. The controller can't create or change other configurations.",
 			"admissionregistration.k8s.io", "validatingwebhookconfigurations", "get,patch", admission.WebhookName))
 	}
 	return rules
@@ -89,19 +89,19 @@ func clusterRules(o Options, definitions []string) []rule {
 // ownRules returns the rules for the namespace of the controller.
 func ownRules() []rule {
 	return []rule{
-		right("Elect a leader with this Lease.",
+		newRule("Elect a leader with this Lease.",
 			"coordination.k8s.io", "leases", "get,update,patch", controller.LeaseName),
-		right("Create the Lease. RBAC can't limit create to a name.",
+		newRule("Create the Lease. RBAC can't limit create to a name.",
 			"coordination.k8s.io", "leases", "create"),
-		right("Keep the signing key and the list of signed releases, out of reach of users in the namespaces of applications.",
+		newRule("Keep the signing key and the list of signed releases, out of reach of users in the namespaces of applications.",
 			"", "secrets", "get,patch", release.IndexName),
-		right("Create that Secret. RBAC can't limit create to a name.",
+		newRule("Create that Secret. RBAC can't limit create to a name.",
 			"", "secrets", "create"),
-		right("Label the leader's Pod, so that the Service selects it.",
+		newRule("Label the leader's Pod, so that the Service selects it.",
 			"", "pods", "get,patch"),
-		right("Report the leader in an Event.",
+		newRule("Report the leader in an Event.",
 			",events.k8s.io", "events", "create,patch"),
-		right("Read the platform values for templates.",
+		newRule("Read the platform values for templates.",
 			"", "configmaps", reads, controller.PlatformConfigMap),
 	}
 }
@@ -109,7 +109,7 @@ func ownRules() []rule {
 // bootstrapRules returns the rules for the namespace default.
 func bootstrapRules() []rule {
 	return []rule{
-		right("Check that the cluster is up.",
+		newRule("Check that the cluster is up.",
 			"", "services", reads, "kubernetes"),
 	}
 }
@@ -118,19 +118,19 @@ func bootstrapRules() []rule {
 // applications.
 func minimalRules() []rule {
 	return []rule{
-		right("Watch Applications, and keep a finalizer on each until its objects are deleted.",
+		newRule("Watch Applications, and keep a finalizer on each until its objects are deleted.",
 			api.Group, "applications", "get,list,watch,update,patch"),
-		right("Update the status of these objects.",
+		newRule("Update the status of these objects.",
 			api.Group, "applications/status", "get,update,patch"),
-		right("Set blockOwnerDeletion in owner references. Some clusters check this permission.",
+		newRule("Set blockOwnerDeletion in owner references. Some clusters check this permission.",
 			api.Group, "applications/finalizers", "update"),
-		right("Store releases in Secrets, as Helm does. RBAC can't limit access to these Secrets.",
+		newRule("Store releases in Secrets, as Helm does. RBAC can't limit access to these Secrets.",
 			"", "secrets", writes),
-		right("Name the claims that an update keeps or deletes.",
+		newRule("Name the claims that an update keeps or deletes.",
 			"", "events", "create"),
-		right("Check the health of applications.",
+		newRule("Check the health of applications.",
 			"apps", "deployments,statefulsets", reads),
-		right("Explain why a workload isn't ready.",
+		newRule("Explain why a workload isn't ready.",
 			",events.k8s.io,apps", "pods,events,replicasets,controllerrevisions", reads),
 	}
 }
@@ -138,23 +138,23 @@ func minimalRules() []rule {
 // commonRules returns the rules for the kinds that most packages use.
 func commonRules() []rule {
 	return []rule{
-		right("Configuration, storage and Services.",
+		newRule("Configuration, storage and Services.",
 			"", "configmaps,services,persistentvolumeclaims", writes),
-		right("Pods in templates, and Pods that hooks delete.",
+		newRule("Pods in templates, and Pods that hooks delete.",
 			"", "pods", writes),
-		right("Workloads.",
+		newRule("Workloads.",
 			"apps", "deployments,statefulsets,daemonsets", writes),
-		right("Jobs, including Helm hooks.",
+		newRule("Jobs, including Helm hooks.",
 			"batch", "jobs,cronjobs", writes),
-		right("Ingresses and network policies.",
+		newRule("Ingresses and network policies.",
 			"networking.k8s.io", "ingresses,networkpolicies", writes),
-		right("Autoscalers.",
+		newRule("Autoscalers.",
 			"autoscaling", "horizontalpodautoscalers", writes),
-		right("Disruptions.",
+		newRule("Disruptions.",
 			"policy", "poddisruptionbudgets", writes),
-		right("Identities of workloads.",
+		newRule("Identities of workloads.",
 			"", "serviceaccounts", writes),
-		right("Permissions of workloads in their namespace. The controller can grant only permissions that it has itself.",
+		newRule("Permissions of workloads in their namespace. The controller can grant only permissions that it has itself.",
 			"rbac.authorization.k8s.io", "roles,rolebindings", writes),
 	}
 }
@@ -176,10 +176,10 @@ func roles(o Options, definitions []string) []Object {
 		role("Role", "default", name, "Permissions in the namespace default.", bootstrapRules()),
 		binding(o, "RoleBinding", "default", name, name, ""),
 		aggregate(),
-		added(nameMinimal, "The controller's own work in the namespaces of applications.", minimalRules()),
+		newAggregatedPart(nameMinimal, "The controller's own work in the namespaces of applications.", minimalRules()),
 	}
 	if o.Rights == RightsCommon {
-		out = append(out, added(nameCommon, "The kinds that packages usually consist of.", commonRules()))
+		out = append(out, newAggregatedPart(nameCommon, "The kinds that packages usually consist of.", commonRules()))
 	}
 	if len(o.Namespaces) == 0 {
 		return append(out, binding(o, "ClusterRoleBinding", "", nameApplications, nameApplications, "The controller manages Applications in all namespaces."))
@@ -225,8 +225,8 @@ func aggregate() Object {
 	}
 }
 
-// added returns a role whose rules the cluster adds to the aggregated role.
-func added(name, why string, rules []rule) Object {
+// newAggregatedPart returns a role whose rules the cluster adds to the aggregated role.
+func newAggregatedPart(name, why string, rules []rule) Object {
 	o := role("ClusterRole", "", name, why, rules)
 	meta := metadata("", name)
 	labels := labels()

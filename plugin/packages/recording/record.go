@@ -16,8 +16,8 @@ import (
 
 // Limits of one record, in bytes.
 const (
-	mostInput  = 1 << 20
-	mostOutput = 16 << 10
+	maxInputBytes  = 1 << 20
+	maxOutputBytes = 16 << 10
 )
 
 // Run is a finished run of a hook. It contains secrets.
@@ -53,7 +53,7 @@ func (r Run) Record() report.RecordedRun {
 
 func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any) *report.RunInput {
 	s, in := &standIns{}, &report.RunInput{}
-	in.Contexts = r.Result.Contexts(mostInput, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
+	in.Contexts = r.Result.Contexts(maxInputBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {
 			masked["object"] = mask.Default().One(body)
@@ -111,8 +111,8 @@ func (r Run) tail(text string) []string {
 	if text = strings.TrimRight(text, "\n"); text == "" {
 		return nil
 	}
-	if text = strings.ReplaceAll(text, r.Result.Dir+"/", ""); len(text) > mostOutput {
-		text = "(earlier output is omitted)\n" + strings.ToValidUTF8(text[len(text)-mostOutput:], "")
+	if text = strings.ReplaceAll(text, r.Result.Dir+"/", ""); len(text) > maxOutputBytes {
+		text = "(earlier output is omitted)\n" + strings.ToValidUTF8(text[len(text)-maxOutputBytes:], "")
 	}
 	return strings.Split(text, "\n")
 }

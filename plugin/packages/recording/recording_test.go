@@ -23,7 +23,7 @@ func TestStoreKeepsItsLimits(t *testing.T) {
 		add("small", "a", "")
 		add("large", strings.Repeat("h", i), strings.Repeat("x", 900<<10))
 	}
-	assert.LessOrEqual(t, s.size, mostBytes)
+	assert.LessOrEqual(t, s.size, maxStoreBytes)
 	assert.Len(t, s.Runs("small", 0, now), runsPerHook+1)
 	assert.Len(t, s.Runs("small", 1, now), 1, "the last failed run stays")
 	assert.Empty(t, s.Runs("small", 0, now.Add(25*time.Hour)))

@@ -11,9 +11,9 @@ import (
 
 // Limits of a Store.
 const (
-	runsPerHook = 5
-	oldest      = 24 * time.Hour
-	mostBytes   = 16 << 20
+	runsPerHook   = 5
+	oldest        = 24 * time.Hour
+	maxStoreBytes = 16 << 20
 )
 
 // Store keeps the last runs of each hook in memory, and its last failed run. The zero value is
@@ -52,7 +52,7 @@ func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
 	h.number++
 	run.Number = h.number
 	data, err := json.Marshal(run)
-	if len(data) > mostInput {
+	if len(data) > maxInputBytes {
 		run.Input, run.Result.Operations, run.Result.Values = nil, nil, nil
 		data, err = json.Marshal(run)
 	}
@@ -62,7 +62,7 @@ func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
 	h.runs = append(h.runs, kept{run.Number, run.Hook, run.Began, run.Result.Error != "", data})
 	h.size, s.size = h.size+len(data), s.size+len(data)
 	s.trim(h, run.Began)
-	for s.size > mostBytes {
+	for s.size > maxStoreBytes {
 		s.drop(s.largest(), 0)
 	}
 	return run.Number, nil

@@ -176,7 +176,7 @@ func TestHistoryLimitCountsFailedRevisions(t *testing.T) {
 		r.Number, r.Status = n, common.StatusFailed
 		require.NoError(t, w.record().add(t.Context(), &r))
 	}
-	require.NoError(t, w.record().forget(t.Context(), DefaultHistory))
+	require.NoError(t, w.record().deleteOldest(t.Context(), DefaultHistory))
 	history := w.history()
 	require.Len(t, history, DefaultHistory)
 	assert.Equal(t, "1 deployed", standing(history[:1]))

@@ -42,14 +42,14 @@ func (s *Service) arrange(ctx context.Context, id identity, objects []object.Obj
 	var faults []error
 	add := func(o object.Object, rules nelm.Rules, hook *helm.Hook, err error) {
 		if err == nil {
-			o, err = s.place(ctx, id, o)
+			o, err = s.withNamespace(ctx, id, o)
 		}
 		if err != nil {
 			faults = append(faults, err)
 			return
 		}
 		if rules.Ownership == nelm.Release {
-			marked(o.Body, id)
+			withHelmMarks(o.Body, id)
 		}
 		for _, w := range rules.Warnings {
 			out.warnings = append(out.warnings, o.Ref().String()+": "+w)
@@ -67,9 +67,9 @@ func (s *Service) arrange(ctx context.Context, id identity, objects []object.Obj
 	return out, errors.Join(faults...)
 }
 
-// place returns a copy of an object with its namespace set. If the cluster doesn't serve
+// withNamespace returns a copy of an object with its namespace set. If the cluster doesn't serve
 // the kind, the plan reports that.
-func (s *Service) place(ctx context.Context, id identity, o object.Object) (object.Object, error) {
+func (s *Service) withNamespace(ctx context.Context, id identity, o object.Object) (object.Object, error) {
 	o = o.DeepCopy()
 	gvk := o.GVK()
 	m, err := s.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
@@ -86,8 +86,8 @@ func (s *Service) place(ctx context.Context, id identity, o object.Object) (obje
 	return o, nil
 }
 
-// marked adds Helm's annotations and label to an object.
-func marked(body map[string]any, id identity) {
+// withHelmMarks adds Helm's annotations and label to an object.
+func withHelmMarks(body map[string]any, id identity) {
 	u := object.Object{Body: body}.Unstructured()
 	annotations, labels := u.GetAnnotations(), u.GetLabels()
 	if annotations == nil {
@@ -104,8 +104,8 @@ func marked(body map[string]any, id identity) {
 	u.SetLabels(labels)
 }
 
-// at returns the parts that are deployed at a stage of an action.
-func (a arranged) at(action nelm.Action, stage nelm.Stage) []part {
+// partsAt returns the parts that are deployed at a stage of an action.
+func (a arranged) partsAt(action nelm.Action, stage nelm.Stage) []part {
 	var out []part
 	for _, p := range a.parts {
 		if p.rules.At(action, stage) {
@@ -127,9 +127,9 @@ func (a arranged) hooks() map[object.Ref]bool {
 	return out
 }
 
-// recorded returns the objects to list in the revision: those that belong to the release
+// objectsToRecord returns the objects to list in the revision: those that belong to the release
 // and are deployed by the action.
-func (r Request) recorded(a arranged, action nelm.Action) []object.Object {
+func (r Request) objectsToRecord(a arranged, action nelm.Action) []object.Object {
 	during := map[object.Ref]bool{}
 	for _, p := range a.parts {
 		if p.hook == nil && p.rules.During(action) {
@@ -146,10 +146,10 @@ func (r Request) recorded(a arranged, action nelm.Action) []object.Object {
 	return out
 }
 
-// expected returns the objects that must always exist, and that an upgrade restores if they
+// listExpected returns the objects that must always exist, and that an upgrade restores if they
 // are missing. It omits hooks, objects that an upgrade doesn't deploy or create, and
 // objects that are deleted after they have finished.
-func (a arranged) expected() []drift.Object {
+func (a arranged) listExpected() []drift.Object {
 	var out []drift.Object
 	for _, p := range a.parts {
 		switch {

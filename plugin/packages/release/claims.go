@@ -32,7 +32,7 @@ func (s *Service) HasClaims(ctx context.Context, namespace, instance string) (bo
 		_, hasTemplates, _ := unstructured.NestedFieldNoCopy(o.Body, "spec", "volumeClaimTemplates")
 		return o.Ref().Kind == claimKind || hasTemplates
 	}
-	return slices.ContainsFunc(since(r.revisions), func(v *Revision) bool { return slices.ContainsFunc(v.Objects, isClaim) }), nil
+	return slices.ContainsFunc(possiblyLive(r.revisions), func(v *Revision) bool { return slices.ContainsFunc(v.Objects, isClaim) }), nil
 }
 
 // checkAPIs refuses an unattended upgrade whose objects rest on a guess. The retry finds out when the API is back.
@@ -76,7 +76,7 @@ func (u *upgrade) spareData(st *stage) {
 }
 
 func (u *upgrade) findRecorded(ref object.Ref) (newest object.Object) {
-	for _, r := range since(u.record.revisions) {
+	for _, r := range possiblyLive(u.record.revisions) {
 		if i := slices.IndexFunc(r.Objects, func(o object.Object) bool { return o.Name() == ref.Name && o.Ref().GroupKind() == ref.GroupKind() }); i >= 0 {
 			newest = r.Objects[i]
 		}

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 )
 
-// mostLeft limits how many ignored objects a warning names.
-const mostLeft = 20
+// maxIgnoredNames limits how many ignored objects a warning names.
+const maxIgnoredNames = 20
 
 // confine removes objects that the release must not change from the relevant revisions.
 // These are all objects outside the release's namespace, even if the revision is signed.
@@ -28,8 +28,8 @@ const mostLeft = 20
 // release's annotations. If a revision is missing, the live objects with these annotations
 // replace it.
 func (r *record) confine(ctx context.Context) error {
-	for _, one := range since(r.revisions) {
-		if err := r.inside(ctx, one); err != nil {
+	for _, one := range possiblyLive(r.revisions) {
+		if err := r.dropOutside(ctx, one); err != nil {
 			return err
 		}
 		var err error
@@ -46,8 +46,8 @@ func (r *record) confine(ctx context.Context) error {
 	return nil
 }
 
-// inside removes cluster-scoped objects, and objects and hooks of other namespaces.
-func (r *record) inside(ctx context.Context, one *Revision) error {
+// dropOutside removes cluster-scoped objects, and objects and hooks of other namespaces.
+func (r *record) dropOutside(ctx context.Context, one *Revision) error {
 	space := confine.Space{Namespace: r.id.namespace, Kinds: confine.Served(ctx, r.cluster)}
 	var outside []object.Ref
 	var failed error
@@ -64,7 +64,7 @@ func (r *record) inside(ctx context.Context, one *Revision) error {
 	one.Objects = slices.DeleteFunc(one.Objects, leaves)
 	one.Hooks = slices.DeleteFunc(one.Hooks, func(h helm.Hook) bool { return leaves(h.Object) })
 	if len(outside) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d lists objects outside of namespace %s, which are left alone: %s", one.Number, r.id.namespace, names(outside, mostLeft)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d lists objects outside of namespace %s, which are left alone: %s", one.Number, r.id.namespace, joinRefs(outside, maxIgnoredNames)))
 	}
 	return failed
 }
@@ -79,7 +79,7 @@ func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 			kinds[m.GVR] = m
 		}
 	}
-	live, unlisted, err := r.live(ctx, slices.Collect(maps.Values(kinds)))
+	live, unlisted, err := r.listLive(ctx, slices.Collect(maps.Values(kinds)))
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 		return !there || !r.id.has(u)
 	})
 	if len(foreign) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and lists objects without the release's annotations, which are left alone: %s", one.Number, names(foreign, mostLeft)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and lists objects without the release's annotations, which are left alone: %s", one.Number, joinRefs(foreign, maxIgnoredNames)))
 	}
 	return nil
 }
@@ -108,7 +108,7 @@ func (r *record) byMarks(ctx context.Context, one *Revision) error {
 	if err != nil {
 		return err
 	}
-	live, _, err := r.live(ctx, slices.DeleteFunc(kinds, func(m cluster.Mapping) bool { return !m.Namespaced || !m.Can("list") || !m.Can("delete") }))
+	live, _, err := r.listLive(ctx, slices.DeleteFunc(kinds, func(m cluster.Mapping) bool { return !m.Namespaced || !m.Can("list") || !m.Can("delete") }))
 	if err != nil {
 		return err
 	}
@@ -123,9 +123,9 @@ func (r *record) byMarks(ctx context.Context, one *Revision) error {
 	return nil
 }
 
-// live returns the metadata of all objects of the given kinds in the namespace. unlisted
+// listLive returns the metadata of all objects of the given kinds in the namespace. unlisted
 // are kinds that can't be listed.
-func (r *record) live(ctx context.Context, kinds []cluster.Mapping) (out map[object.Ref]*unstructured.Unstructured, unlisted []string, err error) {
+func (r *record) listLive(ctx context.Context, kinds []cluster.Mapping) (out map[object.Ref]*unstructured.Unstructured, unlisted []string, err error) {
 	out = map[object.Ref]*unstructured.Unstructured{}
 	for _, m := range kinds {
 		list, err := r.cluster.List(ctx, m, cluster.ListOptions{Namespace: r.id.namespace, MetadataOnly: true})

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Decision says whether a release needs an upgrade, and why.
@@ -42,10 +42,10 @@ func (d Decision) Looked(missing []object.Ref) Decision {
 	if !d.Look || len(missing) == 0 {
 		return d
 	}
-	return Decision{Upgrade: true, Why: "missing in the cluster: " + names(missing, 5)}
+	return Decision{Upgrade: true, Why: "missing in the cluster: " + joinRefs(missing, 5)}
 }
 
-// names joins the first few objects and counts the rest.
-func names(refs []object.Ref, most int) string {
-	return strings.Join(wording.Shorten(refs, most), ", ")
+// joinRefs joins the first few objects and counts the rest.
+func joinRefs(refs []object.Ref, maxNames int) string {
+	return strings.Join(wording.Shorten(refs, maxNames), ", ")
 }

@@ -118,7 +118,7 @@ func TestStatusChangeKeepsOtherData(t *testing.T) {
 		"metadata": map[string]any{"name": "s", "resourceVersion": "5", "labels": map[string]any{"status": "deployed", "own": "x"}},
 		"data":     map[string]any{"release": data},
 	}}
-	got, err := remark(secret, common.StatusSuperseded, "d", 7)
+	got, err := setStatus(secret, common.StatusSuperseded, "d", 7)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"status": "superseded", "own": "x", "modifiedAt": "7"}, got.GetLabels())
 	assert.Equal(t, "5", got.GetResourceVersion())
@@ -247,14 +247,14 @@ func TestProgressListenerThatPanics(t *testing.T) {
 	track := newTracking(&Service{}, identity{"x", "shop", "x.shop"}, 1, []*stage{st}, func(api.Tracking) { panic("closed") })
 	track.begin()
 	assert.Equal(t, "closed", track.panicked)
-	track.event(0, apply.Event{Type: apply.EventReady, Kind: "ConfigMap", Name: "a"})
+	track.handleEvent(0, apply.Event{Type: apply.EventReady, Kind: "ConfigMap", Name: "a"})
 	assert.Zero(t, track.end(true).Remaining)
 
 	var reports []api.Tracking
 	track = newTracking(&Service{ProgressEvery: time.Hour}, identity{"x", "shop", "x.shop"}, 1, []*stage{st}, func(r api.Tracking) { reports = append(reports, r) })
 	track.begin()
-	track.event(0, apply.Event{Type: apply.EventApplied, Kind: "ConfigMap", Name: "a"})
-	track.event(0, apply.Event{Type: apply.EventFailed, Kind: "ConfigMap", Name: "a"})
+	track.handleEvent(0, apply.Event{Type: apply.EventApplied, Kind: "ConfigMap", Name: "a"})
+	track.handleEvent(0, apply.Event{Type: apply.EventFailed, Kind: "ConfigMap", Name: "a"})
 	last := track.end(false)
 	require.Len(t, reports, 2, "there is a first and a last report, and none in between for an hour")
 	assert.Equal(t, last, reports[1])
@@ -275,5 +275,5 @@ func TestManifestsOfOthers(t *testing.T) {
 	assert.Equal(t, "a", objects[0].Name())
 	assert.Equal(t, "b", objects[1].Name())
 	assert.Equal(t, "m, document 2 isn't an object; m, document 3 isn't an object; ", unread)
-	assert.Len(t, readable(load(t, configMap("a", "werf.io/weight: heavy")+configMap("b", ""))), 1)
+	assert.Len(t, dropInvalid(load(t, configMap("a", "werf.io/weight: heavy")+configMap("b", ""))), 1)
 }

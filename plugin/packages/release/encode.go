@@ -17,7 +17,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Labels that Helm doesn't set.
@@ -34,12 +34,12 @@ const maxUnsignedBytes = 4 << 20
 // that are too long for a label. Here they are shortened, and Helm shows such a release
 // only in its list.
 func nameLabelOf(release string) string {
-	const most = 63
-	if len(release) <= most {
+	const maxLength = 63
+	if len(release) <= maxLength {
 		return release
 	}
 	sum := sha256.Sum256([]byte(release))
-	return strings.TrimRight(release[:most-17], ".-_") + "-" + hex.EncodeToString(sum[:8])
+	return strings.TrimRight(release[:maxLength-17], ".-_") + "-" + hex.EncodeToString(sum[:8])
 }
 
 func secretName(release string, number int) string {
@@ -178,9 +178,9 @@ func decode(secret *unstructured.Unstructured, r *Revision) error {
 // maxUnreadBytes limits the message about unreadable hooks.
 const maxUnreadBytes = 500
 
-// remark changes the status and description of a stored revision and nothing else.
+// setStatus changes the status and description of a stored revision and nothing else.
 // Revisions by Helm also have a chart and values, which Helm needs for a rollback.
-func remark(secret *unstructured.Unstructured, status common.Status, description string, modified int64) (*unstructured.Unstructured, error) {
+func setStatus(secret *unstructured.Unstructured, status common.Status, description string, modified int64) (*unstructured.Unstructured, error) {
 	stored := map[string]any{}
 	if err := helm.Decode(secret.Object, &stored, helm.MaxReleaseBytes); err != nil {
 		return nil, err

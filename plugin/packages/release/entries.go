@@ -29,11 +29,11 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 			warnings = append(warnings, fmt.Sprintf("revision %d can't be read completely, so its unreadable objects stay in the cluster: %s", r.Number, strings.TrimSuffix(r.Unread, "; ")))
 		}
 		for _, o := range r.Objects {
-			o, err := s.place(ctx, id, o)
+			o, err := s.withNamespace(ctx, id, o)
 			if err != nil {
 				return nil, nil, err
 			}
-			marked(o.Body, id)
+			withHelmMarks(o.Body, id)
 			e, warning := newKnownEntry(id, o, r.Deployed())
 			if warning != "" {
 				warnings = append(warnings, warning)

@@ -17,8 +17,8 @@ import (
 // lookAgain is the polling interval for objects that can't be watched.
 const lookAgain = 5 * time.Second
 
-// gates returns a wait for each external object.
-func (s *Service) gates(id identity, o stageOrder) map[string]apply.Gate {
+// externalWaits returns a wait for each external object.
+func (s *Service) externalWaits(id identity, o stageOrder) map[string]apply.Gate {
 	out := map[string]apply.Gate{}
 	for name, e := range o.external {
 		out[name] = func(ctx context.Context, _ func(apply.Event)) error { return s.awaitExternal(ctx, id, e) }

@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
-// foreign returns why the release must not write an existing object, or "". Like helm install, a
+// explainForeign returns why the release must not write an existing object, or "". Like helm install, a
 // release refuses the objects of others.
-func (id identity) foreign(o *plan.Object, r nelm.Rules) string {
+func (id identity) explainForeign(o *plan.Object, r nelm.Rules) string {
 	deletes := o.Op == plan.OpReplace || r.Deletes(nelm.BeforeCreation) || r.Deletes(nelm.Succeeded) || r.Deletes(nelm.Failed)
 	if r.Ownership == nelm.Anyone && !r.Hook && !deletes {
 		return "" // the package declares it as shared
@@ -31,16 +31,16 @@ func (id identity) foreign(o *plan.Object, r nelm.Rules) string {
 		return fmt.Sprintf("it exists and belongs to release %s: give one of the two objects another name", release)
 	case tool != "" && (!ours || o.Op.Writes() || deletes):
 		return fmt.Sprintf("it exists and belongs to %s (%s): remove it there, or give it another name", tool, mark)
-	case ours, id.applied(live), r.Hook && live.Annotation(helm.HookAnnotation) != "":
+	case ours, id.hasApplied(live), r.Hook && live.Annotation(helm.HookAnnotation) != "":
 		return ""
 	}
 	return fmt.Sprintf("it exists and doesn't belong to the application: delete it, or hand it over with the annotations %s=%s and %s=%s",
 		helm.ReleaseNameAnnotation, id.name, helm.ReleaseNamespaceAnnotation, id.namespace)
 }
 
-// applied reports whether the application has applied an object that lacks the annotations of its
+// hasApplied reports whether the application has applied an object that lacks the annotations of its
 // release. Hooks and shared objects never have them.
-func (id identity) applied(live object.Object) bool {
+func (id identity) hasApplied(live object.Object) bool {
 	u := live.Unstructured()
 	if instance := u.GetLabels()[api.LabelInstance]; instance != "" && instance != id.instance {
 		return false

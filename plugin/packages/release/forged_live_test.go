@@ -320,7 +320,7 @@ func TestDeletedKindHidesNoObjects(t *testing.T) {
 	boats := maps
 	boats.GVK = schema.GroupVersionKind{Group: "deleted.example.com", Version: "v1", Kind: "Boat"}
 	boats.GVR = boats.GVK.GroupVersion().WithResource("boats")
-	live, unlisted, err := w.record().live(t.Context(), []cluster.Mapping{boats, maps})
+	live, unlisted, err := w.record().listLive(t.Context(), []cluster.Mapping{boats, maps})
 	require.NoError(t, err)
 	assert.Equal(t, []string{"Boat"}, unlisted)
 	assert.Contains(t, live, object.Ref{Kind: "ConfigMap", Namespace: w.ns, Name: "d8a-shop-config"})

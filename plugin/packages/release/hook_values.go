@@ -18,8 +18,8 @@ import (
 // The values of hooks are stored in the Secret of a revision under hookValuesKey. They are
 // encrypted, because users of the namespace must neither read nor choose them.
 const (
-	hookValuesKey  = "hook-values"
-	mostHookValues = 128 << 10
+	hookValuesKey      = "hook-values"
+	maxHookValuesBytes = 128 << 10
 )
 
 // cipherFor returns the cipher for the values of one revision.

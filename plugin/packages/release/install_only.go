@@ -39,12 +39,12 @@ func (u *upgrade) keepInstallOnly(ctx context.Context) error {
 		return context.Cause(ctx)
 	}
 	if err != nil {
-		u.spare(dropped, err)
+		u.leaveUnchanged(dropped, err)
 		return nil
 	}
 	for i, p := range installed.parts {
 		if _, isDropped := dropped[p.object.Ref()]; isDropped && p.rules.During(nelm.Install) && !p.rules.Passing() {
-			u.keep(p, install.Objects[i])
+			u.keepInstallPart(p, install.Objects[i])
 		}
 	}
 	return nil
@@ -53,7 +53,7 @@ func (u *upgrade) keepInstallOnly(ctx context.Context) error {
 // findDroppedData returns the recorded claims and Secrets that the upgrade doesn't deploy.
 func (u *upgrade) findDroppedData() map[object.Ref]object.Object {
 	dropped := map[object.Ref]object.Object{}
-	for _, r := range since(u.record.revisions) {
+	for _, r := range possiblyLive(u.record.revisions) {
 		for _, o := range r.Objects {
 			if ref := o.Ref(); isClaimOrSecret(ref) {
 				ref.Namespace = u.Namespace
@@ -69,8 +69,8 @@ func (u *upgrade) findDroppedData() map[object.Ref]object.Object {
 	return dropped
 }
 
-// keep adds a part of the installation to the upgrade. rendered is its object before arrange.
-func (u *upgrade) keep(p part, rendered object.Object) {
+// keepInstallPart adds a part of the installation to the upgrade. rendered is its object before arrange.
+func (u *upgrade) keepInstallPart(p part, rendered object.Object) {
 	stage := nelm.Main
 	if p.rules.At(nelm.Install, nelm.Before) {
 		stage = nelm.Before
@@ -88,14 +88,14 @@ func (u *upgrade) keep(p part, rendered object.Object) {
 	}
 }
 
-// spare leaves objects alone because it is unknown whether an installation renders them. They stay
+// leaveUnchanged leaves objects alone because it is unknown whether an installation renders them. They stay
 // in the record, so the next upgrade checks them again.
-func (u *upgrade) spare(objects map[object.Ref]object.Object, why error) {
+func (u *upgrade) leaveUnchanged(objects map[object.Ref]object.Object, why error) {
 	refs := slices.SortedFunc(maps.Keys(objects), func(a, b object.Ref) int { return strings.Compare(a.String(), b.String()) })
 	for _, ref := range refs {
 		u.spared = append(u.spared, objects[ref])
 	}
-	u.warn([]string{fmt.Sprintf("keeping %s, because the templates can't be rendered as an installation: %v", names(refs, mostNamed), why)})
+	u.warn([]string{fmt.Sprintf("keeping %s, because the templates can't be rendered as an installation: %v", joinRefs(refs, maxNamedObjects), why)})
 }
 
 // listKept returns the kept objects of a revision for the check for missing objects.

@@ -43,10 +43,10 @@ func orderStage(p *plan.Plan, rules map[object.Ref]nelm.Rules, requireAllReady b
 	r := &orderer{plan: p, rules: rules, requireAllReady: requireAllReady}
 	r.graph, r.first, r.external = base, len(base.Nodes), map[string]nelm.External{}
 	r.byWeight()
-	r.externals()
+	r.addExternals()
 	sure := len(r.links)
-	r.dependencies()
-	r.deletions()
+	r.addDependencies()
+	r.orderDeletions()
 	graph, err := base.WithLinks(r.groups, r.links)
 	var circle *order.CycleError
 	if errors.As(err, &circle) {
@@ -57,8 +57,8 @@ func orderStage(p *plan.Plan, rules map[object.Ref]nelm.Rules, requireAllReady b
 	return r.stageOrder, err
 }
 
-// group adds a node without an object and returns its index.
-func (r *orderer) group(name string) int {
+// addGroup adds a node without an object and returns its index.
+func (r *orderer) addGroup(name string) int {
 	r.groups = append(r.groups, name)
 	return r.first + len(r.groups) - 1
 }
@@ -67,9 +67,9 @@ func (r *orderer) link(later int, e order.Edge) {
 	r.links = append(r.links, order.Link{Later: later, Edge: e})
 }
 
-// behind returns an edge to an object that must be done first. An unchanged object needn't
+// edgeAfter returns an edge to an object that must be done first. An unchanged object needn't
 // be ready, unless requireAllReady is set.
-func (r *orderer) behind(i int, why string) order.Edge {
+func (r *orderer) edgeAfter(i int, why string) order.Edge {
 	o := r.plan.Objects[i]
 	e := order.Edge{On: i, Need: order.NeedDone, Hard: true, Why: why}
 	if !o.Op.Writes() && !r.requireAllReady {
@@ -86,7 +86,7 @@ func (r *orderer) behind(i int, why string) order.Edge {
 func (r *orderer) byWeight() {
 	byWeight := map[int][]int{}
 	for i, o := range r.plan.Objects {
-		if !o.Leaves() && !r.rules[o.Ref].Weightless {
+		if !o.IsRemovedFromFiles() && !r.rules[o.Ref].Weightless {
 			w := r.rules[o.Ref].Weight
 			byWeight[w] = append(byWeight[w], i)
 		}
@@ -97,12 +97,12 @@ func (r *orderer) byWeight() {
 	}
 	slices.Sort(weights)
 	for k := 0; k+1 < len(weights); k++ {
-		gate := r.group("weight " + strconv.Itoa(weights[k]))
+		gate := r.addGroup("weight " + strconv.Itoa(weights[k]))
 		if k > 0 {
 			r.link(gate, order.Edge{On: gate - 1, Need: order.NeedReady, Hard: true, Why: "lower weights"})
 		}
 		for _, i := range byWeight[weights[k]] {
-			r.link(gate, r.behind(i, "its weight is lower"))
+			r.link(gate, r.edgeAfter(i, "its weight is lower"))
 		}
 		for _, i := range byWeight[weights[k+1]] {
 			r.link(i, order.Edge{On: gate, Need: order.NeedReady, Hard: true, Why: "lower weights come first"})
@@ -110,9 +110,9 @@ func (r *orderer) byWeight() {
 	}
 }
 
-// externals adds one node for each external object. The objects that depend on it wait for
+// addExternals adds one node for each external object. The objects that depend on it wait for
 // that node.
-func (r *orderer) externals() {
+func (r *orderer) addExternals() {
 	nodes := map[nelm.External]int{}
 	for i, o := range r.plan.Objects {
 		for _, e := range r.rules[o.Ref].External {
@@ -120,7 +120,7 @@ func (r *orderer) externals() {
 			node, ok := nodes[e]
 			if !ok {
 				name := "external object " + e.String()
-				node = r.group(name)
+				node = r.addGroup(name)
 				nodes[e], r.external[name] = node, e
 			}
 			r.link(i, order.Edge{On: node, Need: order.NeedReady, Hard: true, Why: "an object that it depends on"})
@@ -128,13 +128,13 @@ func (r *orderer) externals() {
 	}
 }
 
-// dependencies orders objects after those that their annotations name.
-func (r *orderer) dependencies() {
+// addDependencies orders objects after those that their annotations name.
+func (r *orderer) addDependencies() {
 	for i, o := range r.plan.Objects {
 		for _, d := range r.rules[o.Ref].DeployAfter {
 			found := false
 			for j, other := range r.plan.Objects {
-				if i == j || other.Leaves() || !d.Matches(gvkOf(other), other.Ref.Namespace, other.Ref.Name) {
+				if i == j || other.IsRemovedFromFiles() || !d.Matches(gvkOf(other), other.Ref.Namespace, other.Ref.Name) {
 					continue
 				}
 				found = true
@@ -151,10 +151,10 @@ func (r *orderer) dependencies() {
 	}
 }
 
-// deletions orders deletions by the annotations of the live objects.
-func (r *orderer) deletions() {
+// orderDeletions orders deletions by the annotations of the live objects.
+func (r *orderer) orderDeletions() {
 	for i, o := range r.plan.Objects {
-		if !o.Leaves() {
+		if !o.IsRemovedFromFiles() {
 			continue
 		}
 		rules, err := nelm.Read(object.Object{Body: o.Live})
@@ -163,7 +163,7 @@ func (r *orderer) deletions() {
 		}
 		for _, d := range rules.DeleteAfter {
 			for j, other := range r.plan.Objects {
-				if i != j && other.Leaves() && d.Matches(gvkOf(other), other.Ref.Namespace, other.Ref.Name) {
+				if i != j && other.IsRemovedFromFiles() && d.Matches(gvkOf(other), other.Ref.Namespace, other.Ref.Name) {
 					r.link(i, order.Edge{On: j, Need: order.NeedReady, Why: "delete-dependency-" + d.ID})
 				}
 			}

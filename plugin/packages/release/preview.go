@@ -8,11 +8,11 @@ import (
 
 	"helm.sh/helm/v4/pkg/release/common"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
@@ -58,7 +58,7 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	for _, st := range stages {
 		u.merge(merged, st, due)
 	}
-	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return leaves(a) - leaves(b) })
+	slices.SortStableFunc(merged.Objects, func(a, b *plan.Object) int { return rankRemoved(a) - rankRemoved(b) })
 	hooks := map[object.Ref]map[string]any{}
 	for _, p := range u.arranged.parts {
 		if p.hook != nil && p.rules.During(u.action()) {
@@ -70,7 +70,7 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	return merged, ctx.Err()
 }
 
-func leaves(o *plan.Object) int {
+func rankRemoved(o *plan.Object) int {
 	if o.Op == plan.OpDelete {
 		return 1
 	}
@@ -95,7 +95,7 @@ func (u *upgrade) whyPreview(due bool) string {
 // merge adds the objects of a stage to the plan. Hooks become notes.
 func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 	hooks := map[object.Ref]bool{}
-	for _, p := range u.arranged.at(u.action(), st.name) {
+	for _, p := range u.arranged.partsAt(u.action(), st.name) {
 		if p.hook != nil {
 			ref := p.object.Ref()
 			hooks[ref] = true
@@ -133,5 +133,5 @@ func (u *upgrade) compare(ctx context.Context) (stages []*stage, faults, err err
 	if err != nil {
 		return nil, nil, err
 	}
-	return stages, errors.Join(append(all, unmet(stages))...), nil
+	return stages, errors.Join(append(all, findLateDependencies(stages))...), nil
 }

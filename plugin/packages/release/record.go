@@ -27,9 +27,9 @@ type record struct {
 	confined bool
 }
 
-// mostClaimed limits the number of a revision without a valid signature, so that higher
+// maxUnsignedRevision limits the number of a revision without a valid signature, so that higher
 // numbers remain for the next ones.
-const mostClaimed = 1 << 40
+const maxUnsignedRevision = 1 << 40
 
 // record reads the revisions of a release without their objects.
 func (s *Service) record(ctx context.Context, id identity) (*record, error) {
@@ -43,33 +43,33 @@ func (s *Service) record(ctx context.Context, id identity) (*record, error) {
 		return nil, err
 	}
 	for _, one := range all {
-		one.trust = r.seal.judge(one.stored)
-		if one.trust == refused || one.trust == claimed && one.Number > mostClaimed {
+		one.trust = r.seal.verifyMetadata(one.stored)
+		if one.trust == refused || one.trust == claimed && one.Number > maxUnsignedRevision {
 			r.others = append(r.others, one)
 		} else {
 			r.revisions = append(r.revisions, one)
 		}
 	}
 	if last := latest(r.revisions); r.seal.signs() && (last == nil || last.Number < r.seal.number) {
-		r.revisions = append(r.revisions, r.missing(r.seal.number))
+		r.revisions = append(r.revisions, r.newPlaceholder(r.seal.number))
 	}
 	for _, one := range r.others {
-		if r.pretends(one) {
+		if r.hasNewerIgnored(one) {
 			r.refuse(one)
 		}
 	}
 	return r, nil
 }
 
-// pretends reports whether an ignored revision is at least as new as the newest accepted
+// hasNewerIgnored reports whether an ignored revision is at least as new as the newest accepted
 // one. Older ones don't matter.
-func (r *record) pretends(one *Revision) bool {
+func (r *record) hasNewerIgnored(one *Revision) bool {
 	last := latest(r.revisions)
 	return last == nil || one.Number >= last.Number
 }
 
-// missing returns a placeholder for a revision that can't be read.
-func (r *record) missing(number int) *Revision {
+// newPlaceholder returns a placeholder for a revision that can't be read.
+func (r *record) newPlaceholder(number int) *Revision {
 	return &Revision{Namespace: r.id.namespace, Name: r.id.name, Number: number, Status: statusMissing, trust: claimed, loaded: true}
 }
 
@@ -83,7 +83,7 @@ func (r *record) refuse(one *Revision) {
 // those that they must not change.
 func (r *record) load(ctx context.Context) error {
 	for !r.confined {
-		at := slices.IndexFunc(r.revisions, func(one *Revision) bool { return !one.loaded && slices.Contains(since(r.revisions), one) })
+		at := slices.IndexFunc(r.revisions, func(one *Revision) bool { return !one.loaded && slices.Contains(possiblyLive(r.revisions), one) })
 		if at < 0 {
 			r.confined = true
 			return r.confine(ctx)
@@ -97,22 +97,22 @@ func (r *record) load(ctx context.Context) error {
 			r.refuse(one)
 			r.others = append(r.others, one)
 			slices.SortFunc(r.others, func(a, b *Revision) int { return cmp.Compare(a.Number, b.Number) })
-			r.revisions[at] = r.missing(one.Number)
+			r.revisions[at] = r.newPlaceholder(one.Number)
 		}
 	}
 	return nil
 }
 
-// claim records a revision as the newest one before it is written. After the first claim,
+// reserveRevision records a revision as the newest one before it is written. After the first claim,
 // only signed revisions are accepted.
-func (r *record) claim(ctx context.Context, number int) error {
-	next, err := r.index.begin(ctx, r.seal)
+func (r *record) reserveRevision(ctx context.Context, number int) error {
+	next, err := r.index.assignEpoch(ctx, r.seal)
 	if err != nil {
 		return err
 	}
 	next.number = number
 	if !r.seal.signs() && next.signs() {
-		for _, one := range since(r.revisions) {
+		for _, one := range possiblyLive(r.revisions) {
 			if one.stored == nil {
 				continue
 			}
@@ -121,7 +121,7 @@ func (r *record) claim(ctx context.Context, number int) error {
 			}
 		}
 	}
-	if err := r.index.enter(ctx, r.id.name, r.seal, next); err != nil {
+	if err := r.index.setEntry(ctx, r.id.name, r.seal, next); err != nil {
 		return err
 	}
 	r.seal = next
@@ -130,19 +130,19 @@ func (r *record) claim(ctx context.Context, number int) error {
 
 // add writes the next revision. It deletes ignored revisions that are newer.
 func (r *record) add(ctx context.Context, one *Revision) error {
-	if err := r.claim(ctx, one.Number); err != nil {
+	if err := r.reserveRevision(ctx, one.Number); err != nil {
 		return err
 	}
-	for i := len(r.others) - 1; i >= 0 && r.pretends(r.others[i]); i-- {
+	for i := len(r.others) - 1; i >= 0 && r.hasNewerIgnored(r.others[i]); i-- {
 		if err := r.remove(ctx, r.others[i]); err != nil {
 			return err
 		}
 		r.others = r.others[:i]
 	}
 	err := r.create(ctx, r.seal, one)
-	for tries := 0; tries < mostTaken && errors.Is(err, errTaken) && r.isSquatted(ctx, one); tries++ {
+	for tries := 0; tries < maxSkippedRevisions && errors.Is(err, errTaken) && r.isSquatted(ctx, one); tries++ {
 		one.Number++
-		if err = r.claim(ctx, one.Number); err == nil {
+		if err = r.reserveRevision(ctx, one.Number); err == nil {
 			err = r.create(ctx, r.seal, one)
 		}
 	}
@@ -152,16 +152,16 @@ func (r *record) add(ctx context.Context, one *Revision) error {
 	return err
 }
 
-// mostTaken limits how many numbers are skipped because another user's Secrets have these
+// maxSkippedRevisions limits how many numbers are skipped because another user's Secrets have these
 // names.
-const mostTaken = 20
+const maxSkippedRevisions = 20
 
 // isSquatted reports whether the name of a new revision is taken by a Secret that this
 // controller didn't write. Such a Secret may lack the labels of a revision, so it isn't
 // found and deleted like one.
 func (r *record) isSquatted(ctx context.Context, one *Revision) bool {
 	secret, err := r.cluster.Get(ctx, secrets(), one.Namespace, secretName(one.Name, one.Number))
-	return err == nil && r.seal.judge(secret) == refused
+	return err == nil && r.seal.verifyMetadata(secret) == refused
 }
 
 // setStatus changes the status of a revision. A revision that can't be read is deleted instead.
@@ -182,16 +182,16 @@ func (r *record) setStatus(ctx context.Context, one *Revision, status common.Sta
 	return r.store.setStatus(ctx, r.seal, one, status, description)
 }
 
-// forget deletes the oldest revisions until at most the given number remains. Failed
+// deleteOldest deletes the oldest revisions until at most the given number remains. Failed
 // revisions count too. The deployed one is always kept.
-func (r *record) forget(ctx context.Context, most int) error {
-	for len(r.others) > 0 && len(r.revisions)+len(r.others) > most {
+func (r *record) deleteOldest(ctx context.Context, maxRevisions int) error {
+	for len(r.others) > 0 && len(r.revisions)+len(r.others) > maxRevisions {
 		if err := r.remove(ctx, r.others[0]); err != nil {
 			return err
 		}
 		r.others = r.others[1:]
 	}
-	for i := 0; len(r.revisions) > most && i < len(r.revisions)-1; {
+	for i := 0; len(r.revisions) > maxRevisions && i < len(r.revisions)-1; {
 		if r.revisions[i].Deployed() {
 			i++
 			continue
@@ -204,13 +204,13 @@ func (r *record) forget(ctx context.Context, most int) error {
 	return nil
 }
 
-// end deletes the record. The newest revision is deleted last, because it shows that the
+// deleteAll deletes the record. The newest revision is deleted last, because it shows that the
 // uninstall isn't complete.
-func (r *record) end(ctx context.Context) error {
+func (r *record) deleteAll(ctx context.Context) error {
 	for _, one := range append(slices.Clone(r.others), r.revisions...) {
 		if err := r.remove(ctx, one); err != nil {
 			return err
 		}
 	}
-	return r.index.strike(ctx, r.id.name, r.seal)
+	return r.index.deleteEntry(ctx, r.id.name, r.seal)
 }

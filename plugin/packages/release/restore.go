@@ -57,7 +57,7 @@ func (s *Service) restore(ctx context.Context, id identity) (out Restored, err e
 // arrangeInstalled returns the objects of the installed revision. A kept claim is left out, since users may delete it.
 func (s *Service) arrangeInstalled(ctx context.Context, r *record) (arranged, error) {
 	installed := cmp.Or(findInstalled(r.revisions), &Revision{})
-	return s.arrange(ctx, r.id, slices.DeleteFunc(readable(installed.Objects), func(o object.Object) bool {
+	return s.arrange(ctx, r.id, slices.DeleteFunc(dropInvalid(installed.Objects), func(o object.Object) bool {
 		return o.Ref().Kind == claimKind && slices.Contains(installed.rendering.KeptClaims, o.Name())
 	}), nil)
 }
@@ -82,7 +82,7 @@ func (u *upgrade) watchMissing(ctx context.Context, st *stage, written *sync.Map
 		all, err := u.arrangeInstalled(ctx, u.record)
 		all.parts = slices.Concat(
 			slices.DeleteFunc(all.parts, func(p part) bool { return ops[p.object.Ref()] != plan.OpUpdate }),
-			slices.DeleteFunc(u.arranged.at(u.action(), st.name), func(p part) bool {
+			slices.DeleteFunc(u.arranged.partsAt(u.action(), st.name), func(p part) bool {
 				op, isPlanned := ops[p.object.Ref()]
 				return !isPlanned || op != plan.OpNone
 			}),
@@ -97,7 +97,7 @@ func (u *upgrade) watchMissing(ctx context.Context, st *stage, written *sync.Map
 }
 
 func (s *Service) createMissing(ctx context.Context, id identity, all arranged) (out Restored, err error) {
-	out.Expected = all.expected()
+	out.Expected = all.listExpected()
 	missing, err := drift.Absent(ctx, s.Cluster, id.instance, out.Expected)
 	if err != nil || len(missing) == 0 {
 		return out, err
@@ -111,7 +111,7 @@ func (s *Service) createMissing(ctx context.Context, id identity, all arranged) 
 	}
 	st, err := s.planStage(ctx, id, nelm.Main, parts, nil)
 	if err == nil {
-		err = (&runner{Service: s, id: id, deadline: s.clock().Now().Add(restoreTimeout)}).stage(ctx, 0, st)
+		err = (&runner{Service: s, id: id, deadline: s.clock().Now().Add(restoreTimeout)}).runStage(ctx, 0, st)
 	}
 	if err == nil {
 		out.Created = missing
@@ -122,7 +122,7 @@ func (s *Service) createMissing(ctx context.Context, id identity, all arranged) 
 // findInstalled returns the newest revision that has completed its main stage, or nil. The objects
 // of older ones may have been pruned. A release that is being uninstalled has no such revision.
 func findInstalled(history []*Revision) *Revision {
-	for _, r := range slices.Backward(since(history)) {
+	for _, r := range slices.Backward(possiblyLive(history)) {
 		switch {
 		case r.Status == common.StatusUninstalling:
 			return nil

@@ -63,9 +63,9 @@ func latest(history []*Revision) *Revision {
 	return history[len(history)-1]
 }
 
-// since returns the revisions whose objects may be in the cluster: the last deployed one
+// possiblyLive returns the revisions whose objects may be in the cluster: the last deployed one
 // and all later ones. If none is deployed, it returns all.
-func since(history []*Revision) []*Revision {
+func possiblyLive(history []*Revision) []*Revision {
 	for i := len(history) - 1; i >= 0; i-- {
 		if history[i].Deployed() {
 			return history[i:]

@@ -37,22 +37,22 @@ type runner struct {
 // errFailed is the reason for stopping a run at its first failed object.
 var errFailed = errors.New("an object failed")
 
-// stages runs all stages, then deletes the objects whose delete policy requires it. The
+// runStages runs all stages, then deletes the objects whose delete policy requires it. The
 // error names every failed object, or the objects that the run waited for when the time was
 // up.
-func (r *runner) stages(ctx context.Context, stages []*stage) error {
+func (r *runner) runStages(ctx context.Context, stages []*stage) error {
 	var failed error
 	for i, st := range stages {
 		r.isPastMain = st.name == nelm.After
-		if failed = r.stage(ctx, i, st); failed != nil {
+		if failed = r.runStage(ctx, i, st); failed != nil {
 			break
 		}
 	}
-	return errors.Join(failed, r.sweep(ctx))
+	return errors.Join(failed, r.deleteSwept(ctx))
 }
 
-// stage runs one stage.
-func (r *runner) stage(ctx context.Context, index int, st *stage) error {
+// runStage runs one stage.
+func (r *runner) runStage(ctx context.Context, index int, st *stage) error {
 	r.warnings = append(r.warnings, st.order.warnings...)
 	r.warnings = append(r.warnings, st.plan.Warnings...)
 	running, stop := context.WithCancelCause(ctx)
@@ -70,10 +70,10 @@ func (r *runner) stage(ctx context.Context, index int, st *stage) error {
 			written.Store(e.Ref(), true)
 		}
 		if r.tracking != nil {
-			r.tracking.event(index, e)
+			r.tracking.handleEvent(index, e)
 		}
 		if e.Type == apply.EventProgress && r.waits != nil {
-			r.waits(pending(e.Pending))
+			r.waits(toPending(e.Pending))
 		}
 		if e.Type == apply.EventFailed || e.Type == apply.EventRefused {
 			if rules, ok := st.rules[e.Ref()]; ok && rules.FailMode == nelm.FailAtOnce {
@@ -86,7 +86,7 @@ func (r *runner) stage(ctx context.Context, index int, st *stage) error {
 	if err != nil {
 		return err
 	}
-	return r.conclude(ctx, st, result)
+	return r.checkResult(ctx, st, result)
 }
 
 // executor returns an executor with the policy for packages.
@@ -107,19 +107,19 @@ func (r *runner) executor(st *stage) *apply.Executor {
 
 // trackedGates returns the waits for external objects and reports their progress.
 func (r *runner) trackedGates(st *stage) map[string]apply.Gate {
-	gates := r.gates(r.id, st.order)
+	gates := r.externalWaits(r.id, st.order)
 	if r.tracking == nil {
 		return gates
 	}
 	for name, gate := range gates {
 		gates[name] = func(ctx context.Context, report func(apply.Event)) error {
-			r.tracking.external(st, name, api.OperationProgressing)
+			r.tracking.setExternalStatus(st, name, api.OperationProgressing)
 			err := gate(ctx, report)
 			status := api.OperationCompleted
 			if err != nil {
 				status = api.OperationFailed
 			}
-			r.tracking.external(st, name, status)
+			r.tracking.setExternalStatus(st, name, status)
 			return err
 		}
 	}
@@ -145,8 +145,8 @@ func (r *runner) collect(st *stage, result apply.Result) {
 	}
 }
 
-// conclude returns an error if the result has failures.
-func (r *runner) conclude(ctx context.Context, st *stage, result apply.Result) error {
+// checkResult returns an error if the result has failures.
+func (r *runner) checkResult(ctx context.Context, st *stage, result apply.Result) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -195,8 +195,8 @@ func (silentError) Error() string { return "" }
 // Unwrap returns the wrapped error.
 func (q silentError) Unwrap() error { return q.err }
 
-// sweep deletes the objects in swept.
-func (r *runner) sweep(ctx context.Context) error {
+// deleteSwept deletes the objects in swept.
+func (r *runner) deleteSwept(ctx context.Context) error {
 	if len(r.swept) == 0 || ctx.Err() != nil {
 		return nil
 	}
@@ -245,15 +245,15 @@ type Waiting struct {
 	Reason string
 }
 
-// mostNamed limits how many objects the message of a timeout names.
-const mostNamed = 5
+// maxNamedObjects limits how many objects the message of a timeout names.
+const maxNamedObjects = 5
 
 // Error names the first objects on one line, and their states on the next lines.
 func (e *TimeoutError) Error() string {
 	text := fmt.Sprintf("install release '%s': apply timed out after %s", e.Release, e.Limit)
 	var short, long []string
 	for i, w := range e.Waiting {
-		if i == mostNamed {
+		if i == maxNamedObjects {
 			short = append(short, "…")
 			break
 		}

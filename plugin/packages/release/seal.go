@@ -67,8 +67,8 @@ func (s seal) sign(secret *unstructured.Unstructured, origin trust) {
 	secret.SetAnnotations(annotations)
 }
 
-// judge verifies the metadata of a revision.
-func (s seal) judge(secret *unstructured.Unstructured) trust {
+// verifyMetadata verifies the metadata of a revision.
+func (s seal) verifyMetadata(secret *unstructured.Unstructured) trust {
 	if !s.signs() {
 		return claimed
 	}
@@ -83,13 +83,13 @@ func (s seal) judge(secret *unstructured.Unstructured) trust {
 	return origin
 }
 
-// holds reports whether the payload of a Secret matches its signature.
-func (s seal) holds(secret *unstructured.Unstructured) bool {
+// isPayloadValid reports whether the payload of a Secret matches its signature.
+func (s seal) isPayloadValid(secret *unstructured.Unstructured) bool {
 	if !s.signs() {
 		return true
 	}
 	parts := strings.Split(secret.GetAnnotations()[signatureAnnotation], ".")
-	return s.judge(secret) != refused && parts[2] == payloadDigest(secret)
+	return s.verifyMetadata(secret) != refused && parts[2] == payloadDigest(secret)
 }
 
 // mac covers all data that decisions depend on. Each part starts with its length, so that

@@ -63,14 +63,14 @@ func TestSignatureCoversLabelsNameAndPayload(t *testing.T) {
 	} {
 		secret := signed(t, known, proven)
 		test.change(secret)
-		assert.Equal(t, test.judged, known.judge(secret) == proven, name)
-		assert.Equal(t, test.holds, known.holds(secret), name)
+		assert.Equal(t, test.judged, known.verifyMetadata(secret) == proven, name)
+		assert.Equal(t, test.holds, known.isPayloadValid(secret), name)
 	}
 
 	earlier := known
 	earlier.epoch = "e0"
-	assert.Equal(t, refused, known.judge(signed(t, earlier, proven)), "a signature from an earlier installation is refused")
-	assert.Equal(t, refused, known.judge(signed(t, seal{}, proven)), "an empty signature is refused")
+	assert.Equal(t, refused, known.verifyMetadata(signed(t, earlier, proven)), "a signature from an earlier installation is refused")
+	assert.Equal(t, refused, known.verifyMetadata(signed(t, seal{}, proven)), "an empty signature is refused")
 }
 
 // TestOriginIsSigned: a revision that was accepted without a signature keeps that origin
@@ -78,10 +78,10 @@ func TestSignatureCoversLabelsNameAndPayload(t *testing.T) {
 func TestOriginIsSigned(t *testing.T) {
 	known := testSeal()
 	secret := signed(t, known, claimed)
-	assert.Equal(t, claimed, known.judge(secret))
+	assert.Equal(t, claimed, known.verifyMetadata(secret))
 	text := secret.GetAnnotations()[signatureAnnotation]
 	secret.SetAnnotations(map[string]string{signatureAnnotation: "1.proven" + text[len("1.claimed"):]})
-	assert.Equal(t, refused, known.judge(secret))
+	assert.Equal(t, refused, known.verifyMetadata(secret))
 }
 
 // TestUnsignedReleaseProvesNothing: without signatures or a readable key, all revisions
@@ -89,8 +89,8 @@ func TestOriginIsSigned(t *testing.T) {
 func TestUnsignedReleaseProvesNothing(t *testing.T) {
 	secret := signed(t, testSeal(), proven)
 	for _, known := range []seal{{}, {key: testSeal().key}} {
-		assert.Equal(t, claimed, known.judge(secret))
-		assert.True(t, known.holds(secret))
+		assert.Equal(t, claimed, known.verifyMetadata(secret))
+		assert.True(t, known.isPayloadValid(secret))
 	}
 	seal{}.sign(secret, proven)
 	assert.NotContains(t, secret.GetAnnotations(), signatureAnnotation, "a signature that is no longer valid")

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -126,7 +126,7 @@ func (s *Service) warn(id identity, warnings []string) {
 
 // Installed lists the releases of this controller in the cluster. It reads only metadata.
 func (s *Service) Installed(ctx context.Context) ([]Found, error) {
-	return s.store().installed(ctx, s.Namespaces)
+	return s.store().listInstalled(ctx, s.Namespaces)
 }
 
 // Latest returns the newest revision of an application's release, as far as its labels

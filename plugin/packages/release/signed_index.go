@@ -182,9 +182,9 @@ func (b *signedIndex) open(ctx context.Context, release string) (seal, error) {
 	return known, nil
 }
 
-// begin assigns an epoch to a release that was never signed. It takes effect when enter
+// assignEpoch assigns an epoch to a release that was never signed. It takes effect when enter
 // stores it.
-func (b *signedIndex) begin(ctx context.Context, s seal) (_ seal, err error) {
+func (b *signedIndex) assignEpoch(ctx context.Context, s seal) (_ seal, err error) {
 	if b.namespace == "" || s.signs() {
 		return s, nil
 	}
@@ -199,8 +199,8 @@ func (b *signedIndex) begin(ctx context.Context, s seal) (_ seal, err error) {
 	return s, nil
 }
 
-// enter replaces the entry of a release. before is the result of open or of the last enter.
-func (b *signedIndex) enter(ctx context.Context, release string, before, s seal) error {
+// setEntry replaces the entry of a release. before is the result of open or of the last enter.
+func (b *signedIndex) setEntry(ctx context.Context, release string, before, s seal) error {
 	if !s.signs() {
 		return nil
 	}
@@ -211,8 +211,8 @@ func (b *signedIndex) enter(ctx context.Context, release string, before, s seal)
 	return nil
 }
 
-// strike deletes the entry of a release.
-func (b *signedIndex) strike(ctx context.Context, release string, s seal) error {
+// deleteEntry deletes the entry of a release.
+func (b *signedIndex) deleteEntry(ctx context.Context, release string, s seal) error {
 	if !s.signs() {
 		return nil
 	}

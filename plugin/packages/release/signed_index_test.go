@@ -111,11 +111,11 @@ func TestConcurrentEntriesCauseNoConflict(t *testing.T) {
 	var all errgroup.Group
 	for i := range 20 {
 		all.Go(func() error {
-			s, err := index.begin(t.Context(), seal{number: 1})
+			s, err := index.assignEpoch(t.Context(), seal{number: 1})
 			if err != nil {
 				return err
 			}
-			return index.enter(t.Context(), fmt.Sprint("demo.shop-", i), seal{}, s)
+			return index.setEntry(t.Context(), fmt.Sprint("demo.shop-", i), seal{}, s)
 		})
 	}
 	require.NoError(t, all.Wait())

@@ -39,7 +39,7 @@ func newPolicy(id identity, st *stage) planner.Policy {
 	p.Selector = api.LabelInstance + "=" + id.instance
 	p.Guards = append(id.ownerGuards(), prune.DefaultAnnotations())
 	p.Strategies = nelm.Strategies(st.rules)
-	p.Foreign = func(o *plan.Object) string { return id.foreign(o, st.rules[o.Ref]) }
+	p.Foreign = func(o *plan.Object) string { return id.explainForeign(o, st.rules[o.Ref]) }
 	return p
 }
 
@@ -50,7 +50,7 @@ func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, p
 	if err != nil {
 		return nil, err
 	}
-	return st, st.conclude(faults)
+	return st, st.orderOrRefuse(faults)
 }
 
 // compareStage is planStage without the order. faults name the objects that can't be
@@ -68,11 +68,11 @@ func (s *Service) compareStage(ctx context.Context, id identity, options stage, 
 		return nil, nil, err
 	}
 	st.plan, st.replan = result.Plan, result.Replan
-	return st, adjust(st.plan, st.rules, id), nil
+	return st, applyPackageRules(st.plan, st.rules, id), nil
 }
 
-// conclude orders a stage, or returns the reason why it can't be applied.
-func (st *stage) conclude(faults error) (err error) {
+// orderOrRefuse orders a stage, or returns the reason why it can't be applied.
+func (st *stage) orderOrRefuse(faults error) (err error) {
 	for _, l := range st.plan.Leftover { // the next revision wouldn't list it any more
 		return fmt.Errorf("%s %s/%s can't be deleted: %s", l.Kind, l.Namespace, l.Name, l.Reason)
 	}
@@ -83,15 +83,15 @@ func (st *stage) conclude(faults error) (err error) {
 	return err
 }
 
-// adjust applies the rules for packages to a plan, such as recreating and skipping objects.
+// applyPackageRules applies the rules for packages to a plan, such as recreating and skipping objects.
 // The error names every object that can't be created or changed as desired.
-func adjust(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
+func applyPackageRules(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
 	var faults []error
 	var out []*plan.Object
 	for _, o := range p.Objects {
 		r, desired := rules[o.Ref]
 		if !desired {
-			propagate(o)
+			setPropagation(o)
 		} else {
 			adjustObject(o, r, id)
 		}
@@ -112,7 +112,7 @@ func adjust(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
 
 // adjustObject changes the operation of an object according to its rules.
 func adjustObject(o *plan.Object, r nelm.Rules, id identity) {
-	if o.Live != nil && r.Deletes(nelm.BeforeCreation) && o.Op != plan.OpError && id.foreign(o, r) == "" {
+	if o.Live != nil && r.Deletes(nelm.BeforeCreation) && o.Op != plan.OpError && id.explainForeign(o, r) == "" {
 		o.SetOp(plan.OpReplace, "")
 		o.Status = nil
 	}
@@ -121,16 +121,16 @@ func adjustObject(o *plan.Object, r nelm.Rules, id identity) {
 	}
 }
 
-// propagate sets the deletion propagation from the annotations of the live object.
-func propagate(o *plan.Object) {
+// setPropagation sets the deletion propagation from the annotations of the live object.
+func setPropagation(o *plan.Object) {
 	if r, err := nelm.Read(object.Object{Body: o.Live}); err == nil {
 		o.Strategy.Propagation = r.Propagation
 	}
 }
 
-// unmet finds objects whose Pods need an object that only a later stage creates. Such Pods
+// findLateDependencies finds objects whose Pods need an object that only a later stage creates. Such Pods
 // could never start.
-func unmet(stages []*stage) error {
+func findLateDependencies(stages []*stage) error {
 	created := map[object.Ref]nelm.Stage{}
 	var faults []error
 	for i := len(stages) - 1; i >= 0; i-- {

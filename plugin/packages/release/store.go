@@ -67,7 +67,7 @@ func (s store) load(ctx context.Context, known seal, r *Revision) error {
 		return errContent
 	case err != nil:
 		return fmt.Errorf("read revision %d of release %s: %w", r.Number, r.Name, err)
-	case !known.holds(secret):
+	case !known.isPayloadValid(secret):
 		return errContent
 	}
 	if err := decode(secret, r); err != nil {
@@ -110,7 +110,7 @@ func (s store) setStatus(ctx context.Context, known seal, r *Revision, status co
 	if r.Status == status && r.Description == description {
 		return nil
 	}
-	secret, err := remark(r.stored, status, description, s.clock.Now().Unix())
+	secret, err := setStatus(r.stored, status, description, s.clock.Now().Unix())
 	if err == nil {
 		known.sign(secret, r.trust)
 		secret, err = s.write(ctx, secret)
@@ -178,9 +178,9 @@ type Found struct {
 	Status   common.Status
 }
 
-// installed lists the releases of this controller, sorted by name. It ignores other
+// listInstalled lists the releases of this controller, sorted by name. It ignores other
 // releases, such as those of Helm.
-func (s store) installed(ctx context.Context, namespaces []string) ([]Found, error) {
+func (s store) listInstalled(ctx context.Context, namespaces []string) ([]Found, error) {
 	if len(namespaces) == 0 {
 		namespaces = []string{""}
 	}

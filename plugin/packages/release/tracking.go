@@ -109,11 +109,11 @@ func (s *stageOperations) addObject(i int) {
 	first, change := len(s.ops), typeOf(o)
 	if change != "" {
 		added.do, node.first = first, first
-		node.applied = s.add(s.about(o, api.CategoryResource, change))
+		node.applied = s.add(s.newOperation(o, api.CategoryResource, change))
 		node.ready = node.applied
 	}
 	if !o.Strategy.NoWait && (change != "" || s.stage.requireAllReady) {
-		wait := s.about(o, api.CategoryTrack, opTrackReadiness)
+		wait := s.newOperation(o, api.CategoryTrack, opTrackReadiness)
 		if o.Op == plan.OpDelete {
 			wait.Type = opTrackAbsence
 		}
@@ -172,7 +172,7 @@ func typeOf(o *plan.Object) string {
 	}
 }
 
-func (t *tracking) about(o *plan.Object, c api.OperationCategory, typ string) api.Operation {
+func (t *tracking) newOperation(o *plan.Object, c api.OperationCategory, typ string) api.Operation {
 	gvk := gvkOf(o)
 	return api.Operation{
 		Group: gvk.Group, Version: gvk.Version, Kind: gvk.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name, Category: c, Type: typ,
@@ -200,18 +200,18 @@ func (t *tracking) add(op api.Operation) string {
 
 // set changes the status of an operation that hasn't ended.
 func (t *tracking) set(i int, s api.OperationStatus) {
-	if i < 0 || ended(t.ops[i].Status) || t.ops[i].Status == s {
+	if i < 0 || hasEnded(t.ops[i].Status) || t.ops[i].Status == s {
 		return
 	}
 	t.ops[i].Status, t.fresh = s, true
 }
 
-func ended(s api.OperationStatus) bool {
+func hasEnded(s api.OperationStatus) bool {
 	return s == api.OperationCompleted || s == api.OperationFailed || s == api.OperationCanceled
 }
 
-// typed changes the status of the release operation of a type.
-func (t *tracking) typed(typ string, s api.OperationStatus) {
+// setStatusByType changes the status of the release operation of a type.
+func (t *tracking) setStatusByType(typ string, s api.OperationStatus) {
 	for i := range t.ops {
 		if t.ops[i].Category == api.CategoryRelease && t.ops[i].Type == typ {
 			t.set(i, s)
@@ -219,8 +219,8 @@ func (t *tracking) typed(typ string, s api.OperationStatus) {
 	}
 }
 
-// event updates the report after an event of a stage.
-func (t *tracking) event(stage int, e apply.Event) {
+// handleEvent updates the report after an event of a stage.
+func (t *tracking) handleEvent(stage int, e apply.Event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s, ok := t.stages[stage][e.Ref()]
@@ -262,7 +262,7 @@ func (t *tracking) end(ok bool) api.Tracking {
 		status = api.OperationFailed
 	}
 	t.settleMeta()
-	t.typed(opConclude, status)
+	t.setStatusByType(opConclude, status)
 	for i := range t.ops {
 		t.set(i, api.OperationCanceled)
 	}
@@ -274,12 +274,12 @@ func (t *tracking) end(ok bool) api.Tracking {
 func (t *tracking) begin() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.typed(opRecord, api.OperationCompleted)
+	t.setStatusByType(opRecord, api.OperationCompleted)
 	t.report(true)
 }
 
-// external updates the status of the wait for an external object.
-func (t *tracking) external(st *stage, name string, s api.OperationStatus) {
+// setExternalStatus updates the status of the wait for an external object.
+func (t *tracking) setExternalStatus(st *stage, name string, s api.OperationStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i, op := range t.ops {
@@ -299,7 +299,7 @@ func (t *tracking) settleMeta() {
 	for again := true; again; {
 		again = false
 		for i, op := range t.ops {
-			if op.Category != api.CategoryMeta || ended(op.Status) {
+			if op.Category != api.CategoryMeta || hasEnded(op.Status) {
 				continue
 			}
 			done := !slices.ContainsFunc(op.DependsOn, func(id string) bool { return status[id] != api.OperationCompleted })

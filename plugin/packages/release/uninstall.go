@@ -38,7 +38,7 @@ func (s *Service) uninstall(ctx context.Context, r *record, waits func([]Waiting
 	if err := r.load(ctx); err != nil {
 		return err
 	}
-	revisions := since(r.revisions) // startUninstall changes the status, which shows the deployed revision
+	revisions := possiblyLive(r.revisions) // startUninstall changes the status, which shows the deployed revision
 	hooks, err := s.startUninstall(ctx, r)
 	if err != nil {
 		return err
@@ -46,14 +46,14 @@ func (s *Service) uninstall(ctx context.Context, r *record, waits func([]Waiting
 	id := r.id
 	run := &runner{Service: s, id: id, deadline: s.clock().Now().Add(s.limit()), waits: waits}
 	for _, name := range nelm.Stages() {
-		if err := s.uninstallStage(ctx, run, name, hooks.at(nelm.Uninstall, name), revisions); err != nil {
+		if err := s.uninstallStage(ctx, run, name, hooks.partsAt(nelm.Uninstall, name), revisions); err != nil {
 			return asUninstall(err)
 		}
 	}
-	if err := run.sweep(ctx); err != nil {
+	if err := run.deleteSwept(ctx); err != nil {
 		return err
 	}
-	return r.end(ctx)
+	return r.deleteAll(ctx)
 }
 
 // startUninstall marks the release as being uninstalled, and returns the hooks that its last
@@ -67,26 +67,26 @@ func (s *Service) startUninstall(ctx context.Context, r *record) (arranged, erro
 	if err := r.setStatus(ctx, last, common.StatusUninstalling, "Deletion in progress (or silently failed)"); err != nil {
 		return arranged{}, err
 	}
-	hooks, err := s.arrange(ctx, r.id, readable(last.Objects), readableHooks(last.Hooks))
+	hooks, err := s.arrange(ctx, r.id, dropInvalid(last.Objects), readableHooks(last.Hooks))
 	if err != nil || last.trust == proven {
 		return hooks, err
 	}
 	var left []object.Ref
 	for _, stage := range nelm.Stages() {
-		for _, p := range hooks.at(nelm.Uninstall, stage) {
+		for _, p := range hooks.partsAt(nelm.Uninstall, stage) {
 			left = append(left, p.object.Ref())
 		}
 	}
 	if len(left) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, so its hooks don't run: %s", last.Number, names(left, mostLeft)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, so its hooks don't run: %s", last.Number, joinRefs(left, maxIgnoredNames)))
 	}
 	return arranged{}, nil
 }
 
-// readable removes objects with invalid annotations. This controller never applies such
+// dropInvalid removes objects with invalid annotations. This controller never applies such
 // objects, and an uninstall must not fail because another user has added them to the
 // record.
-func readable(objects []object.Object) []object.Object {
+func dropInvalid(objects []object.Object) []object.Object {
 	return slices.DeleteFunc(slices.Clone(objects), func(o object.Object) bool {
 		_, err := nelm.Read(o)
 		return err != nil
@@ -121,7 +121,7 @@ func (s *Service) uninstallStage(ctx context.Context, run *runner, name nelm.Sta
 	if err != nil {
 		return err
 	}
-	return run.stage(ctx, 0, st)
+	return run.runStage(ctx, 0, st)
 }
 
 // asUninstall rewrites a timeout error for an uninstall.
@@ -137,8 +137,8 @@ func asUninstall(err error) error {
 func Names(waiting []Waiting) string {
 	var names []string
 	for i, w := range waiting {
-		if i == mostNamed {
-			names = append(names, fmt.Sprintf("and %d more", len(waiting)-mostNamed))
+		if i == maxNamedObjects {
+			names = append(names, fmt.Sprintf("and %d more", len(waiting)-maxNamedObjects))
 			break
 		}
 		name := w.Name
@@ -150,8 +150,8 @@ func Names(waiting []Waiting) string {
 	return strings.Join(names, ", ")
 }
 
-// pending converts the objects that a run still waits for.
-func pending(objects []apply.PendingObject) []Waiting {
+// toPending converts the objects that a run still waits for.
+func toPending(objects []apply.PendingObject) []Waiting {
 	var all []Waiting
 	for _, o := range objects {
 		all = append(all, Waiting{Ref: o.Ref, Name: o.Ref.Brief(), Reason: o.Reason})

@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 )
 
-// unsigned handles an up-to-date release whose last revision has no valid signature. An
+// handleUnsigned handles an up-to-date release whose last revision has no valid signature. An
 // earlier version of this program may have written it, or another user. If the revision
 // lists exactly the rendered objects, it is signed now. Otherwise an upgrade is due.
-func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
+func (u *upgrade) handleUnsigned(ctx context.Context) (due bool, err error) {
 	last := u.last()
 	if u.KeyNamespace == "" || u.Maintenance || last.trust == proven {
 		return false, nil
@@ -25,7 +25,7 @@ func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
 	}
 	same := false
 	if last = u.last(); last.stored != nil {
-		if same, err = u.lists(last); err != nil {
+		if same, err = u.hasSameObjects(last); err != nil {
 			return false, err
 		}
 	}
@@ -37,12 +37,12 @@ func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
 	if u.record.seal.signs() { // it was signed as claimed
 		return false, u.record.sign(ctx, u.record.seal, last)
 	}
-	return false, u.record.claim(ctx, last.Number)
+	return false, u.record.reserveRevision(ctx, last.Number)
 }
 
-// lists reports whether a revision has exactly the objects and hooks that this program
+// hasSameObjects reports whether a revision has exactly the objects and hooks that this program
 // would record for the request. Tests don't count, because they never run.
-func (u *upgrade) lists(r *Revision) (bool, error) {
+func (u *upgrade) hasSameObjects(r *Revision) (bool, error) {
 	stored := &helmrelease.Release{}
 	if err := helm.Decode(r.stored.Object, stored, maxUnsignedBytes); err != nil {
 		return false, err
@@ -67,7 +67,7 @@ func (u *upgrade) lists(r *Revision) (bool, error) {
 		return false, err
 	}
 	for _, action := range []nelm.Action{nelm.Install, nelm.Upgrade} {
-		manifest, err := manifestOf(u.recorded(u.arranged, action))
+		manifest, err := manifestOf(u.objectsToRecord(u.arranged, action))
 		if err != nil || manifest == stored.Manifest {
 			return err == nil, err
 		}

@@ -85,7 +85,7 @@ func (u *upgrade) run(ctx context.Context) error {
 	}
 	due, err := u.decide(ctx)
 	if err == nil && !due {
-		due, err = u.unsigned(ctx)
+		due, err = u.handleUnsigned(ctx)
 	}
 	if err != nil || !due {
 		u.warn(u.arranged.warnings)
@@ -100,7 +100,7 @@ func (u *upgrade) run(ctx context.Context) error {
 	if err := u.checkAPIs(); err != nil {
 		return err
 	}
-	u.outcome.Expected = u.arranged.expected()
+	u.outcome.Expected = u.arranged.listExpected()
 	stages, err := u.plan(ctx)
 	if err != nil {
 		return err
@@ -164,7 +164,7 @@ func (u *upgrade) decide(ctx context.Context) (due bool, err error) {
 		if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
 			return false, err
 		}
-		u.outcome.Expected = append(u.arranged.expected(), u.last().listKept()...)
+		u.outcome.Expected = append(u.arranged.listExpected(), u.last().listKept()...)
 		missing, err := drift.Absent(ctx, u.Cluster, u.Instance, u.outcome.Expected)
 		if err != nil {
 			return false, fmt.Errorf("look for missing objects: %w", err)
@@ -200,23 +200,23 @@ func (u *upgrade) action() nelm.Action {
 // endsMaintenance reports whether people were allowed to change the objects until now. A preview
 // during maintenance shows what its end would change.
 func (u *upgrade) endsMaintenance() bool {
-	return (!u.Maintenance || u.isPreview) && slices.ContainsFunc(since(u.record.revisions), func(r *Revision) bool { return r.Maintenance })
+	return (!u.Maintenance || u.isPreview) && slices.ContainsFunc(possiblyLive(u.record.revisions), func(r *Revision) bool { return r.Maintenance })
 }
 
 // plan plans all stages. It finds all problems that can be known before anything is
 // written.
 func (u *upgrade) plan(ctx context.Context) ([]*stage, error) {
-	stages, err := u.eachStage(ctx, (*stage).conclude)
+	stages, err := u.eachStage(ctx, (*stage).orderOrRefuse)
 	if err != nil {
 		return nil, err
 	}
-	return stages, unmet(stages)
+	return stages, findLateDependencies(stages)
 }
 
 // eachStage compares the objects of each stage with the cluster, and calls conclude with
 // the faults of these objects.
 func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults error) error) ([]*stage, error) {
-	revisions := since(u.record.revisions)
+	revisions := possiblyLive(u.record.revisions)
 	all, warnings, err := u.entries(ctx, u.id, revisions)
 	if err != nil {
 		return nil, err
@@ -226,13 +226,13 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 	requireAllReady := last != nil && !last.Deployed()
 	var stages []*stage
 	for _, name := range nelm.Stages() {
-		parts := u.arranged.at(u.action(), name)
+		parts := u.arranged.partsAt(u.action(), name)
 		desired, elsewhere := map[object.Ref]bool{}, u.arranged.hooks()
 		for _, o := range u.spared {
 			elsewhere[object.Ref{Kind: o.Ref().Kind, Namespace: u.Namespace, Name: o.Name()}] = true
 		}
 		for _, other := range nelm.Stages() {
-			for _, p := range u.arranged.at(u.action(), other) {
+			for _, p := range u.arranged.partsAt(u.action(), other) {
 				if other == name {
 					desired[p.object.Ref()] = true
 				} else {
@@ -281,7 +281,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 		tracking: newTracking(u.Service, u.id, revision.Number, stages, u.Progress),
 	}
 	run.tracking.begin()
-	failed := run.stages(ctx, stages)
+	failed := run.runStages(ctx, stages)
 	u.outcome.Warnings = run.warnings
 	after, cancel := context.WithTimeout(context.WithoutCancel(ctx), concludeTimeout)
 	defer cancel()
@@ -304,9 +304,9 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	revision := &Revision{
 		Namespace: u.Namespace, Name: u.id.name, Number: 1, Status: common.StatusPendingInstall, Description: "Initial install underway",
 		Package: u.Package, Version: u.Version, Checksum: u.checksum, Maintenance: u.Maintenance, First: now, Last: now,
-		Objects: append(u.recorded(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept, KeptClaims: u.keptClaims},
+		Objects: append(u.objectsToRecord(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept, KeptClaims: u.keptClaims},
 	}
-	if len(u.HookValues) <= mostHookValues {
+	if len(u.HookValues) <= maxHookValuesBytes {
 		revision.hookValues = u.HookValues
 	} else {
 		u.warn([]string{"the values of hooks are larger than 128 KiB, so they won't survive a restart of the controller"})
@@ -354,9 +354,9 @@ func (u *upgrade) conclude(ctx context.Context, revision *Revision, failed error
 
 // forget deletes the oldest revisions beyond the limit.
 func (u *upgrade) forget(ctx context.Context) error {
-	most := u.History
-	if most <= 0 {
-		most = DefaultHistory
+	maxRevisions := u.History
+	if maxRevisions <= 0 {
+		maxRevisions = DefaultHistory
 	}
-	return u.record.forget(ctx, most)
+	return u.record.deleteOldest(ctx, maxRevisions)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Inputs has the inputs for Prepare.

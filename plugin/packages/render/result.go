@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Result is the output of rendering a package.

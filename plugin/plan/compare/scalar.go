@@ -2,7 +2,7 @@ package compare
 
 import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 )
 
 // scalarEqual compares two values like the server. Quantities are equal if they have the same

@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // checkCascades notes what is deleted with each definition and Namespace, even if the user hasn't
@@ -95,12 +95,12 @@ func newDesiredDependents(p *plan.Plan, desired []object.Object) desiredDependen
 		add(o.Ref())
 	}
 	for _, o := range p.Omitted {
-		if o.Leaves() && o.Live != nil {
+		if o.IsRemovedFromFiles() && o.Live != nil {
 			add(o.Ref)
 		}
 	}
 	deleted := findCascading(p)
-	for _, o := range append(slices.DeleteFunc(slices.Clone(p.Objects), (*plan.Object).Leaves), p.Omitted...) {
+	for _, o := range append(slices.DeleteFunc(slices.Clone(p.Objects), (*plan.Object).IsRemovedFromFiles), p.Omitted...) {
 		owners := (&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()
 		if slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return deleted[r.UID] == nil }) {
 			continue

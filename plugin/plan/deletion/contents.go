@@ -11,11 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // maxParallelLists limits the kinds of a Namespace that are listed at the same time.
@@ -44,7 +44,7 @@ type kindLister interface {
 // readContents looks into a Namespace or a definition. Other objects have no contents.
 func (c *check) readContents(ctx context.Context, o *plan.Object) contents {
 	switch {
-	case !o.Leaves():
+	case !o.IsRemovedFromFiles():
 	case kinds.IsDefinition(o.Ref):
 		return c.readDefinition(ctx, o)
 	case o.Ref.GroupKind() == namespaceKind:

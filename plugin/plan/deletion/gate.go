@@ -8,9 +8,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Policy has the user's choices about deletions.
@@ -69,7 +69,9 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 }
 
 // isChecked reports whether the run wants to delete a live object, even if that is refused so far.
-func isChecked(o *plan.Object) bool { return o.Live != nil && (o.Leaves() || o.Op == plan.OpReplace) }
+func isChecked(o *plan.Object) bool {
+	return o.Live != nil && (o.IsRemovedFromFiles() || o.Op == plan.OpReplace)
+}
 
 // isCascading reports whether the run deletes an object together with its dependents.
 func isCascading(o *plan.Object) bool {

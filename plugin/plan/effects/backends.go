@@ -3,7 +3,7 @@ package effects
 import (
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // backends are Pods by their labels.

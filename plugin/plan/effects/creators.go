@@ -10,10 +10,10 @@ import (
 	"k8s.io/component-helpers/auth/rbac/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
 // creators recognises the objects that hooks, Jobs, operators and StatefulSets create later.
@@ -40,7 +40,7 @@ func newCreators(w *world) *creators {
 	c.all = sync.OnceValue(func() bodies {
 		all := bodies{}
 		for _, o := range w.plan.Objects {
-			if !o.Leaves() {
+			if !o.IsRemovedFromFiles() {
 				all[o.Ref] = o.Desired.Body
 			}
 		}

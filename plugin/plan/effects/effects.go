@@ -15,12 +15,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // effectType has the check for one type of effect.
@@ -199,7 +199,7 @@ func (w *world) newEffect(name string, f finding) plan.Effect {
 // readAccepted returns the types that the desired object accepts, or the live one for a deletion.
 func readAccepted(o *plan.Object) []string {
 	body := o.Desired.Body
-	if o.Leaves() {
+	if o.IsRemovedFromFiles() {
 		body = o.Live
 	}
 	return splitList(fields.TextAt(body, "metadata", "annotations", plan.AcceptAnnotation))

@@ -5,8 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // findUnmatchedServices reports the Services that select a Pod template in the old files, and none in

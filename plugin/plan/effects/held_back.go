@@ -7,8 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -49,7 +49,9 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object
 	return holds
 }
 
-func isRefusedWrite(o *plan.Object) bool { return o.Op.IsRefusal() && !o.Leaves() && !o.Disputed }
+func isRefusedWrite(o *plan.Object) bool {
+	return o.Op.IsRefusal() && !o.IsRemovedFromFiles() && !o.IsInOtherManifest
+}
 
 // withoutRefusals returns a plan in which the refused objects get the content of their files.
 func withoutRefusals(p *plan.Plan) *plan.Plan {

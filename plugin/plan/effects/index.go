@@ -3,8 +3,8 @@ package effects
 import (
 	"context"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
 // indexByList groups items by the lists that have their objects: that of the namespace, and that of

@@ -8,13 +8,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // findDroppedFields reports definitions that drop a field or version that stored objects use. It
@@ -114,7 +114,7 @@ func (w *world) checkStored(d definitionChange, stored bodies) []finding {
 	dropped, users := sets.New[string](), []string(nil)
 	for _, ref := range sortRefs(stored) {
 		body, versions := stored[ref], listWrittenVersions(stored[ref])
-		if o := w.planned[ref]; o != nil && !o.Leaves() && !w.omitted[o] {
+		if o := w.planned[ref]; o != nil && !o.IsRemovedFromFiles() && !w.omitted[o] {
 			versions = sets.New(o.Desired.GVK().Version)
 		}
 		if c := w.changed[ref]; c != nil {

@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 var (
@@ -166,7 +166,7 @@ func newWorld(f Finder, p *plan.Plan) *world {
 		w.planned[o.Ref] = o
 		switch hasOnlyMetadata := len(o.Live) <= identityFields; {
 		case o.Live == nil:
-		case o.Op == plan.OpNone && hasOnlyMetadata && !o.Leaves():
+		case o.Op == plan.OpNone && hasOnlyMetadata && !o.IsRemovedFromFiles():
 			w.known[o.Ref] = object.FoldStringData(o.Desired.Body)
 		default:
 			w.known[o.Ref] = o.Live

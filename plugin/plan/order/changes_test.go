@@ -189,7 +189,7 @@ func TestDefaultChangeRules(t *testing.T) {
 
 	var deletions []*Object
 	for _, o := range objects {
-		deletions = append(deletions, &Object{Ref: o.Ref, Body: o.Body, Leaves: true, Deleted: true})
+		deletions = append(deletions, &Object{Ref: o.Ref, Body: o.Body, IsRemovedFromFiles: true, Deleted: true})
 	}
 	got, err = ordered(t, defaultRules(t), deletions)
 	require.NoError(t, err)

@@ -3,8 +3,8 @@ package order
 import (
 	"fmt"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -83,19 +83,19 @@ type Object struct {
 	Manifest string
 	// Body is the desired object, or the live object if no file has it.
 	Body map[string]any
-	// Leaves means that no file has the object. Deleted means that the run deletes it.
-	Leaves, Deleted bool
-	// Disputed objects aren't written, because another manifest has them too. Nothing
+	// IsRemovedFromFiles means that no file has the object. Deleted means that the run deletes it.
+	IsRemovedFromFiles, Deleted bool
+	// IsInOtherManifest objects aren't written, because another manifest has them too. Nothing
 	// waits for them.
-	Disputed bool
+	IsInOtherManifest bool
 }
 
 // listChanges returns the changes that change rules can match.
 func listChanges(objects []*Object) []rules.Change {
 	var out []rules.Change
 	for i, o := range objects {
-		if !o.Disputed {
-			out = append(out, rules.Change{Object: i, Ref: o.Ref, Body: o.Body, Deleting: o.Leaves})
+		if !o.IsInOtherManifest {
+			out = append(out, rules.Change{Object: i, Ref: o.Ref, Body: o.Body, Deleting: o.IsRemovedFromFiles})
 		}
 	}
 	return out
@@ -141,8 +141,8 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 	for i, o := range objects {
 		g.Nodes[i].Object = i
 		switch {
-		case o.Disputed: // others wait for the object of the other manifest
-		case o.Leaves:
+		case o.IsInOtherManifest: // others wait for the object of the other manifest
+		case o.IsRemovedFromFiles:
 			leave.add(i, o)
 		default:
 			stay.add(i, o)

@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -34,7 +34,7 @@ func orderDeletions(t testing.TB, text string) []*Object {
 	t.Helper()
 	out := orderInput(t, text)
 	for _, o := range out {
-		o.Leaves, o.Deleted = true, true
+		o.IsRemovedFromFiles, o.Deleted = true, true
 	}
 	return out
 }
@@ -380,7 +380,7 @@ func TestOrderAcceptsMalformedBodies(t *testing.T) {
 		} {
 			objects = append(objects,
 				&Object{Ref: ref, Body: body},
-				&Object{Ref: ref, Body: body, Leaves: true, Deleted: true})
+				&Object{Ref: ref, Body: body, IsRemovedFromFiles: true, Deleted: true})
 		}
 		_, err := New(objects, nil)
 		assert.NoError(t, err)
@@ -416,7 +416,7 @@ func TestOrderCycle(t *testing.T) {
 func TestOrderDefaultRulesMakeNoCycle(t *testing.T) {
 	objects := manyObjects(300)
 	for i, o := range manyObjects(300) {
-		o.Leaves, o.Deleted, o.Ref.Name = true, true, fmt.Sprint("gone", i)
+		o.IsRemovedFromFiles, o.Deleted, o.Ref.Name = true, true, fmt.Sprint("gone", i)
 		objects = append(objects, o)
 	}
 	g, err := New(objects, nil)
@@ -514,7 +514,7 @@ func TestOrderIgnoresTheRefusedDuplicate(t *testing.T) {
 	made := object.Object{Body: fixture.Body(t, space)}
 	objects := []*Object{
 		{Ref: made.Ref(), Body: made.Body},
-		{Ref: made.Ref(), Body: made.Body, Disputed: true},
+		{Ref: made.Ref(), Body: made.Body, IsInOtherManifest: true},
 	}
 	inside := object.Object{Body: fixture.Body(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}}")}
 	objects = append(objects, &Object{Ref: inside.Ref(), Body: inside.Body})

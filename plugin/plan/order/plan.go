@@ -14,9 +14,9 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 	for i, o := range objects {
 		in[i] = &Object{
 			Ref: o.Ref, Manifest: o.Manifest, Body: o.Desired.Body,
-			Leaves: o.Leaves(), Deleted: o.Op == plan.OpDelete, Disputed: o.Disputed,
+			IsRemovedFromFiles: o.IsRemovedFromFiles(), Deleted: o.Op == plan.OpDelete, IsInOtherManifest: o.IsInOtherManifest,
 		}
-		if o.Leaves() {
+		if o.IsRemovedFromFiles() {
 			in[i].Body = o.Live
 		}
 	}

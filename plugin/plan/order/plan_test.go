@@ -14,9 +14,9 @@ import (
 func TestRefusedDeletionsCountAsDeletions(t *testing.T) {
 	crd := fixture.Body(t, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: a.b, uid: u}, spec: {}}`)
 	refused := &plan.Object{Op: plan.OpRefuse, Ref: object.RefOf(crd), Live: crd}
-	require.True(t, refused.Leaves())
+	require.True(t, refused.IsRemovedFromFiles())
 	kept := &plan.Object{Op: plan.OpUpdate, Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "a"}, Desired: object.Object{Body: fixture.Body(t, settingsYAML)}}
-	require.False(t, kept.Leaves())
+	require.False(t, kept.IsRemovedFromFiles())
 	graph, err := ForPlan([]*plan.Object{refused, kept}, nil)
 	require.NoError(t, err)
 	require.Equal(t, []int{1, 0}, graph.Sequence)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"

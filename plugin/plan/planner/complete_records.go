@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // listManifests adds the manifests that are part of the run to the plan.
@@ -65,7 +65,7 @@ func findRepair(in Input, targets []*target, m *plan.Manifest) string {
 		case t.Op != plan.OpNone || t.Strategy.LeftAlone():
 		case hasStaleEntry(t):
 			stale++
-			t.Joins = !t.recorded && t.UID != ""
+			t.IsNewToRecord = !t.recorded && t.UID != ""
 			// The last run was killed, so the object may never have become ready.
 			t.Awaited = t.Awaited || in.Record.LastRun.Result == state.ResultRunning
 		case hasUnmaskedEntry(t):

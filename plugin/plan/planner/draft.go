@@ -13,13 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -152,7 +152,7 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 		t.failAtOrigin(err)
 	} else if reason, refused := in.Refused[ref]; refused {
 		t.SetOp(plan.OpRefuse, reason)
-		t.Disputed = true
+		t.IsInOtherManifest = true
 	}
 	return t
 }

@@ -8,9 +8,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 )
 

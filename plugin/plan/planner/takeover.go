@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
@@ -68,7 +68,7 @@ func findAdoptedManagers(own compare.Ownership) []string {
 // needsRecordLabel reports whether the record starts to track a live object that another record or
 // an application may track too. The record's label is then written even if nothing else differs. A
 // run that is about to delete the object notices the new resourceVersion. A label that another tool
-// owns isn't changed. For other newly tracked objects, see plan.Object.Joins.
+// owns isn't changed. For other newly tracked objects, see plan.Object.IsNewToRecord.
 func needsRecordLabel(t *target) bool {
 	own, label, isClaimed := t.comparison.ownership, applySetLabel(t.Live), t.claim.Manifest != ""
 	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return e.Author.Manager == PackagePolicy().FieldManager })

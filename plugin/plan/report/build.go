@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -107,7 +107,7 @@ func (b builder) object(o *plan.Object) Object {
 		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body
 	}
 	out.names, out.allLabels, out.Labels = o.Mapping.Names, readLabels(labelled), visibleLabels(labelled, masker)
-	if o.Leaves() && len(o.Added) > 0 {
+	if o.IsRemovedFromFiles() && len(o.Added) > 0 {
 		shown := readLabels(hideAdded(o.Live, o, masker))
 		maps.DeleteFunc(out.Labels, func(key, value string) bool { return shown[key] != value })
 	}

@@ -3,7 +3,7 @@ package report
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 // pathNamer converts the path of a difference to the path of a change.

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/linediff"
 )
 
 // walk splits two versions of a value into changes.

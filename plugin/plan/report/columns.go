@@ -68,7 +68,7 @@ func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	default:
 		state, info = stateOngoing, verdict.Reason
 	}
-	if deletion := readiness.Deletion(o.Live); deletion != "" && o.Leaves() {
+	if deletion := readiness.Deletion(o.Live); deletion != "" && o.IsRemovedFromFiles() {
 		state, info = stateOngoing, deletion // the run won't recreate it
 	}
 	if onlyIfFailed && state != stateFail {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )

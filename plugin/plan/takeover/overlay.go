@@ -3,8 +3,8 @@ package takeover
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 )
 
 // overlay merges a desired value into a live value, like a server-side apply. It merges maps and

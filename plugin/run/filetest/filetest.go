@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/expression"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules/expression"
 )
 
 // Cluster reads objects; *cluster.Client implements it.

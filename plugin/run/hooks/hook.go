@@ -147,12 +147,15 @@ func (h *hook) discard(ctx context.Context, policy helm.DeletePolicy) error {
 	return nil
 }
 
+// ErrFailed is part of every error that names its hook.
+var ErrFailed = errors.New("failed")
+
 // explain names the hook in an error, and hides the values of a Secret.
 func (h *hook) explain(err error) error {
 	if text := mask.ScrubAnswer(err.Error(), h.Object.Body); text != err.Error() {
 		err = errors.New(text)
 	}
-	return fmt.Errorf("hook %s of release %s: %s %s: %w", h.event, h.release, h.Object.GVK().Kind, h.Object.Name(), err)
+	return fmt.Errorf("the %s hook %s %s of release %s %w: %w", h.event, h.Object.GVK().Kind, h.Object.Name(), h.release, ErrFailed, err)
 }
 
 // delete deletes a live object and waits for the end of the deletion.

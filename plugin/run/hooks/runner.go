@@ -8,11 +8,11 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 

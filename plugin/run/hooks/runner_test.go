@@ -69,6 +69,6 @@ func TestErrorsOfHooksHideSecrets(t *testing.T) {
 		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "s"}, "stringData": map[string]any{"a": "hunter22"},
 	}}}}
 	err := h.explain(errors.New(`Secret "s" is invalid: data[a]: Invalid value: "hunter22"`))
-	require.ErrorContains(t, err, "hook pre-install of release web: Secret s: ")
+	require.ErrorContains(t, err, "the pre-install hook Secret s of release web failed: ")
 	assert.NotContains(t, err.Error(), "hunter22")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Hooked is a release of a chart with the events at which its hooks run: one
@@ -99,7 +99,7 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 func (s Set) writesObjects(current *plan.Plan, r Hooked) bool {
 	last, recorded := findRendering(s.Records[r.manifest], r.Release)
 	return slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
-		return o.Manifest == r.manifest && o.Op.Writes() && (contains(r.Release, o.Ref) || o.Leaves() && recorded && last.Inputs != r.Inputs)
+		return o.Manifest == r.manifest && o.Op.Writes() && (contains(r.Release, o.Ref) || o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs)
 	})
 }
 

@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	revisions "github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	revisions "github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // DescribeCharts returns the charts of a manifest for its revision.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -259,7 +259,7 @@ func (s Set) WarnAboutOthers(current *plan.Plan) {
 	}
 	for _, o := range current.Objects {
 		key := helm.FindRelease(o.Live)
-		if seen[key] || !o.Op.Writes() || o.Leaves() {
+		if seen[key] || !o.Op.Writes() || o.IsRemovedFromFiles() {
 			continue
 		}
 		if built, _ := s.findResult(o.Manifest); len(built.Releases) > 0 {

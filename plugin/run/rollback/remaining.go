@@ -6,7 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // ListRemaining returns the objects of an applied plan that a new comparison would write again.
@@ -27,7 +27,7 @@ func ListRemaining(applied, again *plan.Plan) (remaining []Lost) {
 		}
 		reason := o.Reason
 		switch {
-		case !isSelected[o.Ref] || o.Op == plan.OpNone || o.Op == plan.OpSkip || o.Leaves():
+		case !isSelected[o.Ref] || o.Op == plan.OpNone || o.Op == plan.OpSkip || o.IsRemovedFromFiles():
 			continue
 		case o.Err != nil:
 			reason = o.Err.Error()

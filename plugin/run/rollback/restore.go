@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // Target is the revision that the command rollback returns to.
@@ -141,7 +141,7 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 
 // IsLive reports whether the cluster already has all objects of the revision, and no later ones.
 func (r *Restoration) IsLive(p *plan.Plan) bool {
-	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.Leaves() }
+	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.IsRemovedFromFiles() }
 	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 && !slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)
 }
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Announce adds to a plan what the rollback from the current revision doesn't restore.

@@ -174,9 +174,9 @@ func TestLimits(t *testing.T) {
 // TestCancel checks that cancelling a rendering ends its process.
 func TestCancel(t *testing.T) {
 	r := renderer(t, Limits{Memory: DefaultMemory, Time: DefaultTime})
-	worker, err := r.child()
+	worker, err := r.acquireChild()
 	require.NoError(t, err)
-	r.keep(worker)
+	r.keepIdle(worker)
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cause := errors.New("the application is being removed")
 	time.AfterFunc(300*time.Millisecond, func() { cancel(cause) })

@@ -146,9 +146,9 @@ func (c *child) exitError(err error) error {
 // beginning keeps only the first bytes that are written to it.
 type beginning struct{ strings.Builder }
 
-const mostBeginning = 4 << 10
+const maxHeadBytes = 4 << 10
 
 func (b *beginning) Write(p []byte) (int, error) {
-	b.Builder.Write(p[:min(len(p), mostBeginning-b.Len())])
+	b.Builder.Write(p[:min(len(p), maxHeadBytes-b.Len())])
 	return len(p), nil
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // order is the message that requests a rendering.
@@ -75,9 +75,9 @@ const (
 	// numberTag marks a json.Number, so that it isn't read as text. RFC 8949 leaves
 	// this number free for applications.
 	numberTag = 80001
-	// mostElements is the limit for lists and maps. The limit on the size of a message
+	// maxElements is the limit for lists and maps. The limit on the size of a message
 	// takes effect earlier.
-	mostElements = 1<<31 - 1
+	maxElements = 1<<31 - 1
 	// deepest is the limit on the nesting of a value.
 	deepest = 10_000
 )
@@ -101,7 +101,7 @@ func newFormat() (*format, error) {
 	}
 	decode, err := cbor.DecOptions{
 		DefaultMapType: reflect.TypeFor[map[string]any](), IntDec: cbor.IntDecConvertSignedOrFail, UTF8: cbor.UTF8DecodeInvalid,
-		MaxNestedLevels: deepest, MaxArrayElements: mostElements, MaxMapPairs: mostElements,
+		MaxNestedLevels: deepest, MaxArrayElements: maxElements, MaxMapPairs: maxElements,
 	}.DecModeWithTags(tags)
 	if err != nil {
 		return nil, fmt.Errorf("messages: %w", err)
@@ -122,16 +122,16 @@ func (f *format) write(to io.Writer, message any) error {
 	return err
 }
 
-// read receives one message of at most most bytes. With most 0 there is no limit.
-func (f *format) read(from io.Reader, most int64, into any) error {
-	data, err := readFrame(from, most)
+// read receives one message of at most most bytes. With maxBytes 0 there is no limit.
+func (f *format) read(from io.Reader, maxBytes int64, into any) error {
+	data, err := readFrame(from, maxBytes)
 	if err != nil {
 		return err
 	}
-	return f.understand(data, into)
+	return f.decodeMessage(data, into)
 }
 
-func (f *format) understand(data []byte, into any) error {
+func (f *format) decodeMessage(data []byte, into any) error {
 	if err := f.decode.Unmarshal(data, into); err != nil {
 		return fmt.Errorf("read a message: %w", err)
 	}
@@ -143,13 +143,13 @@ type largeError struct{ size uint64 }
 
 func (e *largeError) Error() string { return fmt.Sprintf("a message has %d bytes", e.size) }
 
-func readFrame(from io.Reader, most int64) ([]byte, error) {
+func readFrame(from io.Reader, maxBytes int64) ([]byte, error) {
 	var header [headerSize]byte
 	if _, err := io.ReadFull(from, header[:]); err != nil {
 		return nil, err
 	}
 	size := binary.BigEndian.Uint64(header[:])
-	if most > 0 && size > uint64(most) {
+	if maxBytes > 0 && size > uint64(maxBytes) {
 		return nil, &largeError{size}
 	}
 	data := make([]byte, size)

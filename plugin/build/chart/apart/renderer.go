@@ -58,20 +58,20 @@ func (r *Renderer) Render(ctx context.Context, c *chart.Chart, q chart.Request) 
 	defer leave()
 	ctx, cancel := context.WithTimeoutCause(ctx, r.Limits.Time, &TimeError{r.Limits.Time})
 	defer cancel()
-	worker, err := r.child()
+	worker, err := r.acquireChild()
 	if err != nil {
 		return nil, err
 	}
 	result, err := worker.render(ctx, c, q)
 	var known *failure
 	if err == nil || errors.As(err, &known) {
-		r.keep(worker)
+		r.keepIdle(worker)
 	}
 	return result, err
 }
 
-// child returns an idle child or starts a new one.
-func (r *Renderer) child() (*child, error) {
+// acquireChild returns an idle child or starts a new one.
+func (r *Renderer) acquireChild() (*child, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for len(r.idle) > 0 {
@@ -84,8 +84,8 @@ func (r *Renderer) child() (*child, error) {
 	return start(r.Args, r.Limits.Memory)
 }
 
-// keep lets a child wait for the next order, for at most idleTime.
-func (r *Renderer) keep(c *child) {
+// keepIdle lets a child wait for the next order, for at most idleTime.
+func (r *Renderer) keepIdle(c *child) {
 	if c.last {
 		c.close()
 		return

@@ -70,9 +70,9 @@ func (s *server) render(frame []byte) (said reply) {
 		}
 	}()
 	var o order
-	err := s.understand(frame, &o)
+	err := s.decodeMessage(frame, &o)
 	if err == nil {
-		said.Result, err = s.chart(o)
+		said.Result, err = s.renderChart(o)
 	}
 	if err != nil {
 		return reply{Failure: failureOf(err)}
@@ -81,7 +81,7 @@ func (s *server) render(frame []byte) (said reply) {
 	return said
 }
 
-func (s *server) chart(o order) (*chart.Result, error) {
+func (s *server) renderChart(o order) (*chart.Result, error) {
 	c, err := chart.New(o.Files)
 	if err != nil {
 		return nil, err
@@ -98,7 +98,7 @@ func (s *server) lookup(_ context.Context, apiVersion, kind, namespace, name str
 		return nil, err
 	}
 	var a answer
-	if err := s.understand(<-s.frames, &a); err != nil {
+	if err := s.decodeMessage(<-s.frames, &a); err != nil {
 		return nil, err
 	}
 	if a.Error != "" {

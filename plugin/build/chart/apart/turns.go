@@ -33,7 +33,7 @@ func (t *turns) enter(ctx context.Context, namespace string) (leave func(), err 
 	case <-w.turn:
 		return func() { t.leave(namespace) }, nil
 	case <-ctx.Done():
-		t.quit(w)
+		t.removeWaiter(w)
 		return nil, context.Cause(ctx)
 	}
 }
@@ -59,9 +59,9 @@ func (t *turns) leave(namespace string) {
 	t.admit()
 }
 
-// quit removes a waiter that has given up. The waiter may have been admitted in the
+// removeWaiter removes a waiter that has given up. The waiter may have been admitted in the
 // meantime.
-func (t *turns) quit(w *waiter) {
+func (t *turns) removeWaiter(w *waiter) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	select {

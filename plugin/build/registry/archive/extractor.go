@@ -49,10 +49,10 @@ func (x *Extractor) File(ctx context.Context, name string, size int64, in io.Rea
 		err = fmt.Errorf("%w: no name", ErrUnsafe)
 	}
 	if err == nil {
-		err = x.count(size)
+		err = x.checkLimits(size)
 	}
 	if err == nil {
-		err = x.file(clean, 0o644, size, withContext(ctx, in))
+		err = x.writeFile(clean, 0o644, size, withContext(ctx, in))
 	}
 	if err != nil {
 		return &Error{Entry: name, Err: err}
@@ -95,14 +95,14 @@ func (x *Extractor) clean(name string) (string, error) {
 	return clean, nil
 }
 
-// claim prepares the path of an entry. It creates the parent directories and removes an
+// preparePath prepares the path of an entry. It creates the parent directories and removes an
 // entry of an earlier archive. there reports whether the path is already a directory,
 // as required.
-func (x *Extractor) claim(name string, directory bool) (there bool, err error) {
+func (x *Extractor) preparePath(name string, directory bool) (there bool, err error) {
 	if file, seen := x.written[name]; seen && (file || !directory) {
 		return false, fmt.Errorf("%w: duplicate entry", ErrFormat)
 	}
-	if err := x.parents(path.Dir(name)); err != nil {
+	if err := x.createParents(path.Dir(name)); err != nil {
 		return false, err
 	}
 	info, err := x.root.Lstat(name)
@@ -121,13 +121,13 @@ func (x *Extractor) claim(name string, directory bool) (there bool, err error) {
 	return there, nil
 }
 
-// parents creates the directories of a path. It refuses links, because a file below a
+// createParents creates the directories of a path. It refuses links, because a file below a
 // link would be written to another place.
-func (x *Extractor) parents(dir string) error {
+func (x *Extractor) createParents(dir string) error {
 	if dir == "." {
 		return nil
 	}
-	if err := x.parents(path.Dir(dir)); err != nil {
+	if err := x.createParents(path.Dir(dir)); err != nil {
 		return err
 	}
 	info, err := x.root.Lstat(dir)
@@ -155,7 +155,7 @@ func (x *Extractor) directory(name string) error {
 	if name == "." {
 		return nil
 	}
-	there, err := x.claim(name, true)
+	there, err := x.preparePath(name, true)
 	if err != nil || there {
 		return err
 	}
@@ -170,9 +170,9 @@ func (x *Extractor) mkdir(name string) error {
 	return x.root.Chmod(name, 0o755)
 }
 
-// file writes a file of exactly size bytes.
-func (x *Extractor) file(name string, mode fs.FileMode, size int64, in io.Reader) error {
-	if _, err := x.claim(name, false); err != nil {
+// writeFile writes a file of exactly size bytes.
+func (x *Extractor) writeFile(name string, mode fs.FileMode, size int64, in io.Reader) error {
+	if _, err := x.preparePath(name, false); err != nil {
 		return err
 	}
 	out, err := x.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)

@@ -55,8 +55,8 @@ func DefaultLimits() Limits {
 // headerRoom is the limit for headers and padding of an archive, in bytes.
 const headerRoom = 64 << 20
 
-// count checks the limits for one entry before it is unpacked.
-func (x *Extractor) count(size int64) error {
+// checkLimits checks the limits for one entry before it is unpacked.
+func (x *Extractor) checkLimits(size int64) error {
 	if x.entries++; x.entries > x.limits.Entries {
 		return fmt.Errorf("%w: more than %d entries", ErrTooLarge, x.limits.Entries)
 	}

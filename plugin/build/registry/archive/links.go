@@ -13,7 +13,7 @@ func (x *Extractor) symlink(name, target string) error {
 	if path.IsAbs(target) {
 		return fmt.Errorf("%w: a link to the absolute path %q", ErrUnsafe, target)
 	}
-	if _, err := x.claim(name, false); err != nil {
+	if _, err := x.preparePath(name, false); err != nil {
 		return err
 	}
 	return x.root.Symlink(target, name)
@@ -32,7 +32,7 @@ func (x *Extractor) hardlink(name, target string) error {
 	if err := x.isFile(clean); err != nil {
 		return fmt.Errorf("link to %q: %w", target, err)
 	}
-	if _, err := x.claim(name, false); err != nil {
+	if _, err := x.preparePath(name, false); err != nil {
 		return err
 	}
 	return x.root.Link(clean, name)

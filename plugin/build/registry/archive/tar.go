@@ -23,15 +23,15 @@ const maxWindow = 128 << 20
 func (x *Extractor) Tar(ctx context.Context, in io.Reader) error {
 	clear(x.written)
 	source := withContext(ctx, in)
-	entry, err := x.tar(source)
+	entry, err := x.unpackTar(source)
 	if err != nil {
 		return &Error{Entry: entry, Err: source.causeOf(err)}
 	}
 	return nil
 }
 
-// tar unpacks all entries. If it fails, it returns the name of the faulty entry.
-func (x *Extractor) tar(source *contextReader) (entry string, err error) {
+// unpackTar unpacks all entries. If it fails, it returns the name of the faulty entry.
+func (x *Extractor) unpackTar(source *contextReader) (entry string, err error) {
 	plain, done, err := decompress(source)
 	if err != nil {
 		return "", err
@@ -46,7 +46,7 @@ func (x *Extractor) tar(source *contextReader) (entry string, err error) {
 		if err != nil {
 			return "", err
 		}
-		if err := x.entry(header, archive); err != nil {
+		if err := x.unpackEntry(header, archive); err != nil {
 			return header.Name, err
 		}
 	}
@@ -58,15 +58,15 @@ func (x *Extractor) tar(source *contextReader) (entry string, err error) {
 	return "", err
 }
 
-func (x *Extractor) entry(h *tar.Header, content io.Reader) error {
+func (x *Extractor) unpackEntry(h *tar.Header, content io.Reader) error {
 	if h.Typeflag == tar.TypeXGlobalHeader {
-		return x.count(0)
+		return x.checkLimits(0)
 	}
 	name, err := x.clean(h.Name)
 	if err != nil {
 		return err
 	}
-	if err := x.count(h.Size); err != nil {
+	if err := x.checkLimits(h.Size); err != nil {
 		return err
 	}
 	if h.Typeflag == tar.TypeDir {
@@ -80,7 +80,7 @@ func (x *Extractor) entry(h *tar.Header, content io.Reader) error {
 	}
 	switch h.Typeflag {
 	case tar.TypeReg:
-		return x.file(name, h.FileInfo().Mode(), h.Size, content)
+		return x.writeFile(name, h.FileInfo().Mode(), h.Size, content)
 	case tar.TypeSymlink:
 		return x.symlink(name, h.Linkname)
 	case tar.TypeLink:

@@ -20,11 +20,11 @@ func isWhiteout(name string) bool { return strings.HasPrefix(path.Base(name), wh
 func (x *Extractor) whiteout(name string) error {
 	dir, base := path.Split(name)
 	dir = path.Clean(dir)
-	if err := x.parents(dir); err != nil {
+	if err := x.createParents(dir); err != nil {
 		return err
 	}
 	if base == opaque {
-		return x.empty(dir)
+		return x.clearDirectory(dir)
 	}
 	hiddenName := strings.TrimPrefix(base, whiteoutPrefix)
 	if hiddenName == "" || hiddenName == "." || hiddenName == ".." {
@@ -42,11 +42,11 @@ func (x *Extractor) removeFormer(name string) error {
 	case file:
 		return nil
 	}
-	return x.empty(name)
+	return x.clearDirectory(name)
 }
 
-// empty removes the files of earlier archives from a directory.
-func (x *Extractor) empty(dir string) error {
+// clearDirectory removes the files of earlier archives from a directory.
+func (x *Extractor) clearDirectory(dir string) error {
 	entries, err := fs.ReadDir(x.root.FS(), dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -11,16 +11,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// annotations checks the annotations that the release engine uses. It uses the same code as the
+// checkAnnotations checks the annotations that the release engine uses. It uses the same code as the
 // engine.
-func annotations(p *Package, found func(report.Severity, string, string)) {
+func checkAnnotations(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		for _, note := range nelm.Notes(o) {
 			severity := report.Warning
 			if note.Fault {
 				severity = report.Error
 			}
-			found(severity, templateOf(o), fmt.Sprintf("%s: annotation %s: %s", called(o), note.Annotation, note.Text))
+			found(severity, templateOf(o), fmt.Sprintf("%s: annotation %s: %s", nameObject(o), note.Annotation, note.Text))
 		}
 	}
 }
@@ -43,14 +43,14 @@ func staysBehind(o object.Object) bool {
 func keepData(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		if o.GVK().Kind == "PersistentVolumeClaim" && !isKept(o) && !staysBehind(o) {
-			found(report.Warning, templateOf(o), called(o)+
+			found(report.Warning, templateOf(o), nameObject(o)+
 				": its data is deleted when the application is suspended: to keep it, add the annotation helm.sh/resource-policy: keep")
 		}
 	}
 }
 
-// endpoint checks that each Ingress marked as an endpoint has a host.
-func endpoint(p *Package, found func(report.Severity, string, string)) {
+// checkEndpoints checks that each Ingress marked as an endpoint has a host.
+func checkEndpoints(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		description := o.Annotation("packages.deckhouse.io/application-endpoint-description")
 		if o.GVK().Kind != "Ingress" || description == "" || description == "false" {
@@ -62,7 +62,7 @@ func endpoint(p *Package, found func(report.Severity, string, string)) {
 			return host != ""
 		}
 		if !slices.ContainsFunc(listAt(o, "spec", "rules"), hasHost) {
-			found(report.Warning, templateOf(o), called(o)+": is an endpoint without a host, so it has no address")
+			found(report.Warning, templateOf(o), nameObject(o)+": is an endpoint without a host, so it has no address")
 		}
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// conversions finds conversions that damage settings in the current format. An Application without
+// checkConversions finds conversions that damage settings in the current format. An Application without
 // settingsVersion sends such settings through all conversions.
-func conversions(p *Package, found func(report.Severity, string, string)) {
+func checkConversions(p *Package, found func(report.Severity, string, string)) {
 	if len(p.Conversions) == 0 || p.Schemas.Settings == nil {
 		return
 	}
@@ -28,7 +28,7 @@ func conversions(p *Package, found func(report.Severity, string, string)) {
 		return
 	}
 	lost := findChanged(example, converted)
-	varied, _ := vary(example).(map[string]any)
+	varied, _ := changeScalars(example).(map[string]any)
 	if converted, err := sources.Convert(context.Background(), varied, 1); err == nil { // varied may be invalid
 		maps.Copy(lost, findChanged(varied, converted))
 	}
@@ -48,13 +48,13 @@ func findChanged(before, after map[string]any) map[string]report.Leaf {
 	return leaves
 }
 
-// vary changes every scalar. That reveals a conversion that resets a setting to its default.
-func vary(value any) any {
+// changeScalars changes every scalar. That reveals a conversion that resets a setting to its default.
+func changeScalars(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		out := map[string]any{}
 		for key, item := range v {
-			out[key] = vary(item)
+			out[key] = changeScalars(item)
 		}
 		return out
 	case string:

@@ -18,7 +18,7 @@ import (
 // docsFile is the description of the package in catalogues.
 const docsFile = "docs/README.md"
 
-func docs(p *Package, found func(report.Severity, string, string)) {
+func checkDocs(p *Package, found func(report.Severity, string, string)) {
 	if _, err := fs.Stat(p.Files, docsFile); errors.Is(err, fs.ErrNotExist) {
 		found(report.Warning, docsFile, "is missing: describe the package in this file")
 	}
@@ -67,8 +67,8 @@ func unreadableIcons(p *Package, found func(report.Severity, string, string)) {
 	})
 }
 
-// icon makes a rule of a function that returns the mistake in an icon, or "".
-func icon(mistake func(name string, data []byte) string) func(*Package, func(report.Severity, string, string)) {
+// newIconRule makes a rule of a function that returns the mistake in an icon, or "".
+func newIconRule(mistake func(name string, data []byte) string) func(*Package, func(report.Severity, string, string)) {
 	return func(p *Package, found func(report.Severity, string, string)) {
 		readIcons(p, func(name string, data []byte, err error) {
 			if text := mistake(name, data); err == nil && text != "" {

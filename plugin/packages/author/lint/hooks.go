@@ -29,14 +29,14 @@ func blindHooks(p *Package, found func(report.Severity, string, string)) {
 			found(report.Warning, h.File, fmt.Sprintf("hook %q has no bindings, so it never runs", h.Name))
 		}
 		for _, k := range h.Config.Kubernetes {
-			if why := blindness(p, &h.Config, k); why != "" {
+			if why := explainBlindBinding(p, &h.Config, k); why != "" {
 				found(report.Warning, h.File, fmt.Sprintf("binding %q never shows the hook an object: %s", k.Name, why))
 			}
 		}
 	}
 }
 
-func blindness(p *Package, c *binding.Config, k binding.Kubernetes) string {
+func explainBlindBinding(p *Package, c *binding.Config, k binding.Kubernetes) string {
 	switch {
 	case !k.KeepFullObjects && k.Filter == nil:
 		return "keepFullObjectsInMemory is false, and there is no jqFilter"

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Inspection has the inputs for Inspect, except the package.
@@ -56,7 +56,7 @@ func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Find
 	i.looked.Images = b.Digests
 	i.ofFiles(in.Findings, "package")
 	i.render(ctx, b)
-	i.hooks(ctx)
+	i.checkHooks(ctx)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -113,7 +113,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 		return
 	}
 	if err != nil {
-		i.failed("settings", err)
+		i.addError("settings", err)
 		return
 	}
 	if s := p.Sources.Schemas.Settings; s != nil {
@@ -124,14 +124,14 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 		i.secretsOf(p)
 	}
 	if err := p.CheckValues(ctx, schema.Check{}); err != nil {
-		i.failed("values", err)
+		i.addError("values", err)
 	}
 	if p.Template == nil || b.Definition.Name == "" {
 		return // without the name, the result would be wrong
 	}
 	rendered, err := p.Render(ctx, i.in.Request)
 	if rendered == nil {
-		i.failed("template", err)
+		i.addError("template", err)
 		return
 	}
 	// An error here means that objects are outside the instance's space. Other rules report
@@ -198,8 +198,8 @@ func (i *inspector) secretsOf(p *render.Prepared) {
 	i.secrets = append(i.secrets, mask.AsSecret(p.Sources.Schemas.Secrets(p.Settings)))
 }
 
-// failed converts an error to findings, one for each position that the error names.
-func (i *inspector) failed(rule string, err error) {
+// addError converts an error to findings, one for each position that the error names.
+func (i *inspector) addError(rule string, err error) {
 	var invalid *schema.InvalidError
 	var template *chart.TemplateError
 	var objects *chart.OutputError
@@ -239,8 +239,8 @@ func inPackage(file string) string {
 	return file
 }
 
-// hooks loads the hooks and reports their mistakes.
-func (i *inspector) hooks(ctx context.Context) {
+// checkHooks loads the hooks and reports their mistakes.
+func (i *inspector) checkHooks(ctx context.Context) {
 	set, err := i.in.Loader.Load(ctx, i.in.Dir)
 	var load *hook.LoadError
 	switch {

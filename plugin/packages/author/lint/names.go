@@ -25,7 +25,7 @@ func instancePrefix(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		if suffix, ok := strings.CutPrefix(o.Name(), p.prefix()); !ok || suffix == "" {
 			found(report.Error, templateOf(o), fmt.Sprintf(
-				"%s: wanted a name that begins with d8a-INSTANCE- (%s), so that two instances can share a namespace", called(o), p.prefix()))
+				"%s: wanted a name that begins with d8a-INSTANCE- (%s), so that two instances can share a namespace", nameObject(o), p.prefix()))
 		}
 	}
 }
@@ -44,14 +44,14 @@ func nameLength(p *Package, found func(report.Severity, string, string)) {
 		if len(suffix) > limit {
 			found(report.Error, templateOf(o), fmt.Sprintf(
 				"%s: wanted at most %d characters after d8a-INSTANCE-, found %d: an instance name can have 24 characters",
-				called(o), limit, len(suffix)))
+				nameObject(o), limit, len(suffix)))
 		}
 	}
 }
 
-// reach reports objects that the controller would reject. With follows, it instead reports objects
+// checkReach reports objects that the controller would reject. With follows, it instead reports objects
 // that set the namespace of their instance. The controller accepts them, but Deckhouse's linter doesn't.
-func reach(r confine.Rule, follows bool) func(*Package, func(report.Severity, string, string)) {
+func checkReach(r confine.Rule, follows bool) func(*Package, func(report.Severity, string, string)) {
 	return func(p *Package, found func(report.Severity, string, string)) {
 		faults, err := confine.Space{Kinds: p.Kinds}.Faults(p.Objects)
 		if err != nil && !follows {
@@ -59,7 +59,7 @@ func reach(r confine.Rule, follows bool) func(*Package, func(report.Severity, st
 		}
 		for _, f := range faults {
 			if f.Rule == r && follows == (r == confine.Namespace && p.FollowsNamespace[f.Object.Origin]) {
-				found(report.Error, templateOf(f.Object), called(f.Object)+": "+f.Text)
+				found(report.Error, templateOf(f.Object), nameObject(f.Object)+": "+f.Text)
 			}
 		}
 	}

@@ -15,9 +15,9 @@ const orphanKey = "orphanResources"
 
 const valuesSchema = "openapi/values.yaml"
 
-// orphans checks the list in orphanKey. Users must not be able to change it. It must have the
+// checkOrphans checks the list in orphanKey. Users must not be able to change it. It must have the
 // kind of every object that survives the uninstallation of the release.
-func orphans(p *Package, found func(report.Severity, string, string)) {
+func checkOrphans(p *Package, found func(report.Severity, string, string)) {
 	if slices.Contains(p.SettingsProperties, orphanKey) {
 		found(report.Error, "openapi/settings.yaml", orphanKey+": move it to values.yaml, or users can choose which objects are deleted")
 	}
@@ -28,7 +28,7 @@ func orphans(p *Package, found func(report.Severity, string, string)) {
 	}
 	for _, o := range p.Objects {
 		if staysBehind(o) && !slices.ContainsFunc(listed, func(k orphanKind) bool { return k.matches(o) }) {
-			found(report.Warning, templateOf(o), called(o)+": outlives the Application: its kind is not in "+orphanKey+" of "+valuesSchema)
+			found(report.Warning, templateOf(o), nameObject(o)+": outlives the Application: its kind is not in "+orphanKey+" of "+valuesSchema)
 		}
 	}
 }

@@ -55,33 +55,33 @@ type rule struct {
 
 func rules() []rule {
 	return []rule{
-		{name: "docs", setting: "docs.readme", check: docs},
-		{name: "icon", setting: "icon.ext", check: icon(iconFormat)},
-		{name: "icon", setting: "icon.shape", check: icon(iconShape)},
-		{name: "icon", setting: "icon.size", check: icon(iconSize)},
+		{name: "docs", setting: "docs.readme", check: checkDocs},
+		{name: "icon", setting: "icon.ext", check: newIconRule(iconFormat)},
+		{name: "icon", setting: "icon.shape", check: newIconRule(iconShape)},
+		{name: "icon", setting: "icon.size", check: newIconRule(iconSize)},
 		{name: "icon", check: unreadableIcons},
 		{name: "instance-prefix", setting: "templates.instance-prefix", check: instancePrefix},
 		{name: "name-length", setting: "templates.name-length", check: nameLength},
-		{name: string(confine.Namespace), setting: "templates.instance-namespace", check: reach(confine.Namespace, true)},
-		{name: string(confine.Namespace), check: reach(confine.Namespace, false)},
-		{name: string(confine.Scope), check: reach(confine.Scope, false)},
-		{name: "workload", setting: "templates.workload", check: workload},
+		{name: string(confine.Namespace), setting: "templates.instance-namespace", check: checkReach(confine.Namespace, true)},
+		{name: string(confine.Namespace), check: checkReach(confine.Namespace, false)},
+		{name: string(confine.Scope), check: checkReach(confine.Scope, false)},
+		{name: "workload", setting: "templates.workload", check: checkWorkload},
 		{name: "pdb", setting: "templates.pdb", check: disruptionBudget},
 		{name: "service-port", setting: "templates.service-port", check: servicePort},
-		{name: "images", setting: "images.images", check: images},
+		{name: "images", setting: "images.images", check: checkImages},
 		{name: "images", check: emptyImages},
 		{name: unbuiltRule, setting: "images.unbuilt", check: unbuiltImages},
 		{name: unbuiltRule, setting: "hooks.unbuilt", check: uncompiledHooks},
 		{name: "portable-hooks", setting: "hooks.portable-hooks", check: portableHooks},
-		{name: "annotations", setting: "templates.annotations", check: annotations},
+		{name: "annotations", setting: "templates.annotations", check: checkAnnotations},
 		{name: "keep-data", setting: "templates.keep-data", check: keepData},
 		{name: "generated-value", setting: "templates.generated-value", check: checkGeneratedValues},
-		{name: "orphans", setting: "templates.orphans", check: orphans},
-		{name: "endpoint", setting: "templates.endpoint", check: endpoint},
+		{name: "orphans", setting: "templates.orphans", check: checkOrphans},
+		{name: "endpoint", setting: "templates.endpoint", check: checkEndpoints},
 		{name: "tpl-settings", setting: "templates.tpl-settings", lines: tplSettings},
 		{name: "undeclared-value", setting: "templates.undeclared-value", lines: undeclaredValues},
-		{name: "conversions", setting: "openapi.conversions", check: conversions},
-		{name: "null", setting: "templates.null", check: nulls},
+		{name: "conversions", setting: "openapi.conversions", check: checkConversions},
+		{name: "null", setting: "templates.null", check: checkNulls},
 		{name: "blind-hook", setting: "hooks.blind-hook", check: blindHooks},
 	}
 }
@@ -113,5 +113,5 @@ func (r rule) run(p *Package) (all []report.Finding) {
 // templateOf returns the path of an object's template in the bundle.
 func templateOf(o object.Object) string { return inPackage(o.Origin.File) }
 
-// called returns the name of an object for findings.
-func called(o object.Object) string { return o.GVK().Kind + " " + o.Name() }
+// nameObject returns the name of an object for findings.
+func nameObject(o object.Object) string { return o.GVK().Kind + " " + o.Name() }

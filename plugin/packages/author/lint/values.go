@@ -51,12 +51,12 @@ func hasSubchart(p *Package, name string) bool {
 	return err == nil && len(found) > 0
 }
 
-// nulls finds fields of rendered objects that are null. A template has often read a missing value.
-func nulls(p *Package, found func(report.Severity, string, string)) {
+// checkNulls finds fields of rendered objects that are null. A template has often read a missing value.
+func checkNulls(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		if paths := nullsIn(o.Body, ""); len(paths) > 0 {
 			slices.Sort(paths)
-			found(report.Warning, templateOf(o), fmt.Sprintf("%s has null in %s: set a value, or omit the field", called(o), strings.Join(paths, ", ")))
+			found(report.Warning, templateOf(o), fmt.Sprintf("%s has null in %s: set a value, or omit the field", nameObject(o), strings.Join(paths, ", ")))
 		}
 	}
 }

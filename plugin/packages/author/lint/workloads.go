@@ -19,7 +19,7 @@ func isWorkload(o object.Object) bool {
 	return gvk.Group == "apps" && (gvk.Kind == "Deployment" || gvk.Kind == "StatefulSet")
 }
 
-func workload(p *Package, found func(report.Severity, string, string)) {
+func checkWorkload(p *Package, found func(report.Severity, string, string)) {
 	if p.Objects != nil && !slices.ContainsFunc(p.Objects, isWorkload) {
 		found(report.Error, "templates", "wanted a Deployment or StatefulSet, found none: the application would never become ready")
 	}
@@ -39,7 +39,7 @@ func disruptionBudget(p *Package, found func(report.Severity, string, string)) {
 			return b.GVK().Kind == "PodDisruptionBudget" && len(selector) > 0 && labels.SelectorFromSet(selector).Matches(labels.Set(pod))
 		}
 		if !slices.ContainsFunc(p.Objects, covers) {
-			found(report.Warning, templateOf(o), called(o)+": wanted a PodDisruptionBudget that selects its Pods, found none")
+			found(report.Warning, templateOf(o), nameObject(o)+": wanted a PodDisruptionBudget that selects its Pods, found none")
 		}
 	}
 }
@@ -53,22 +53,22 @@ func servicePort(p *Package, found func(report.Severity, string, string)) {
 			port, _ := entry.(map[string]any)
 			if target, isNumber := port["targetPort"].(int64); isNumber {
 				found(report.Warning, templateOf(o), fmt.Sprintf(
-					"%s: wanted the name of a container port as targetPort, found %d: the number is repeated in the container", called(o), target))
+					"%s: wanted the name of a container port as targetPort, found %d: the number is repeated in the container", nameObject(o), target))
 			}
 		}
 	}
 }
 
-// images checks that every container runs an image of the package by its digest, and that every
+// checkImages checks that every container runs an image of the package by its digest, and that every
 // digest is used.
-func images(p *Package, found func(report.Severity, string, string)) {
+func checkImages(p *Package, found func(report.Severity, string, string)) {
 	used := map[string]bool{}
 	for _, o := range p.Objects {
 		for _, image := range imagesOf(o.Body) {
 			name := p.imageName(image)
 			used[name] = true
 			if image != "" && name == "" {
-				found(report.Warning, templateOf(o), called(o)+": a container runs an image that is not in images_digests.json: it isn't copied with the package")
+				found(report.Warning, templateOf(o), nameObject(o)+": a container runs an image that is not in images_digests.json: it isn't copied with the package")
 			}
 		}
 	}
@@ -85,7 +85,7 @@ func images(p *Package, found func(report.Severity, string, string)) {
 func emptyImages(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		if slices.Contains(imagesOf(o.Body), "") {
-			found(report.Error, templateOf(o), called(o)+": a container has no image: is its name in images_digests.json?")
+			found(report.Error, templateOf(o), nameObject(o)+": a container has no image: is its name in images_digests.json?")
 		}
 	}
 }

@@ -65,7 +65,7 @@ func (c *Cluster) Snapshot(ctx context.Context, id, name string) (snapshot.Snaps
 		}
 		return taken, nil
 	}
-	return snapshot.Take(ctx, k, c.seen(k))
+	return snapshot.Take(ctx, k, c.listForBinding(k))
 }
 
 func (c *Cluster) binding(id, name string) (*binding.Kubernetes, error) {
@@ -85,8 +85,8 @@ func (c *Cluster) binding(id, name string) (*binding.Kubernetes, error) {
 	return k, nil
 }
 
-// seen lists the objects with the kind of a binding, sorted by reference.
-func (c *Cluster) seen(k *binding.Kubernetes) []map[string]any {
+// listForBinding lists the objects with the kind of a binding, sorted by reference.
+func (c *Cluster) listForBinding(k *binding.Kubernetes) []map[string]any {
 	var bodies []map[string]any
 	for _, ref := range c.refs() {
 		body := c.objects[ref]
@@ -127,7 +127,7 @@ func (c *Cluster) inChosenNamespace(k *binding.Kubernetes, namespace string) boo
 
 // Do applies an operation to the objects.
 func (c *Cluster) Do(ctx context.Context, o output.Operation) error {
-	if err := c.reaches(o); err != nil {
+	if err := c.checkReach(o); err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -146,8 +146,8 @@ func (c *Cluster) Do(ctx context.Context, o output.Operation) error {
 	return nil
 }
 
-// reaches returns an error for operations that a controller would reject.
-func (c *Cluster) reaches(o output.Operation) error {
+// checkReach returns an error for operations that a controller would reject.
+func (c *Cluster) checkReach(o output.Operation) error {
 	if !o.Confined || c.set.Space == nil {
 		return nil
 	}

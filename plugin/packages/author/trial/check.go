@@ -49,5 +49,5 @@ func reason(err error) string {
 	if errors.As(err, &failed) && failed.Stderr != "" {
 		return failed.Stderr
 	}
-	return text(err)
+	return errorText(err)
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Phase is a list of independent runs. If one fails, the others still run.
@@ -127,8 +127,8 @@ func IDs(set *hook.Set) []string {
 	return ids
 }
 
-// named returns the names of the bindings that trigger a run.
-func named(triggers []hook.Trigger) string {
+// listTriggerNames returns the names of the bindings that trigger a run.
+func listTriggerNames(triggers []hook.Trigger) string {
 	names := make([]string, len(triggers))
 	for i, t := range triggers {
 		names[i] = t.String()

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 func toJSON(t *testing.T, value any) map[string]any {
@@ -26,7 +26,7 @@ func calls(phases []Phase) []string {
 	var all []string
 	for _, phase := range phases {
 		for _, call := range phase {
-			all = append(all, call.Hook.ID+" "+named(call.Triggers))
+			all = append(all, call.Hook.ID+" "+listTriggerNames(call.Triggers))
 		}
 	}
 	return all

@@ -57,17 +57,17 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 		held := all.Failed()
 		for _, call := range phase {
 			if held {
-				all.NotRun = append(all.NotRun, fmt.Sprintf("%s (%s)", call.Hook.ID, named(call.Triggers)))
+				all.NotRun = append(all.NotRun, fmt.Sprintf("%s (%s)", call.Hook.ID, listTriggerNames(call.Triggers)))
 				continue
 			}
-			run := t.one(ctx, call)
+			run := t.runOnce(ctx, call)
 			if ctx.Err() != nil {
 				return all, fmt.Errorf("run hooks: %w", context.Cause(ctx))
 			}
 			all.Runs = append(all.Runs, run)
 		}
 	}
-	all.Values = t.shown(t.Values, t.secrets())
+	all.Values = t.maskValues(t.Values, t.secrets())
 	return all, nil
 }
 
@@ -88,21 +88,21 @@ func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline
 			all.NotRun = append(all.NotRun, name+": no binding selects this object and event, or the result of its filter is unchanged")
 		}
 		for _, call := range calls {
-			run := t.one(ctx, call)
+			run := t.runOnce(ctx, call)
 			run.Binding += fmt.Sprintf(": %s %s", call.Triggers[0].Change.Event, object.RefOf(e.Object))
 			all.Runs = append(all.Runs, run)
 		}
 	}
-	all.Values = t.shown(t.Values, t.secrets())
+	all.Values = t.maskValues(t.Values, t.secrets())
 	return context.Cause(ctx)
 }
 
-// one executes one run and applies its result.
-func (t *Hooks) one(ctx context.Context, call hook.Pending) report.HookRun {
+// runOnce executes one run and applies its result.
+func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
 	before, secrets, done := t.Values, t.secrets(), len(t.Cluster.Steps())
 	q := hook.Request{Hook: call.Hook, Triggers: call.Triggers, Values: t.Values, Settings: t.Settings, Source: t.Cluster}
 	if !t.Masker.Show {
-		q.Secrets = t.marked
+		q.Secrets = t.findSecretValues
 	}
 	if t.Output != nil {
 		show, scrub := t.Output(call.Hook.ID), t.Masker.Scrubber(secrets...)
@@ -118,24 +118,24 @@ func (t *Hooks) one(ctx context.Context, call hook.Pending) report.HookRun {
 	}
 	secrets = slices.Concat(secrets, t.secrets(), result.Secrets)
 	run := report.HookRun{
-		Hook: call.Hook.ID, Binding: named(call.Triggers), Allowed: err != nil && call.Hook.AllowsFailure(call.Triggers),
+		Hook: call.Hook.ID, Binding: listTriggerNames(call.Triggers), Allowed: err != nil && call.Hook.AllowsFailure(call.Triggers),
 		Objects: t.changes(t.Cluster.Steps()[done:], secrets), Metrics: t.metrics(result.Metrics, secrets), Notes: t.notes(result.Notes, secrets),
 		Stdout: t.Masker.Scrub(result.Stdout, secrets...), Stderr: t.Masker.Scrub(result.Stderr, secrets...),
 	}
 	if err != nil {
-		run.Error = t.Masker.Scrub(text(err), secrets...)
+		run.Error = t.Masker.Scrub(errorText(err), secrets...)
 	}
 	if !object.Equal(before, t.Values) {
 		run.ValuesBefore, run.ValuesAfter = mask.Change(before, t.Values, func(values map[string]any) map[string]any {
-			return t.shown(values, secrets)
+			return t.maskValues(values, secrets)
 		})
 	}
 	return run
 }
 
-// text returns the message of an error without the name of the hook and its output. The report
+// errorText returns the message of an error without the name of the hook and its output. The report
 // has them in other fields.
-func text(err error) string {
+func errorText(err error) string {
 	var failed *hook.Error
 	if errors.As(err, &failed) {
 		return failed.Err.Error()
@@ -193,18 +193,18 @@ func (t *Hooks) notes(all []string, secrets []map[string]any) []string {
 // secrets lists the content that reports must not contain: data of Secrets, and settings and
 // values that the schemas mark as secret.
 func (t *Hooks) secrets() []map[string]any {
-	return append(t.Cluster.Secrets(), mask.AsSecret(t.marked(t.Values), t.marked(t.Settings)))
+	return append(t.Cluster.Secrets(), mask.AsSecret(t.findSecretValues(t.Values), t.findSecretValues(t.Settings)))
 }
 
-// marked returns the secrets among values, except for examples.
-func (t *Hooks) marked(values map[string]any) []any {
+// findSecretValues returns the secrets among values, except for examples.
+func (t *Hooks) findSecretValues(values map[string]any) []any {
 	return slices.DeleteFunc(t.Schemas.Secrets(values), func(value any) bool {
 		return slices.ContainsFunc(t.madeUp, func(made any) bool { return object.Equal(made, value) })
 	})
 }
 
-// shown returns a copy of values with secrets masked.
-func (t *Hooks) shown(values map[string]any, secrets []map[string]any) map[string]any {
+// maskValues returns a copy of values with secrets masked.
+func (t *Hooks) maskValues(values map[string]any, secrets []map[string]any) map[string]any {
 	if !t.Masker.Show {
 		values = t.Schemas.Mask(values)
 	}

@@ -52,7 +52,7 @@ func (r Repository) Versions(ctx context.Context, name string) (Offer, error) {
 	slices.SortFunc(o.Names, compareVersions)
 	if len(o.Names) == 0 {
 		return o, fmt.Errorf("versions of package %s: %w: wanted tags such as v1.2.3 in %s, found %s",
-			name, ErrNoVersions, from, found(tags))
+			name, ErrNoVersions, from, describeTags(tags))
 	}
 	return o, nil
 }
@@ -103,7 +103,7 @@ func compareVersions(a, b string) int {
 	return va.Compare(vb)
 }
 
-func found(tags []string) string {
+func describeTags(tags []string) string {
 	switch {
 	case len(tags) == 0:
 		return "no tags"

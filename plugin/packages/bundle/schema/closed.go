@@ -12,9 +12,9 @@ type closer struct {
 	rendering bool // apply x-required-for-helm
 }
 
-// whole converts the schema of the whole document, which is always an object, even without a
+// convertRoot converts the schema of the whole document, which is always an object, even without a
 // type.
-func (c closer) whole(raw map[string]any) any {
+func (c closer) convertRoot(raw map[string]any) any {
 	out := c.schema(raw, false, false)
 	if of, isMap := out.(map[string]any); isMap && of["$ref"] == nil && of["additionalProperties"] == nil {
 		of["additionalProperties"] = false
@@ -38,7 +38,7 @@ func (c closer) schema(value any, branch, loose bool) any {
 			out[key] = c.keyword(key, v, branch)
 		}
 	}
-	if names, given := c.helm(raw); given {
+	if names, given := c.requiredForHelm(raw); given {
 		out["required"] = names
 	}
 	boundInteger(out)
@@ -66,9 +66,9 @@ func (c closer) closes(raw map[string]any, branch bool) bool {
 func (c closer) keyword(key string, value any, branch bool) any {
 	switch key {
 	case "properties", "definitions":
-		return c.each(value, branch, false)
+		return c.convertEach(value, branch, false)
 	case "patternProperties":
-		return c.each(value, branch, true)
+		return c.convertEach(value, branch, true)
 	case "additionalProperties", "additionalItems":
 		return c.schema(value, branch, true)
 	case "not":
@@ -86,7 +86,7 @@ func (c closer) keyword(key string, value any, branch bool) any {
 	return value
 }
 
-func (c closer) each(value any, branch, loose bool) any {
+func (c closer) convertEach(value any, branch, loose bool) any {
 	of, isMap := value.(map[string]any)
 	if !isMap {
 		return value
@@ -106,8 +106,8 @@ func (c closer) list(of []any, branch bool) []any {
 	return out
 }
 
-// helm returns the properties that are required when templates are rendered.
-func (c closer) helm(raw map[string]any) (names any, given bool) {
+// requiredForHelm returns the properties that are required when templates are rendered.
+func (c closer) requiredForHelm(raw map[string]any) (names any, given bool) {
 	if !c.rendering {
 		return nil, false
 	}

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Undeclared returns the index of the first key of a path that the schema doesn't allow, or -1.
@@ -15,10 +15,10 @@ func (s *Schema) Undeclared(path []string) (index int, similar string) {
 		var below []*node
 		declared, closed := map[string]any{}, false
 		for _, n := range withBranches(nodes) {
-			if n.open && len(n.of(key)) == 0 || key == "*" && len(n.properties) > 0 {
+			if n.open && len(n.propertySchemas(key)) == 0 || key == "*" && len(n.properties) > 0 {
 				return -1, ""
 			}
-			if below = append(below, n.of(key)...); key == "*" && n.items != nil {
+			if below = append(below, n.propertySchemas(key)...); key == "*" && n.items != nil {
 				below = append(below, n.items)
 			}
 			for name := range n.properties {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Default returns a copy of the values with the defaults of the schema. It keeps existing
@@ -52,7 +52,7 @@ func (f *filler) fill(n *node, value any, made []*node) {
 	case []any:
 		for i, item := range v {
 			if p := n.ofItem(i); p != nil {
-				f.present(p, item, made, func(filled any) { v[i] = filled })
+				f.fillExisting(p, item, made, func(filled any) { v[i] = filled })
 			}
 		}
 	}
@@ -62,28 +62,28 @@ func (f *filler) fillMap(n *node, v map[string]any, made []*node) {
 	given := slices.Sorted(maps.Keys(v))
 	for _, name := range slices.Sorted(maps.Keys(n.properties)) {
 		if _, there := v[name]; !there {
-			f.absent(n.properties[name], made, func(filled any) { v[name] = filled })
+			f.fillMissing(n.properties[name], made, func(filled any) { v[name] = filled })
 		}
 	}
 	for _, key := range given {
-		for _, p := range n.of(key) {
-			f.present(p, v[key], made, func(filled any) { v[key] = filled })
+		for _, p := range n.propertySchemas(key) {
+			f.fillExisting(p, v[key], made, func(filled any) { v[key] = filled })
 		}
 	}
 }
 
-// present adds defaults below an existing value. Null counts as missing if the schema doesn't
+// fillExisting adds defaults below an existing value. Null counts as missing if the schema doesn't
 // allow it.
-func (f *filler) present(p *node, value any, made []*node, set func(any)) {
+func (f *filler) fillExisting(p *node, value any, made []*node, set func(any)) {
 	if value == nil && !p.allowsNull() {
-		f.absent(p, made, set)
+		f.fillMissing(p, made, set)
 		return
 	}
 	f.fill(p, value, made)
 }
 
-// absent sets the default of a missing value.
-func (f *filler) absent(p *node, made []*node, set func(any)) {
+// fillMissing sets the default of a missing value.
+func (f *filler) fillMissing(p *node, made []*node, set func(any)) {
 	if p.fallback == nil || f.left <= 0 {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/strfmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // documentURL is the name of the schema for the library. Nothing is downloaded.
@@ -33,7 +33,7 @@ func (s *Schema) compileDocument(c closer) (*jsonschema.Schema, []yamlio.Finding
 	for _, name := range platformFormats {
 		compiler.RegisterFormat(format(name))
 	}
-	if err := compiler.AddResource(documentURL, c.whole(s.source.raw)); err != nil {
+	if err := compiler.AddResource(documentURL, c.convertRoot(s.source.raw)); err != nil {
 		return nil, []yamlio.Finding{s.source.finding(bundle.Error, nil, "%v", err)}
 	}
 	compiled, err := compiler.Compile(documentURL)

@@ -33,7 +33,7 @@ func (e *evaluation) walk(n *node, path []string, value, old any) {
 		return
 	}
 	for _, r := range n.rules {
-		e.ask(r, n, path, value, old)
+		e.evaluateRule(r, n, path, value, old)
 	}
 	for _, b := range n.branches {
 		if b.keyword == "allOf" || b.keyword == "$ref" {
@@ -44,7 +44,7 @@ func (e *evaluation) walk(n *node, path []string, value, old any) {
 	case map[string]any:
 		oldMap, _ := old.(map[string]any)
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			for _, p := range n.of(key) {
+			for _, p := range n.propertySchemas(key) {
 				e.walk(p, append(path[:len(path):len(path)], key), v[key], oldMap[key])
 			}
 		}
@@ -57,7 +57,7 @@ func (e *evaluation) walk(n *node, path []string, value, old any) {
 	}
 }
 
-func (e *evaluation) ask(r *rule, n *node, path []string, value, old any) {
+func (e *evaluation) evaluateRule(r *rule, n *node, path []string, value, old any) {
 	p := r.typed
 	if p == nil {
 		p = r.untyped
@@ -69,22 +69,22 @@ func (e *evaluation) ask(r *rule, n *node, path []string, value, old any) {
 	switch {
 	case e.ctx.Err() != nil:
 	case e.left <= 0:
-		e.found(r, path, "the rules exceed the cost limit for these values")
+		e.addFault(r, path, "the rules exceed the cost limit for these values")
 	case err != nil && r.platform && strings.Contains(err.Error(), "no such key"):
 	case err != nil:
-		e.found(r, path, "the rule can't be evaluated: "+reason(err))
+		e.addFault(r, path, "the rule can't be evaluated: "+reason(err))
 	case result != true:
-		e.found(r, path, e.message(p, r, n, value, old))
+		e.addFault(r, path, e.message(p, r, n, value, old))
 	}
 }
 
 func (e *evaluation) run(p *program, of cel.Program, r *rule, value, old any) (any, error) {
-	result, cost, err := p.ask(e.ctx, of, value, old, r.optionalOld)
+	result, cost, err := p.evaluate(e.ctx, of, value, old, r.optionalOld)
 	e.left -= int64(min(cost, celconfig.RuntimeCELCostBudget)) //nolint:gosec // bounded
 	return result, err
 }
 
-func (e *evaluation) found(r *rule, path []string, text string) {
+func (e *evaluation) addFault(r *rule, path []string, text string) {
 	at := e.schema.source.placeOf(r.at)
 	where := keyOf(path)
 	if r.fieldPath != "" {

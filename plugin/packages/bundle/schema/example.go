@@ -42,11 +42,11 @@ func (e *exampleBuilder) value(n *node, within []*node) any {
 	within = append(within[:len(within):len(within)], n)
 	switch {
 	case len(n.examples) > 0:
-		return e.completed(n, object.Copy(n.examples[0]), within)
+		return e.addMissing(n, object.Copy(n.examples[0]), within)
 	case len(n.enum) > 0 && n.fallback == nil:
 		return object.Copy(n.enum[0])
 	case n.fallback != nil:
-		return e.completed(n, object.Copy(n.fallback), within)
+		return e.addMissing(n, object.Copy(n.fallback), within)
 	case len(n.types) == 0 && len(n.properties) == 0:
 		for _, b := range n.branches {
 			if b.keyword != "not" {
@@ -57,8 +57,8 @@ func (e *exampleBuilder) value(n *node, within []*node) any {
 	return e.placeholder(n, within)
 }
 
-// completed adds missing properties to an object from an example or a default.
-func (e *exampleBuilder) completed(n *node, value any, within []*node) any {
+// addMissing adds missing properties to an object from an example or a default.
+func (e *exampleBuilder) addMissing(n *node, value any, within []*node) any {
 	given, isMap := value.(map[string]any)
 	if !isMap {
 		return value
@@ -83,7 +83,7 @@ func (e *exampleBuilder) placeholder(n *node, within []*node) any {
 	}
 	switch kind {
 	case "object":
-		return e.completed(n, map[string]any{}, within)
+		return e.addMissing(n, map[string]any{}, within)
 	case "array":
 		item := n.ofItem(0)
 		if item == nil {

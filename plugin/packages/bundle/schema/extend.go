@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // extendKey is the keyword that names the schema to extend.
@@ -36,11 +36,11 @@ func (s *source) extend(parent *source, given bool) (*source, []yamlio.Finding) 
 	case parent == nil: // parent's findings have the reason
 		return s, []yamlio.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the settings schema is invalid")}
 	}
-	return s.over(parent), nil
+	return s.withParent(parent), nil
 }
 
-// over returns a copy of s that extends parent.
-func (s *source) over(parent *source) *source {
+// withParent returns a copy of s that extends parent.
+func (s *source) withParent(parent *source) *source {
 	merged := &source{file: s.file, raw: maps.Clone(s.raw), places: maps.Clone(parent.places)}
 	maps.Copy(merged.places, s.places)
 	delete(merged.raw, extendKey)

@@ -12,7 +12,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // faults converts the library's tree of errors to a list of faults.
@@ -26,9 +26,9 @@ func (s *Schema) faults(e *jsonschema.ValidationError) []Fault {
 		}
 		return []Fault{s.fault(e, "matches none of the alternatives: "+s.alternatives(e))}
 	case *kind.AdditionalProperties:
-		return s.forbidden(e, k.Properties)
+		return s.undeclaredFaults(e, k.Properties)
 	case *kind.Required:
-		return s.missing(e, k.Missing)
+		return s.missingFaults(e, k.Missing)
 	}
 	if len(e.Causes) == 0 {
 		return []Fault{s.fault(e, faultText(e.ErrorKind))}
@@ -52,9 +52,9 @@ func (s *Schema) placeOf(e *jsonschema.ValidationError) place {
 	return s.source.placeOf(parsePointer(unescape(fragment)).to(e.ErrorKind.KeywordPath()...))
 }
 
-// forbidden returns a fault for each undeclared property, and suggests a declared one with a
+// undeclaredFaults returns a fault for each undeclared property, and suggests a declared one with a
 // similar name.
-func (s *Schema) forbidden(e *jsonschema.ValidationError, names []string) []Fault {
+func (s *Schema) undeclaredFaults(e *jsonschema.ValidationError, names []string) []Fault {
 	_, fragment, _ := strings.Cut(e.SchemaURL, "#")
 	_, declared, _ := s.source.resolve("#" + unescape(fragment))
 	raw, _ := declared.(map[string]any)
@@ -73,7 +73,7 @@ func (s *Schema) forbidden(e *jsonschema.ValidationError, names []string) []Faul
 	return all
 }
 
-func (s *Schema) missing(e *jsonschema.ValidationError, names []string) []Fault {
+func (s *Schema) missingFaults(e *jsonschema.ValidationError, names []string) []Fault {
 	_, fragment, _ := strings.Cut(e.SchemaURL, "#")
 	at, declared, _ := s.source.resolve("#" + unescape(fragment))
 	raw, _ := declared.(map[string]any)

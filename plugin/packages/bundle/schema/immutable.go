@@ -36,7 +36,7 @@ func (f *frozen) walk(n *node, path []string, was, is any) {
 	}
 	if n.immutable {
 		if !object.Equal(was, is) {
-			f.found(n, path)
+			f.addFault(n, path)
 		}
 		return
 	}
@@ -64,13 +64,13 @@ func (f *frozen) mapping(n *node, path []string, before, after map[string]any) {
 		if !declared && !kept {
 			continue // an entry of a map was removed, not changed
 		}
-		for _, p := range n.of(key) {
+		for _, p := range n.propertySchemas(key) {
 			f.walk(p, append(path[:len(path):len(path)], key), before[key], after[key])
 		}
 	}
 }
 
-func (f *frozen) found(n *node, path []string) {
+func (f *frozen) addFault(n *node, path []string) {
 	at := f.schema.source.placeOf(n.at)
 	fault := Fault{
 		Path: keyOf(path), Text: "is immutable: it can only be set when the application is created",

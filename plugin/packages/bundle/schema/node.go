@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // node is a schema with the keywords that this package itself needs. Recursive definitions make
@@ -207,9 +207,9 @@ func (b *builder) mapping(n *node, keyword string) func(func(string, any) bool) 
 	}
 }
 
-// of returns the schemas for a property: those declared by name or pattern, or else that of
+// propertySchemas returns the schemas for a property: those declared by name or pattern, or else that of
 // additional properties.
-func (n *node) of(key string) []*node {
+func (n *node) propertySchemas(key string) []*node {
 	var found []*node
 	if p, declared := n.properties[key]; declared {
 		found = append(found, p)
@@ -233,8 +233,8 @@ func (n *node) ofItem(i int) *node {
 	return n.items
 }
 
-// below lists the schemas directly below this one.
-func (n *node) below() []*node {
+// children lists the schemas directly below this one.
+func (n *node) children() []*node {
 	all := slices.Clone(n.itemList)
 	for _, one := range []*node{n.items, n.additional} {
 		if one != nil {

@@ -72,8 +72,8 @@ func (s *Schema) overflows(n *node, path []string, value any) []Fault {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			below := n
-			if len(n.of(key)) > 0 {
-				below = n.of(key)[0]
+			if len(n.propertySchemas(key)) > 0 {
+				below = n.propertySchemas(key)[0]
 			}
 			all = append(all, s.overflows(below, append(path[:len(path):len(path)], key), v[key])...)
 		}

@@ -7,7 +7,7 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // checkPortable warns about rules that work here but fail on the platform. The platform
@@ -23,11 +23,11 @@ func (s *Schema) checkPortable(nodes []*node) []yamlio.Finding {
 		value := (&exampleBuilder{left: maxExample}).value(n, nil)
 		n.fill(value)
 		for _, r := range n.rules {
-			if name := r.undeclared(n); name != "" {
+			if name := r.findUndeclared(n); name != "" {
 				findings = append(findings, s.source.finding(bundle.Warning, r.at,
 					"the rule reads %s, which is not declared, so the rule always passes", name))
 			}
-			if why := r.fails(value); r.platform && why != "" {
+			if why := r.explainFailure(value); r.platform && why != "" {
 				findings = append(findings, s.source.finding(bundle.Warning, r.at, "%s", why))
 			}
 		}
@@ -35,8 +35,8 @@ func (s *Schema) checkPortable(nodes []*node) []yamlio.Finding {
 	return findings
 }
 
-// undeclared returns a field that a rule reads but that the schema doesn't declare, or "".
-func (r *rule) undeclared(n *node) string {
+// findUndeclared returns a field that a rule reads but that the schema doesn't declare, or "".
+func (r *rule) findUndeclared(n *node) string {
 	_, rest, found := strings.Cut(r.misfit, "undefined field '")
 	name, _, closed := strings.Cut(rest, "'")
 	if !found || !closed || n.declares(name, map[*node]bool{}) {
@@ -52,10 +52,10 @@ func (n *node) declares(name string, seen map[*node]bool) bool {
 		return false
 	}
 	seen[n] = true
-	if n.open || len(n.of(name)) > 0 {
+	if n.open || len(n.propertySchemas(name)) > 0 {
 		return true
 	}
-	for _, below := range n.below() {
+	for _, below := range n.children() {
 		if below.declares(name, seen) {
 			return true
 		}
@@ -63,9 +63,9 @@ func (n *node) declares(name string, seen map[*node]bool) bool {
 	return false
 }
 
-// fails returns the reason why the platform can't evaluate a rule. It returns "" if the
+// explainFailure returns the reason why the platform can't evaluate a rule. It returns "" if the
 // platform can, or if the example value doesn't show it.
-func (r *rule) fails(value any) string {
+func (r *rule) explainFailure(value any) string {
 	env, err := cel.NewEnv(cel.Variable("self", platformType(value)), cel.Variable("oldSelf", cel.DynType))
 	if err != nil {
 		return ""
@@ -78,7 +78,7 @@ func (r *rule) fails(value any) string {
 	if err != nil || value == nil {
 		return ""
 	}
-	_, _, err = program.Eval(map[string]any{"self": doubles(value), "oldSelf": doubles(value)})
+	_, _, err = program.Eval(map[string]any{"self": toDoubles(value), "oldSelf": toDoubles(value)})
 	if err == nil || !strings.Contains(err.Error(), "no such overload") {
 		return ""
 	}

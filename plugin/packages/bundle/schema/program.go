@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // program is a compiled rule.
@@ -125,8 +125,8 @@ func oneLine(text string) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// ask evaluates a program. It returns the cost in CEL's units.
-func (p *program) ask(ctx context.Context, of cel.Program, value, old any, optional bool) (result any, cost uint64, err error) {
+// evaluate evaluates a program. It returns the cost in CEL's units.
+func (p *program) evaluate(ctx context.Context, of cel.Program, value, old any, optional bool) (result any, cost uint64, err error) {
 	bound := map[string]any{schemacel.ScopedVarName: p.value(value)}
 	switch {
 	case optional && old == nil:
@@ -148,7 +148,7 @@ func (p *program) ask(ctx context.Context, of cel.Program, value, old any, optio
 
 func (p *program) value(v any) any {
 	if p.shape == nil {
-		return doubles(v)
+		return toDoubles(v)
 	}
-	return schemacel.UnstructuredToVal(natives(v), p.shape)
+	return schemacel.UnstructuredToVal(toCELNumbers(v), p.shape)
 }

@@ -188,7 +188,7 @@ func TestValidationMatchesKubernetes(t *testing.T) {
 				continue
 			}
 			invalid := s.Validate(t.Context(), value, Check{})
-			verdict := validate.NewSchemaValidator(&reference, nil, "", strfmt.Default).Validate(natives(value))
+			verdict := validate.NewSchemaValidator(&reference, nil, "", strfmt.Default).Validate(toCELNumbers(value))
 			if (invalid == nil) != verdict.IsValid() {
 				given, _ := object.EncodeJSON(value)
 				assert.Fail(t, "the verdicts differ", "seed %d\nschema %s\nvalue %s\nthis package %v\nKubernetes %v", seed, published, given, invalid, verdict.Errors)
@@ -216,13 +216,13 @@ func TestDefaultsMatchKubernetes(t *testing.T) {
 		if !isMap {
 			continue
 		}
-		want, _ := natives(value).(map[string]any)
+		want, _ := toCELNumbers(value).(map[string]any)
 		reference := asStructural(raw)
 		defaulting.PruneNonNullableNullsWithoutDefaults(want, reference)
 		defaulting.Default(want, reference)
 
 		got := s.Default(withoutUselessNulls(value, s.root).(map[string]any))
-		if !object.Equal(natives(got), want) {
+		if !object.Equal(toCELNumbers(got), want) {
 			text, _ := object.EncodeJSON(raw)
 			assert.Fail(t, "the defaults differ", "seed %d\nschema %s\nvalue %s\nthis package %s\nKubernetes %s", seed, text, fmt.Sprint(value), fmt.Sprint(got), fmt.Sprint(want))
 			return
@@ -241,7 +241,7 @@ func withoutUselessNulls(value any, n *node) any {
 	case map[string]any:
 		out := map[string]any{}
 		for key, item := range v {
-			of := n.of(key)
+			of := n.propertySchemas(key)
 			if item == nil && len(of) > 0 && !of[0].allowsNull() && of[0].fallback == nil {
 				continue
 			}
@@ -269,7 +269,7 @@ func asStructural(raw map[string]any) *structural.Structural {
 	s := &structural.Structural{}
 	s.Type, _ = raw["type"].(string)
 	s.Nullable, _ = raw["nullable"].(bool)
-	s.Default.Object = natives(raw["default"])
+	s.Default.Object = toCELNumbers(raw["default"])
 	if items, given := raw["items"].(map[string]any); given {
 		s.Items = asStructural(items)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Kind names the schema in messages.
@@ -80,7 +80,7 @@ func (s Set) undeclaredSettings() []yamlio.Finding {
 	}
 	var names []string
 	for _, name := range s.Settings.Properties() {
-		if len(s.Values.root.of(name)) == 0 {
+		if len(s.Values.root.propertySchemas(name)) == 0 {
 			names = append(names, name)
 		}
 	}

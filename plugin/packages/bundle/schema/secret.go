@@ -38,7 +38,7 @@ func (n *node) hide(value any) any {
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		for key, item := range v {
-			for _, p := range n.of(key) {
+			for _, p := range n.propertySchemas(key) {
 				item = p.hide(item)
 			}
 			out[key] = item
@@ -71,7 +71,7 @@ func (n *node) secrets(value any, found []any) []any {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			for _, p := range n.of(key) {
+			for _, p := range n.propertySchemas(key) {
 				found = p.secrets(v[key], found)
 			}
 		}
@@ -94,7 +94,7 @@ func (n *node) holdsSecret(seen map[*node]bool) bool {
 	if n.secret {
 		return true
 	}
-	for _, below := range n.below() {
+	for _, below := range n.children() {
 		if below.holdsSecret(seen) {
 			return true
 		}

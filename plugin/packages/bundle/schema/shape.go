@@ -28,7 +28,7 @@ func (s *sizer) size(n *node) int {
 	}
 	s.known[n] = s.limit + 1 // marks a cycle until the size is known
 	total := 1
-	for _, below := range n.below() {
+	for _, below := range n.children() {
 		total = min(total+s.size(below), s.limit+1)
 	}
 	s.known[n] = total
@@ -81,19 +81,19 @@ func withParts(s *structural.Structural, n *node) *structural.Structural {
 	return s
 }
 
-// natives replaces exact numbers by numbers that CEL supports.
-func natives(v any) any {
+// toCELNumbers replaces exact numbers by numbers that CEL supports.
+func toCELNumbers(v any) any {
 	switch v := v.(type) {
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		for key, item := range v {
-			out[key] = natives(item)
+			out[key] = toCELNumbers(item)
 		}
 		return out
 	case []any:
 		out := make([]any, len(v))
 		for i := range v {
-			out[i] = natives(v[i])
+			out[i] = toCELNumbers(v[i])
 		}
 		return out
 	case json.Number:
@@ -108,18 +108,18 @@ func natives(v any) any {
 	return v
 }
 
-// doubles works like natives, but converts every number to a double, as in the protobuf type
+// toDoubles works like natives, but converts every number to a double, as in the protobuf type
 // Struct.
-func doubles(v any) any {
-	switch v := natives(v).(type) {
+func toDoubles(v any) any {
+	switch v := toCELNumbers(v).(type) {
 	case map[string]any:
 		for key, item := range v {
-			v[key] = doubles(item)
+			v[key] = toDoubles(item)
 		}
 		return v
 	case []any:
 		for i := range v {
-			v[i] = doubles(v[i])
+			v[i] = toDoubles(v[i])
 		}
 		return v
 	case int64:

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // pointer is a position in a schema: the keys and indexes from its root.
@@ -62,30 +62,30 @@ func readSource(f bundle.File) (*source, []yamlio.Finding) {
 	if root != nil {
 		s.raw = r.Map(root, "")
 	}
-	if deeper(s.raw, maxDepth) {
+	if isDeeperThan(s.raw, maxDepth) {
 		r.Found(root, "", "wanted a schema of at most %d levels, found a deeper one", maxDepth)
 	}
 	if r.Findings() > 0 {
 		return nil, bundle.WithSeverity(r.Faults, bundle.Error)
 	}
 	if root != nil && !f.Generated {
-		s.note(r, pointer{}, root, root.Line)
+		s.recordLines(r, pointer{}, root, root.Line)
 	}
 	return s, nil
 }
 
-// deeper reports whether a value has more than the given number of nested levels.
-func deeper(value any, levels int) bool {
+// isDeeperThan reports whether a value has more than the given number of nested levels.
+func isDeeperThan(value any, levels int) bool {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, inner := range v {
-			if levels == 0 || deeper(inner, levels-1) {
+			if levels == 0 || isDeeperThan(inner, levels-1) {
 				return true
 			}
 		}
 	case []any:
 		for _, inner := range v {
-			if levels == 0 || deeper(inner, levels-1) {
+			if levels == 0 || isDeeperThan(inner, levels-1) {
 				return true
 			}
 		}
@@ -93,15 +93,15 @@ func deeper(value any, levels int) bool {
 	return false
 }
 
-// note stores the line of a node, and of every key and item below it.
-func (s *source) note(r *yamlio.Reader, at pointer, n *yamlio.Node, line int) {
+// recordLines stores the line of a node, and of every key and item below it.
+func (s *source) recordLines(r *yamlio.Reader, at pointer, n *yamlio.Node, line int) {
 	s.places[at.String()] = place{file: s.file, line: line}
 	switch n.Kind {
 	case yamlio.MappingNode:
-		r.Entries(n, "", func(key, value *yamlio.Node, _ string) { s.note(r, at.to(key.Value), value, key.Line) })
+		r.Entries(n, "", func(key, value *yamlio.Node, _ string) { s.recordLines(r, at.to(key.Value), value, key.Line) })
 	case yamlio.SequenceNode:
 		for i, item := range n.Content {
-			s.note(r, at.to(strconv.Itoa(i)), yamlio.Resolve(item), item.Line)
+			s.recordLines(r, at.to(strconv.Itoa(i)), yamlio.Resolve(item), item.Line)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Opener opens packages.
@@ -152,7 +152,7 @@ func (o Opener) image(ctx context.Context, ref registry.Reference) (*Package, er
 	if o.Client == nil {
 		return nil, fmt.Errorf("package %s: only directories can be opened here", ref)
 	}
-	ref, err := o.only(ctx, ref)
+	ref, err := o.selectBundle(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -170,13 +170,13 @@ func (o Opener) image(ctx context.Context, ref registry.Reference) (*Package, er
 	}
 	p.temp = temp
 	p.Origin = Origin{Reference: ref, Digest: artifact.Descriptor.Digest}
-	p, err = p.withWarnings(append(findings, p.version(ref.Tag)...))
+	p, err = p.withWarnings(append(findings, p.checkTag(ref.Tag)...))
 	return p, err
 }
 
-// only selects the bundle in an OCI layout. A build also puts the metadata image into the
+// selectBundle selects the bundle in an OCI layout. A build also puts the metadata image into the
 // layout.
-func (o Opener) only(ctx context.Context, ref registry.Reference) (registry.Reference, error) {
+func (o Opener) selectBundle(ctx context.Context, ref registry.Reference) (registry.Reference, error) {
 	if !ref.IsLayout() || !ref.IsRepository() {
 		return ref, nil
 	}
@@ -214,9 +214,9 @@ func (o Opener) unpack(ctx context.Context, a *registry.Artifact) (string, error
 	return temp, nil
 }
 
-// version warns if the tag of an image differs from the version in package.yaml. The tag
+// checkTag warns if the tag of an image differs from the version in package.yaml. The tag
 // overrides the version, as on the platform.
-func (p *Package) version(tag string) []yamlio.Finding {
+func (p *Package) checkTag(tag string) []yamlio.Finding {
 	finding := yamlio.Finding{Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version"}
 	d := &p.Definition
 	switch {

@@ -37,7 +37,7 @@ func Handler(f Facts) http.Handler {
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), Timeout)
 		defer cancel()
-		review.Response = answer(ctx, f, review.Request)
+		review.Response = handleReview(ctx, f, review.Request)
 		review.Request = nil
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(review) // the client may have disconnected
@@ -63,8 +63,8 @@ func read(body io.Reader) (*admissionv1.AdmissionReview, error) {
 	return review, nil
 }
 
-// answer handles one request.
-func answer(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) *admissionv1.AdmissionResponse {
+// handleReview handles one request.
+func handleReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) *admissionv1.AdmissionResponse {
 	response := &admissionv1.AdmissionResponse{UID: r.UID}
 	verdict, err := judgeReview(ctx, f, r)
 	switch {
@@ -93,13 +93,13 @@ func judgeReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) 
 	switch r.Operation {
 	case admissionv1.Create:
 	case admissionv1.Update:
-		if request.Old, err = application(r.OldObject); err != nil {
+		if request.Old, err = decodeApplication(r.OldObject); err != nil {
 			return Verdict{}, err
 		}
 	default:
 		return Verdict{}, nil
 	}
-	if request.New, err = application(r.Object); err != nil {
+	if request.New, err = decodeApplication(r.Object); err != nil {
 		return Verdict{}, err
 	}
 	if request.New.Namespace == "" {
@@ -108,7 +108,7 @@ func judgeReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) 
 	return Judge(ctx, f, request)
 }
 
-func application(raw runtime.RawExtension) (*api.Application, error) {
+func decodeApplication(raw runtime.RawExtension) (*api.Application, error) {
 	a := &api.Application{}
 	if err := json.Unmarshal(raw.Raw, a); err != nil {
 		return nil, errors.New("the object is not a valid Application")

@@ -54,22 +54,22 @@ func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 	if n := len(r.New.Name); r.Old == nil && n > api.MaxInstanceName {
 		return refuse("metadata.name: wanted at most %d characters, found %d", api.MaxInstanceName, n), nil
 	}
-	version, verdict, err := j.version(ctx)
+	version, verdict, err := j.findVersion(ctx)
 	if err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
 	if j.installed, err = j.findInstalledVersion(ctx); err != nil {
 		return Verdict{}, err
 	}
-	remarks := j.compatible(version)
+	remarks := j.checkCompatible(version)
 	if remarks.Refused != "" {
 		return remarks, nil
 	}
-	if verdict, err = j.settings(ctx, version); err != nil || verdict.Refused != "" {
+	if verdict, err = j.checkSettings(ctx, version); err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
 	verdict.Warnings = append(verdict.Warnings, remarks.Warnings...)
-	if text := j.requirements(version); text != "" {
+	if text := j.checkRequirements(version); text != "" {
 		return Verdict{Refused: text, Warnings: verdict.Warnings}, nil
 	}
 	return verdict, nil
@@ -98,8 +98,8 @@ func (j *judge) changesVersion() bool {
 		j.Old.Spec.PackageVersion != j.New.Spec.PackageVersion || j.Old.Spec.Repository() != j.New.Spec.Repository()
 }
 
-// version returns the desired version, or a refusal that names the missing object.
-func (j *judge) version(ctx context.Context) (*api.ApplicationPackageVersion, Verdict, error) {
+// findVersion returns the desired version, or a refusal that names the missing object.
+func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion, Verdict, error) {
 	s := &j.New.Spec
 	if s.PackageName == "" || s.PackageVersion == "" {
 		return nil, refuse("spec: packageName and packageVersion are required, found %q and %q", s.PackageName, s.PackageVersion), nil
@@ -136,13 +136,13 @@ func whyDraft(v *api.ApplicationPackageVersion) string {
 	return ": " + c.Reason + ": " + c.Message
 }
 
-// settings checks the settings against the schema. If the package is loaded, it checks them too.
-func (j *judge) settings(ctx context.Context, version *api.ApplicationPackageVersion) (Verdict, error) {
-	given, err := mapping(j.New.Spec.Settings)
+// checkSettings checks the settings against the schema. If the package is loaded, it checks them too.
+func (j *judge) checkSettings(ctx context.Context, version *api.ApplicationPackageVersion) (Verdict, error) {
+	given, err := decodeMapping(j.New.Spec.Settings)
 	if err != nil {
 		return Verdict{Refused: err.Error()}, nil //nolint:nilerr // invalid settings are a refusal, not an error
 	}
-	change, err := j.change()
+	change, err := j.findReplacedSettings()
 	if err != nil {
 		return Verdict{}, err
 	}
@@ -177,9 +177,9 @@ func (j *judge) settings(ctx context.Context, version *api.ApplicationPackageVer
 
 // isGrowing reports whether the settings get larger. Smaller settings are never refused for
 // their size.
-func (j *judge) isGrowing() bool { return j.Old == nil || size(j.New) > size(j.Old) }
+func (j *judge) isGrowing() bool { return j.Old == nil || settingsBytes(j.New) > settingsBytes(j.Old) }
 
-func size(a *api.Application) int {
+func settingsBytes(a *api.Application) int {
 	if a.Spec.Settings == nil {
 		return 0
 	}
@@ -195,9 +195,9 @@ func toVerdict(err error) (Verdict, error) {
 	return refuse("spec.settings: %s", err), nil
 }
 
-// change returns the settings that are replaced: those of the last apply, or else the old
+// findReplacedSettings returns the settings that are replaced: those of the last apply, or else the old
 // spec.settings.
-func (j *judge) change() (values.Change, error) {
+func (j *judge) findReplacedSettings() (values.Change, error) {
 	if j.Old == nil {
 		return values.Change{}, nil
 	}
@@ -206,14 +206,14 @@ func (j *judge) change() (values.Change, error) {
 	if before == nil {
 		before, c.AppliedFormat = j.Old.Spec.Settings, max(j.Old.Spec.SettingsVersion, 1)
 	}
-	applied, err := mapping(before)
+	applied, err := decodeMapping(before)
 	c.Applied = applied
 	return c, err
 }
 
-// requirements names an unmet requirement. It is skipped if the version stays the same, so that a
+// checkRequirements names an unmet requirement. It is skipped if the version stays the same, so that a
 // suspended application can still be changed.
-func (j *judge) requirements(version *api.ApplicationPackageVersion) string {
+func (j *judge) checkRequirements(version *api.ApplicationPackageVersion) string {
 	if !j.changesVersion() {
 		return ""
 	}
@@ -243,7 +243,7 @@ func ReadSchemas(v *api.ApplicationPackageVersion) (schema.Set, error) {
 	return set, nil
 }
 
-func mapping(raw *rawExtension) (map[string]any, error) {
+func decodeMapping(raw *rawExtension) (map[string]any, error) {
 	if raw == nil || len(raw.Raw) == 0 || string(raw.Raw) == "null" {
 		return nil, nil //nolint:nilnil // no settings
 	}

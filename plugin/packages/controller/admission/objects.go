@@ -81,12 +81,12 @@ func labels() map[string]any {
 // status, debug containers and "kubectl rollout restart" stay open.
 func Policies(controller string, operators Operators) []map[string]any {
 	trusted := append([]string{controller}, operators.users()...)
-	heritage := policy(PolicyHeritage, map[string]any{"matchLabels": map[string]any{api.LabelHeritage: "deckhouse"}}, trusted, nil,
+	heritage := newPolicy(PolicyHeritage, map[string]any{"matchLabels": map[string]any{api.LabelHeritage: "deckhouse"}}, trusted, nil,
 		"this object belongs to an application: change the Application's settings, or set spec.maintenance to NoResourceReconciliation")
 	operators.annotate(heritage[0])
-	named := policy(PolicyInstanceName, map[string]any{}, trusted, []any{
-		condition("named-for-an-instance", "("+subject+").metadata.name.startsWith('d8a-')"),
-		condition("not-by-an-application", notByApplication),
+	named := newPolicy(PolicyInstanceName, map[string]any{}, trusted, []any{
+		newCondition("named-for-an-instance", "("+subject+").metadata.name.startsWith('d8a-')"),
+		newCondition("not-by-an-application", notByApplication),
 	}, "names that begin with d8a- belong to applications: change the Application's settings, or set its spec.maintenance to NoResourceReconciliation")
 	return slices.Concat(heritage, named, scalePolicy(trusted), deletionPolicy(trusted))
 }
@@ -97,8 +97,8 @@ func scalePolicy(trusted []string) []map[string]any {
 	return withApplications(PolicyScale, map[string]any{"resourceRules": []any{map[string]any{
 		"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*/scale"}, "operations": []any{"UPDATE"}, "scope": "Namespaced",
 	}}}, []any{
-		condition("not-trusted", notTrusted(trusted)),
-		condition("not-by-an-application-or-keda", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:(d8a-|keda-operator$)')"),
+		newCondition("not-trusted", notTrusted(trusted)),
+		newCondition("not-by-an-application-or-keda", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:(d8a-|keda-operator$)')"),
 	}, hasPrefixOfApplication)
 }
 
@@ -106,10 +106,10 @@ func scalePolicy(trusted []string) []map[string]any {
 func deletionPolicy(trusted []string) []map[string]any {
 	label := func(key string) string { return "oldObject.metadata.?labels[?'" + key + "']" }
 	return withApplications(PolicyDeletion, matchResources(map[string]any{}, []any{"DELETE"}), []any{
-		condition("not-trusted", notTrusted(trusted)),
-		condition("not-in-maintenance", "!"+label(api.LabelMaintenance)+".hasValue()"),
+		newCondition("not-trusted", notTrusted(trusted)),
+		newCondition("not-in-maintenance", "!"+label(api.LabelMaintenance)+".hasValue()"),
 		// Users delete Pods to restart them.
-		condition("protected", label(api.LabelHeritage)+".orValue('') == 'deckhouse' || oldObject.metadata.name.startsWith('d8a-') && "+
+		newCondition("protected", label(api.LabelHeritage)+".orValue('') == 'deckhouse' || oldObject.metadata.name.startsWith('d8a-') && "+
 			"request.resource.resource != 'pods' && "+notByApplication),
 	}, fmt.Sprintf("(%[1]s.hasValue() ? %[1]s.value() == params.metadata.name : %s)", label(api.LabelInstance), hasPrefixOfApplication))
 }
@@ -151,21 +151,21 @@ func withBinding(name string, policy, binding map[string]any) []map[string]any {
 // creation.
 const subject = "request.operation == 'CREATE' ? object : oldObject"
 
-func condition(name, expression string) any {
+func newCondition(name, expression string) any {
 	return map[string]any{"name": name, "expression": expression}
 }
 
-// policy returns a ValidatingAdmissionPolicy and its binding. The policy refuses every
+// newPolicy returns a ValidatingAdmissionPolicy and its binding. The policy refuses every
 // request that matches all conditions, except a restart.
-func policy(name string, selector map[string]any, trusted []string, conditions []any, message string) []map[string]any {
+func newPolicy(name string, selector map[string]any, trusted []string, conditions []any, message string) []map[string]any {
 	operations := []any{"UPDATE"}
 	if len(conditions) > 0 {
 		operations = append(operations, "CREATE")
 	}
 	conditions = append([]any{
-		condition("not-trusted", notTrusted(trusted)),
-		condition("not-in-maintenance", fmt.Sprintf("!has((%[1]s).metadata.labels) || !('%[2]s' in (%[1]s).metadata.labels)", subject, api.LabelMaintenance)),
-		condition("no-initial-secret", fmt.Sprintf(
+		newCondition("not-trusted", notTrusted(trusted)),
+		newCondition("not-in-maintenance", fmt.Sprintf("!has((%[1]s).metadata.labels) || !('%[2]s' in (%[1]s).metadata.labels)", subject, api.LabelMaintenance)),
+		newCondition("no-initial-secret", fmt.Sprintf(
 			"!(request.operation == 'UPDATE' && request.resource.resource == 'secrets' && has(oldObject.metadata.labels) && '%s' in oldObject.metadata.labels)", api.LabelInitialSecret)),
 	}, conditions...)
 	return withBinding(name, map[string]any{

@@ -11,11 +11,11 @@ import (
 // CheckUpdate checks the settings of an installed Application against the published schema of
 // another version. The error contains no setting that one of the versions marks as secret.
 func CheckUpdate(ctx context.Context, app *api.Application, installed, next *api.ApplicationPackageVersion) error {
-	given, err := mapping(app.Spec.Settings)
+	given, err := decodeMapping(app.Spec.Settings)
 	if err != nil {
 		return err
 	}
-	applied, err := mapping(app.Status.LastAppliedConfiguration)
+	applied, err := decodeMapping(app.Status.LastAppliedConfiguration)
 	if err != nil {
 		return err
 	}

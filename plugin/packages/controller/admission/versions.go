@@ -30,8 +30,8 @@ func (j *judge) findInstalledVersion(ctx context.Context) (*api.ApplicationPacka
 	return j.Version(ctx, api.VersionName(j.Old.Spec.Repository(), j.Old.Spec.PackageName, j.Old.InstalledVersion()))
 }
 
-// compatible checks the change of the version, and the format of the settings.
-func (j *judge) compatible(version *api.ApplicationPackageVersion) Verdict {
+// checkCompatible checks the change of the version, and the format of the settings.
+func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Verdict {
 	s, latest := j.New.Spec, version.SettingsVersion()
 	out := Verdict{Warnings: update.Warnings(s.Update)}
 	switch format := max(s.SettingsVersion, 1); {

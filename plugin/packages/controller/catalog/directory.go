@@ -34,7 +34,7 @@ type place struct {
 
 // Packages lists the packages in the directory.
 func (d directory) Packages(ctx context.Context) (repository.Offer, error) {
-	places, ignored, err := d.places(ctx)
+	places, ignored, err := d.findPackages(ctx)
 	o := repository.Offer{Ignored: ignored}
 	for _, p := range places {
 		o.Names = append(o.Names, p.name)
@@ -42,9 +42,9 @@ func (d directory) Packages(ctx context.Context) (repository.Offer, error) {
 	return o, err
 }
 
-// places finds the packages in the directory, sorted by directory name.
-func (d directory) places(ctx context.Context) (all []place, ignored []repository.Ignored, err error) {
-	if p, err := d.at(ctx, d.path); p != nil || err != nil {
+// findPackages finds the packages in the directory, sorted by directory name.
+func (d directory) findPackages(ctx context.Context) (all []place, ignored []repository.Ignored, err error) {
+	if p, err := d.readPackage(ctx, d.path); p != nil || err != nil {
 		if err != nil {
 			return nil, nil, err
 		}
@@ -61,7 +61,7 @@ func (d directory) places(ctx context.Context) (all []place, ignored []repositor
 		if !entry.IsDir() {
 			continue
 		}
-		p, err := d.at(ctx, filepath.Join(d.path, entry.Name()))
+		p, err := d.readPackage(ctx, filepath.Join(d.path, entry.Name()))
 		switch {
 		case err != nil:
 			ignored = append(ignored, repository.Ignored{Tag: entry.Name(), Reason: err.Error()})
@@ -75,8 +75,8 @@ func (d directory) places(ctx context.Context) (all []place, ignored []repositor
 	return all, ignored, nil
 }
 
-// at returns the package in a directory, or nil if the directory holds no package.
-func (d directory) at(ctx context.Context, dir string) (*place, error) {
+// readPackage returns the package in a directory, or nil if the directory holds no package.
+func (d directory) readPackage(ctx context.Context, dir string) (*place, error) {
 	if registry.IsLayout(dir) {
 		l := &layout{
 			Repository: repository.Repository{Client: d.opener.Client, Root: registry.Reference{Layout: dir}, TempDir: d.opener.TempDir},
@@ -106,7 +106,7 @@ func (d directory) at(ctx context.Context, dir string) (*place, error) {
 }
 
 func (d directory) find(ctx context.Context, name string) (place, error) {
-	places, _, err := d.places(ctx)
+	places, _, err := d.findPackages(ctx)
 	if err != nil {
 		return place{}, err
 	}

@@ -24,7 +24,7 @@ func (s server) converge(_ context.Context, q question) (any, error) {
 		one := report.Unconverged{Order: schedule.ApplicationOrder}
 		switch node := nodes[name]; {
 		case len(queues[name].Tasks) > 0:
-			one.Error = maskFor(s, name, q.show).text(queues[name].Tasks[0].Error)
+			one.Error = maskFor(s, name, q.show).maskText(queues[name].Tasks[0].Error)
 		case node.Decision.Kind == schedule.Forbid:
 			one.WaitsFor = node.Decision.Message
 		default:
@@ -35,7 +35,7 @@ func (s server) converge(_ context.Context, q question) (any, error) {
 	return report.Convergence{Converged: len(out) == 0, Packages: out}, nil
 }
 
-func (s server) global(ctx context.Context, q question) (any, error) {
+func (s server) serveGlobal(ctx context.Context, q question) (any, error) {
 	values, err := s.Platform(ctx)
 	if !q.show {
 		values = mask.ByName(values) // the platform's values have no schema

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Guard masks answers on the receiving side. It masks secrets that the server should have
@@ -32,9 +32,9 @@ func (g Guard) mask() masking {
 // Instance masks the dump of an application.
 func (g Guard) Instance(i report.Instance) report.Instance {
 	m := g.mask()
-	i = m.instance(i)
+	i = m.maskInstance(i)
 	if progress, ok := i.Status.Tracking.(map[string]any); ok {
-		i.Status.Tracking = m.body(progress)
+		i.Status.Tracking = m.maskBody(progress)
 	}
 	return i
 }
@@ -64,10 +64,10 @@ func (g Guard) snapshot(m masking, s report.Snapshot) report.Snapshot {
 		if g.Strict && kind == "" {
 			kind = "Secret"
 		}
-		masked := m.snapshot(live.State{Kind: kind, Snapshot: []live.Shown{{Object: e.Object, FilterResult: e.FilterResult}}})
+		masked := m.maskSnapshot(live.State{Kind: kind, Snapshot: []live.Shown{{Object: e.Object, FilterResult: e.FilterResult}}})
 		entries[i] = report.SnapshotEntry{Object: masked.Snapshot[0].Object, FilterResult: masked.Snapshot[0].FilterResult}
 	}
-	s.Snapshot, s.Error = entries, m.text(s.Error)
+	s.Snapshot, s.Error = entries, m.maskText(s.Error)
 	return s
 }
 
@@ -79,7 +79,7 @@ const source = "# Source: "
 func (g Guard) Render(stream string) (string, error) {
 	m := g.mask()
 	var b strings.Builder
-	for i, document := range documents(stream) {
+	for i, document := range splitDocuments(stream) {
 		set, err := yamlio.Load(strings.NewReader(document), fmt.Sprintf("document %d", i+1))
 		if err != nil {
 			return "", fmt.Errorf("the controller's response is hidden because its objects can't be parsed: %w", err)
@@ -96,8 +96,8 @@ func (g Guard) Render(stream string) (string, error) {
 	return b.String(), nil
 }
 
-// documents splits a stream at its "---" lines.
-func documents(stream string) []string {
+// splitDocuments splits a stream at its "---" lines.
+func splitDocuments(stream string) []string {
 	var all []string
 	var b strings.Builder
 	for line := range strings.Lines(stream) {

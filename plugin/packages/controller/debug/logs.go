@@ -24,8 +24,8 @@ const (
 // maxWait limits how long a query may wait for a new log line.
 const maxWait = 30 * time.Second
 
-// logs returns the log lines of one application, even after it was removed.
-func (s server) logs(ctx context.Context, q question) (any, error) {
+// serveLogs returns the log lines of one application, even after it was removed.
+func (s server) serveLogs(ctx context.Context, q question) (any, error) {
 	j := s.Journal()
 	if j == nil {
 		return nil, &statusError{http.StatusConflict, "this controller doesn't store log lines: read its own log instead"}
@@ -70,19 +70,19 @@ func ReadLogQuery(values url.Values) (q journal.Query, wait time.Duration, err e
 
 // MaskLogs returns log lines of an application without its secrets.
 func MaskLogs(p Provider, name string, page journal.Page) *report.Logs {
-	return maskFor(p, name, false).lines(page)
+	return maskFor(p, name, false).maskLines(page)
 }
 
-// lines masks log lines again, because a secret may have become known after a line was
+// maskLines masks log lines again, because a secret may have become known after a line was
 // written.
-func (m masking) lines(page journal.Page) *report.Logs {
+func (m masking) maskLines(page journal.Page) *report.Logs {
 	logs := &report.Logs{Items: []report.LogLine{}, Next: page.Next, Missed: page.Missed}
 	for _, l := range page.Lines {
 		shown := report.LogLine{
-			Time: l.Time.UTC().Format(time.RFC3339), Source: "controller", Level: l.Level.String(), Message: m.text(l.Message),
+			Time: l.Time.UTC().Format(time.RFC3339), Source: "controller", Level: l.Level.String(), Message: m.maskText(l.Message),
 		}
 		for _, f := range l.Fields {
-			shown.Fields = append(shown.Fields, report.LogField{Key: f.Key, Value: m.text(f.Value)})
+			shown.Fields = append(shown.Fields, report.LogField{Key: f.Key, Value: m.maskText(f.Value)})
 		}
 		logs.Items = append(logs.Items, hookLine(shown))
 	}

@@ -35,45 +35,45 @@ func maskFor(p Provider, name string, show bool) masking {
 	return newMask(false, p.Hide(name))
 }
 
-// with adds secrets to the mask.
-func (m masking) with(secrets ...map[string]any) masking {
+// withSecrets adds secrets to the mask.
+func (m masking) withSecrets(secrets ...map[string]any) masking {
 	m.masker = m.masker.With(secrets...)
 	return m
 }
 
-func (m masking) text(s string) string { return m.masker.Scrub(s) }
+func (m masking) maskText(s string) string { return m.masker.Scrub(s) }
 
-func (m masking) body(b map[string]any) map[string]any { return mask.ScrubValue(m.masker, b) }
+func (m masking) maskBody(b map[string]any) map[string]any { return mask.ScrubValue(m.masker, b) }
 
-func (m masking) values(v map[string]any) map[string]any {
+func (m masking) maskValues(v map[string]any) map[string]any {
 	if !m.masker.Show && m.schemas != nil && v != nil {
 		v = m.schemas(v)
 	}
-	return m.body(v)
+	return m.maskBody(v)
 }
 
-func (m masking) instance(i report.Instance) report.Instance {
-	i.Values, i.Status.Settings = m.values(i.Values), m.values(i.Status.Settings)
+func (m masking) maskInstance(i report.Instance) report.Instance {
+	i.Values, i.Status.Settings = m.maskValues(i.Values), m.maskValues(i.Status.Settings)
 	conditions := make([]report.Condition, len(i.Status.Conditions))
 	for n, c := range i.Status.Conditions {
-		c.Message = m.text(c.Message)
+		c.Message = m.maskText(c.Message)
 		conditions[n] = c
 	}
 	i.Status.Conditions = conditions
 	i.Warnings = slices.Clone(i.Warnings)
 	for n, w := range i.Warnings {
-		i.Warnings[n] = m.text(w)
+		i.Warnings[n] = m.maskText(w)
 	}
 	if origins := i.Origins; origins != nil {
 		i.Origins = map[string]string{}
 		for path, from := range origins {
-			i.Origins[m.text(path)] = from
+			i.Origins[m.maskText(path)] = from
 		}
 	}
 	if i.LastRuns != nil {
 		runs := make(map[string]report.LastRun, len(i.LastRuns))
 		for hook, run := range i.LastRuns {
-			run.Error = m.text(run.Error)
+			run.Error = m.maskText(run.Error)
 			runs[hook] = run
 		}
 		i.LastRuns = runs
@@ -102,7 +102,7 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 		return nil, fmt.Errorf("encode the plan: %w", err)
 	}
 	body, err := object.DecodeJSON(data)
-	return m.body(body), err // errors and notes may quote secrets
+	return m.maskBody(body), err // errors and notes may quote secrets
 }
 
 func newReport(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
@@ -112,7 +112,7 @@ func newReport(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
 	return planreport.New(p, m)
 }
 
-func (m masking) objects(all []object.Object) []object.Object {
+func (m masking) maskObjects(all []object.Object) []object.Object {
 	shown := make([]object.Object, len(all))
 	for i, o := range all {
 		shown[i] = object.Object{Body: m.masker.Object(o.Body), Origin: o.Origin}
@@ -120,7 +120,7 @@ func (m masking) objects(all []object.Object) []object.Object {
 	return shown
 }
 
-func (m masking) snapshots(all map[string]map[string]live.State) map[string]map[string]live.State {
+func (m masking) maskSnapshots(all map[string]map[string]live.State) map[string]map[string]live.State {
 	shown := make(map[string]map[string]live.State, len(all))
 	for hook, bindings := range all {
 		if bindings == nil {
@@ -129,14 +129,14 @@ func (m masking) snapshots(all map[string]map[string]live.State) map[string]map[
 		}
 		shown[hook] = make(map[string]live.State, len(bindings))
 		for name, s := range bindings {
-			shown[hook][name] = m.snapshot(s)
+			shown[hook][name] = m.maskSnapshot(s)
 		}
 	}
 	return shown
 }
 
-func (m masking) snapshot(s live.State) live.State {
-	s.Error = m.text(s.Error)
+func (m masking) maskSnapshot(s live.State) live.State {
+	s.Error = m.maskText(s.Error)
 	entries := make([]live.Shown, len(s.Snapshot))
 	for i, e := range s.Snapshot {
 		if e.Object != nil {
@@ -158,7 +158,7 @@ func (m masking) filterResult(value any) any {
 	case map[string]any:
 		copied := make(map[string]any, len(v))
 		for key, inner := range v {
-			copied[m.text(key)] = m.filterResult(inner)
+			copied[m.maskText(key)] = m.filterResult(inner)
 		}
 		return copied
 	case []any:
@@ -171,10 +171,10 @@ func (m masking) filterResult(value any) any {
 	return mask.ScrubValue(m.masker, value)
 }
 
-func (m masking) queue(d queue.QueueDump) queue.QueueDump {
+func (m masking) maskQueue(d queue.QueueDump) queue.QueueDump {
 	tasks := make([]queue.TaskDump, len(d.Tasks))
 	for i, t := range d.Tasks {
-		t.Error = m.text(t.Error)
+		t.Error = m.maskText(t.Error)
 		tasks[i] = t
 	}
 	d.Tasks = tasks

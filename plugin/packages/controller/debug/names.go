@@ -14,7 +14,7 @@ func Unknown(name string, known []string) string {
 	if len(known) == 0 {
 		return fmt.Sprintf("application %q not found: this controller has no applications", name)
 	}
-	near := similar(name, known)
+	near := findSimilar(name, known)
 	if len(near) == 0 {
 		near = slices.Sorted(slices.Values(known))
 	}
@@ -25,9 +25,9 @@ func Unknown(name string, known []string) string {
 	return fmt.Sprintf("application %q not found; known applications include %s%s", name, strings.Join(near, ", "), more)
 }
 
-// similar returns the known names that resemble name, best match first. It compares the
+// findSimilar returns the known names that resemble name, best match first. It compares the
 // whole names, the instances, the beginnings of the instances and the namespaces.
-func similar(name string, known []string) []string {
+func findSimilar(name string, known []string) []string {
 	namespace, instance, _ := strings.Cut(name, ".")
 	shared := map[string]int{}
 	var near []string

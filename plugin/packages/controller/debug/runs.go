@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-func (s server) runs(_ context.Context, q question) (any, error) {
+func (s server) serveRuns(_ context.Context, q question) (any, error) {
 	if _, ok := s.Instance(q.name); !ok {
 		return nil, s.notFound(q.name)
 	}

@@ -27,17 +27,17 @@ func Handler(p Provider) http.Handler {
 	s := server{p}
 	mux := http.NewServeMux()
 	for path, answer := range map[string]answerer{
-		"packages/dump":             s.dump,
+		"packages/dump":             s.serveDump,
 		"packages/render/{name}":    s.render,
-		"packages/snapshots/{name}": s.snapshots,
-		"packages/diff/{name}":      s.diff,
-		"packages/logs/{name}":      s.logs,
-		"packages/runs/{name}":      s.runs,
-		"packages/global/dump":      s.global,
+		"packages/snapshots/{name}": s.serveSnapshots,
+		"packages/diff/{name}":      s.serveDiff,
+		"packages/logs/{name}":      s.serveLogs,
+		"packages/runs/{name}":      s.serveRuns,
+		"packages/global/dump":      s.serveGlobal,
 		"converge":                  s.converge,
-		"queues/dump":               s.queues,
-		"scheduler/dump":            s.scheduler,
-		"requirements/dump":         s.requirements,
+		"queues/dump":               s.serveQueues,
+		"scheduler/dump":            s.serveScheduler,
+		"requirements/dump":         s.serveRequirements,
 	} {
 		mux.Handle("GET "+Prefix+path, answer)
 	}
@@ -122,18 +122,18 @@ func (s server) notFound(name string) error {
 	return &statusError{http.StatusNotFound, Unknown(name, s.Names())}
 }
 
-func (s server) dump(_ context.Context, q question) (any, error) {
+func (s server) serveDump(_ context.Context, q question) (any, error) {
 	if q.name != "" {
 		i, ok := s.Instance(q.name)
 		if !ok {
 			return nil, s.notFound(q.name)
 		}
-		return maskFor(s, q.name, q.show).instance(i), nil
+		return maskFor(s, q.name, q.show).maskInstance(i), nil
 	}
 	all := report.Instances{Apps: map[string]report.Instance{}}
 	for _, name := range s.Names() {
 		if i, ok := s.Instance(name); ok { // it may have been removed since
-			all.Apps[name] = maskFor(s, name, q.show).instance(i)
+			all.Apps[name] = maskFor(s, name, q.show).maskInstance(i)
 		}
 	}
 	return all, nil
@@ -156,9 +156,9 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	case errors.Is(err, ErrNotLoaded):
 		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	case err != nil:
-		return nil, &statusError{http.StatusInternalServerError, m.text("render failed: " + err.Error())}
+		return nil, &statusError{http.StatusInternalServerError, m.maskText("render failed: " + err.Error())}
 	}
-	text, err := render.Stream(m.with(mask.AsSecret(result.Secrets)).objects(result.All()))
+	text, err := render.Stream(m.withSecrets(mask.AsSecret(result.Secrets)).maskObjects(result.All()))
 	return yamlText(text), err
 }
 
@@ -166,7 +166,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 // server for every object.
 const diffTime = 3 * time.Minute
 
-func (s server) diff(ctx context.Context, q question) (any, error) {
+func (s server) serveDiff(ctx context.Context, q question) (any, error) {
 	if _, ok := s.Instance(q.name); !ok {
 		return nil, s.notFound(q.name)
 	}
@@ -182,19 +182,19 @@ func (s server) diff(ctx context.Context, q question) (any, error) {
 	defer cancel()
 	m := maskFor(s, q.name, q.show)
 	c, err := s.Diff(ctx, q.name, wanted)
-	m = m.with(c.Secrets...)
+	m = m.withSecrets(c.Secrets...)
 	switch {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}
 	case errors.Is(err, ErrNotLoaded):
 		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	case err != nil:
-		return nil, &statusError{http.StatusInternalServerError, m.text(err.Error())}
+		return nil, &statusError{http.StatusInternalServerError, m.maskText(err.Error())}
 	}
 	return m.report(c.Plan, q.more.Get(viewParameter) == "server")
 }
 
-func (s server) snapshots(_ context.Context, q question) (any, error) {
+func (s server) serveSnapshots(_ context.Context, q question) (any, error) {
 	if _, ok := s.Instance(q.name); !ok {
 		return nil, &statusError{http.StatusNotFound, "package not found: " + Unknown(q.name, s.Names())}
 	}
@@ -202,22 +202,22 @@ func (s server) snapshots(_ context.Context, q question) (any, error) {
 	if all == nil {
 		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	}
-	return maskFor(s, q.name, q.show).snapshots(all), nil
+	return maskFor(s, q.name, q.show).maskSnapshots(all), nil
 }
 
-func (s server) queues(_ context.Context, q question) (any, error) {
+func (s server) serveQueues(_ context.Context, q question) (any, error) {
 	all := s.Queues(q.name)
 	if _, ok := s.Instance(q.name); q.name != "" && len(all.Queues) == 0 && !ok {
 		return nil, s.notFound(q.name)
 	}
 	for name, one := range all.Queues {
 		instance, _, _ := strings.Cut(name, "/")
-		all.Queues[name] = maskFor(s, instance, q.show).queue(one)
+		all.Queues[name] = maskFor(s, instance, q.show).maskQueue(one)
 	}
 	return all, nil
 }
 
-func (s server) scheduler(_ context.Context, q question) (any, error) {
+func (s server) serveScheduler(_ context.Context, q question) (any, error) {
 	all := s.Scheduler()
 	if q.name == "" {
 		return all, nil
@@ -231,7 +231,7 @@ func (s server) scheduler(_ context.Context, q question) (any, error) {
 	return nil, s.notFound(q.name)
 }
 
-func (s server) requirements(context.Context, question) (any, error) {
+func (s server) serveRequirements(context.Context, question) (any, error) {
 	unmet := map[string]schedule.Decision{}
 	for name, node := range s.Scheduler().Nodes {
 		if node.Decision.Kind == schedule.Forbid {

@@ -69,7 +69,7 @@ func listen(ctx context.Context, path string) (net.Listener, error) {
 	if err := privateDir(filepath.Dir(path)); err != nil {
 		return nil, err
 	}
-	if err := clear(ctx, path); err != nil {
+	if err := removeStaleSocket(ctx, path); err != nil {
 		return nil, err
 	}
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "unix", path)
@@ -104,8 +104,8 @@ func isPrivate(dir string) error {
 	return nil
 }
 
-// clear removes a stale socket.
-func clear(ctx context.Context, path string) error {
+// removeStaleSocket removes a stale socket.
+func removeStaleSocket(ctx context.Context, path string) error {
 	info, err := os.Lstat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

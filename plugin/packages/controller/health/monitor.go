@@ -12,10 +12,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/follow"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -47,8 +47,8 @@ func workloadKinds() []cluster.Mapping {
 	return []cluster.Mapping{kind("Deployment", "deployments"), kind("StatefulSet", "statefulsets")}
 }
 
-// unread lists large fields of workloads that no verdict needs.
-func unread() []string {
+// unneededFields lists large fields of workloads that no verdict needs.
+func unneededFields() []string {
 	return []string{"metadata.managedFields", "spec.template", "spec.volumeClaimTemplates"}
 }
 
@@ -62,7 +62,7 @@ func (m *Monitor) Start(ctx context.Context) error {
 	}
 	for _, kind := range workloadKinds() {
 		for _, namespace := range namespaces {
-			query := follow.Query{Mapping: kind, Namespace: namespace, Labels: api.LabelHealth, Without: unread()}
+			query := follow.Query{Mapping: kind, Namespace: namespace, Labels: api.LabelHealth, Without: unneededFields()}
 			following = append(following, m.Pool.Follow(query, &listener{monitor: m, kind: kind.GVK.Kind, namespace: namespace}))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Judge judges a Deployment or StatefulSet by the rules of the condition Scaled. Any other object is
@@ -31,7 +31,7 @@ func Judge(body map[string]any) readiness.Verdict {
 				return readiness.Verdict{State: readiness.Failed, Reason: c.Text()}
 			}
 		}
-		reason = deployment(readNumbers(u))
+		reason = judgeDeployment(readNumbers(u))
 	case "StatefulSet":
 		reason = statefulSet(u, readNumbers(u))
 	}
@@ -64,7 +64,7 @@ func readNumbers(u *unstructured.Unstructured) numbers {
 	return n
 }
 
-func deployment(n numbers) string {
+func judgeDeployment(n numbers) string {
 	switch {
 	case n.observed < n.generation:
 		return fmt.Sprintf("its controller has observed generation %d of %d", n.observed, n.generation)

@@ -60,7 +60,7 @@ func TestOf(t *testing.T) {
 	} {
 		workload := body(t, test.text)
 		assert.Equal(t, test.want, Judge(workload), name)
-		for _, path := range unread() {
+		for _, path := range unneededFields() {
 			unstructured.RemoveNestedField(workload, strings.Split(path, ".")...)
 		}
 		assert.Equal(t, test.want, Judge(workload), "%s, with only the stored fields", name)

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Shared is the part of a bundle that all its instances share. It is immutable.
@@ -48,7 +48,7 @@ type cacheEntry struct {
 // blocks only callers that need the same bundle.
 func (s *BundleCache) Take(ctx context.Context, dir, version string) (*Shared, error) {
 	key := dir + "\x00" + version
-	at, first := s.enter(key)
+	at, first := s.acquireEntry(key)
 	if first {
 		// Other callers may wait for the result, so the read continues if this caller gives
 		// up.
@@ -64,11 +64,11 @@ func (s *BundleCache) Take(ctx context.Context, dir, version string) (*Shared, e
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
-	return nil, joinErrors(err, s.leave(key, at))
+	return nil, joinErrors(err, s.releaseEntry(key, at))
 }
 
-// enter finds or creates an entry. If first is true, the caller must read the bundle.
-func (s *BundleCache) enter(key string) (at *cacheEntry, first bool) {
+// acquireEntry finds or creates an entry. If first is true, the caller must read the bundle.
+func (s *BundleCache) acquireEntry(key string) (at *cacheEntry, first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if at, ok := s.all[key]; ok {
@@ -83,8 +83,8 @@ func (s *BundleCache) enter(key string) (at *cacheEntry, first bool) {
 	return at, true
 }
 
-// leave releases an entry. After a failure, the next caller reads the bundle again.
-func (s *BundleCache) leave(key string, at *cacheEntry) error {
+// releaseEntry releases an entry. After a failure, the next caller reads the bundle again.
+func (s *BundleCache) releaseEntry(key string, at *cacheEntry) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if at.users--; at.users > 0 {
@@ -105,7 +105,7 @@ func (s *BundleCache) Give(shared *Shared) error {
 		case <-at.done:
 			if at.shared == shared {
 				s.mu.Unlock()
-				return s.leave(key, at)
+				return s.releaseEntry(key, at)
 			}
 		default: // still being read
 		}

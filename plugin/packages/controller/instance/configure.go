@@ -36,8 +36,8 @@ func (e *LargeError) Error() string {
 	return fmt.Sprintf("settings of %s: wanted at most %d KiB as JSON including defaults, found %d KiB", e.Instance, MaxSettings>>10, (e.Bytes+1<<10-1)>>10)
 }
 
-// effective returns the user's settings with defaults, within MaxSettings.
-func (i *Instance) effective(ctx context.Context, given map[string]any, change values.Change) (map[string]any, error) {
+// effectiveSettings returns the user's settings with defaults, within MaxSettings.
+func (i *Instance) effectiveSettings(ctx context.Context, given map[string]any, change values.Change) (map[string]any, error) {
 	effective, err := i.sources.Settings(ctx, given, change)
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func (i *Instance) Configure(ctx context.Context, given map[string]any, change v
 		return nil, err
 	}
 	defer unlock()
-	effective, err := i.effective(ctx, given, change)
+	effective, err := i.effectiveSettings(ctx, given, change)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (i *Instance) Assume(ctx context.Context, effective map[string]any) error {
 
 // Judge checks settings like Configure, but changes nothing.
 func (i *Instance) Judge(ctx context.Context, given map[string]any, change values.Change) (warnings []string, err error) {
-	effective, err := i.effective(ctx, given, change)
+	effective, err := i.effectiveSettings(ctx, given, change)
 	if err != nil {
 		return nil, err
 	}

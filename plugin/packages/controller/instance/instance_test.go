@@ -128,7 +128,7 @@ func TestLoadedPackageIsShared(t *testing.T) {
 // caller that needs the same one can give up.
 func TestSlowBundleDoesNotBlockOthers(t *testing.T) {
 	bundles, slow, quick := &BundleCache{}, bundleDir(t, nil), bundleDir(t, nil)
-	at, first := bundles.enter(slow + "\x00v1.2.3")
+	at, first := bundles.acquireEntry(slow + "\x00v1.2.3")
 	require.True(t, first, "the first caller reads the bundle slowly")
 	load(t, bundles, quick, "a")
 	ctx, cancel := context.WithCancelCause(t.Context())
@@ -143,7 +143,7 @@ func TestSlowBundleDoesNotBlockOthers(t *testing.T) {
 	close(at.done)
 	_, err := bundles.Take(t.Context(), slow, "v1.2.3")
 	require.EqualError(t, err, "unreadable", "all callers get the result of the same read")
-	require.NoError(t, bundles.leave(slow+"\x00v1.2.3", at))
+	require.NoError(t, bundles.releaseEntry(slow+"\x00v1.2.3", at))
 	load(t, bundles, slow, "b") // a failure isn't cached
 }
 

@@ -50,7 +50,7 @@ func Look(ctx context.Context, p *source.Package, w Wanted) (*Preview, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.look(ctx, w)
+	return s.loadPreview(ctx, w)
 }
 
 // Look previews the loaded package with other settings. The check programs of the package
@@ -60,10 +60,10 @@ func (i *Instance) Look(ctx context.Context, w Wanted) (*Preview, error) {
 		return nil, err
 	}
 	w.Former = i
-	return i.shared.look(ctx, w)
+	return i.shared.loadPreview(ctx, w)
 }
 
-func (s *Shared) look(ctx context.Context, w Wanted) (*Preview, error) {
+func (s *Shared) loadPreview(ctx context.Context, w Wanted) (*Preview, error) {
 	seen := &Preview{Definition: s.Package.Definition}
 	var err error
 	if seen.Programs, err = hook.Programs(s.Package.Dir); err != nil {
@@ -75,7 +75,7 @@ func (s *Shared) look(ctx context.Context, w Wanted) (*Preview, error) {
 	if r.Settings, err = sources.Settings(ctx, w.Settings, w.Change); err != nil {
 		return nil, err
 	}
-	if r.Values, err = seen.values(ctx, sources, r.Settings, w.Former); err != nil {
+	if r.Values, err = seen.mergeHookValues(ctx, sources, r.Settings, w.Former); err != nil {
 		return nil, err
 	}
 	seen.Secrets = append(s.Schemas.Secrets(r.Settings), s.Schemas.Secrets(r.Values)...)
@@ -87,9 +87,9 @@ func (s *Shared) look(ctx context.Context, w Wanted) (*Preview, error) {
 	return seen, err
 }
 
-// values merges the values that hooks have set into those of the settings. If the result
+// mergeHookValues merges the values that hooks have set into those of the settings. If the result
 // doesn't match the schema, it ignores the values of hooks.
-func (p *Preview) values(ctx context.Context, sources *values.Sources, settings map[string]any, former *Instance) (map[string]any, error) {
+func (p *Preview) mergeHookValues(ctx context.Context, sources *values.Sources, settings map[string]any, former *Instance) (map[string]any, error) {
 	if former != nil {
 		computed, err := sources.Values(settings, former.accepted())
 		if err == nil {

@@ -55,7 +55,7 @@ func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 		if !ok {
 			continue
 		}
-		m.count(event, r)
+		m.trackSettling(event, r)
 		switch r.do {
 		case postpone:
 			m.postponed = append(slices.DeleteFunc(m.postponed, func(old Occurrence) bool { return replaces(o.Event, old.Event) }), o)
@@ -78,8 +78,8 @@ func replaces(event, old Event) bool {
 	return event == old || slices.Contains(decisions, event) && slices.Contains(decisions, old)
 }
 
-// count tracks whether the values settle.
-func (m *Machine) count(event Event, r rule) {
+// trackSettling tracks whether the values settle.
+func (m *Machine) trackSettling(event Event, r rule) {
 	switch {
 	case r.next == Paused:
 		m.valueRuns, m.isRestless = m.valueRuns+1, true

@@ -35,7 +35,7 @@ type operation struct {
 	cancel context.CancelCauseFunc
 }
 
-func begin(parent context.Context) *operation {
+func newOperation(parent context.Context) *operation {
 	ctx, cancel := context.WithCancelCause(parent)
 	return &operation{ctx, cancel}
 }
@@ -63,7 +63,7 @@ func (o *Operations) Update(parent context.Context) (context.Context, bool) {
 	}
 	o.update.end(UpdateSuperseded)
 	o.reconciliation.end(UpdateStarted)
-	o.update, o.reconciliation = begin(parent), nil
+	o.update, o.reconciliation = newOperation(parent), nil
 	return o.update.ctx, true
 }
 
@@ -76,7 +76,7 @@ func (o *Operations) Reconcile(parent context.Context) (context.Context, bool) {
 		return nil, false
 	}
 	o.reconciliation.end(ReconciliationSuperseded)
-	o.reconciliation = begin(parent)
+	o.reconciliation = newOperation(parent)
 	return o.reconciliation.ctx, true
 }
 
@@ -89,7 +89,7 @@ func (o *Operations) Suspend(parent context.Context) (context.Context, bool) {
 		return nil, false
 	}
 	o.reconciliation.end(SuspensionStarted)
-	o.reconciliation = begin(parent)
+	o.reconciliation = newOperation(parent)
 	return o.reconciliation.ctx, true
 }
 
@@ -103,7 +103,7 @@ func (o *Operations) Remove(parent context.Context) (context.Context, bool) {
 	}
 	o.update.end(RemovalStarted)
 	o.reconciliation.end(RemovalStarted)
-	o.removal = begin(parent)
+	o.removal = newOperation(parent)
 	return o.removal.ctx, true
 }
 

@@ -22,26 +22,26 @@ type fifo struct {
 	idle chan struct{}
 }
 
-func (q *fifo) nudge() {
+func (q *fifo) wakeWorker() {
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
 }
 
-// begin starts the worker unless it is already running. The caller holds the lock.
-func (q *fifo) begin() {
+// startWorker starts the worker unless it is already running. The caller holds the lock.
+func (q *fifo) startWorker() {
 	if q.idle != nil {
-		q.nudge()
+		q.wakeWorker()
 		return
 	}
 	q.idle = make(chan struct{})
 	q.set.workers.Add(1)
-	go q.work()
+	go q.runTasks()
 }
 
-// work runs tasks until the queue is empty.
-func (q *fifo) work() {
+// runTasks runs tasks until the queue is empty.
+func (q *fifo) runTasks() {
 	defer q.set.workers.Done()
 	for {
 		head, payload, pause, dropped := q.next()
@@ -51,19 +51,19 @@ func (q *fifo) work() {
 		switch {
 		case len(dropped) > 0:
 		case head == nil && pause == 0:
-			if q.rest() {
+			if q.stopIfIdle() {
 				return
 			}
 		case head == nil:
 			q.pause(pause)
 		default:
-			q.done(head, head.run(q.ctx, q.set.slots, payload))
+			q.handleResult(head, head.run(q.ctx, q.set.slots, payload))
 		}
 	}
 }
 
-// rest ends the worker unless a task was added in the meantime.
-func (q *fifo) rest() bool {
+// stopIfIdle ends the worker unless a task was added in the meantime.
+func (q *fifo) stopIfIdle() bool {
 	q.set.mu.Lock()
 	defer q.set.mu.Unlock()
 	if len(q.entries) > 0 {
@@ -154,7 +154,7 @@ func (q *fifo) pause(d time.Duration) {
 	}
 	q.set.mu.Unlock()
 	for _, o := range operations {
-		defer context.AfterFunc(o, q.nudge)()
+		defer context.AfterFunc(o, q.wakeWorker)()
 	}
 	timer := q.set.clock.NewTimer(d)
 	defer timer.Stop()
@@ -165,8 +165,8 @@ func (q *fifo) pause(d time.Duration) {
 	}
 }
 
-// done handles the result of the first task.
-func (q *fifo) done(head *entry, err error) {
+// handleResult handles the result of the first task.
+func (q *fifo) handleResult(head *entry, err error) {
 	q.set.mu.Lock()
 	q.active = false
 	cause := head.endReason()

@@ -74,7 +74,7 @@ func (s *Set) Add(name string, t Task) bool {
 		}
 	}
 	q.entries = append(q.entries, &entry{Task: t, enqueued: s.clock.Now()})
-	q.begin()
+	q.startWorker()
 	return true
 }
 
@@ -99,7 +99,7 @@ func (s *Set) Retry(name string) bool {
 		return false
 	}
 	q.entries[0].next = time.Time{}
-	q.nudge()
+	q.wakeWorker()
 	return true
 }
 
@@ -112,7 +112,7 @@ func (s *Set) Remove(name string, cause error) {
 // DropBelow removes the sub-queues of a queue. It waits until none of their tasks run or
 // ctx ends.
 func (s *Set) DropBelow(ctx context.Context, name string, cause error) error {
-	return await(ctx, s.remove(func(q string) bool { return q != name && belongsTo(q, name) }, cause))
+	return waitForWorkers(ctx, s.remove(func(q string) bool { return q != name && belongsTo(q, name) }, cause))
 }
 
 // Close removes all queues and refuses new tasks. It waits until no task runs or ctx ends.
@@ -120,10 +120,10 @@ func (s *Set) Close(ctx context.Context, cause error) error {
 	s.mu.Lock()
 	s.closed = errors.Join(ErrDropped, cause)
 	s.mu.Unlock()
-	return await(ctx, s.remove(func(string) bool { return true }, cause))
+	return waitForWorkers(ctx, s.remove(func(string) bool { return true }, cause))
 }
 
-func await(ctx context.Context, workers []<-chan struct{}) error {
+func waitForWorkers(ctx context.Context, workers []<-chan struct{}) error {
 	for _, ended := range workers {
 		select {
 		case <-ended:

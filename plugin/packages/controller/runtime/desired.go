@@ -54,13 +54,13 @@ func (d Desired) InstanceName() string { return api.InstanceName(d.Namespace, d.
 // lifecycleFields returns the fields that lifecycle.Decide compares.
 func (d Desired) lifecycleFields() lifecycle.Desired {
 	return lifecycle.Desired{
-		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source(), Edit: d.Edit,
+		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.sourceID(), Edit: d.Edit,
 		Settings: d.Settings, Format: d.Format, Sizes: d.Sizes, Maintenance: d.Maintenance,
 	}
 }
 
-// source identifies the registry settings without revealing credentials.
-func (d Desired) source() string {
+// sourceID identifies the registry settings without revealing credentials.
+func (d Desired) sourceID() string {
 	data, err := json.Marshal(d.Registry)
 	if err != nil {
 		return d.Registry.Repo // can't happen: the struct has only strings

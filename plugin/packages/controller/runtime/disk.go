@@ -33,7 +33,7 @@ func openDisk(root string, scratch *Scratch) (*disk, error) {
 		return nil, fmt.Errorf("package directory %s: %w", root, err)
 	}
 	d := &disk{root: full, scratch: scratch, owned: scratch == nil}
-	for _, dir := range []string{d.deployedDir(), d.versions()} {
+	for _, dir := range []string{d.deployedDir(), d.versionsDir()} {
 		if err := os.MkdirAll(dir, dirMode); err != nil {
 			return nil, fmt.Errorf("package directory: %w", err)
 		}
@@ -54,15 +54,15 @@ func (d *disk) close() error {
 }
 
 func (d *disk) deployedDir() string { return filepath.Join(d.root, "apps", "deployed") }
-func (d *disk) versions() string    { return filepath.Join(d.root, "apps", "versions") }
-func (d *disk) temp() string        { return d.scratch.Dir() }
+func (d *disk) versionsDir() string { return filepath.Join(d.root, "apps", "versions") }
+func (d *disk) tempDir() string     { return d.scratch.Dir() }
 
-// link returns the path of an application's link.
-func (d *disk) link(name string) string { return filepath.Join(d.deployedDir(), name) }
+// linkPath returns the path of an application's link.
+func (d *disk) linkPath(name string) string { return filepath.Join(d.deployedDir(), name) }
 
-// parent returns the directory for all versions of a package in a repository.
-func (d *disk) parent(of Desired) string {
-	return filepath.Join(d.versions(), escapeName(of.Repository), escapeName(of.Package))
+// packageDir returns the directory for all versions of a package in a repository.
+func (d *disk) packageDir(of Desired) string {
+	return filepath.Join(d.versionsDir(), escapeName(of.Repository), escapeName(of.Package))
 }
 
 // escapeName turns a name into a single path element.
@@ -82,7 +82,7 @@ func (d *disk) put(of Desired, p *source.Package) (dir string, err error) {
 	dir = p.Origin.Directory
 	if dir == "" {
 		_, digest, _ := strings.Cut(p.Origin.Digest, ":")
-		dir = filepath.Join(d.parent(of), escapeName(of.Version)+"@"+digest)
+		dir = filepath.Join(d.packageDir(of), escapeName(of.Version)+"@"+digest)
 		if err := os.MkdirAll(filepath.Dir(dir), dirMode); err != nil {
 			return "", err
 		}
@@ -92,29 +92,29 @@ func (d *disk) put(of Desired, p *source.Package) (dir string, err error) {
 			}
 		}
 	}
-	if err := d.point(of.InstanceName(), dir); err != nil {
+	if err := d.setLink(of.InstanceName(), dir); err != nil {
 		return "", err
 	}
 	return dir, nil
 }
 
-// point atomically changes the link of an application.
-func (d *disk) point(name, dir string) error {
-	fresh := filepath.Join(d.temp(), "link-"+name)
+// setLink atomically changes the link of an application.
+func (d *disk) setLink(name, dir string) error {
+	fresh := filepath.Join(d.tempDir(), "link-"+name)
 	if err := os.Remove(fresh); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	if err := os.Symlink(dir, fresh); err != nil {
 		return err
 	}
-	return os.Rename(fresh, d.link(name))
+	return os.Rename(fresh, d.linkPath(name))
 }
 
 // find returns the bundle that the link of an application points to, if it has the desired
 // package and version.
 func (d *disk) find(of Desired) (dir string, ok bool) {
-	dir, err := os.Readlink(d.link(of.InstanceName()))
-	if err != nil || filepath.Dir(dir) != d.parent(of) || !strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@") {
+	dir, err := os.Readlink(d.linkPath(of.InstanceName()))
+	if err != nil || filepath.Dir(dir) != d.packageDir(of) || !strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@") {
 		return "", false
 	}
 	info, err := os.Stat(dir)
@@ -123,14 +123,14 @@ func (d *disk) find(of Desired) (dir string, ok bool) {
 
 // remove deletes the link of an application.
 func (d *disk) remove(name string) error {
-	if err := os.Remove(d.link(name)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.Remove(d.linkPath(name)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
-// names lists the applications that have a link.
-func (d *disk) names() ([]string, error) {
+// listLinked lists the applications that have a link.
+func (d *disk) listLinked() ([]string, error) {
 	entries, err := os.ReadDir(d.deployedDir())
 	names := make([]string, len(entries))
 	for i, e := range entries {
@@ -139,11 +139,11 @@ func (d *disk) names() ([]string, error) {
 	return names, err
 }
 
-// sweep deletes bundles that have no link and aren't in use.
-func (d *disk) sweep(inUse []string) error {
+// deleteUnused deletes bundles that have no link and aren't in use.
+func (d *disk) deleteUnused(inUse []string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	names, err := d.names()
+	names, err := d.listLinked()
 	if err != nil {
 		return err
 	}
@@ -152,11 +152,11 @@ func (d *disk) sweep(inUse []string) error {
 		used[dir] = true
 	}
 	for _, name := range names {
-		if dir, err := os.Readlink(d.link(name)); err == nil {
+		if dir, err := os.Readlink(d.linkPath(name)); err == nil {
 			used[dir] = true
 		}
 	}
-	bundles, err := filepath.Glob(filepath.Join(escapeGlob(d.versions()), "*", "*", "*"))
+	bundles, err := filepath.Glob(filepath.Join(escapeGlob(d.versionsDir()), "*", "*", "*"))
 	if err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ func fetched(t *testing.T, d *disk, content string) *source.Package {
 	}
 	_, err = client.Push(t.Context(), ref, image, registry.PushOptions{})
 	require.NoError(t, err)
-	p, err := source.Opener{Client: client, TempDir: d.temp()}.Open(t.Context(), where)
+	p, err := source.Opener{Client: client, TempDir: d.tempDir()}.Open(t.Context(), where)
 	require.NoError(t, err)
 	return p
 }
@@ -46,8 +46,8 @@ func TestDisk(t *testing.T) {
 	require.NoError(t, err)
 	same, err := d.put(b, fetched(t, d, "one"))
 	require.NoError(t, err)
-	assert.Equal(t, "main/store", filepath.ToSlash(must(filepath.Rel(d.versions(), filepath.Dir(dir)))))
-	assert.FileExists(t, filepath.Join(d.link("demo.a"), "content"))
+	assert.Equal(t, "main/store", filepath.ToSlash(must(filepath.Rel(d.versionsDir(), filepath.Dir(dir)))))
+	assert.FileExists(t, filepath.Join(d.linkPath("demo.a"), "content"))
 	assert.Equal(t, filepath.Dir(dir), filepath.Dir(same))
 
 	found, ok := d.find(a)
@@ -68,18 +68,18 @@ func TestDisk(t *testing.T) {
 	assert.NotEqual(t, dir, next, "the tag refers to another bundle")
 	require.NoError(t, d.remove("demo.b"))
 	require.NoError(t, d.remove("demo.b"))
-	require.NoError(t, d.sweep([]string{dir}))
+	require.NoError(t, d.deleteUnused([]string{dir}))
 	assert.DirExists(t, dir, "a bundle in use is kept")
-	require.NoError(t, d.sweep(nil))
+	require.NoError(t, d.deleteUnused(nil))
 	assert.NoDirExists(t, dir)
 	assert.DirExists(t, next)
-	left, err := os.ReadDir(d.temp())
+	left, err := os.ReadDir(d.tempDir())
 	require.NoError(t, err)
 	require.Len(t, left, 1)
 	assert.Equal(t, lockFile, left[0].Name())
 	require.NoError(t, d.close())
-	assert.NoDirExists(t, d.temp())
-	names, err := d.names()
+	assert.NoDirExists(t, d.tempDir())
+	names, err := d.listLinked()
 	require.NoError(t, err)
 	assert.Equal(t, []string{"demo.a"}, names)
 	info, err := os.Stat(next)
@@ -106,7 +106,7 @@ func TestUserDirectoryIsNeverDeleted(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, dir, where)
 	require.NoError(t, d.remove("demo.a"))
-	require.NoError(t, d.sweep(nil))
+	require.NoError(t, d.deleteUnused(nil))
 	assert.FileExists(t, filepath.Join(dir, "package.yaml"))
 }
 

@@ -57,7 +57,7 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 		Digests: map[string]string{}, Values: map[string]any{}, Hooks: []string{},
 	}
 	if v.dir != "" {
-		i.Path = r.disk.link(name)
+		i.Path = r.disk.linkPath(name)
 	}
 	if v.loaded == nil {
 		i.Definition = report.Definition{Name: d.Package, Version: d.Version}

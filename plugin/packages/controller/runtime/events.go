@@ -66,9 +66,9 @@ func (r *Runtime) forgetOldResults(a *app, why lifecycle.Trigger) {
 	}
 }
 
-// replace starts an update to another bundle. The hooks of the previous package are
+// startUpdate starts an update to another bundle. The hooks of the previous package are
 // stopped. Its objects stay.
-func (r *Runtime) replace(a *app, reason string) {
+func (r *Runtime) startUpdate(a *app, reason string) {
 	ctx, ok := a.operations.Update(r.ctx)
 	if !ok {
 		return
@@ -142,8 +142,8 @@ func (r *Runtime) remove(a *app) {
 	r.Store.Forget(a.name, append(runConditions(), status.Pending, status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded)...)
 	r.dispatch(r.scheduler.Remove(a.name))
 	if !a.isSubmitted && a.desired.Package != "" {
-		r.attempt(ctx, a, r.download(a))
-		r.attempt(ctx, a, r.load(a, false))
+		r.enqueueOnce(ctx, a, r.download(a))
+		r.enqueueOnce(ctx, a, r.load(a, false))
 	}
 	r.add(ctx, a, task{name: "Remove", do: func(context.Context) error { return nil }, done: func() { r.teardown(ctx, a) }})
 }
@@ -153,17 +153,17 @@ func (r *Runtime) remove(a *app) {
 func (r *Runtime) teardown(ctx context.Context, a *app) {
 	if r.view(a).loaded != nil {
 		r.add(ctx, a, r.disable(a, false))
-		r.add(ctx, a, r.purge(a))
+		r.add(ctx, a, r.purgeOrphans(a))
 	} else {
 		r.add(ctx, a, r.uninstall(a))
 	}
 	t := r.undeploy(a)
-	t.done = func() { r.forget(a) }
+	t.done = func() { r.finishRemoval(a) }
 	r.add(ctx, a, t)
 }
 
-// forget ends the removal.
-func (r *Runtime) forget(a *app) {
+// finishRemoval ends the removal.
+func (r *Runtime) finishRemoval(a *app) {
 	r.mu.Lock()
 	if r.apps[a.name] == a {
 		delete(r.apps, a.name)

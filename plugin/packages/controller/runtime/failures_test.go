@@ -360,7 +360,7 @@ func TestEnableNeedsALoadedPackage(t *testing.T) {
 	for _, early := range []task{w.configure(a), w.enable(a), w.run(a), w.load(a, true)} {
 		require.Error(t, early.do(t.Context()), early.name)
 	}
-	require.NoError(t, w.purge(a).do(t.Context()))
+	require.NoError(t, w.purgeOrphans(a).do(t.Context()))
 }
 
 // TestRandomRestartsConverge: the controller is stopped and restarted while applications are

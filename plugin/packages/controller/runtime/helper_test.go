@@ -35,7 +35,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/orphans"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // The live tests need a real control plane with controllers and nodes, see

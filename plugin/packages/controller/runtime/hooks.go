@@ -48,8 +48,8 @@ func (l removalSink) Do(ctx context.Context, o output.Operation) error {
 	return err
 }
 
-// stage runs the hooks of a stage in order and stops at the first failure.
-func (r *Runtime) stage(ctx context.Context, a *app, stage binding.Type) error {
+// runStage runs the hooks of a stage in order and stops at the first failure.
+func (r *Runtime) runStage(ctx context.Context, a *app, stage binding.Type) error {
 	v := r.view(a)
 	for _, call := range v.loaded.Stage(stage) {
 		if v.monitor == nil {
@@ -151,7 +151,7 @@ func (r *Runtime) synchronize(ctx context.Context, a *app, loaded *instance.Inst
 				}
 			}
 		}
-		if !r.queues.Add(name, r.synchronization(ctx, a, loaded, s, done)) {
+		if !r.queues.Add(name, r.newSynchronizationTask(ctx, a, loaded, s, done)) {
 			return &lifecycle.CanceledError{Cause: lifecycle.Stopped}
 		}
 	}
@@ -168,8 +168,8 @@ func (r *Runtime) synchronize(ctx context.Context, a *app, loaded *instance.Inst
 	return nil
 }
 
-// synchronization returns the task for one synchronization run.
-func (r *Runtime) synchronization(run context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error)) queue.Task {
+// newSynchronizationTask returns the task for one synchronization run.
+func (r *Runtime) newSynchronizationTask(run context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error)) queue.Task {
 	return queue.Task{
 		Name: s.Hook.ID + ":Sync", Context: run, Done: done,
 		Do: func(ctx context.Context, _ any) error {

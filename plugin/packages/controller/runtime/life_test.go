@@ -200,7 +200,7 @@ func (w *world) delete(shop Desired) {
 	assert.Empty(t, w.Queues("").Queues)
 	assert.NotContains(t, w.Scheduler().Nodes, shop.InstanceName())
 	assert.Empty(t, w.Names())
-	names, err := w.disk.names()
+	names, err := w.disk.listLinked()
 	require.NoError(t, err)
 	assert.Empty(t, names)
 	w.mu.Lock()

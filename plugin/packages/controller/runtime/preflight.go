@@ -9,14 +9,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 )
 
-// preflight cleans up after earlier processes before anything is scheduled. It uninstalls
+// cleanUpAtStart cleans up after earlier processes before anything is scheduled. It uninstalls
 // releases of this controller that have no Application, each in its own queue. It deletes
 // bundles without an Application, and temporary files of killed processes.
-func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
+func (r *Runtime) cleanUpAtStart(ctx context.Context, applications []Desired) error {
 	if r.Guest {
 		return nil
 	}
-	if err := r.disk.scratch.clear(r.Log); err != nil {
+	if err := r.disk.scratch.deleteAbandoned(r.Log); err != nil {
 		r.Log.Warn("can't clean up everything that killed controllers left behind", "error", err.Error())
 	}
 	wanted := map[string]bool{}
@@ -36,7 +36,7 @@ func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
 			return err
 		}
 	}
-	return r.tidy(wanted)
+	return r.deleteStaleFiles(wanted)
 }
 
 // removeAbandoned uninstalls a release without an Application, unless it has claims. After a restore
@@ -56,9 +56,9 @@ func (r *Runtime) removeAbandoned(ctx context.Context, f release.Found) error {
 	return nil
 }
 
-// tidy deletes links of applications that no longer exist, and bundles without links.
-func (r *Runtime) tidy(wanted map[string]bool) error {
-	names, err := r.disk.names()
+// deleteStaleFiles deletes links of applications that no longer exist, and bundles without links.
+func (r *Runtime) deleteStaleFiles(wanted map[string]bool) error {
+	names, err := r.disk.listLinked()
 	if err != nil {
 		return err
 	}
@@ -69,5 +69,5 @@ func (r *Runtime) tidy(wanted map[string]bool) error {
 			faults = append(faults, r.disk.remove(name))
 		}
 	}
-	return errors.Join(append(faults, r.disk.sweep(r.inUse()))...)
+	return errors.Join(append(faults, r.disk.deleteUnused(r.inUse()))...)
 }

@@ -79,14 +79,14 @@ func (r *Runtime) storeReadiness(a *app, loaded *instance.Instance, id string, e
 		a.answers = map[string]string{}
 	}
 	a.answers[id] = text
-	if c, ok := verdict(loaded.Hooks().Ready, a.answers); ok {
+	if c, ok := deriveReadiness(loaded.Hooks().Ready, a.answers); ok {
 		r.Store.Set(a.name, c)
 	}
 }
 
-// verdict derives the condition IsReady from the answers. ok is false if no program has reported
+// deriveReadiness derives the condition IsReady from the answers. ok is false if no program has reported
 // "not ready" and some haven't answered yet.
-func verdict(asked []*hook.Hook, answers map[string]string) (c status.Condition, ok bool) {
+func deriveReadiness(asked []*hook.Hook, answers map[string]string) (c status.Condition, ok bool) {
 	var no []string
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
 		if answers[id] != "" {

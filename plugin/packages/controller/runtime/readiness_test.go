@@ -106,7 +106,7 @@ func TestVerdict(t *testing.T) {
 		"one yes, one no":        {map[string]string{"a": "", "b": "no"}, status.False(status.IsReady, status.ReasonReadinessProbeFailed, "no"), true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, ok := verdict(two, c.answers)
+			got, ok := deriveReadiness(two, c.answers)
 			assert.Equal(t, c.ok, ok)
 			assert.Equal(t, c.want, got)
 		})

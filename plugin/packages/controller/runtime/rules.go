@@ -24,14 +24,14 @@ func (r *Runtime) handle(a *app, event lifecycle.Event, reason string) {
 		r.Store.Forget(a.name, status.ValuesSettled)
 	}
 	for _, s := range steps {
-		r.perform(a, s)
+		r.performStep(a, s)
 	}
 }
 
-func (r *Runtime) perform(a *app, s lifecycle.Step) {
+func (r *Runtime) performStep(a *app, s lifecycle.Step) {
 	switch s.Action {
 	case lifecycle.Load:
-		r.replace(a, s.Reason)
+		r.startUpdate(a, s.Reason)
 	case lifecycle.Run:
 		r.reconcile(a, s.Reason)
 	case lifecycle.Restore:

@@ -116,7 +116,7 @@ func New(o Options) (*Runtime, error) {
 		return nil, err
 	}
 	if o.Run.TempDir == "" {
-		o.Run.TempDir = d.temp()
+		o.Run.TempDir = d.tempDir()
 	}
 	r := &Runtime{
 		Options: o, disk: d, apps: map[string]*app{}, removed: map[string]bool{}, scheduler: schedule.New(),
@@ -132,7 +132,7 @@ func (r *Runtime) Run(ctx context.Context, applications []Desired) error {
 	watching, unwatch := context.WithCancel(ctx)
 	var drifting sync.WaitGroup
 	drifting.Go(func() { r.Drift.Run(watching) })
-	failed := r.preflight(ctx, applications)
+	failed := r.cleanUpAtStart(ctx, applications)
 	if failed == nil {
 		r.mu.Lock()
 		r.dispatch(r.scheduler.Resume())

@@ -33,7 +33,7 @@ func OpenScratch(root string) (s *Scratch, err error) {
 	if err := os.MkdirAll(s.parent, dirMode); err != nil {
 		return nil, fmt.Errorf("package directory: %w", err)
 	}
-	unlock, err := s.exclude()
+	unlock, err := s.lockParent()
 	if err != nil {
 		return nil, err
 	}
@@ -62,9 +62,9 @@ func (s *Scratch) Close() error {
 	return errors.Join(err, os.RemoveAll(s.dir), s.lock.Close())
 }
 
-// exclude keeps other processes from creating or clearing directories until unlock is
+// lockParent keeps other processes from creating or clearing directories until unlock is
 // called. It is necessary because a directory is created before it is locked.
-func (s *Scratch) exclude() (unlock func() error, err error) {
+func (s *Scratch) lockParent() (unlock func() error, err error) {
 	file, err := waitLock(filepath.Join(s.parent, lockFile))
 	if err != nil {
 		return nil, lockError(s.parent, err)
@@ -78,10 +78,10 @@ func lockError(dir string, err error) error {
 	return fmt.Errorf("lock %s: %w: bundles need a file system that supports file locks", dir, err)
 }
 
-// clear deletes the directories of killed processes, because they may contain values of
+// deleteAbandoned deletes the directories of killed processes, because they may contain values of
 // applications. Before that, it ends hooks that are still running there.
-func (s *Scratch) clear(log *slog.Logger) (err error) {
-	unlock, err := s.exclude()
+func (s *Scratch) deleteAbandoned(log *slog.Logger) (err error) {
+	unlock, err := s.lockParent()
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ func TestScratchOfKilledProcessesIsDeleted(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(root, "tmp", left), nil, 0o600))
 	}
 	require.NoError(t, os.Symlink(root, filepath.Join(root, "tmp", "link-demo.a")))
-	require.NoError(t, own.clear(slog.New(slog.DiscardHandler)))
+	require.NoError(t, own.deleteAbandoned(slog.New(slog.DiscardHandler)))
 	assert.FileExists(t, filepath.Join(living.Dir(), "values.json"))
 	assert.FileExists(t, filepath.Join(own.Dir(), "values.json"))
 	require.NoError(t, living.Close())

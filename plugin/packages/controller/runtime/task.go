@@ -73,8 +73,8 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 	})
 }
 
-// attempt queues a task that runs only once. Its error is logged and otherwise ignored.
-func (r *Runtime) attempt(ctx context.Context, a *app, t task) {
+// enqueueOnce queues a task that runs only once. Its error is logged and otherwise ignored.
+func (r *Runtime) enqueueOnce(ctx context.Context, a *app, t task) {
 	do := t.do
 	t.do = func(ctx context.Context) error {
 		if err := r.withoutSecrets(a, do(ctx)); err != nil {
@@ -124,8 +124,8 @@ func (e *reasonError) Error() string { return e.err.Error() }
 
 func (e *reasonError) Unwrap() error { return e.err }
 
-// because adds a condition and a reason to an error. nil stays nil.
-func because(of status.Type, reason string, err error) error {
+// withReason adds a condition and a reason to an error. nil stays nil.
+func withReason(of status.Type, reason string, err error) error {
 	if err == nil {
 		return nil
 	}

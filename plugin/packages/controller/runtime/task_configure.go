@@ -24,7 +24,7 @@ func (r *Runtime) configure(a *app) task {
 			r.Log.Warn("settings warning", "application", a.name, "warning", v.loaded.Scrub(warning))
 		}
 		if err := r.restore(ctx, a, v); err != nil {
-			return because(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
+			return withReason(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
 		}
 		valid := status.True(status.Configured)
 		if c := v.change; c.Applied != nil && !c.NewVersion && !v.desired.Maintenance && !object.Equal(c.Applied, v.loaded.Settings()) {
@@ -51,9 +51,9 @@ func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
 	return nil
 }
 
-// assume sets settings for a package that is being uninstalled, even if they are invalid.
+// forceSettings sets settings for a package that is being uninstalled, even if they are invalid.
 // It tries the desired settings, then those of the last apply, then empty ones.
-func (r *Runtime) assume(ctx context.Context, a *app, v view) error {
+func (r *Runtime) forceSettings(ctx context.Context, a *app, v view) error {
 	if v.loaded.Values() != nil {
 		return nil
 	}

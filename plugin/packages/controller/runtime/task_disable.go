@@ -38,7 +38,7 @@ func (r *Runtime) takeAway(ctx context.Context, a *app) error {
 	if v.taken == nothingTaken && !v.before {
 		there, err := r.Releases.Latest(ctx, a.namespace, a.instance)
 		if err != nil {
-			return because(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
+			return withReason(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
 		}
 		if there == nil {
 			return nil // never installed, so no delete hooks run
@@ -51,11 +51,11 @@ func (r *Runtime) takeAway(ctx context.Context, a *app) error {
 		reaches progress
 		do      func() error
 	}{
-		{beforeDelete, func() error { return r.stage(ctx, a, binding.BeforeDeleteHelm) }},
+		{beforeDelete, func() error { return r.runStage(ctx, a, binding.BeforeDeleteHelm) }},
 		{uninstalled, func() error {
-			return because(status.ManifestsApplied, status.ReasonApplyManifestsFailed, r.Releases.Uninstall(ctx, a.namespace, a.instance, r.waits(a)))
+			return withReason(status.ManifestsApplied, status.ReasonApplyManifestsFailed, r.Releases.Uninstall(ctx, a.namespace, a.instance, r.reportWaiting(a)))
 		}},
-		{afterDelete, func() error { return r.stage(ctx, a, binding.AfterDeleteHelm) }},
+		{afterDelete, func() error { return r.runStage(ctx, a, binding.AfterDeleteHelm) }},
 	} {
 		if v.taken >= step.reaches {
 			continue
@@ -72,7 +72,7 @@ func (r *Runtime) takeAway(ctx context.Context, a *app) error {
 // prepareHooks provides values and snapshots for the delete hooks. If a binding can't be
 // watched any more, only the hook that needs it fails.
 func (r *Runtime) prepareHooks(ctx context.Context, a *app, v view) error {
-	if err := r.assume(ctx, a, v); err != nil {
+	if err := r.forceSettings(ctx, a, v); err != nil {
 		return err
 	}
 	if len(v.loaded.Stage(binding.BeforeDeleteHelm))+len(v.loaded.Stage(binding.AfterDeleteHelm)) == 0 {

@@ -25,11 +25,11 @@ func (r *Runtime) enable(a *app) task {
 			return err
 		}
 		if err := r.synchronize(ctx, a, v.loaded); err != nil {
-			return because(status.HooksProcessed, status.ReasonSyncHookFailed, err)
+			return withReason(status.HooksProcessed, status.ReasonSyncHookFailed, err)
 		}
 		if v.loaded.NeedsStartup() {
-			if err := r.stage(ctx, a, binding.OnStartup); err != nil {
-				return because(status.HooksProcessed, status.ReasonStartupHookFailed, err)
+			if err := r.runStage(ctx, a, binding.OnStartup); err != nil {
+				return withReason(status.HooksProcessed, status.ReasonStartupHookFailed, err)
 			}
 			v.loaded.MarkStarted()
 		}

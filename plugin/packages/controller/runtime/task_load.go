@@ -22,17 +22,17 @@ func (r *Runtime) load(a *app, register bool) task {
 		}
 		loaded, err := r.open(ctx, v)
 		if _, isMissing := errors.AsType[*hook.InterpreterError](err); isMissing {
-			return because(status.Loaded, status.ReasonInterpreterNotFound, err)
+			return withReason(status.Loaded, status.ReasonInterpreterNotFound, err)
 		}
 		if err != nil {
 			return err
 		}
 		if register {
 			if err := r.register(a, loaded); err != nil {
-				return errors.Join(because(status.Loaded, status.ReasonDependencyCycle, err), loaded.Close())
+				return errors.Join(withReason(status.Loaded, status.ReasonDependencyCycle, err), loaded.Close())
 			}
 		}
-		if err := r.exchange(a, loaded); err != nil {
+		if err := r.replacePackage(a, loaded); err != nil {
 			return err
 		}
 		for _, warning := range loaded.Warnings() {
@@ -55,8 +55,8 @@ func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) 
 	return loaded, nil
 }
 
-// node returns the scheduler's node for an application.
-func (r *Runtime) node(a *app, loaded *instance.Instance) schedule.Node {
+// schedulerNode returns the scheduler's node for an application.
+func (r *Runtime) schedulerNode(a *app, loaded *instance.Instance) schedule.Node {
 	definition := loaded.Definition()
 	if r.Guest {
 		definition.Requirements = bundle.Requirements{}
@@ -71,12 +71,12 @@ func (r *Runtime) node(a *app, loaded *instance.Instance) schedule.Node {
 func (r *Runtime) register(a *app, loaded *instance.Instance) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.scheduler.Check(r.node(a, loaded))
+	return r.scheduler.Check(r.schedulerNode(a, loaded))
 }
 
 // schedule adds the application to the scheduler. The caller holds Runtime.mu.
 func (r *Runtime) schedule(a *app) {
-	events, err := r.scheduler.Put(r.node(a, a.loaded))
+	events, err := r.scheduler.Put(r.schedulerNode(a, a.loaded))
 	if err != nil {
 		r.Log.Error("can't schedule the application", "application", a.name, "error", err.Error())
 		return
@@ -84,9 +84,9 @@ func (r *Runtime) schedule(a *app) {
 	r.dispatch(events)
 }
 
-// exchange replaces the loaded package. It deletes the previous bundle if no application
+// replacePackage replaces the loaded package. It deletes the previous bundle if no application
 // uses it.
-func (r *Runtime) exchange(a *app, loaded *instance.Instance) error {
+func (r *Runtime) replacePackage(a *app, loaded *instance.Instance) error {
 	before := r.takeLoaded(a)
 	r.set(func() { a.loaded, a.stale, a.answers, a.runs = loaded, false, nil, nil })
 	if before == nil {
@@ -94,7 +94,7 @@ func (r *Runtime) exchange(a *app, loaded *instance.Instance) error {
 	}
 	err := before.Close()
 	if before.Dir() != loaded.Dir() {
-		err = errors.Join(err, r.disk.sweep(r.inUse()))
+		err = errors.Join(err, r.disk.deleteUnused(r.inUse()))
 	}
 	if err != nil {
 		r.Log.Warn("can't delete unused bundles", "application", a.name, "error", err.Error())

@@ -12,14 +12,14 @@ const orphanResources = "orphanResources"
 
 const reasonPurgeFailed = "PurgeFailed"
 
-// purge deletes objects that remain after the release was uninstalled.
-func (r *Runtime) purge(a *app) task {
+// purgeOrphans deletes objects that remain after the release was uninstalled.
+func (r *Runtime) purgeOrphans(a *app) task {
 	return task{name: "Purge", of: status.ManifestsApplied, reason: reasonPurgeFailed, clears: true, do: func(ctx context.Context) error {
 		v := r.view(a)
 		if v.loaded == nil {
 			return nil
 		}
-		if err := r.assume(ctx, a, v); err != nil {
+		if err := r.forceSettings(ctx, a, v); err != nil {
 			return err
 		}
 		list, ok := v.loaded.Values()[orphanResources]

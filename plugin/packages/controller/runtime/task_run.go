@@ -30,8 +30,8 @@ func (r *Runtime) run(a *app) task {
 		defer r.Drift.Pause(a.name)()
 		r.Health.Watch(a.namespace, a.instance)
 		r.reportReadinessUnknown(a, loaded)
-		if err := r.stage(ctx, a, binding.BeforeHelm); err != nil {
-			return because(status.HooksProcessed, status.ReasonHookFailed, err)
+		if err := r.runStage(ctx, a, binding.BeforeHelm); err != nil {
+			return withReason(status.HooksProcessed, status.ReasonHookFailed, err)
 		}
 		if !afterHelmFailed { // that error stays until the hook succeeds
 			r.Store.Set(a.name, status.True(status.HooksProcessed))
@@ -40,9 +40,9 @@ func (r *Runtime) run(a *app) task {
 			return err
 		}
 		before := loaded.Values()
-		if err := r.stage(ctx, a, binding.AfterHelm); err != nil {
+		if err := r.runStage(ctx, a, binding.AfterHelm); err != nil {
 			afterHelmFailed = true
-			return because(status.HooksProcessed, status.ReasonHookFailed, err)
+			return withReason(status.HooksProcessed, status.ReasonHookFailed, err)
 		}
 		if afterHelmFailed {
 			afterHelmFailed = false
@@ -95,7 +95,7 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 	if !loaded.HasTemplates() {
 		// An earlier version may have had templates, so a release may exist.
 		if err := r.Releases.Uninstall(ctx, a.namespace, a.instance, nil); err != nil {
-			return because(status.ManifestsApplied, status.ReasonApplyManifestsFailed, err)
+			return withReason(status.ManifestsApplied, status.ReasonApplyManifestsFailed, err)
 		}
 		r.commit(a, v, settings, &render.Result{})
 		return nil
@@ -122,12 +122,12 @@ func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte
 	var unknownAPIs []string
 	outcome, err := r.Releases.Upgrade(ctx, release.Request{
 		Namespace: a.namespace, Instance: a.instance, Package: v.desired.Package, Version: v.desired.Version, IsChanged: v.isChanged(),
-		Maintenance: v.desired.Maintenance, Progress: r.progress(a), Begun: r.begun(ctx, a), HookValues: hookValues,
+		Maintenance: v.desired.Maintenance, Progress: r.newProgressReporter(a), Begun: r.newStartReporter(ctx, a), HookValues: hookValues,
 		UID: v.desired.UID, IsUnattended: v.isUnattended(), UnknownAPIs: func() []string { return unknownAPIs },
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			result, err := r.renderCurrent(ctx, v, mode)
 			if err != nil {
-				return nil, nil, because(status.ManifestsApplied, status.ReasonRenderFailed, err)
+				return nil, nil, withReason(status.ManifestsApplied, status.ReasonRenderFailed, err)
 			}
 			results[mode], unknownAPIs = result, result.UnknownAPIs
 			r.set(func() { a.ran = true })
@@ -154,14 +154,14 @@ func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte
 	return outcome, nil, &reasonError{status.ManifestsApplied, status.ReasonApplyManifestsFailed, err, outcome.Upgraded}
 }
 
-// progress returns a function that reports the progress of an apply. The first report marks
+// newProgressReporter returns a function that reports the progress of an apply. The first report marks
 // the apply as started.
-func (r *Runtime) progress(a *app) func(api.Tracking) {
+func (r *Runtime) newProgressReporter(a *app) func(api.Tracking) {
 	begun, waits := false, ""
 	return func(t api.Tracking) {
 		if now := describeAwaited(t); now != waits && now != "" {
 			waits = now
-			r.note(a, "%s", r.scrub(a, waits))
+			r.addToTimeline(a, "%s", r.scrub(a, waits))
 		}
 		if !begun && !r.hasApplyError(a) {
 			r.Store.Set(a.name, status.Applying())
@@ -183,7 +183,7 @@ func (r *Runtime) recordSuccess(a *app, v view, settings map[string]any, o relea
 		r.Drift.Forget(a.name)
 		if !o.Upgraded { // the rendered objects weren't applied
 			r.Store.Set(a.name, status.True(status.ManifestsApplied))
-			r.Store.SetURLs(a.name, urls(result.Endpoints))
+			r.Store.SetURLs(a.name, toURLs(result.Endpoints))
 			return
 		}
 	} else {
@@ -195,10 +195,10 @@ func (r *Runtime) recordSuccess(a *app, v view, settings map[string]any, o relea
 
 func (r *Runtime) commit(a *app, v view, settings map[string]any, result *render.Result) {
 	r.set(func() { a.applied, a.appliedVersion, a.ran = settings, v.desired.Version, true })
-	r.Store.Commit(a.name, status.Applied{Version: v.desired.Version, Settings: settings, URLs: urls(result.Endpoints), Ignored: result.Ignored})
+	r.Store.Commit(a.name, status.Applied{Version: v.desired.Version, Settings: settings, URLs: toURLs(result.Endpoints), Ignored: result.Ignored})
 }
 
-func urls(endpoints []render.Endpoint) []api.URL {
+func toURLs(endpoints []render.Endpoint) []api.URL {
 	var all []api.URL
 	for _, e := range endpoints {
 		all = append(all, api.URL{URL: e.URL, Description: e.Description})

@@ -16,6 +16,6 @@ func (r *Runtime) undeploy(a *app) task {
 			err = loaded.Close()
 		}
 		r.set(func() { a.dir = "" })
-		return errors.Join(err, r.disk.remove(a.name), r.disk.sweep(r.inUse()))
+		return errors.Join(err, r.disk.remove(a.name), r.disk.deleteUnused(r.inUse()))
 	}}
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 )
 
-// waits reports which objects an uninstall waits for, so that users don't have to wait for
+// reportWaiting reports which objects an uninstall waits for, so that users don't have to wait for
 // its timeout to see them.
-func (r *Runtime) waits(a *app) func([]release.Waiting) {
+func (r *Runtime) reportWaiting(a *app) func([]release.Waiting) {
 	return func(waiting []release.Waiting) {
 		if len(waiting) == 0 {
 			return
@@ -25,6 +25,6 @@ func (r *Runtime) uninstall(a *app) task {
 	return task{name: "Uninstall", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, clears: true, writes: true, do: func(ctx context.Context) error {
 		r.Drift.Forget(a.name)
 		r.Health.Forget(a.namespace, a.instance)
-		return r.Releases.Uninstall(ctx, a.namespace, a.instance, r.waits(a))
+		return r.Releases.Uninstall(ctx, a.namespace, a.instance, r.reportWaiting(a))
 	}}
 }

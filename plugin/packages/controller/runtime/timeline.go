@@ -20,8 +20,8 @@ import (
 // maxListed limits the values and objects in the timeline of one run.
 const maxListed = 30
 
-// note adds a line to the timeline that "packages follow" prints.
-func (r *Runtime) note(a *app, format string, args ...any) {
+// addToTimeline adds a line to the timeline that "packages follow" prints.
+func (r *Runtime) addToTimeline(a *app, format string, args ...any) {
 	r.Lines.Note(a.name, r.Clock.Now(), fmt.Sprintf(format, args...))
 }
 
@@ -34,7 +34,7 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 	}
 	defer queue.SetActivity(ctx, doing)()
 	if !quiet { // readiness hooks run every few seconds
-		r.note(a, "%s starts%s", doing.What, describeEvents(call))
+		r.addToTimeline(a, "%s starts%s", doing.What, describeEvents(call))
 	}
 	ran, err := loaded.Run(ctx, call, c, func(l hook.Line) {
 		r.Lines.Note(a.name, l.Time, debug.HookOutput, "hook", id, "stream", l.Stream, "line", l.Text)
@@ -45,7 +45,7 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 		r.Lines.Scrub(a.name, doing.Since, mask.Default().Scrubber(ran.Result.Secrets...))
 	}
 	if err != nil && ctx.Err() != nil {
-		r.note(a, "hook %s was stopped: %v", id, context.Cause(ctx))
+		r.addToTimeline(a, "hook %s was stopped: %v", id, context.Cause(ctx))
 		return ran, err
 	}
 	ran.Record.Began, ran.Record.Version = doing.Since.UTC().Truncate(time.Second), loaded.Definition().Version
@@ -54,14 +54,14 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", lost.Error())
 	}
 	if ran.Changed {
-		for _, change := range first(ran.Record.Result.Values, maxListed) {
-			r.note(a, "hook %s sets %.300s", id, change)
+		for _, change := range shortenList(ran.Record.Result.Values, maxListed) {
+			r.addToTimeline(a, "hook %s sets %.300s", id, change)
 		}
 	}
 	if failure := ran.Record.Result.Error; failure != "" && !quiet {
-		r.note(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
+		r.addToTimeline(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
 	} else if !quiet {
-		r.note(a, "hook %s finished after %s (run %d)", id, ran.Record.Took, number)
+		r.addToTimeline(a, "hook %s finished after %s (run %d)", id, ran.Record.Took, number)
 	}
 	return ran, err
 }
@@ -77,8 +77,8 @@ func describeEvents(call hook.Pending) string {
 	return joinFirst(": ", all)
 }
 
-// begun returns the function that shows the start of an apply with its changed objects.
-func (r *Runtime) begun(ctx context.Context, a *app) func(int, time.Time, []*plan.Object) {
+// newStartReporter returns the function that shows the start of an apply with its changed objects.
+func (r *Runtime) newStartReporter(ctx context.Context, a *app) func(int, time.Time, []*plan.Object) {
 	return func(revision int, deadline time.Time, objects []*plan.Object) {
 		queue.SetActivity(ctx, report.Activity{What: fmt.Sprintf("the apply of revision %d", revision), Since: r.Clock.Now(), Until: deadline})
 		var changes []string
@@ -91,8 +91,8 @@ func (r *Runtime) begun(ctx context.Context, a *app) func(int, time.Time, []*pla
 				changes = append(changes, fmt.Sprintf("%s %s%s", o.Op, o.Ref.Brief(), joinFirst(": ", fields)))
 			}
 		}
-		for _, change := range first(changes, maxListed) {
-			r.note(a, "revision %d: %s", revision, r.scrub(a, change))
+		for _, change := range shortenList(changes, maxListed) {
+			r.addToTimeline(a, "revision %d: %s", revision, r.scrub(a, change))
 		}
 	}
 }
@@ -113,12 +113,12 @@ func joinFirst(prefix string, texts []string) string {
 	if len(texts) == 0 {
 		return ""
 	}
-	return prefix + strings.Join(first(texts, 5), ", ")
+	return prefix + strings.Join(shortenList(texts, 5), ", ")
 }
 
-func first(texts []string, most int) []string {
-	if len(texts) <= most {
+func shortenList(texts []string, maxItems int) []string {
+	if len(texts) <= maxItems {
 		return texts
 	}
-	return append(slices.Clone(texts[:most]), fmt.Sprintf("%d more", len(texts)-most))
+	return append(slices.Clone(texts[:maxItems]), fmt.Sprintf("%d more", len(texts)-maxItems))
 }

@@ -44,7 +44,7 @@ func Decide(known Known, found Found, full bool) Result {
 	names := []string{}
 	for _, p := range found.Packages {
 		names = append(names, p.Name)
-		d.of(p)
+		d.decidePackage(p)
 	}
 	for _, i := range found.Ignored {
 		d.fail("", api.VersionError{Version: i.Tag, Message: i.Reason})
@@ -73,8 +73,8 @@ type decision struct {
 	seen map[string]bool
 }
 
-// of processes one package.
-func (d *decision) of(p PackageFound) {
+// decidePackage processes one package.
+func (d *decision) decidePackage(p PackageFound) {
 	d.seen[p.Name] = true
 	d.Report.ProcessedOverall++
 	known := d.known.Versions[p.Name]
@@ -101,12 +101,12 @@ func (d *decision) of(p PackageFound) {
 	d.Report.Processed = append(d.Report.Processed, api.ProcessedPackage{
 		Name: p.Name, Type: bundle.TypeApplication, FoundVersions: len(p.Versions.Names), NewVersions: fresh,
 	})
-	d.notes(p)
+	d.addNotes(p)
 }
 
-// notes reports problems that don't keep a package from being processed: ignored tags and
+// addNotes reports problems that don't keep a package from being processed: ignored tags and
 // unreadable channels.
-func (d *decision) notes(p PackageFound) {
+func (d *decision) addNotes(p PackageFound) {
 	faults := listIgnored(p.Versions)
 	if p.ChannelsErr != nil {
 		faults = append(faults, api.VersionError{Version: "release-channel", Message: p.ChannelsErr.Error()})
@@ -121,8 +121,8 @@ func (d *decision) notes(p PackageFound) {
 // The report is part of an object's status, so the number and length of its errors are
 // limited.
 const (
-	// mostFaults limits the errors per package, mostFailed the packages with errors.
-	mostFaults, mostFailed = 10, 50
+	// maxFaults limits the errors per package, maxFailedPackages the packages with errors.
+	maxFaults, maxFailedPackages = 10, 50
 	// maxFaultBytes limits each text, in bytes.
 	maxFaultBytes = 512
 )
@@ -138,8 +138,8 @@ func (d *decision) fail(name string, faults ...api.VersionError) {
 		d.Report.Failed = append(d.Report.Failed, api.FailedPackage{Name: name})
 		last++
 	}
-	if len(faults) > mostFaults {
-		faults = append(slices.Clone(faults[:mostFaults-1]), api.VersionError{Message: "more errors are not listed"})
+	if len(faults) > maxFaults {
+		faults = append(slices.Clone(faults[:maxFaults-1]), api.VersionError{Message: "more errors are not listed"})
 	}
 	for i := range faults {
 		if text := faults[i].Message; len(text) > maxFaultBytes {
@@ -152,7 +152,7 @@ func (d *decision) fail(name string, faults ...api.VersionError) {
 // limitFailed limits the number of packages with errors. It drops packages that were processed
 // despite their errors first.
 func (d *decision) limitFailed() {
-	if len(d.Report.Failed) <= mostFailed {
+	if len(d.Report.Failed) <= maxFailedPackages {
 		return
 	}
 	broken := map[string]bool{}
@@ -168,7 +168,7 @@ func (d *decision) limitFailed() {
 		}
 		return 1
 	})
-	d.Report.Failed = d.Report.Failed[:mostFailed]
+	d.Report.Failed = d.Report.Failed[:maxFailedPackages]
 }
 
 // addRemovedVersions adds the versions of packages that are no longer listed.

@@ -145,15 +145,15 @@ func TestReportsAreBounded(t *testing.T) {
 	}
 	f.Packages = append(f.Packages, PackageFound{Name: "zz", Err: errors.New("refused")})
 	r := Decide(Known{}, f, true)
-	assert.Len(t, r.Report.Failed, mostFailed)
+	assert.Len(t, r.Report.Failed, maxFailedPackages)
 	assert.Equal(t, 1001, r.Report.ProcessedOverall)
 	assert.Len(t, r.New, 1000)
 	require.Len(t, r.Broken(), 1, "the worst error is the first")
 	assert.Equal(t, api.FailedPackage{Name: "zz", Errors: []api.VersionError{{Message: "refused"}}}, r.Report.Failed[0])
 	r.Report.Failed = r.Report.Failed[1:]
 	for _, p := range r.Report.Failed {
-		require.Len(t, p.Errors, mostFaults)
-		assert.Equal(t, "more errors are not listed", p.Errors[mostFaults-1].Message)
+		require.Len(t, p.Errors, maxFaults)
+		assert.Equal(t, "more errors are not listed", p.Errors[maxFaults-1].Message)
 		assert.Less(t, len(p.Errors[0].Message), maxFaultBytes+4)
 		assert.True(t, utf8.ValidString(p.Errors[0].Message))
 	}

@@ -75,20 +75,22 @@ func Fold(all ...Decision) Decision {
 // Decide checks the requirements of an application against the cluster and its enabled
 // modules. modules maps names to versions. Admission uses it too.
 func Decide(r bundle.Requirements, f Facts, modules map[string]string) Decision {
-	return Fold(append([]Decision{{Kind: Enable}, bootstrap(f)}, requirements(r, f, modules)...)...)
+	return Fold(append([]Decision{{Kind: Enable}, checkBootstrap(f)}, checkRequirements(r, f, modules)...)...)
 }
 
-func bootstrap(f Facts) Decision {
+func checkBootstrap(f Facts) Decision {
 	if f.Bootstrapped {
 		return Decision{}
 	}
 	return Decision{Kind: Forbid, Reason: ReasonBootstrap, Message: "the cluster bootstrap is not complete yet", Unchecked: true}
 }
 
-// requirements returns the decisions of the rules for package.yaml.
-func requirements(r bundle.Requirements, f Facts, modules map[string]string) []Decision {
+// checkRequirements returns the decisions of the rules for package.yaml.
+func checkRequirements(r bundle.Requirements, f Facts, modules map[string]string) []Decision {
 	facts := bundle.Facts{Kubernetes: f.Kubernetes, Deckhouse: f.Deckhouse, Modules: modules}
-	rule := func(reason string, part bundle.Requirements) Decision { return unmet(reason, part.Unmet(facts)) }
+	rule := func(reason string, part bundle.Requirements) Decision {
+		return decideOnUnmet(reason, part.Unmet(facts))
+	}
 	all := []Decision{
 		rule(ReasonKubernetes, bundle.Requirements{Kubernetes: r.Kubernetes}),
 		rule(ReasonDeckhouse, bundle.Requirements{Deckhouse: r.Deckhouse}),
@@ -116,7 +118,7 @@ func notEnabled(m bundle.ModuleRequirement) Decision {
 	return Decision{Kind: Forbid, Reason: ReasonNotEnabled, Message: message}
 }
 
-func unmet(reason string, all []bundle.Unmet) Decision {
+func decideOnUnmet(reason string, all []bundle.Unmet) Decision {
 	var each []Decision
 	for _, u := range all {
 		each = append(each, Decision{Kind: Forbid, Reason: reason, Message: u.String(), Unchecked: u.Unchecked})

@@ -21,7 +21,7 @@ func (s *Scheduler) evaluate() []Event {
 		if n.Kind == Module && n.decision.Enabled() {
 			s.modules = append(s.modules, n)
 		}
-		n.effective = s.effective(n, nil)
+		n.effective = s.effectiveOrder(n, nil)
 	}
 	s.settleModules()
 	var events []Event
@@ -39,7 +39,7 @@ func (s *Scheduler) evaluateApplication(n *node) []Event {
 	if n.Installed {
 		n.decision = n.decision.forInstalled()
 	}
-	n.effective = s.effective(n, nil)
+	n.effective = s.effectiveOrder(n, nil)
 	if !s.running {
 		return nil
 	}
@@ -83,7 +83,7 @@ func (s *Scheduler) decideModules() {
 // decideRoot enables the root node once the cluster is bootstrapped.
 func (s *Scheduler) decideRoot() {
 	root := s.nodes[RootName]
-	root.decision = Fold(Decision{Kind: Enable}, bootstrap(s.facts))
+	root.decision = Fold(Decision{Kind: Enable}, checkBootstrap(s.facts))
 	root.state = Idle
 	if root.decision.Enabled() {
 		root.state = Active
@@ -108,7 +108,7 @@ func (d *moduleDecider) decide(n *node) {
 	if n.Disabled != "" {
 		rules[0] = Decision{Kind: Disable, Reason: ReasonModule, Message: n.Disabled}
 	}
-	rules = append(rules, requirements(n.Requirements, d.facts, d.enabledFor(n))...)
+	rules = append(rules, checkRequirements(n.Requirements, d.facts, d.enabledFor(n))...)
 	n.decision = d.addModuleReason(n, Fold(rules...)).forInstalled()
 }
 
@@ -129,13 +129,13 @@ func (d *moduleDecider) enabledFor(n *node) map[string]string {
 	return enabled
 }
 
-// effective returns the order of a node, which is at least that of its dependencies.
-func (s *Scheduler) effective(n *node, above []string) int {
+// effectiveOrder returns the order of a node, which is at least that of its dependencies.
+func (s *Scheduler) effectiveOrder(n *node, above []string) int {
 	order := n.Order
 	for _, e := range n.edges() {
 		d, ok := s.nodes[e.name]
 		if ok && d.Kind == Module && !slices.Contains(above, e.name) {
-			order = max(order, s.effective(d, append(above, n.Name)))
+			order = max(order, s.effectiveOrder(d, append(above, n.Name)))
 		}
 	}
 	return order
@@ -205,20 +205,20 @@ func (s *Scheduler) updateState(n *node) []Event {
 		n.state, n.reason, n.Installed = Idle, "", false
 	case n.state == Idle && s.mayRun(n):
 		events = append(events, s.schedule(n, reasonRequirementsMet))
-	case n.state != Idle && n.seen != s.versions(n):
+	case n.state != Idle && n.seen != s.moduleVersions(n):
 		events = append(events, s.schedule(n, reasonDependency))
 	}
 	return events
 }
 
 func (s *Scheduler) schedule(n *node, reason string) Event {
-	n.state, n.reason, n.seen, n.Installed = Scheduled, reason, s.versions(n), true
+	n.state, n.reason, n.seen, n.Installed = Scheduled, reason, s.moduleVersions(n), true
 	return Event{Kind: Run, Name: n.Name, Reason: reason, Decision: n.decision}
 }
 
-// versions returns the versions of an application's modules. If they change, the
+// moduleVersions returns the versions of an application's modules. If they change, the
 // application runs again.
-func (s *Scheduler) versions(n *node) string {
+func (s *Scheduler) moduleVersions(n *node) string {
 	var text strings.Builder
 	for _, e := range n.edges() {
 		if d, ok := s.nodes[e.name]; ok && d.Kind == Module && d.decision.Enabled() {

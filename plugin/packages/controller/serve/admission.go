@@ -33,16 +33,16 @@ type Admission struct {
 	Operators admission.Operators
 }
 
-// admit runs the webhook, if configured, until the context ends.
-func (w *worker) admit(ctx context.Context) error {
+// serveWebhook runs the webhook, if configured, until the context ends.
+func (w *worker) serveWebhook(ctx context.Context) error {
 	o := w.options.Admission
 	if o.Protect {
-		if err := w.protect(ctx); err != nil {
+		if err := w.applyPolicies(ctx); err != nil {
 			return err
 		}
 	}
 	if o.Address == "" {
-		if err := w.label(ctx, true); err != nil {
+		if err := w.setLeaderLabel(ctx, true); err != nil {
 			return err
 		}
 		<-ctx.Done()
@@ -52,7 +52,7 @@ func (w *worker) admit(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("webhook: %w", err)
 	}
-	if err := w.label(ctx, true); err != nil {
+	if err := w.setLeaderLabel(ctx, true); err != nil {
 		return errors.Join(err, l.Close())
 	}
 	if o.Target == (admission.Target{}) {
@@ -84,8 +84,8 @@ func newCertificates(t admission.Target) (*admission.Certificates, error) {
 	return &admission.Certificates{Host: u.Hostname()}, nil
 }
 
-// protect applies the policies. The controller's own user may still change the objects.
-func (w *worker) protect(ctx context.Context) error {
+// applyPolicies applies the policies. The controller's own user may still change the objects.
+func (w *worker) applyPolicies(ctx context.Context) error {
 	if err := admission.CheckPolicies(ctx, w.options.Client); err != nil {
 		return err
 	}

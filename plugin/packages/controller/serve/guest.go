@@ -27,7 +27,7 @@ func RunGuest(ctx context.Context, o Options, use func(*Guest) error) error {
 		return err
 	}
 	g, w := &Guest{}, newWorker(o, func(string) {})
-	if err := w.assemble(nil, g); err != nil {
+	if err := w.newRuntime(nil, g); err != nil {
 		return err
 	}
 	g.Runtime, w.Guest = w.Runtime, true

@@ -8,13 +8,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
-// label sets or removes the leader label on the controller's own Pod, if there is one.
+// setLeaderLabel sets or removes the leader label on the controller's own Pod, if there is one.
 // After a restart of its container, a Pod may still have an old label.
-func (w *worker) label(ctx context.Context, leads bool) error {
+func (w *worker) setLeaderLabel(ctx context.Context, leads bool) error {
 	if w.options.Pod == "" {
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart/apart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/follow"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
@@ -29,7 +30,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/orphans"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Options configures a controller.
@@ -91,10 +91,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer func() { err = errors.Join(err, scratch.Close()) }()
 	w.scratch = scratch
 	catalogs := catalog.Options{CacheDir: o.CacheDir, TempDir: scratch.Dir(), UserAgent: o.UserAgent, Warn: w.warn}
-	if err := w.assemble(changes.Changed, runtime.Catalogs{Options: catalogs}); err != nil {
+	if err := w.newRuntime(changes.Changed, runtime.Catalogs{Options: catalogs}); err != nil {
 		return err
 	}
-	if err := w.label(ctx, false); err != nil {
+	if err := w.setLeaderLabel(ctx, false); err != nil {
 		return err
 	}
 	o.Timing.Look = o.DriftInterval
@@ -134,8 +134,8 @@ func newWorker(o Options, changed func(name string)) *worker {
 
 func (w *worker) warn(text string) { w.options.Log.Warn(text) }
 
-// assemble creates the Runtime.
-func (w *worker) assemble(changed func(name string), bundles runtime.Bundles) error {
+// newRuntime creates the Runtime.
+func (w *worker) newRuntime(changed func(name string), bundles runtime.Bundles) error {
 	o := w.options
 	monitor := &drift.Monitor{
 		Cluster: o.Client, Random: rand.N[time.Duration], Every: o.DriftInterval,
@@ -185,7 +185,7 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	defer cancel()
 	go wait.UntilWithContext(ctx, func(ctx context.Context) { w.health.CheckPods(ctx, pods.NewReader(w.options.Client)) }, health.PodInterval)
 	ready, answered := make(chan struct{}), make(chan error, 1)
-	go func() { answered <- w.answer(ctx, cancel, func() { close(ready) }) }()
+	go func() { answered <- w.serveDebugSocket(ctx, cancel, func() { close(ready) }) }()
 	select {
 	case err := <-answered:
 		return err // without the debug socket, the controller doesn't start
@@ -194,9 +194,9 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	admitted := make(chan error, 1)
 	go func() {
 		defer cancel() // without the webhook, invalid Applications would be accepted
-		admitted <- w.admit(ctx)
+		admitted <- w.serveWebhook(ctx)
 	}()
-	w.ready()
+	w.markReady()
 	err := w.Runtime.Run(ctx, applications)
 	w.options.Render.Close()
 	cancel()
@@ -212,8 +212,8 @@ func (w *worker) findInstalled(ctx context.Context, app *api.Application) (strin
 	}
 }
 
-// answer runs the debug socket. If it fails, the controller stops.
-func (w *worker) answer(ctx context.Context, end func(), ready func()) error {
+// serveDebugSocket runs the debug socket. If it fails, the controller stops.
+func (w *worker) serveDebugSocket(ctx context.Context, end func(), ready func()) error {
 	if w.options.Socket == "" {
 		ready()
 		<-ctx.Done()
@@ -223,7 +223,7 @@ func (w *worker) answer(ctx context.Context, end func(), ready func()) error {
 	return debug.Serve(ctx, w.options.Socket, w.Runtime, ready)
 }
 
-func (w *worker) ready() {
+func (w *worker) markReady() {
 	w.options.Log.Info("ready", "socket", w.options.Socket)
 	if w.options.Ready != nil {
 		w.options.Ready()

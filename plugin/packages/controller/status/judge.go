@@ -116,7 +116,7 @@ func keepApplyError(in Internal, reported Reported) Internal {
 // condition or a current version. The condition alone isn't enough, because it becomes
 // False when the instance is suspended.
 func findPhase(in Internal, reported Reported) Phase {
-	installed := reported.is(ExternalInstalled)
+	installed := reported.isTrue(ExternalInstalled)
 	switch {
 	case reported.Deleting:
 		return PhaseDeleting
@@ -139,13 +139,13 @@ func (t Reported) get(external string) *metav1.Condition {
 	return nil
 }
 
-func (t Reported) is(external string) bool {
+func (t Reported) isTrue(external string) bool {
 	c := t.get(external)
 	return c != nil && c.Status == metav1.ConditionTrue
 }
 
-// order lists the external conditions in the order of the status.
-func order() []string {
+// conditionOrder lists the external conditions in the order of the status.
+func conditionOrder() []string {
 	return []string{
 		ExternalInstalled, ExternalUpdateInstalled, ExternalConfigurationApplied, ExternalScaled, ExternalManaged, ExternalReady,
 	}

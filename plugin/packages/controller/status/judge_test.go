@@ -86,7 +86,7 @@ func TestExternalConditions(t *testing.T) {
 	apply := False(ManifestsApplied, ReasonApplyManifestsFailed, "denied")
 	degraded := False(Scaled, ReasonDegraded, "Deployment d8a-web: deadline")
 	rolling := False(Scaled, ReasonReconciling, "Deployment d8a-web: 1 of 2")
-	updated := reportedReady(append(order()[:0:0], order()...)...)
+	updated := reportedReady(append(conditionOrder()[:0:0], conditionOrder()...)...)
 	for name, c := range map[string]struct {
 		in       Internal
 		reported Reported
@@ -273,7 +273,7 @@ func TestNeverReadyWhileApplying(t *testing.T) {
 		} {
 			v := Judge(in, reported)
 			assert.NotEqual(t, api.StateReady, v.Summary.State, "%s: %s", v.Phase, show(v))
-			assert.False(t, Reported{Conditions: v.Conditions}.is(ExternalReady), show(v))
+			assert.False(t, Reported{Conditions: v.Conditions}.isTrue(ExternalReady), show(v))
 		}
 	}
 	v := Judge(allGood(), reportedUpdating())
@@ -308,7 +308,7 @@ func TestJudgeIsStable(t *testing.T) {
 	reported := reportedFirst()
 	for _, in := range []Internal{fresh(), allGood(Applying()), allGood(), allGood(Applying()), allGood()} {
 		first := Judge(in, reported)
-		if reported.is(ExternalInstalled) || in.Is(Scaled) && in.Is(ManifestsApplied) {
+		if reported.isTrue(ExternalInstalled) || in.Is(Scaled) && in.Is(ManifestsApplied) {
 			reported.CurrentVersion = reported.WantedVersion
 		}
 		reported.Conditions = first.Conditions

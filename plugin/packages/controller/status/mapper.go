@@ -30,7 +30,7 @@ type judge struct {
 	held bool
 }
 
-func (j *judge) say(external string, status metav1.ConditionStatus, reason, message string) {
+func (j *judge) setCondition(external string, status metav1.ConditionStatus, reason, message string) {
 	c := metav1.Condition{
 		Type: external, Status: status, Reason: reason, Message: shorten(message),
 		ObservedGeneration: j.reported.Generation, LastTransitionTime: metav1.NewTime(j.reported.Now),
@@ -41,18 +41,18 @@ func (j *judge) say(external string, status metav1.ConditionStatus, reason, mess
 	j.derived = append(j.derived, c)
 }
 
-func (j *judge) isTrue(external string) { j.say(external, metav1.ConditionTrue, external, "") }
+func (j *judge) isTrue(external string) { j.setCondition(external, metav1.ConditionTrue, external, "") }
 
 func (j *judge) isFalse(external string, f *finding) {
-	j.say(external, metav1.ConditionFalse, f.reason, f.message)
+	j.setCondition(external, metav1.ConditionFalse, f.reason, f.message)
 }
 
 func (j *judge) isUnknown(external string, f *finding) {
-	j.say(external, metav1.ConditionUnknown, f.reason, f.message)
+	j.setCondition(external, metav1.ConditionUnknown, f.reason, f.message)
 }
 
-// keep copies the current condition, if there is one.
-func (j *judge) keep(external string) bool {
+// keepCondition copies the current condition, if there is one.
+func (j *judge) keepCondition(external string) bool {
 	old := j.reported.get(external)
 	if old != nil {
 		j.derived = append(j.derived, *old)
@@ -62,7 +62,7 @@ func (j *judge) keep(external string) bool {
 
 // conditions returns the new conditions in order.
 func (j *judge) conditions() []metav1.Condition {
-	places := order()
+	places := conditionOrder()
 	slices.SortStableFunc(j.derived, func(a, b metav1.Condition) int {
 		return slices.Index(places, a.Type) - slices.Index(places, b.Type)
 	})
@@ -72,17 +72,17 @@ func (j *judge) conditions() []metav1.Condition {
 // reportDeleting sets all conditions to False.
 func (j *judge) reportDeleting() {
 	j.why = &finding{reason: ExternalDeleting, message: pendingDeletions(j.in)}
-	if f := blocker(j.in, installPipeline()); f != nil && f.failed {
+	if f := findBlocker(j.in, installPipeline()); f != nil && f.failed {
 		j.why.message, j.why.failed = f.message, true
 	}
-	for _, external := range order() {
+	for _, external := range conditionOrder() {
 		j.isFalse(external, j.why)
 	}
 }
 
 // reportSuspended reports an application that is uninstalled until its requirements are met.
 func (j *judge) reportSuspended() {
-	j.why = found(j.in.Get(RequirementsMet))
+	j.why = newFinding(j.in.Get(RequirementsMet))
 	if waits := pendingDeletions(j.in); waits != "" {
 		j.why.message += "; " + waits
 	}
@@ -95,37 +95,37 @@ func (j *judge) reportSuspended() {
 
 // install reports only Installed until it is True.
 func (j *judge) install() {
-	j.why = blocker(j.in, installPipeline())
+	j.why = findBlocker(j.in, installPipeline())
 	if j.why == nil {
-		j.why = progress(j.in, installPipeline())
+		j.why = findPendingStep(j.in, installPipeline())
 	}
 	if j.why == nil {
-		j.why = workloads(j.in)
+		j.why = explainWorkloads(j.in)
 	}
 	if j.why != nil {
 		j.isFalse(ExternalInstalled, j.why)
 		return
 	}
 	j.isTrue(ExternalInstalled)
-	j.phase, j.why = PhaseReconcile, readiness(j.in)
-	j.ready()
+	j.phase, j.why = PhaseReconcile, explainReadiness(j.in)
+	j.setReadiness()
 }
 
 // reportInstalled reports an installed application, which may be updating.
 func (j *judge) reportInstalled() {
 	j.isTrue(ExternalInstalled)
-	j.why = j.obstacle()
+	j.why = j.findObstacle()
 	if j.phase == PhaseReconcile && j.why != nil && !j.why.failed && j.isSilent() {
-		j.hold()
+		j.keepConditions()
 		return
 	}
-	j.ready()
+	j.setReadiness()
 }
 
-// ready sets all conditions except Installed, according to j.why.
-func (j *judge) ready() {
+// setReadiness sets all conditions except Installed, according to j.why.
+func (j *judge) setReadiness() {
 	j.update()
-	j.configuration()
+	j.setConfiguration()
 	j.reportScaled()
 	j.reportManaged()
 	if j.why == nil {
@@ -135,26 +135,26 @@ func (j *judge) ready() {
 	}
 }
 
-// obstacle returns the reason why an installed instance isn't ready, or nil.
-func (j *judge) obstacle() *finding {
+// findObstacle returns the reason why an installed instance isn't ready, or nil.
+func (j *judge) findObstacle() *finding {
 	pipeline := updatePipeline()
 	if j.phase == PhaseReconcile {
 		pipeline = append(reconcileChain(), Configured)
 	}
-	if f := blocker(j.in, pipeline); f != nil {
+	if f := findBlocker(j.in, pipeline); f != nil {
 		return f
 	}
-	if f := progress(j.in, pipeline); f != nil {
+	if f := findPendingStep(j.in, pipeline); f != nil {
 		return f
 	}
 	if j.phase == PhaseUpdate {
 		// The internal conditions are still about the previous version.
 		return &finding{reason: ExternalReconciling, message: "version " + j.reported.WantedVersion + " has not been processed yet"}
 	}
-	if f := workloads(j.in); f != nil {
+	if f := explainWorkloads(j.in); f != nil {
 		return f
 	}
-	return readiness(j.in)
+	return explainReadiness(j.in)
 }
 
 // isSilent reports whether the runtime hasn't reported on the manifests yet, as after a
@@ -165,15 +165,15 @@ func (j *judge) isSilent() bool {
 		j.in.Is(ManifestsApplied) && j.in.Get(Scaled).Reason == ""
 }
 
-// hold keeps the existing conditions.
-func (j *judge) hold() {
+// keepConditions keeps the existing conditions.
+func (j *judge) keepConditions() {
 	j.held = true
-	for _, external := range order()[1:] {
-		if !j.keep(external) && external != ExternalUpdateInstalled {
+	for _, external := range conditionOrder()[1:] {
+		if !j.keepCondition(external) && external != ExternalUpdateInstalled {
 			j.isUnknown(external, j.why)
 		}
 	}
-	if j.reported.is(ExternalReady) {
+	if j.reported.isTrue(ExternalReady) {
 		j.why = nil
 	}
 }
@@ -184,23 +184,23 @@ func (j *judge) update() {
 	case j.phase == PhaseUpdate:
 		j.isFalse(ExternalUpdateInstalled, j.why)
 	case j.in.Failed(UpdateAllowed):
-		j.isFalse(ExternalUpdateInstalled, found(j.in.Get(UpdateAllowed)))
+		j.isFalse(ExternalUpdateInstalled, newFinding(j.in.Get(UpdateAllowed)))
 	case j.reported.get(ExternalUpdateInstalled) == nil:
-	case j.in.Is(ManifestsApplied) || j.reported.is(ExternalUpdateInstalled):
+	case j.in.Is(ManifestsApplied) || j.reported.isTrue(ExternalUpdateInstalled):
 		j.isTrue(ExternalUpdateInstalled)
 	default:
-		j.keep(ExternalUpdateInstalled)
+		j.keepCondition(ExternalUpdateInstalled)
 	}
 }
 
-func (j *judge) configuration() {
-	f := blocker(j.in, []Type{ReadyOnFilesystem, Loaded})
+func (j *judge) setConfiguration() {
+	f := findBlocker(j.in, []Type{ReadyOnFilesystem, Loaded})
 	if f != nil && f.failed {
 		j.isUnknown(ExternalConfigurationApplied, f)
 		return
 	}
-	if f = blocker(j.in, append(configPipeline(), ValuesSettled)); f == nil {
-		f = progress(j.in, configPipeline())
+	if f = findBlocker(j.in, append(configPipeline(), ValuesSettled)); f == nil {
+		f = findPendingStep(j.in, configPipeline())
 	}
 	if f == nil && j.phase == PhaseUpdate {
 		f = j.why
@@ -213,7 +213,7 @@ func (j *judge) configuration() {
 }
 
 func (j *judge) reportScaled() {
-	switch f := workloads(j.in); {
+	switch f := explainWorkloads(j.in); {
 	case f == nil:
 		j.isTrue(ExternalScaled)
 	case j.in.Get(Scaled).Status == metav1.ConditionFalse:
@@ -224,15 +224,15 @@ func (j *judge) reportScaled() {
 }
 
 func (j *judge) reportManaged() {
-	f := blocker(j.in, reconcileChain())
+	f := findBlocker(j.in, reconcileChain())
 	if f == nil {
-		f = progress(j.in, reconcileChain())
+		f = findPendingStep(j.in, reconcileChain())
 	}
 	if f == nil && j.in.Is(MaintenanceMode) {
 		f = &finding{reason: j.in.Get(MaintenanceMode).Reason}
 	}
 	if f == nil {
-		f = workloads(j.in)
+		f = explainWorkloads(j.in)
 	}
 	if f == nil {
 		j.isTrue(ExternalManaged)

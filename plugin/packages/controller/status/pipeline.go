@@ -28,9 +28,9 @@ type finding struct {
 	failed bool
 }
 
-// blocker returns the first failed condition of a pipeline, or nil. Pending and an unknown
+// findBlocker returns the first failed condition of a pipeline, or nil. Pending and an unknown
 // requirement come before all others. An apply in progress isn't a failure.
-func blocker(in Internal, pipeline []Type) *finding {
+func findBlocker(in Internal, pipeline []Type) *finding {
 	if c := in.Get(Pending); c.Status == metav1.ConditionTrue {
 		return &finding{reason: ExternalPending, message: findMessage(c), tip: c.Tip, internal: Pending}
 	}
@@ -39,14 +39,14 @@ func blocker(in Internal, pipeline []Type) *finding {
 	}
 	for _, t := range pipeline {
 		if in.Failed(t) {
-			return found(in.Get(t))
+			return newFinding(in.Get(t))
 		}
 	}
 	return nil
 }
 
-// found returns the finding for a condition that is False.
-func found(c Condition) *finding {
+// newFinding returns the finding for a condition that is False.
+func newFinding(c Condition) *finding {
 	f := &finding{reason: externalReason(c), message: findMessage(c), internal: c.Type, failed: true}
 	if c.Reason == ReasonInterpreterNotFound {
 		f.tip = InterpreterTip
@@ -54,8 +54,8 @@ func found(c Condition) *finding {
 	return f
 }
 
-// progress returns the first step that a pipeline hasn't completed, or nil.
-func progress(in Internal, pipeline []Type) *finding {
+// findPendingStep returns the first step that a pipeline hasn't completed, or nil.
+func findPendingStep(in Internal, pipeline []Type) *finding {
 	if in.Get(Configured).Reason == ReasonSettingsChanged {
 		return &finding{reason: ReasonSettingsChanged, internal: Configured}
 	}
@@ -70,8 +70,8 @@ func progress(in Internal, pipeline []Type) *finding {
 	return nil
 }
 
-// workloads returns the reason why Scaled isn't True, or nil.
-func workloads(in Internal) *finding {
+// explainWorkloads returns the reason why Scaled isn't True, or nil.
+func explainWorkloads(in Internal) *finding {
 	c := in.Get(Scaled)
 	switch c.Status {
 	case metav1.ConditionTrue:
@@ -87,9 +87,9 @@ func workloads(in Internal) *finding {
 	return &finding{reason: ExternalReconciling, message: message, internal: Scaled}
 }
 
-// readiness returns the reason why the package's readiness programs don't report ready. It returns
+// explainReadiness returns the reason why the package's readiness programs don't report ready. It returns
 // nil if the programs report ready or the package has no such programs.
-func readiness(in Internal) *finding {
+func explainReadiness(in Internal) *finding {
 	c := in.Get(IsReady)
 	if c.Status == metav1.ConditionTrue || c.Reason == "" {
 		return nil

@@ -4,20 +4,20 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // summary returns the state, the reason and a tip for the user.
 func (j *judge) summary() api.Summary {
 	if j.in.Failed(ValuesSettled) && (j.why == nil || !j.why.failed) {
-		j.why = found(j.in.Get(ValuesSettled))
+		j.why = newFinding(j.in.Get(ValuesSettled))
 	}
 	if c := j.in.Get(UpdateAllowed); j.why == nil && c.Reason == ReasonIncompatibleSettings {
-		return api.Summary{State: api.StateReady, Message: shorten(c.Message), Tip: suggestNextStep(j.phase, found(c), j.reported.Name)}
+		return api.Summary{State: api.StateReady, Message: shorten(c.Message), Tip: suggestNextStep(j.phase, newFinding(c), j.reported.Name)}
 	}
 	if j.why == nil && j.in.Failed(UpdateAllowed) {
-		j.phase, j.why = PhaseUpdate, found(j.in.Get(UpdateAllowed))
+		j.phase, j.why = PhaseUpdate, newFinding(j.in.Get(UpdateAllowed))
 	}
 	if j.why == nil && j.phase == PhaseReconcile {
 		return api.Summary{State: api.StateReady}

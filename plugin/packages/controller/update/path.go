@@ -7,16 +7,16 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
 // Versions are the versions of one package in one repository, by name.
 type Versions map[string]Version
 
-// above lists the versions that a mode may install after start, the lowest first. No mode
+// listNewer lists the versions that a mode may install after start, the lowest first. No mode
 // installs a pre-release.
-func (all Versions) above(start, mode string) []Version {
+func (all Versions) listNewer(start, mode string) []Version {
 	var out []Version
 	for _, v := range all {
 		if !v.Installable || !kinds.IsHigherVersion(v.Name, start) || semver.MustParse(v.Name).Prerelease() != "" {
@@ -33,7 +33,7 @@ func (all Versions) above(start, mode string) []Version {
 // Path lists the steps from start to the highest reachable version. Each step is as large as
 // possible.
 func (all Versions) Path(start, mode string) []string {
-	line := append([]Version{all[start]}, all.above(start, mode)...)
+	line := append([]Version{all[start]}, all.listNewer(start, mode)...)
 	end, next := make([]int, len(line)), make([]int, len(line))
 	for i := range slices.Backward(line) {
 		end[i] = i
@@ -82,7 +82,7 @@ func (all Versions) Status(app *api.Application, settled bool) *api.UpdateStatus
 	}
 	if policy, old := app.Spec.Update, app.Status.Update; policy.Automatic() {
 		switch path := all.Path(at, policy.Mode); {
-		case old != nil && slices.ContainsFunc(all.above(at, policy.Mode), func(v Version) bool { return v.Name == old.AutomaticVersion }):
+		case old != nil && slices.ContainsFunc(all.listNewer(at, policy.Mode), func(v Version) bool { return v.Name == old.AutomaticVersion }):
 			at = old.AutomaticVersion
 		case settled && len(path) > 0:
 			at = path[0]

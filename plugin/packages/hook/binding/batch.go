@@ -3,7 +3,7 @@ package binding
 import (
 	"bytes"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Batch is the configuration of a batch binary.
@@ -40,7 +40,7 @@ func ParseBatch(data []byte, o Options) (Batch, []yamlio.Finding, error) {
 		p.warn("", "%d bytes of other text precede the configuration on standard output", skipped)
 	}
 	batch := p.envelope(value)
-	p.file()
+	p.moveFindings()
 	return batch, p.warnings, p.err()
 }
 
@@ -90,7 +90,7 @@ func (p *parser) envelope(value *yamlio.Node) Batch {
 
 // batchHook reads one hook and its metadata.
 func (p *parser) batchHook(value *yamlio.Node, at string) BatchHook {
-	p.file() // findings so far belong to the envelope, not to this hook
+	p.moveFindings() // findings so far belong to the envelope, not to this hook
 	hook := BatchHook{Name: p.textAt(value, "metadata", "name"), Path: p.textAt(value, "metadata", "path")}
 	hook.Config = p.hook(value, at, orDefault(hook.Name, at))
 	p.hookName = ""

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // open parses the output of a hook. It returns an error for output without a document.
@@ -29,8 +29,8 @@ func (p *parser) warn(at, format string, args ...any) {
 	p.warnings = append(p.warnings, p.locate(yamlio.Finding{Key: at, Text: fmt.Sprintf(format, args...)}))
 }
 
-// file moves the findings of the current hook to the findings of the whole document.
-func (p *parser) file() {
+// moveFindings moves the findings of the current hook to the findings of the whole document.
+func (p *parser) moveFindings() {
 	for _, f := range p.Faults {
 		p.findings = append(p.findings, p.locate(f))
 	}

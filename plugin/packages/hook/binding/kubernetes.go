@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/filter"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // kubernetesReading is a kubernetes binding that is being parsed.

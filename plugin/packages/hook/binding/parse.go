@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Rule limits the namespaces in which hooks can read and change objects.
@@ -66,7 +66,7 @@ func (p *parser) hook(value *yamlio.Node, at, name string) Config {
 	if p.Mapping(value, at, p.hookFields(&config, value)...) && p.Findings() == 0 {
 		p.checkConfig(&config, at)
 	}
-	p.file()
+	p.moveFindings()
 	return config
 }
 
@@ -125,10 +125,10 @@ func (p *parser) checkConfig(config *Config, at string) {
 	p.uniqueSchedules(config, at)
 	known := config.SnapshotNames()
 	for i, k := range config.Kubernetes {
-		p.included(k.IncludeSnapshotsFrom, known, yamlio.Join(at, fmt.Sprintf("kubernetes[%d]", i)))
+		p.checkIncluded(k.IncludeSnapshotsFrom, known, yamlio.Join(at, fmt.Sprintf("kubernetes[%d]", i)))
 	}
 	for i, s := range config.Schedules {
-		p.included(s.IncludeSnapshotsFrom, known, yamlio.Join(at, fmt.Sprintf("schedule[%d]", i)))
+		p.checkIncluded(s.IncludeSnapshotsFrom, known, yamlio.Join(at, fmt.Sprintf("schedule[%d]", i)))
 	}
 	_, startup := config.Orders[OnStartup]
 	if p.batch && startup && len(config.Kubernetes) > 0 {
@@ -168,18 +168,18 @@ func (p *parser) uniqueSchedules(config *Config, at string) {
 			first[s.Name] = i
 		case p.names[here] != "":
 			p.fail(yamlio.Join(here, "name"), "%q is already the name of schedule[%d]", s.Name, j)
-		case !alike(s, config.Schedules[j]):
+		case !isSameSchedule(s, config.Schedules[j]):
 			p.fail(here, "has no name and differs from schedule[%d] in more than its crontab: give it a name", j)
 		}
 	}
 }
 
-func alike(a, b Schedule) bool {
+func isSameSchedule(a, b Schedule) bool {
 	return a.Queue == b.Queue && a.Group == b.Group && a.AllowFailure == b.AllowFailure &&
 		slices.Equal(a.IncludeSnapshotsFrom, b.IncludeSnapshotsFrom)
 }
 
-func (p *parser) included(names, known []string, at string) {
+func (p *parser) checkIncluded(names, known []string, at string) {
 	for i, name := range names {
 		if slices.Contains(known, name) {
 			continue

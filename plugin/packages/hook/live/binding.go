@@ -99,12 +99,12 @@ func (b *bound) query(namespace string) follow.Query {
 func (b *bound) wait(ctx context.Context) error {
 	if b.namespaces != nil {
 		if err := b.namespaces.Wait(ctx); err != nil {
-			return b.fault(fmt.Errorf("namespaces: %w", err))
+			return b.wrapError(fmt.Errorf("namespaces: %w", err))
 		}
 	}
 	for _, t := range b.parts() {
 		if err := t.following.Wait(ctx); err != nil {
-			return b.fault(err)
+			return b.wrapError(err)
 		}
 	}
 	return nil
@@ -148,7 +148,7 @@ func (b *bound) counts() (all, fresh snapshot.Counts) {
 	}
 }
 
-func (b *bound) ran() {
+func (b *bound) markRun() {
 	all, _ := b.counts()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -192,8 +192,8 @@ func (b *bound) report(err error) {
 	}
 }
 
-// fault adds the hook and the binding to an error.
-func (b *bound) fault(err error) error {
+// wrapError adds the hook and the binding to an error.
+func (b *bound) wrapError(err error) error {
 	return &hook.Error{Hook: b.hook.ID, Err: fmt.Errorf("binding %q: %w", b.config.Name, err)}
 }
 

@@ -64,7 +64,7 @@ func (m *Monitor) Start(ctx context.Context) error {
 		return err
 	}
 	var failures []error
-	for _, h := range m.all() {
+	for _, h := range m.listHooks() {
 		for i := range h.Config.Kubernetes {
 			if err := m.bind(ctx, h, &h.Config.Kubernetes[i]); err != nil {
 				failures = append(failures, err)
@@ -100,12 +100,12 @@ func (m *Monitor) begin() error {
 	return nil
 }
 
-// all lists all hooks that have snapshots, including those that check readiness.
-func (m *Monitor) all() []*hook.Hook { return slices.Concat(m.Set.Hooks, m.Set.Ready) }
+// listHooks lists all hooks that have snapshots, including those that check readiness.
+func (m *Monitor) listHooks() []*hook.Hook { return slices.Concat(m.Set.Hooks, m.Set.Ready) }
 
 func (m *Monitor) findNamespaces(ctx context.Context) error {
 	byLabels := func(k binding.Kubernetes) bool { return k.NamespaceLabels != nil }
-	if !slices.ContainsFunc(m.all(), func(h *hook.Hook) bool { return slices.ContainsFunc(h.Config.Kubernetes, byLabels) }) {
+	if !slices.ContainsFunc(m.listHooks(), func(h *hook.Hook) bool { return slices.ContainsFunc(h.Config.Kubernetes, byLabels) }) {
 		return nil
 	}
 	found, err := m.Kinds.Discovery.Mapping(ctx, schema.GroupKind{Kind: "Namespace"}, "v1")
@@ -134,10 +134,10 @@ func (m *Monitor) bind(ctx context.Context, h *hook.Hook, k *binding.Kubernetes)
 func (m *Monitor) watch(ctx context.Context, b *bound, late bool) error {
 	mapping, err := m.Kinds.Find(ctx, b.config.APIVersion, b.config.Kind)
 	if err != nil {
-		return b.fault(err)
+		return b.wrapError(err)
 	}
 	if m.Set.Space != nil && !mapping.Namespaced {
-		return b.fault(confine.HookError{})
+		return b.wrapError(confine.HookError{})
 	}
 	b.mapping = mapping
 	m.mu.Lock()
@@ -223,7 +223,7 @@ func (m *Monitor) call(run hook.Pending) {
 		return
 	}
 	if !m.armed {
-		m.keep(run)
+		m.postponeRun(run)
 		m.mu.Unlock()
 		return
 	}
@@ -234,8 +234,8 @@ func (m *Monitor) call(run hook.Pending) {
 // maxWaiting limits how many changes of one hook wait for Arm. Older changes are dropped.
 const maxWaiting = 1000
 
-// keep keeps one run for each hook, with all its triggers.
-func (m *Monitor) keep(run hook.Pending) {
+// postponeRun keeps one run for each hook, with all its triggers.
+func (m *Monitor) postponeRun(run hook.Pending) {
 	for i, w := range m.waiting {
 		if w.Hook == run.Hook {
 			triggers := append(w.Triggers, run.Triggers...)
@@ -280,7 +280,7 @@ func (m *Monitor) keepTime() {
 func (m *Monitor) Ran(id string) {
 	for _, b := range m.bindings() {
 		if b.hook.ID == id {
-			b.ran()
+			b.markRun()
 		}
 	}
 }

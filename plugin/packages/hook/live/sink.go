@@ -90,7 +90,7 @@ func (t task) options() cluster.WriteOptions {
 
 // create first tries to create the object, because it usually doesn't exist.
 func (t task) create(ctx context.Context) error {
-	_, err := t.Client.Create(ctx, t.mapping, t.identified(t.operation.Object), cluster.WriteOptions{Manager: t.Manager})
+	_, err := t.Client.Create(ctx, t.mapping, t.withServedKind(t.operation.Object), cluster.WriteOptions{Manager: t.Manager})
 	if !apierrors.IsAlreadyExists(err) {
 		return err
 	}
@@ -103,8 +103,8 @@ func (t task) create(ctx context.Context) error {
 	return output.ErrExists
 }
 
-// identified returns the object with the apiVersion and kind that the server uses.
-func (t task) identified(body map[string]any) map[string]any {
+// withServedKind returns the object with the apiVersion and kind that the server uses.
+func (t task) withServedKind(body map[string]any) map[string]any {
 	if body["kind"] == t.mapping.GVK.Kind && body["apiVersion"] == t.mapping.GVK.GroupVersion().String() {
 		return body
 	}
@@ -126,12 +126,12 @@ func (t task) replace(ctx context.Context) error {
 
 func (t task) replaceOnce(ctx context.Context) error {
 	o := t.operation
-	live, err := t.live(ctx)
+	live, err := t.readLive(ctx)
 	if err != nil {
 		return err
 	}
 	if live != nil && o.Object != nil {
-		o.Object = t.identified(o.Object)
+		o.Object = t.withServedKind(o.Object)
 	}
 	next, err := o.Effect(ctx, live)
 	switch {
@@ -140,15 +140,15 @@ func (t task) replaceOnce(ctx context.Context) error {
 	case next == nil || live != nil && object.Equal(next, live):
 		return nil
 	case live == nil:
-		_, err = t.Client.Create(ctx, t.mapping, t.identified(next), cluster.WriteOptions{Manager: t.Manager})
+		_, err = t.Client.Create(ctx, t.mapping, t.withServedKind(next), cluster.WriteOptions{Manager: t.Manager})
 	default:
 		_, err = t.Client.Update(ctx, t.mapping, next, t.options())
 	}
 	return err
 }
 
-// live returns the live object, or nil if it doesn't exist.
-func (t task) live(ctx context.Context) (map[string]any, error) {
+// readLive returns the live object, or nil if it doesn't exist.
+func (t task) readLive(ctx context.Context) (map[string]any, error) {
 	u, err := t.Client.Get(ctx, t.mapping, t.namespace, t.operation.Name)
 	if apierrors.IsNotFound(err) {
 		return nil, nil //nolint:nilnil // Effect expects nil for a missing object
@@ -192,7 +192,7 @@ func propagation(v output.Verb) metav1.DeletionPropagation {
 // remove deletes the live object. It never deletes a new object that another client created
 // under the same name in the meantime.
 func (t task) remove(ctx context.Context) error {
-	live, err := t.live(ctx)
+	live, err := t.readLive(ctx)
 	if live == nil || err != nil {
 		return err
 	}
@@ -215,7 +215,7 @@ func (t task) waitDeleted(ctx context.Context, uid types.UID) error {
 		clk = clock.RealClock{}
 	}
 	for waited := time.Duration(0); ; waited += deleteGap {
-		live, err := t.live(ctx)
+		live, err := t.readLive(ctx)
 		if err != nil {
 			return err
 		}

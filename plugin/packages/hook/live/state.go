@@ -43,7 +43,7 @@ type Counts struct {
 // bindings. The result has data of the cluster, so the caller must mask it before printing it.
 func (m *Monitor) State() map[string]map[string]State {
 	all := map[string]map[string]State{}
-	for _, h := range m.all() {
+	for _, h := range m.listHooks() {
 		all[h.ID] = nil
 		for i := range h.Config.Kubernetes {
 			k := &h.Config.Kubernetes[i]
@@ -73,7 +73,7 @@ func (m *Monitor) stateOf(id string, k *binding.Kubernetes) State {
 		}
 	}
 	all, fresh := b.counts()
-	s := State{Kind: b.mapping.GVK.Kind, Snapshot: []Shown{}, Operations: Operations{SinceStart: shown(all), SinceLastExecution: shown(fresh)}}
+	s := State{Kind: b.mapping.GVK.Kind, Snapshot: []Shown{}, Operations: Operations{SinceStart: toCounts(all), SinceLastExecution: toCounts(fresh)}}
 	if err != nil {
 		s.Error = err.Error()
 	}
@@ -91,6 +91,6 @@ func entry(e snapshot.Entry) Shown {
 	return s
 }
 
-func shown(c snapshot.Counts) Counts {
+func toCounts(c snapshot.Counts) Counts {
 	return Counts{Count: c.Added - c.Deleted, Added: c.Added, Deleted: c.Deleted, Modified: c.Modified}
 }

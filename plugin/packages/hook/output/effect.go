@@ -42,7 +42,7 @@ func (o Operation) effect(ctx context.Context, live map[string]any) (map[string]
 	if err != nil {
 		return nil, err
 	}
-	if patched, err = o.part(live, patched); err != nil {
+	if patched, err = o.keepSubresource(live, patched); err != nil {
 		return nil, err
 	}
 	return patched, sameIdentity(live, patched)
@@ -57,20 +57,20 @@ func (o Operation) create(live map[string]any) (map[string]any, error) {
 	case o.Verb == CreateIfNotExists:
 		return live, nil
 	}
-	return o.part(live, replacing(live, o.Object))
+	return o.keepSubresource(live, withServerMetadata(live, o.Object))
 }
 
-// replacing returns the written object with the metadata that the server manages. It keeps the
+// withServerMetadata returns the written object with the metadata that the server manages. It keeps the
 // live status if the hook doesn't write one.
-func replacing(live, written map[string]any) map[string]any {
+func withServerMetadata(live, written map[string]any) map[string]any {
 	liveMetadata, _ := live["metadata"].(map[string]any)
 	metadata, _ := written["metadata"].(map[string]any)
 	for _, key := range []string{"resourceVersion", "uid", "creationTimestamp", "generation", "managedFields", "selfLink"} {
 		if value, ok := liveMetadata[key]; ok {
-			metadata = with(metadata, key, value)
+			metadata = withKey(metadata, key, value)
 		}
 	}
-	next := with(written, "metadata", metadata)
+	next := withKey(written, "metadata", metadata)
 	if _, writes := written["status"]; !writes && live["status"] != nil {
 		next["status"] = live["status"]
 	}
@@ -100,14 +100,14 @@ func (o Operation) patch(ctx context.Context, live map[string]any) (map[string]a
 	return body, nil
 }
 
-// part keeps only the changes that the subresource accepts.
-func (o Operation) part(live, patched map[string]any) (map[string]any, error) {
+// keepSubresource keeps only the changes that the subresource accepts.
+func (o Operation) keepSubresource(live, patched map[string]any) (map[string]any, error) {
 	switch o.Subresource {
 	case "":
 		return patched, nil
 	case "status":
 		if status, ok := patched["status"]; ok {
-			return with(live, "status", status), nil
+			return withKey(live, "status", status), nil
 		}
 		return withoutKey(live, "status"), nil
 	}

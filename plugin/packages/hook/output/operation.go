@@ -146,7 +146,7 @@ func (o Operation) Scope(namespace, instance string) (Operation, string) {
 	o.Namespace, o.Confined = namespace, true
 	if o.Object != nil {
 		metadata, _ := o.Object["metadata"].(map[string]any)
-		o.Object = with(o.Object, "metadata", with(with(metadata, "namespace", namespace), "name", o.Name))
+		o.Object = withKey(o.Object, "metadata", withKey(withKey(metadata, "namespace", namespace), "name", o.Name))
 	}
 	return o, strings.Join(notes, ", ")
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/filter"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // ParseOperations parses the operations of a hook. The data is a stream of JSON or YAML
@@ -191,7 +191,7 @@ func (r *reading) identify() {
 		}
 	}
 	if o.Namespace != "" && metadata != nil && metadata["namespace"] == nil {
-		o.Object = with(o.Object, "metadata", with(metadata, "namespace", o.Namespace))
+		o.Object = withKey(o.Object, "metadata", withKey(metadata, "namespace", o.Namespace))
 	}
 	r.checkVersion(yamlio.Join(at, "apiVersion"))
 }

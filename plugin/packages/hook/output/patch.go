@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // PatchOp is the operation of a step of a JSON patch (RFC 6902).
@@ -101,7 +101,7 @@ func (s PatchStep) transfer(value any, path pointer) (any, error) {
 		return nil, err
 	}
 	if s.Op == OpMove {
-		if path.within(from) && len(path) > len(from) {
+		if path.isWithin(from) && len(path) > len(from) {
 			return nil, errors.New("a value can't be moved into itself")
 		}
 		if value, err = remove(value, from); err != nil {
@@ -115,15 +115,15 @@ func add(value any, p pointer, item any) (any, error) {
 	if len(p) == 0 {
 		return item, nil
 	}
-	return change(value, p, p, func(parent any, token string) (any, error) {
+	return editParent(value, p, p, func(parent any, token string) (any, error) {
 		switch v := parent.(type) {
 		case map[string]any:
-			return with(v, token, item), nil
+			return withKey(v, token, item), nil
 		case []any:
 			at := len(v)
 			if token != endOfList {
 				var err error
-				if at, err = index(token, len(v)); err != nil {
+				if at, err = parseIndex(token, len(v)); err != nil {
 					return nil, &absentError{p}
 				}
 			}
@@ -137,14 +137,14 @@ func remove(value any, p pointer) (any, error) {
 	if len(p) == 0 {
 		return nil, errors.New("the root can't be removed")
 	}
-	return change(value, p, p, func(parent any, token string) (any, error) {
+	return editParent(value, p, p, func(parent any, token string) (any, error) {
 		switch v := parent.(type) {
 		case map[string]any:
 			if _, ok := v[token]; ok {
 				return withoutKey(v, token), nil
 			}
 		case []any:
-			if at, err := index(token, len(v)-1); err == nil {
+			if at, err := parseIndex(token, len(v)-1); err == nil {
 				return slices.Delete(slices.Clone(v), at, at+1), nil
 			}
 		}
@@ -159,12 +159,12 @@ func replace(value any, p pointer, item any) (any, error) {
 	if len(p) == 0 {
 		return item, nil
 	}
-	return change(value, p, p, func(parent any, token string) (any, error) {
+	return editParent(value, p, p, func(parent any, token string) (any, error) {
 		switch v := parent.(type) {
 		case map[string]any:
-			return with(v, token, item), nil
+			return withKey(v, token, item), nil
 		case []any:
-			at, err := index(token, len(v)-1)
+			at, err := parseIndex(token, len(v)-1)
 			if err != nil {
 				return nil, &absentError{p}
 			}

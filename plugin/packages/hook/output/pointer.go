@@ -41,8 +41,8 @@ func (p pointer) String() string {
 	return b.String()
 }
 
-// within reports whether p equals q or is below it.
-func (p pointer) within(q pointer) bool {
+// isWithin reports whether p equals q or is below it.
+func (p pointer) isWithin(q pointer) bool {
 	if len(p) < len(q) {
 		return false
 	}
@@ -84,7 +84,7 @@ func get(value any, p pointer) (any, error) {
 			}
 			value = next
 		case []any:
-			at, err := index(token, len(v)-1)
+			at, err := parseIndex(token, len(v)-1)
 			if err != nil {
 				return nil, &absentError{p[:i+1]}
 			}
@@ -96,18 +96,18 @@ func get(value any, p pointer) (any, error) {
 	return value, nil
 }
 
-// index parses a list index from 0 to most.
-func index(token string, most int) (int, error) {
+// parseIndex parses a list index from 0 to maxIndex.
+func parseIndex(token string, maxIndex int) (int, error) {
 	at, err := strconv.Atoi(token)
-	if err != nil || at < 0 || at > most || strconv.Itoa(at) != token {
+	if err != nil || at < 0 || at > maxIndex || strconv.Itoa(at) != token {
 		return 0, errors.New("invalid list index")
 	}
 	return at, nil
 }
 
-// change returns a copy of value in which edit has changed the parent of the last token. It
+// editParent returns a copy of value in which edit has changed the parent of the last token. It
 // copies only the values on the path.
-func change(value any, p, whole pointer, edit func(parent any, token string) (any, error)) (any, error) {
+func editParent(value any, p, whole pointer, edit func(parent any, token string) (any, error)) (any, error) {
 	if len(p) == 1 {
 		return edit(value, p[0])
 	}
@@ -118,17 +118,17 @@ func change(value any, p, whole pointer, edit func(parent any, token string) (an
 		if !ok {
 			return nil, &absentError{here}
 		}
-		next, err := change(child, p[1:], whole, edit)
+		next, err := editParent(child, p[1:], whole, edit)
 		if err != nil {
 			return nil, err
 		}
-		return with(v, p[0], next), nil
+		return withKey(v, p[0], next), nil
 	case []any:
-		at, err := index(p[0], len(v)-1)
+		at, err := parseIndex(p[0], len(v)-1)
 		if err != nil {
 			return nil, &absentError{here}
 		}
-		next, err := change(v[at], p[1:], whole, edit)
+		next, err := editParent(v[at], p[1:], whole, edit)
 		if err != nil {
 			return nil, err
 		}
@@ -139,7 +139,7 @@ func change(value any, p, whole pointer, edit func(parent any, token string) (an
 	return nil, &absentError{here}
 }
 
-func with(m map[string]any, key string, value any) map[string]any {
+func withKey(m map[string]any, key string, value any) map[string]any {
 	out := make(map[string]any, len(m)+1)
 	for k, v := range m {
 		out[k] = v

@@ -16,7 +16,7 @@ func Bodies(operations []Operation) []map[string]any {
 		case o.Object != nil:
 			bodies = append(bodies, o.Object)
 		case mask.IsSecretKind(o.Kind):
-			bodies = append(bodies, mask.AsSecret(carried(o)))
+			bodies = append(bodies, mask.AsSecret(listWrittenValues(o)))
 		}
 	}
 	return bodies
@@ -24,8 +24,8 @@ func Bodies(operations []Operation) []map[string]any {
 
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// carried returns all values that a patch could write.
-func carried(o Operation) any {
+// listWrittenValues returns all values that a patch could write.
+func listWrittenValues(o Operation) any {
 	var all []any
 	for _, step := range o.JSONPatch {
 		all = append(all, step.Value)

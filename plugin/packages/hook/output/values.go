@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // The environment variables with the paths of the files that hooks write.
@@ -117,25 +117,25 @@ func Join(patches ...ValuesPatch) ValuesPatch {
 	}
 	kept := make(JSONPatch, 0, len(all))
 	for i, step := range all {
-		if !covered(paths[i], all[i+1:], paths[i+1:]) {
+		if !isOverwritten(paths[i], all[i+1:], paths[i+1:]) {
 			kept = append(kept, step)
 		}
 	}
 	return ValuesPatch{Steps: kept}
 }
 
-// covered reports whether a later step overwrites or removes the value at a path in any case.
+// isOverwritten reports whether a later step overwrites or removes the value at a path in any case.
 // It returns false for paths that may lead into a list, because list indexes change.
-func covered(path pointer, later JSONPatch, paths []pointer) bool {
+func isOverwritten(path pointer, later JSONPatch, paths []pointer) bool {
 	if path.mayIndex() {
 		return false
 	}
 	for i, next := range later {
-		if paths[i].mayIndex() && paths[i].within(path) {
+		if paths[i].mayIndex() && paths[i].isWithin(path) {
 			return false // this step may need the list at path
 		}
 		// A replace fails if the path doesn't exist, so the earlier step is needed.
-		if next.Op != OpReplace && !paths[i].mayIndex() && path.within(paths[i]) {
+		if next.Op != OpReplace && !paths[i].mayIndex() && path.isWithin(paths[i]) {
 			return true
 		}
 	}
@@ -155,7 +155,7 @@ func (p ValuesPatch) By(hook string) ValuesPatch {
 func (p ValuesPatch) Author(path []string) string {
 	for _, step := range slices.Backward(p.Steps) {
 		at, _ := parsePointer(step.Path) // checked when it was parsed
-		if at.within(path) || pointer(path).within(at) {
+		if at.isWithin(path) || pointer(path).isWithin(at) {
 			return step.Hook
 		}
 	}

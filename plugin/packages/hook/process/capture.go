@@ -50,7 +50,7 @@ func fromNextWord(text []byte) []byte {
 func (c Captured) Last(lines, size int) string {
 	text := bytes.TrimSpace(bytes.ToValidUTF8(c.Bytes(), []byte("\uFFFD")))
 	if report := crashReport(text); report != nil {
-		return first(report, lines, size)
+		return firstLines(report, lines, size)
 	}
 	start := len(text)
 	for range lines {
@@ -88,8 +88,8 @@ func crashReport(text []byte) []byte {
 	return nil
 }
 
-// first returns the first lines of a text without its empty lines. Like Last, it cuts no word.
-func first(text []byte, lines, size int) string {
+// firstLines returns the first lines of a text without its empty lines. Like Last, it cuts no word.
+func firstLines(text []byte, lines, size int) string {
 	var kept []byte
 	for line := range bytes.Lines(text) {
 		if lines > 0 && len(bytes.TrimSpace(line)) > 0 {

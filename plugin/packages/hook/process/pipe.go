@@ -27,8 +27,8 @@ func newPipe(limit int) (*pipe, error) {
 	return &pipe{read: read, write: write, into: newCapture(limit)}, nil
 }
 
-// started closes this process's copy of the writing end, and starts to read. also may be nil.
-func (p *pipe) started(also io.Writer) {
+// startReading closes this process's copy of the writing end, and starts to read. also may be nil.
+func (p *pipe) startReading(also io.Writer) {
 	p.write.Close()
 	p.done = make(chan struct{})
 	go func() {

@@ -101,8 +101,8 @@ func start(c Command, stdout, stderr *pipe) (*os.Process, error) {
 		if err != nil {
 			return nil, err
 		}
-		stdout.started(c.Stdout)
-		stderr.started(c.Stderr)
+		stdout.startReading(c.Stdout)
+		stderr.startReading(c.Stderr)
 		return command.Process, nil
 	}
 }

@@ -37,7 +37,7 @@ func holdingsOf(data []byte) (*holdings, error) {
 	if err != nil {
 		return nil, err
 	}
-	apps, err := under(found, "apps")
+	apps, err := requireMap(found, "apps")
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func instanceOf(name string, value any) (*report.Instance, error) {
 		return nil, err
 	}
 	i.Status.Tracking = trackingOf(i.Status.Tracking)
-	i.Digests, i.Values, i.Status.Settings = filled(i.Digests), filled(i.Values), filled(i.Status.Settings)
+	i.Digests, i.Values, i.Status.Settings = orEmpty(i.Digests), orEmpty(i.Values), orEmpty(i.Status.Settings)
 	i.Hooks, i.Status.Conditions, i.Status.URLs = emptyIfNil(i.Hooks), emptyIfNil(i.Status.Conditions), emptyIfNil(i.Status.URLs)
 	return i, nil
 }

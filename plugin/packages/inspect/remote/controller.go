@@ -48,7 +48,7 @@ func (t Controller) Get(ctx context.Context, path string, query url.Values) (int
 		return 0, nil, err
 	}
 	if out.Code != 0 {
-		return 0, nil, fmt.Errorf("%s: %s", t.Container, strings.TrimPrefix(out.words(mask.Default()), "error: "))
+		return 0, nil, fmt.Errorf("%s: %s", t.Container, strings.TrimPrefix(out.errorLine(mask.Default()), "error: "))
 	}
 	status, body, err := readAnswer(out.Stdout)
 	if err != nil {
@@ -57,12 +57,12 @@ func (t Controller) Get(ctx context.Context, path string, query url.Values) (int
 	return status, body, nil
 }
 
-// mostQuestion is the maximum size of a question in bytes.
-const mostQuestion = 1 << 20
+// maxQuestionBytes is the maximum size of a question in bytes.
+const maxQuestionBytes = 1 << 20
 
 // ReadQuestion reads a question of Controller: a path of the debug server, and its query.
 func ReadQuestion(r io.Reader) (path string, query url.Values, err error) {
-	line, err := bufio.NewReader(io.LimitReader(r, mostQuestion)).ReadString('\n')
+	line, err := bufio.NewReader(io.LimitReader(r, maxQuestionBytes)).ReadString('\n')
 	if err != nil {
 		return "", nil, errors.New("no query on standard input: wanted one line")
 	}

@@ -81,7 +81,7 @@ func TestReadQuestion(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "/api/v1/queues/dump", path)
 	assert.Equal(t, url.Values{"name": {"demo.shop"}}, query)
-	for _, bad := range []string{"", "no line end", "/metrics\n", "hunter2\n", strings.Repeat("x", mostQuestion) + "\n"} {
+	for _, bad := range []string{"", "no line end", "/metrics\n", "hunter2\n", strings.Repeat("x", maxQuestionBytes) + "\n"} {
 		_, _, err := ReadQuestion(strings.NewReader(bad))
 		require.ErrorContains(t, err, "query on standard input")
 		assert.NotContains(t, err.Error(), "hunter2")

@@ -20,7 +20,7 @@ func (p Platform) convergence(ctx context.Context, q question, data []byte) (*re
 	if err != nil || q.show {
 		return out, err
 	}
-	held, err := p.all(ctx)
+	held, err := p.listAll(ctx)
 	if err != nil {
 		return nil, hiddenError(err)
 	}
@@ -41,7 +41,7 @@ func globalOf(q question, data []byte) (*report.Global, error) {
 	if found == nil {
 		return nil, errors.New("this version of Deckhouse doesn't run its global module as a package")
 	}
-	info, err := under(found, "info")
+	info, err := requireMap(found, "info")
 	if err != nil {
 		return nil, err
 	}

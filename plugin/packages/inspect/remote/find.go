@@ -15,10 +15,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Finder finds the controller for the applications of a cluster.
@@ -36,32 +36,34 @@ type Finder struct {
 // Find finds a controller in the requested way. If wanted is "", it tries all Ways in their order.
 // Choose lists the errors.
 func (f Finder) Find(ctx context.Context, wanted Way) (debug.Transport, error) {
-	return Choose(ctx, wanted, map[Way]Look{Socket: f.socket, Exec: f.leader, Deckhouse: f.platform})
+	return Choose(ctx, wanted, map[Way]Look{Socket: f.socket, Exec: f.findLeader, Deckhouse: f.findDeckhouse})
 }
 
 func (f Finder) socket(ctx context.Context) (debug.Transport, error) {
 	path, err := f.Socket(ctx)
 	if err != nil {
-		return nil, absent(Socket, err, err.Error())
+		return nil, newAbsentError(Socket, err, err.Error())
 	}
 	socket := debug.Socket{Path: path}
 	err = socket.Answers(ctx)
 	var none *debug.NoControllerError
 	if errors.As(err, &none) {
-		return nil, absent(Socket, err, fmt.Sprintf("%s (%s)", none.Why, none.Path))
+		return nil, newAbsentError(Socket, err, fmt.Sprintf("%s (%s)", none.Why, none.Path))
 	}
 	return socket, err
 }
 
-func absent(way Way, err error, why string) error { return &AbsentError{Way: way, Why: why, Err: err} }
+func newAbsentError(way Way, err error, why string) error {
+	return &AbsentError{Way: way, Why: why, Err: err}
+}
 
-// leader finds the Pod of the leading controller.
-func (f Finder) leader(ctx context.Context) (debug.Transport, error) {
+// findLeader finds the Pod of the leading controller.
+func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 	namespace := cmp.Or(f.SystemNamespace, controller.DefaultSystemNamespace)
 	leads, err := controller.ReadLeader(ctx, f.Client, namespace)
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, absent(Exec, err, fmt.Sprintf("can't read Lease %s/%s: you need permission to get leases in that namespace", namespace, controller.LeaseName))
+		return nil, newAbsentError(Exec, err, fmt.Sprintf("can't read Lease %s/%s: you need permission to get leases in that namespace", namespace, controller.LeaseName))
 	case err != nil:
 		return nil, err
 	case leads == nil:
@@ -73,16 +75,16 @@ func (f Finder) leader(ctx context.Context) (debug.Transport, error) {
 		case apierrors.IsNotFound(err):
 			continue
 		case apierrors.IsForbidden(err):
-			return nil, absent(Exec, err, fmt.Sprintf("can't read the leader Pod %s/%s: you need permission to get pods in that namespace", leads.Namespace, name))
+			return nil, newAbsentError(Exec, err, fmt.Sprintf("can't read the leader Pod %s/%s: you need permission to get pods in that namespace", leads.Namespace, name))
 		case err != nil:
 			return nil, err
 		case !isUp(pod):
-			return nil, absent(Exec, nil, fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase))
+			return nil, newAbsentError(Exec, nil, fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase))
 		}
 		c := containerOf(pod, "")
 		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name)}, nil
 	}
-	return nil, absent(Exec, nil, fmt.Sprintf("%s holds the Lease %s/%s but isn't a Pod in that namespace: it runs outside the cluster or has exited (last renewal %s)",
+	return nil, newAbsentError(Exec, nil, fmt.Sprintf("%s holds the Lease %s/%s but isn't a Pod in that namespace: it runs outside the cluster or has exited (last renewal %s)",
 		leads.Holder, leads.Namespace, controller.LeaseName, leads.Renewed.UTC().Format(time.RFC3339)))
 }
 
@@ -166,8 +168,8 @@ const (
 	leaderLabel       = "leader" // "true" on the leading Pod; the Service deckhouse-leader selects it
 )
 
-// platform finds the leading Pod of Deckhouse.
-func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
+// findDeckhouse finds the leading Pod of Deckhouse.
+func (f Finder) findDeckhouse(ctx context.Context) (debug.Transport, error) {
 	c, err := f.findPlatformLeader(ctx)
 	if err != nil {
 		return nil, err
@@ -192,11 +194,11 @@ func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
 	all, err := pods.NewReader(f.Client).List(ctx, platformNamespace, platformLabels)
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, absent(Deckhouse, err, fmt.Sprintf("can't list Pods in %s: you need permission to list pods in that namespace", platformNamespace))
+		return nil, newAbsentError(Deckhouse, err, fmt.Sprintf("can't list Pods in %s: you need permission to list pods in that namespace", platformNamespace))
 	case err != nil:
 		return nil, err
 	case len(all) == 0:
-		return nil, absent(Deckhouse, nil, "no Deckhouse Pods found in namespace "+platformNamespace)
+		return nil, newAbsentError(Deckhouse, nil, "no Deckhouse Pods found in namespace "+platformNamespace)
 	}
 	for _, live := range all {
 		pod, err := podOf(live)
@@ -222,7 +224,7 @@ func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) str
 	if !errors.As(failed, &local) && !errors.As(failed, &none) && !errors.As(failed, &one) {
 		return ""
 	}
-	if _, err := f.platform(ctx); !errors.As(err, &one) || one.Err != nil {
+	if _, err := f.findDeckhouse(ctx); !errors.As(err, &one) || one.Err != nil {
 		return ""
 	}
 	if _, err := controller.ReadLeader(ctx, f.Client, cmp.Or(f.SystemNamespace, controller.DefaultSystemNamespace)); err != nil {

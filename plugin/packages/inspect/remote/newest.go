@@ -66,8 +66,8 @@ func fromReport(name string, of map[string]any) (map[string]any, error) {
 func (n *newest) conditions() []report.Condition {
 	current := n.Report.Current
 	all := []report.Condition{
-		named(status.Configured, current.Configured), named(status.HooksProcessed, current.HooksProcessed),
-		named(status.ManifestsApplied, current.ManifestsApplied), named(status.ExternalInstalled, current.Installed),
+		withType(status.Configured, current.Configured), withType(status.HooksProcessed, current.HooksProcessed),
+		withType(status.ManifestsApplied, current.ManifestsApplied), withType(status.ExternalInstalled, current.Installed),
 	}
 	if d := current.Decision; d != nil {
 		all = append(all, condition(status.RequirementsMet, d.Enabled, d.Reason, d.Message))
@@ -102,7 +102,7 @@ func distinctTypes(all []report.Condition) []report.Condition {
 	return kept
 }
 
-func named[T ~string](kind T, c report.Condition) report.Condition {
+func withType[T ~string](kind T, c report.Condition) report.Condition {
 	c.Type = string(kind)
 	return c
 }

@@ -13,10 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 )
 
 // platformProgram is the command in the container of Deckhouse.
@@ -53,7 +53,7 @@ func (p Platform) Get(ctx context.Context, path string, query url.Values) (int, 
 	var unknown *shapeError
 	switch {
 	case errors.As(err, &unknown):
-		return 0, nil, fmt.Errorf("%s: %w", p.Container, p.newer(ctx, q, unknown))
+		return 0, nil, fmt.Errorf("%s: %w", p.Container, p.unknownFormatError(ctx, q, unknown))
 	case errors.As(err, &notRun):
 		return 0, nil, notRun.error
 	case err != nil:
@@ -74,7 +74,7 @@ func (p Platform) get(ctx context.Context, q question) (answer, error) {
 		return answer{}, err
 	}
 	if out.Code != 0 {
-		return p.failed(ctx, q, out)
+		return p.convertFailure(ctx, q, out)
 	}
 	var value any
 	switch q.topic {
@@ -97,7 +97,7 @@ func (p Platform) get(ctx context.Context, q question) (answer, error) {
 	case err != nil:
 		return answer{}, err
 	case value == nil:
-		return p.unknown(ctx, q)
+		return p.answerNotFound(ctx, q)
 	}
 	body, err := json.Marshal(value)
 	return answer{http.StatusOK, body}, err
@@ -136,9 +136,9 @@ var (
 // versionWords matches the output of Deckhouse's version command.
 var versionWords = regexp.MustCompile(`^deckhouse (v?\d[\w.+-]*)`)
 
-// newer returns the error for an answer in an unknown format. Such an answer isn't shown,
+// unknownFormatError returns the error for an answer in an unknown format. Such an answer isn't shown,
 // because its secrets aren't known.
-func (p Platform) newer(ctx context.Context, q question, unknown *shapeError) error {
+func (p Platform) unknownFormatError(ctx context.Context, q question, unknown *shapeError) error {
 	version := "this version of Deckhouse"
 	out, err := p.Runner.Run(ctx, p.Container, []string{platformProgram, "version"}, nil)
 	if found := versionWords.FindSubmatch(out.Stdout); err == nil && found != nil {
@@ -149,20 +149,20 @@ func (p Platform) newer(ctx context.Context, q question, unknown *shapeError) er
 		version, unknown, p.Container.Namespace, p.Container.Pod, p.Container.Name, command(q.spellings()[0]))
 }
 
-// failed converts a failure of the command to an answer or an error.
-func (p Platform) failed(ctx context.Context, q question, out Output) (answer, error) {
+// convertFailure converts a failure of the command to an answer or an error.
+func (p Platform) convertFailure(ctx context.Context, q question, out Output) (answer, error) {
 	masker := mask.Default()
 	masker.Show = q.show
 	held, hidden := &holdings{}, error(nil)
 	if !q.show {
-		if held, hidden = p.all(ctx); hidden != nil {
+		if held, hidden = p.listAll(ctx); hidden != nil {
 			held = &holdings{}
 		}
 	}
-	text := out.words(masker, held.secrets...)
+	text := out.errorLine(masker, held.secrets...)
 	switch {
 	case notHeldWords.MatchString(text):
-		return p.unknown(ctx, q)
+		return p.answerNotFound(ctx, q)
 	case noChartWords.MatchString(text):
 		return newRefusal(http.StatusBadRequest, "package has no Helm chart"), nil
 	case hidden != nil:
@@ -177,17 +177,17 @@ func (p Platform) failed(ctx context.Context, q question, out Output) (answer, e
 	return answer{}, fmt.Errorf("%s: %s", platformProgram, text)
 }
 
-// unknown returns the answer for an application that doesn't exist, with similar names.
-func (p Platform) unknown(ctx context.Context, q question) (answer, error) {
-	all, err := p.all(ctx)
+// answerNotFound returns the answer for an application that doesn't exist, with similar names.
+func (p Platform) answerNotFound(ctx context.Context, q question) (answer, error) {
+	all, err := p.listAll(ctx)
 	if err != nil {
 		return answer{}, err
 	}
 	return newRefusal(http.StatusNotFound, debug.Unknown(q.name, all.names())), nil
 }
 
-// all returns all applications and modules in Deckhouse.
-func (p Platform) all(ctx context.Context) (*holdings, error) {
+// listAll returns all applications and modules in Deckhouse.
+func (p Platform) listAll(ctx context.Context) (*holdings, error) {
 	out, err := p.run(ctx, question{topic: dumps})
 	if err != nil {
 		return nil, err
@@ -241,7 +241,7 @@ func (p Platform) queues(ctx context.Context, q question, data []byte) (any, err
 	if q.show && len(found.Queues) > 0 {
 		return found, nil
 	}
-	held, err := p.all(ctx)
+	held, err := p.listAll(ctx)
 	if err != nil {
 		return nil, hiddenError(err)
 	}
@@ -275,7 +275,7 @@ func (p Platform) snapshots(ctx context.Context, q question, data []byte) (any, 
 	held := &holdings{}
 	if !q.show {
 		var err error
-		if held, err = p.all(ctx); err != nil {
+		if held, err = p.listAll(ctx); err != nil {
 			return nil, hiddenError(err)
 		}
 	}
@@ -292,7 +292,7 @@ func (p Platform) snapshots(ctx context.Context, q question, data []byte) (any, 
 func (p Platform) rendered(ctx context.Context, q question, data []byte) (answer, error) {
 	guard := debug.Guard{Show: true}
 	if !q.show {
-		held, err := p.all(ctx)
+		held, err := p.listAll(ctx)
 		if err != nil {
 			return answer{}, hiddenError(err)
 		}
@@ -312,7 +312,7 @@ func (p Platform) nodes(ctx context.Context, q question, data []byte) (any, erro
 		return nil, nil //nolint:nilnil // the node doesn't exist
 	}
 	if !q.show {
-		held, err := p.all(ctx)
+		held, err := p.listAll(ctx)
 		if err != nil {
 			return nil, hiddenError(err)
 		}

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 )
 
 // logPause is the time between two reads of a log that is followed.
@@ -37,7 +37,7 @@ func (p Platform) logs(ctx context.Context, q question) (answer, error) {
 	}
 	var refusal *answer
 	readSecrets := sync.OnceValues(func() ([]map[string]any, error) {
-		held, err := p.all(ctx)
+		held, err := p.listAll(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -43,11 +43,11 @@ func (e *MissingError) Error() string {
 	return fmt.Sprintf("%s has no program %s in its container %s", e.Container, e.Program, e.Container.Name)
 }
 
-// mostWords is the maximum size in bytes of a program's error message.
-const mostWords = 2000
+// maxMessageBytes is the maximum size in bytes of a program's error message.
+const maxMessageBytes = 2000
 
-// words returns the error message of a program on one line, with secrets masked.
-func (o Output) words(m mask.Masker, secrets ...map[string]any) string {
+// errorLine returns the error message of a program on one line, with secrets masked.
+func (o Output) errorLine(m mask.Masker, secrets ...map[string]any) string {
 	var lines []string
 	for line := range strings.Lines(string(o.Stderr)) {
 		if line = strings.TrimSpace(line); line != "" && !isAdvice(line) {
@@ -55,8 +55,8 @@ func (o Output) words(m mask.Masker, secrets ...map[string]any) string {
 		}
 	}
 	text := m.Scrub(strings.Join(lines, " "), secrets...)
-	if len(text) > mostWords {
-		text = strings.ToValidUTF8(text[:mostWords], "") + " …"
+	if len(text) > maxMessageBytes {
+		text = strings.ToValidUTF8(text[:maxMessageBytes], "") + " …"
 	}
 	if text == "" {
 		return fmt.Sprintf("exit code %d", o.Code)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // This file converts the output of all versions of Deckhouse to the types of package report.
@@ -53,8 +53,8 @@ func decode[T any](value any) (*T, error) {
 	return into, err
 }
 
-// under returns the map at a required key.
-func under(of map[string]any, key string) (map[string]any, error) {
+// requireMap returns the map at a required key.
+func requireMap(of map[string]any, key string) (map[string]any, error) {
 	inner, ok := of[key].(map[string]any)
 	if !ok && of[key] != nil || of == nil {
 		return nil, fmt.Errorf("invalid response: wanted a map at %s, found %s", key, object.TypeName(of[key]))
@@ -73,7 +73,7 @@ func (e *shapeError) Error() string {
 	return "invalid response: wanted the key " + e.wanted
 }
 
-func filled[T any](m map[string]T) map[string]T {
+func orEmpty[T any](m map[string]T) map[string]T {
 	if m == nil {
 		return map[string]T{}
 	}
@@ -145,7 +145,7 @@ func queuesOf(data []byte) (*report.Queues, error) {
 	if lanes, there := found["lanes"]; there {
 		return queuesOfLanes(lanes)
 	}
-	queues, err := under(found, "queues")
+	queues, err := requireMap(found, "queues")
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +186,7 @@ func schedulerOf(data []byte) (*report.Scheduler, error) {
 	if err != nil {
 		return nil, err
 	}
-	nodes, err := under(found, "nodes")
+	nodes, err := requireMap(found, "nodes")
 	if err != nil {
 		return nil, err
 	}
@@ -248,7 +248,7 @@ func node(value any) (*report.Node, error) {
 		n.EffectiveOrder = n.Order
 	}
 	n.Subscriptions, n.Subscribers = sorted(n.Subscriptions, older.Followees), sorted(n.Subscribers, older.Followers)
-	n.Dependencies = filled(n.Dependencies)
+	n.Dependencies = orEmpty(n.Dependencies)
 	return n, nil
 }
 

@@ -24,8 +24,8 @@ import (
 // DefaultLimit is the default time limit for a command. Some comparisons take three minutes.
 const DefaultLimit = 4 * time.Minute
 
-// mostErrors is the maximum number of bytes kept from standard error.
-const mostErrors = 64 << 10
+// maxStderrBytes is the maximum number of bytes kept from standard error.
+const maxStderrBytes = 64 << 10
 
 // Streams runs commands through the API server, like kubectl exec. It uses a WebSocket, or SPDY
 // if the connection doesn't support WebSockets.
@@ -34,8 +34,8 @@ type Streams struct {
 	Config *rest.Config
 	// Limit is the time limit for a command. 0 means DefaultLimit.
 	Limit time.Duration
-	// Most is the maximum size of the output in bytes. 0 means debug.MaxAnswerBytes.
-	Most int
+	// MaxBytes is the maximum size of the output in bytes. 0 means debug.MaxAnswerBytes.
+	MaxBytes int
 }
 
 // Reasons for incomplete output.
@@ -46,12 +46,12 @@ var (
 
 // Run implements Runner.
 func (s Streams) Run(ctx context.Context, c Container, command []string, input []byte) (Output, error) {
-	limit, most := s.Limit, s.Most
+	limit, maxBytes := s.Limit, s.MaxBytes
 	if limit == 0 {
 		limit = DefaultLimit
 	}
-	if most == 0 {
-		most = debug.MaxAnswerBytes
+	if maxBytes == 0 {
+		maxBytes = debug.MaxAnswerBytes
 	}
 	var refusal *httpstream.UpgradeFailureError // why the WebSocket failed
 	executor, err := s.executor(c, command, len(input) > 0, &refusal)
@@ -63,8 +63,8 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 	defer stop()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	out := &bounded{most: most, full: func() { cancel(errFull) }}
-	errOut := &bounded{most: mostErrors, full: func() {}}
+	out := &bounded{maxBytes: maxBytes, full: func() { cancel(errFull) }}
+	errOut := &bounded{maxBytes: maxStderrBytes, full: func() {}}
 	options := remotecommand.StreamOptions{Stdout: out, Stderr: errOut}
 	if len(input) > 0 {
 		options.Stdin = bytes.NewReader(input)
@@ -75,13 +75,13 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 		cancel(errSlow) // the connection has the same deadline, and may notice it first
 	}
 	if cause := context.Cause(ctx); cause != nil {
-		return o, interrupted(c, cause, limit, most)
+		return o, explainInterruption(c, cause, limit, maxBytes)
 	}
 	var status apierrors.APIStatus
 	if err != nil && refusal != nil && errors.As(refusal.Cause, &status) {
 		err = refusal.Cause // SPDY failed too, but its error has only a text
 	}
-	return o, o.ended(c, command[0], err)
+	return o, o.readExit(c, command[0], err)
 }
 
 // executor prepares a command. If the WebSocket fails, it stores the reason in refusal and
@@ -110,13 +110,13 @@ func (s Streams) executor(c Container, command []string, input bool, refusal **h
 	})
 }
 
-// interrupted explains why a command was stopped early.
-func interrupted(c Container, cause error, limit time.Duration, most int) error {
+// explainInterruption explains why a command was stopped early.
+func explainInterruption(c Container, cause error, limit time.Duration, maxBytes int) error {
 	switch {
 	case errors.Is(cause, errSlow):
 		return fmt.Errorf("%s: no complete response within %s", c, limit)
 	case errors.Is(cause, errFull):
-		return fmt.Errorf("%s: the response was truncated because it is larger than %d bytes", c, most)
+		return fmt.Errorf("%s: the response was truncated because it is larger than %d bytes", c, maxBytes)
 	}
 	return cause
 }
@@ -124,8 +124,8 @@ func interrupted(c Container, cause error, limit time.Duration, most int) error 
 // absentProgram matches the messages of container runtimes about a missing program.
 var absentProgram = regexp.MustCompile(`executable file not found|no such file or directory`)
 
-// ended converts the result of an exec to an exit code or an error. It stores the code in o.
-func (o *Output) ended(c Container, program string, err error) error {
+// readExit converts the result of an exec to an exit code or an error. It stores the code in o.
+func (o *Output) readExit(c Container, program string, err error) error {
 	var exit exec.ExitError
 	switch {
 	case err == nil:
@@ -151,8 +151,8 @@ const (
 
 // bounded stores written data up to a limit.
 type bounded struct {
-	most int
-	full func()
+	maxBytes int
+	full     func()
 
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -163,7 +163,7 @@ type bounded struct {
 func (b *bounded) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	keep := min(len(p), b.most-b.text.Len())
+	keep := min(len(p), b.maxBytes-b.text.Len())
 	b.text.Write(p[:keep])
 	if keep < len(p) {
 		b.full()

@@ -44,7 +44,7 @@ func TestEnded(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := Output{}
-			err := o.ended(pod, "ask", c.err)
+			err := o.readExit(pod, "ask", c.err)
 			assert.Equal(t, c.code, o.Code)
 			if c.want == "" {
 				require.NoError(t, err)
@@ -57,7 +57,7 @@ func TestEnded(t *testing.T) {
 
 func TestBoundedOutput(t *testing.T) {
 	full := 0
-	b := &bounded{most: 5, full: func() { full++ }}
+	b := &bounded{maxBytes: 5, full: func() { full++ }}
 	for _, text := range []string{"abc", "de", "f", "g"} {
 		n, err := b.Write([]byte(text))
 		require.NoError(t, err)
@@ -101,8 +101,8 @@ func TestStreamsReportTimeoutAndForbidden(t *testing.T) {
 func TestFailureMessageIsOneMaskedLine(t *testing.T) {
 	o := Output{Code: 1, Stderr: []byte("Error: it failed\n\n  password hunter2-hunter2 refused\nRun 'x --help' for usage.\n")}
 	secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"p": "hunter2-hunter2"}}
-	assert.Equal(t, "Error: it failed password <hidden> refused", o.words(mask.Default(), secret))
-	o.Stderr = []byte(strings.Repeat("ä", mostWords))
-	assert.LessOrEqual(t, len(o.words(mask.Default())), mostWords+len(" …"))
-	assert.Equal(t, "exit code 7", Output{Code: 7}.words(mask.Default()))
+	assert.Equal(t, "Error: it failed password <hidden> refused", o.errorLine(mask.Default(), secret))
+	o.Stderr = []byte(strings.Repeat("ä", maxMessageBytes))
+	assert.LessOrEqual(t, len(o.errorLine(mask.Default())), maxMessageBytes+len(" …"))
+	assert.Equal(t, "exit code 7", Output{Code: 7}.errorLine(mask.Default()))
 }

@@ -113,7 +113,7 @@ func (m *Monitor) Run(ctx context.Context) {
 
 // Check runs one check and reports missing objects.
 func (m *Monitor) Check(ctx context.Context) {
-	looked, turns := m.due()
+	looked, turns := m.listDue()
 	var all []Object
 	for _, name := range slices.Sorted(maps.Keys(looked)) {
 		all = append(all, looked[name]...)
@@ -136,15 +136,15 @@ func (m *Monitor) Check(ctx context.Context) {
 				refs = append(refs, o.Ref)
 			}
 		}
-		if len(refs) > 0 && m.unchanged(name, turns[name]) {
+		if len(refs) > 0 && m.isUnchanged(name, turns[name]) {
 			m.Missing(name, refs)
 		}
 	}
 }
 
-// due returns the objects of the applications to check now, and the turns of their last
+// listDue returns the objects of the applications to check now, and the turns of their last
 // changes.
-func (m *Monitor) due() (map[string][]Object, map[string]int) {
+func (m *Monitor) listDue() (map[string][]Object, map[string]int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	out, turns := map[string][]Object{}, map[string]int{}
@@ -156,8 +156,8 @@ func (m *Monitor) due() (map[string][]Object, map[string]int) {
 	return out, turns
 }
 
-// unchanged reports whether an application hasn't changed since a turn.
-func (m *Monitor) unchanged(name string, turn int) bool {
+// isUnchanged reports whether an application hasn't changed since a turn.
+func (m *Monitor) isUnchanged(name string, turn int) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	e := m.state[name]

@@ -82,8 +82,8 @@ func Catalogue() []Entry {
 	}
 }
 
-// known reports whether an annotation is in the catalogue.
-func known(key string) bool { _, ok := findEntry(key); return ok }
+// isKnown reports whether an annotation is in the catalogue.
+func isKnown(key string) bool { _, ok := findEntry(key); return ok }
 
 // isNelms reports whether an annotation has a domain of Nelm.
 func isNelms(key string) bool {

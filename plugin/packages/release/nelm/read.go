@@ -118,7 +118,7 @@ func read(o object.Object) *annotations {
 
 func (a *annotations) rules() Rules {
 	r := Rules{
-		On:               a.moments(),
+		On:               a.readDeployOn(),
 		Ownership:        Ownership(a.word(OwnershipAnnotation, string(Release), string(Anyone))),
 		Weight:           int(a.number(WeightAnnotation, -1<<31)),
 		External:         a.externals(),
@@ -169,14 +169,14 @@ func (a *annotations) byName(r *Rules) {
 				e := a.reference(key, id)
 				r.DeployAfter = append(r.DeployAfter, Dependency{ID: id, Group: e.Group, Version: e.Version, Kind: e.Kind, Namespace: e.Namespace, Name: e.Name})
 			}
-		case isNelms(key) && !known(key):
+		case isNelms(key) && !isKnown(key):
 			r.Warnings = append(r.Warnings, "annotation "+key+": "+unknownText)
 		}
 	}
 }
 
-// moments reads when an object is deployed. It returns nil without the annotation.
-func (a *annotations) moments() []Moment {
+// readDeployOn reads when an object is deployed. It returns nil without the annotation.
+func (a *annotations) readDeployOn() []Moment {
 	var out []Moment
 	for _, word := range a.list(DeployOnAnnotation) {
 		stage, action := Main, word

@@ -104,7 +104,7 @@ func TestEffects(t *testing.T) {
 	}
 	for _, e := range Catalogue() {
 		assert.NotEqual(t, e.Effect == "", e.Without == "", "%s: it needs either an effect or a reason for having none", e.Name)
-		assert.True(t, known(strings.ReplaceAll(e.Name, "*", "x")), e.Name)
+		assert.True(t, isKnown(strings.ReplaceAll(e.Name, "*", "x")), e.Name)
 	}
 	for key, where := range unshown {
 		assert.NotEmpty(t, where, "%s: no test shows its effect", key)

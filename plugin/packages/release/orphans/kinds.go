@@ -55,9 +55,9 @@ func Parse(value any) ([]Kind, error) {
 	return out, nil
 }
 
-// serves returns the kinds that match the item. served lists the kinds of the cluster as
+// findServed returns the kinds that match the item. served lists the kinds of the cluster as
 // GROUP/VERSION/KIND.
-func (k Kind) serves(served []string) []schema.GroupVersionKind {
+func (k Kind) findServed(served []string) []schema.GroupVersionKind {
 	var out []schema.GroupVersionKind
 	for _, s := range served {
 		at := strings.LastIndex(s, "/")
@@ -72,9 +72,9 @@ func (k Kind) serves(served []string) []schema.GroupVersionKind {
 	return out
 }
 
-// unknown reports whether the item may belong to a group or group version whose discovery
+// mayBeUnlisted reports whether the item may belong to a group or group version whose discovery
 // failed.
-func (k Kind) unknown(unread []string) bool {
+func (k Kind) mayBeUnlisted(unread []string) bool {
 	for _, u := range unread {
 		if !k.AnyGroup && (u == k.Group || u == k.Group+"/"+k.Version) {
 			return true

@@ -89,15 +89,15 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 	var out []cluster.Mapping
 	var faults []error
 	for _, k := range kinds {
-		found := k.serves(served)
+		found := k.findServed(served)
 		if len(found) == 0 && !fresh { // the kind may be newer than the discovery data
 			fresh = true
-			if served, unread, err = p.again(ctx, k); err != nil {
+			if served, unread, err = p.refreshDiscovery(ctx, k); err != nil {
 				return out, fmt.Errorf("discover the API resources: %w", err)
 			}
-			found = k.serves(served)
+			found = k.findServed(served)
 		}
-		if len(found) == 0 && k.unknown(unread) {
+		if len(found) == 0 && k.mayBeUnlisted(unread) {
 			faults = append(faults, fmt.Errorf("kind %s: its API group is unavailable", k))
 			continue
 		}
@@ -125,8 +125,8 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 	return out, errors.Join(faults...)
 }
 
-// again refreshes discovery: Mapping does so for an unknown kind.
-func (p *purge) again(ctx context.Context, k Kind) (served, unread []string, err error) {
+// refreshDiscovery refreshes discovery: Mapping does so for an unknown kind.
+func (p *purge) refreshDiscovery(ctx context.Context, k Kind) (served, unread []string, err error) {
 	p.Cluster.InvalidateDiscovery()
 	if _, err := p.Cluster.Mapping(ctx, schema.GroupKind{Group: k.Group, Kind: k.Kind}, k.Version); err != nil && ctx.Err() != nil {
 		return nil, nil, context.Cause(ctx)

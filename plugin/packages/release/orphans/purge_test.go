@@ -268,13 +268,13 @@ func TestServes(t *testing.T) {
 	job := func(version string) string {
 		k, err := Parse([]any{item("Job", version)})
 		require.NoError(t, err)
-		return fmt.Sprint(k[0].serves(served))
+		return fmt.Sprint(k[0].findServed(served))
 	}
 	assert.Equal(t, "[batch/v1, Kind=Job other.example/v1, Kind=Job]", job("v1"))
 	assert.Equal(t, "[batch/v1, Kind=Job]", job("batch/v1"))
 	assert.Equal(t, "[batch/v1beta1, Kind=Job]", job("v1beta1"))
 	assert.Equal(t, "[]", job("v2"))
-	assert.True(t, Kind{Kind: "A", Group: "g", Version: "v1"}.unknown([]string{"g"}))
-	assert.True(t, Kind{Kind: "A", Group: "g", Version: "v1"}.unknown([]string{"g/v1"}))
-	assert.False(t, Kind{Kind: "A", Version: "v1", AnyGroup: true}.unknown([]string{"g"}), "a broken group doesn't affect the others")
+	assert.True(t, Kind{Kind: "A", Group: "g", Version: "v1"}.mayBeUnlisted([]string{"g"}))
+	assert.True(t, Kind{Kind: "A", Group: "g", Version: "v1"}.mayBeUnlisted([]string{"g/v1"}))
+	assert.False(t, Kind{Kind: "A", Version: "v1", AnyGroup: true}.mayBeUnlisted([]string{"g"}), "a broken group doesn't affect the others")
 }

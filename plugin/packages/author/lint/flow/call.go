@@ -17,19 +17,19 @@ func (f *frame) call(function *parse.IdentifierNode, nodes []parse.Node, argumen
 	case "set":
 		return f.set(nodes, arguments)
 	case "get", "index":
-		return f.noted(function, f.index(arguments))
+		return f.recordRead(function, f.index(arguments))
 	}
 	if isHarmless(function.Ident) {
 		return value{}
 	}
-	return f.made(arguments...)
+	return f.combine(arguments...)
 }
 
 func (f *frame) tpl(function *parse.IdentifierNode, arguments []value) value {
 	if len(arguments) != 2 {
 		return value{}
 	}
-	setting := f.in(arguments[0])
+	setting := f.findIn(arguments[0])
 	if setting != "" && holdsCredentials(arguments[1]) {
 		f.report(f.tree, function.Pos, setting)
 	}
@@ -41,20 +41,20 @@ func (f *frame) dict(arguments []value) value {
 	v := value{fields: map[string]value{}}
 	for i := 0; i+1 < len(arguments); i += 2 {
 		if arguments[i].text == "" {
-			return f.made(arguments...)
+			return f.combine(arguments...)
 		}
 		v.fields[arguments[i].text] = arguments[i+1]
 		v.height = max(v.height, arguments[i+1].height+1)
 	}
 	if v.height > highest {
-		return f.made(v)
+		return f.combine(v)
 	}
 	return v
 }
 
 // set adds a value to a dict. If the dict is in a variable, it updates the variable.
 func (f *frame) set(nodes []parse.Node, arguments []value) value {
-	v := f.made(arguments...)
+	v := f.combine(arguments...)
 	if len(nodes) == 0 {
 		return v
 	}

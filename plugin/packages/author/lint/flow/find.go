@@ -34,8 +34,8 @@ type Read struct {
 // Reads lists the first place at which each field is read.
 func Reads(files fs.FS) []Read { return slices.Collect(maps.Values(analyse(files, nil).reads)) }
 
-// noted records that a template reads a value, and returns the value.
-func (f *frame) noted(at parse.Node, v value) value {
+// recordRead records that a template reads a value, and returns the value.
+func (f *frame) recordRead(at parse.Node, v value) value {
 	file, key := f.tree.ParseName, strings.Join(v.place, ".")
 	if _, known := f.reads[key]; !known && len(v.place) > 0 && strings.HasPrefix(file, "templates/") {
 		f.reads[key] = Read{file, f.line(f.tree, at.Position()), v.place}
@@ -87,10 +87,10 @@ func rootOf(file string) value {
 	return root
 }
 
-// mostSteps limits the number of analysed templates. deepest limits the depth of their calls.
+// maxSteps limits the number of analysed templates. deepest limits the depth of their calls.
 const (
-	mostSteps = 10000
-	deepest   = 50
+	maxSteps = 10000
+	deepest  = 50
 )
 
 // analysis is the state of one call of Find.
@@ -129,7 +129,7 @@ func (a *analysis) read(files fs.FS, name string) *parse.Tree {
 func (a *analysis) run(tree *parse.Tree, given value) value {
 	key := tree.ParseName + "|" + tree.Name + "|" + given.key()
 	printed, known := a.done[key]
-	if known || len(a.done) >= mostSteps || a.depth >= deepest || tree.Root == nil {
+	if known || len(a.done) >= maxSteps || a.depth >= deepest || tree.Root == nil {
 		return printed
 	}
 	a.done[key] = value{} // for recursive templates

@@ -28,7 +28,7 @@ func (f *frame) list(l *parse.ListNode, dot value) value {
 	for _, node := range l.Nodes {
 		printed = append(printed, f.node(node, dot))
 	}
-	return f.made(printed...)
+	return f.combine(printed...)
 }
 
 func (f *frame) node(node parse.Node, dot value) value {
@@ -59,13 +59,13 @@ func (f *frame) branch(b *parse.BranchNode, dot value, inner func(value) value) 
 	if b.NodeType == parse.NodeRange && len(b.Pipe.Decl) > 0 && !b.Pipe.IsAssign {
 		f.variables[len(f.variables)-1].value = v // the last variable is the element
 	}
-	return f.made(f.list(b.List, v), f.list(b.ElseList, dot))
+	return f.combine(f.list(b.List, v), f.list(b.ElseList, dot))
 }
 
 // element returns an element of a list or mapping, as range does.
 func (f *frame) element(v value) value {
 	if v.place == nil && len(v.fields) > 0 {
-		return f.made(v)
+		return f.combine(v)
 	}
 	return v.field(anything)
 }
@@ -99,8 +99,8 @@ func (f *frame) assign(name string, v value) {
 		if known.name != name {
 			continue
 		}
-		if f.in(known.value) != "" || holdsCredentials(known.value) {
-			v = f.made(known.value, v)
+		if f.findIn(known.value) != "" || holdsCredentials(known.value) {
+			v = f.combine(known.value, v)
 		}
 		f.variables[i].value = v
 		return
@@ -138,11 +138,11 @@ func (f *frame) operand(node parse.Node, dot value) value {
 	case *parse.DotNode:
 		return dot
 	case *parse.FieldNode:
-		return f.noted(n, dot.at(n.Ident))
+		return f.recordRead(n, dot.at(n.Ident))
 	case *parse.VariableNode:
-		return f.noted(n, f.variable(n.Ident[0]).at(n.Ident[1:]))
+		return f.recordRead(n, f.variable(n.Ident[0]).at(n.Ident[1:]))
 	case *parse.ChainNode:
-		return f.noted(n, f.operand(n.Node, dot).at(n.Field))
+		return f.recordRead(n, f.operand(n.Node, dot).at(n.Field))
 	case *parse.PipeNode:
 		return f.pipe(n, dot)
 	case *parse.StringNode:

@@ -71,8 +71,8 @@ func (v value) key() string {
 // settings lists the properties at the top of the settings schema.
 type settings []string
 
-// in returns a setting that a value contains, or "".
-func (s settings) in(v value) string {
+// findIn returns a setting that a value contains, or "".
+func (s settings) findIn(v value) string {
 	if v.setting != "" || len(s) == 0 {
 		return v.setting
 	}
@@ -80,7 +80,7 @@ func (s settings) in(v value) string {
 		return s.at(v.place)
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.fields)) {
-		if found := s.in(v.fields[name]); found != "" {
+		if found := s.findIn(v.fields[name]); found != "" {
 			return found
 		}
 	}
@@ -118,12 +118,12 @@ func holdsCredentials(v value) bool {
 	return false
 }
 
-// made returns a value that combines others.
-func (s settings) made(of ...value) value {
+// combine returns a value that combines others.
+func (s settings) combine(of ...value) value {
 	var v value
 	for _, part := range of {
 		if v.setting == "" {
-			v.setting = s.in(part)
+			v.setting = s.findIn(part)
 		}
 		v.secret = v.secret || holdsCredentials(part)
 	}

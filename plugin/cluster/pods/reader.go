@@ -1,0 +1,162 @@
+package pods
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// Client is the part of *cluster.Client that a Reader needs.
+type Client interface {
+	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
+	Get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error)
+	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
+}
+
+// Reader keeps all answers, also errors. It is safe for concurrent use. Callers must not change its results.
+type Reader struct {
+	client Client
+	// workloads counts the expected workloads of each namespace.
+	workloads map[string]int
+	lists     cluster.Cache[listKey, *list]
+	objects   cluster.Cache[object.Ref, *unstructured.Unstructured]
+}
+
+// NewReader returns a Reader that has read nothing yet. If several of the expected workloads share a
+// namespace, one list serves all of them. Otherwise it lists only the Pods of each workload.
+func NewReader(c Client, expected ...object.Ref) *Reader {
+	r := &Reader{client: c, workloads: map[string]int{}}
+	for _, ref := range expected {
+		if kinds.IsWorkload(ref) {
+			r.workloads[ref.Namespace]++
+		}
+	}
+	return r
+}
+
+func (r *Reader) listsAll(namespace string) bool { return r.workloads[namespace] > 1 }
+
+type listKey struct {
+	kind    schema.GroupKind
+	options cluster.ListOptions
+}
+
+// list has the objects of one request. Its indexes are built on first use.
+type list struct {
+	items   []*unstructured.Unstructured
+	byLabel func() *kinds.LabelIndex[*unstructured.Unstructured]
+	// byUID has an event under the uid of the object that it is about.
+	byUID func() map[types.UID][]*unstructured.Unstructured
+}
+
+func (r *Reader) list(ctx context.Context, m cluster.Mapping, options cluster.ListOptions) (*list, error) {
+	return r.lists.Get(listKey{m.GVK.GroupKind(), options}, func() (*list, error) {
+		items, err := r.client.List(ctx, m, options)
+		return &list{
+			items: items,
+			byLabel: sync.OnceValue(func() *kinds.LabelIndex[*unstructured.Unstructured] {
+				index := &kinds.LabelIndex[*unstructured.Unstructured]{}
+				for _, u := range items {
+					index.Add(u.GetLabels(), u)
+				}
+				return index
+			}),
+			byUID: sync.OnceValue(func() map[types.UID][]*unstructured.Unstructured {
+				index := map[types.UID][]*unstructured.Unstructured{}
+				for _, u := range items {
+					uid := cmp.Or(types.UID(fields.TextAt(u.Object, "involvedObject", "uid")), u.GetUID())
+					index[uid] = append(index[uid], u)
+				}
+				return index
+			}),
+		}, err
+	})
+}
+
+// get returns nil for an object that doesn't exist.
+func (r *Reader) get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error) {
+	ref := object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: namespace, Name: name}
+	return r.objects.Get(ref, func() (*unstructured.Unstructured, error) {
+		u, err := r.client.Get(ctx, m, namespace, name)
+		if apierrors.IsNotFound(err) {
+			return nil, nil
+		}
+		return u, err
+	})
+}
+
+// Mapping returns the resource of Pods, for watches and single Pods.
+func Mapping() cluster.Mapping { return newMapping(kinds.Pod.WithVersion("v1")) }
+
+// newMapping returns the resource of a built-in kind, without the requests of a discovery.
+func newMapping(gvk schema.GroupVersionKind) cluster.Mapping {
+	return cluster.Mapping{GVR: gvk.GroupVersion().WithResource(strings.ToLower(gvk.Kind) + "s"), GVK: gvk, Namespaced: true}
+}
+
+// List returns the Pods of a namespace. The label selector may be empty.
+func (r *Reader) List(ctx context.Context, namespace, selector string) ([]*unstructured.Unstructured, error) {
+	found, err := r.list(ctx, Mapping(), cluster.ListOptions{Namespace: namespace, LabelSelector: selector})
+	return found.items, err
+}
+
+// ListEvents returns the events about any object, the newest first. Those of a Pod's normal start may be missing.
+func (r *Reader) ListEvents(ctx context.Context, about *unstructured.Unstructured) ([]readiness.Event, error) {
+	options := cluster.ListOptions{
+		Namespace:     cmp.Or(about.GetNamespace(), metav1.NamespaceDefault), // it has the events about cluster-scoped objects
+		FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
+	}
+	if about.GetKind() == kinds.Pod.Kind && r.listsAll(about.GetNamespace()) {
+		options.FieldSelector = "involvedObject.kind=Pod,reason!=Scheduled,reason!=Pulled,reason!=Created,reason!=Started"
+	}
+	found, err := r.list(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Event")), options)
+	var events []readiness.Event
+	for _, u := range found.byUID()[about.GetUID()] {
+		events = append(events, readiness.EventOf(u.Object))
+	}
+	slices.SortStableFunc(events, func(a, b readiness.Event) int { return b.Last.Compare(a.Last) })
+	return events, err
+}
+
+// SecretError names a Secret of a Pod that can't be read.
+type SecretError struct {
+	Name string
+	Err  error
+}
+
+// Error returns the text of the request's error.
+func (e *SecretError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the error of the request.
+func (e *SecretError) Unwrap() error { return e.Err }
+
+// ReadSecrets returns the existing Secrets that the containers of a Pod can read. With a *SecretError, it
+// returns the readable ones.
+func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured) (secrets []*unstructured.Unstructured, unread error) {
+	for _, reference := range links.FindInPod(pod.Object) {
+		if reference.Target.Kind != "Secret" || !reference.IsContent() {
+			continue
+		}
+		if u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Target.Name); err != nil {
+			unread = &SecretError{reference.Target.Name, err}
+		} else if u != nil {
+			secrets = append(secrets, u)
+		}
+	}
+	return secrets, unread
+}

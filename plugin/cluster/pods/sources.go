@@ -1,0 +1,96 @@
+package pods
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"golang.org/x/sync/errgroup"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+)
+
+const maxParallelLists = 16
+
+// optionalMapper finds a kind that many clusters lack, without a new discovery. cluster.Client implements it.
+type optionalMapper interface {
+	OptionalMapping(ctx context.Context, gk schema.GroupKind) (cluster.Mapping, error)
+}
+
+// ListKind returns the objects of any kind, and none if the cluster doesn't serve it. An empty namespace means all.
+func (r *Reader) ListKind(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
+	m, err := r.findMapping(ctx, kind)
+	if missing := (*cluster.ErrNoKind)(nil); errors.As(err, &missing) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	options := cluster.ListOptions{Namespace: namespace}
+	if kind == (schema.GroupKind{Kind: "Secret"}) {
+		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and nothing points to them
+	}
+	found, err := r.list(ctx, m, options)
+	return found.items, err
+}
+
+func (r *Reader) findMapping(ctx context.Context, kind schema.GroupKind) (cluster.Mapping, error) {
+	if kind == kinds.Pod {
+		return Mapping(), nil
+	}
+	if mapper, ok := r.client.(optionalMapper); ok && !kinds.IsBuiltIn(kind.Group) {
+		return mapper.OptionalMapping(ctx, kind)
+	}
+	return r.client.Mapping(ctx, kind, "")
+}
+
+// ListSources returns the objects in the scopes whose links count, and the errors of the lists that failed.
+// Terminating objects and the hooks of charts don't count.
+func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) (map[object.Ref]*unstructured.Unstructured, []error) {
+	var running errgroup.Group
+	running.SetLimit(maxParallelLists)
+	for scope := range scopes {
+		running.Go(func() error {
+			_, _, err := r.listScope(ctx, scope)
+			return err
+		})
+	}
+	_ = running.Wait() // the Reader keeps each answer and each error
+	var failures []error
+	sources, seen := map[object.Ref]*unstructured.Unstructured{}, sets.New[links.Scope]()
+	for scope := range scopes {
+		items, listed, err := r.listScope(ctx, scope)
+		if err != nil {
+			failures = append(failures, err)
+		}
+		if seen.Has(listed) {
+			continue
+		}
+		seen.Insert(listed)
+		for _, u := range items {
+			if u.GetDeletionTimestamp() == nil && fields.TextAt(u.Object, "metadata", "annotations", helm.HookAnnotation) == "" {
+				sources[object.Ref{Group: scope.Kind.Group, Kind: scope.Kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = u
+			}
+		}
+	}
+	return sources, failures
+}
+
+// listScope looks beyond the namespace of a scope if that may find more, and the user may do it.
+func (r *Reader) listScope(ctx context.Context, s links.Scope) (items []*unstructured.Unstructured, listed links.Scope, err error) {
+	if s.IsWider {
+		if items, err = r.ListKind(ctx, s.Kind, ""); !apierrors.IsForbidden(err) {
+			return items, links.Scope{Kind: s.Kind}, err
+		}
+	}
+	items, narrowErr := r.ListKind(ctx, s.Kind, s.Namespace)
+	return items, s, cmp.Or(narrowErr, err)
+}

@@ -1,0 +1,153 @@
+package cause
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+const (
+	// timeout limits the search for one cause.
+	timeout   = 10 * time.Second
+	maxEvents = 3
+	// maxConditions is more than any built-in kind has.
+	maxConditions = 6
+	logLines      = 10
+)
+
+// Finder looks for causes at one moment. It is safe for concurrent use.
+type Finder struct {
+	Pods *pods.Reader
+	// Logs masks all texts. It reads logs only with ShowsLogs.
+	Logs      *podlog.Reader
+	ShowsLogs bool
+}
+
+// Cause explains why an object isn't ready.
+type Cause struct {
+	// Headline is the trouble of the Pod in one line. It is empty without a Pod.
+	Headline string
+	// Brief has the trouble of the Pod and its last log line, or else the most useful detail.
+	Brief []string
+	// Details are the conditions and warnings of the object, then the Headline, the warnings and the log of its Pod.
+	Details []string
+	// Summary is for people. It starts with the most telling line, and repeats nothing.
+	Summary []string
+	// Trouble is that of the most telling Pod. It isn't masked.
+	Trouble readiness.Trouble
+	// HasLogLines is set if Details have lines of a log.
+	HasLogLines bool
+	// PodsRefused is set if the server refuses to create the Pods of a workload.
+	PodsRefused bool
+}
+
+// failedCreate is the reason with which controllers report a refused Pod.
+const failedCreate = "FailedCreate"
+
+// Find looks for the cause. reported is the reason that the user has already seen.
+func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if ref := object.RefOf(live.Object); kinds.IsApplication(ref) {
+		return f.findInApplication(ctx, ref, reported)
+	}
+	conditions := findUnreported(live.Object, reported)
+	var own, warnings []string
+	for _, condition := range conditions {
+		own = append(own, fmt.Sprintf("condition %s=%s: %s", condition.Type, condition.Status, condition.Text()))
+	}
+	all, err := f.Pods.Find(ctx, live)
+	troubles := f.Judge(ctx, live, all)
+	if len(troubles) == 0 || troubles[0].Pod.Unstructured != live {
+		warnings = f.listWarnings(ctx, live, reported+strings.Join(own, "\n"), false)
+	}
+	own = append(own, warnings...)
+	failure := slices.IndexFunc(conditions, func(c readiness.Condition) bool { return c.Type == "ReplicaFailure" && c.Status == "True" })
+	var c Cause
+	switch {
+	case len(troubles) > 0:
+		c = f.ExplainPod(ctx, live, troubles[0])
+		c.addOtherPods(live, troubles)
+	case err != nil:
+		c.Brief = []string{"its Pods can't be read: " + err.Error()}
+		own = append(own, c.Brief...)
+	case failure >= 0:
+		c.Brief = []string{own[failure]}
+	case len(warnings) > 0:
+		c.Brief = warnings[:1]
+	}
+	if c.Details = append(own, c.Details...); c.Headline == "" {
+		c.PodsRefused = strings.Contains(reported+strings.Join(c.Brief, ""), failedCreate+": ")
+		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
+	}
+	f.scrub(c.Brief, c.Details, c.Summary)
+	return c
+}
+
+// findInApplication returns the cause of the first workload that isn't ready. The conditions of the
+// Application only repeat its reason.
+func (f Finder) findInApplication(ctx context.Context, app object.Ref, reported string) (c Cause) {
+	workloads, err := f.Pods.ListApplicationWorkloads(ctx, app)
+	for _, workload := range workloads {
+		if readiness.Of(workload).State != readiness.Ready {
+			return f.Find(ctx, workload, reported)
+		}
+	}
+	if err != nil {
+		c.Details = []string{"its workloads can't be read: " + f.Logs.Scrub(err.Error())}
+	}
+	return c
+}
+
+func (f Finder) scrub(lists ...[]string) {
+	for _, lines := range lists {
+		for i := range lines {
+			lines[i] = f.Logs.Scrub(lines[i])
+		}
+	}
+}
+
+// findUnreported returns the conditions that the user hasn't seen in a message yet.
+func findUnreported(body map[string]any, reported string) []readiness.Condition {
+	var out []readiness.Condition
+	for _, c := range readiness.Conditions(body) {
+		text := c.Text()
+		if text == "" || strings.Contains(reported, text) || c.Message != "" && strings.Contains(reported, c.Message) {
+			continue
+		}
+		if len(out) < maxConditions {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// listWarnings returns the last warnings about an object, unless they are part of the reported text.
+func (f Finder) listWarnings(ctx context.Context, about *unstructured.Unstructured, reported string, showsOutput bool) (lines []string) {
+	events, err := f.Pods.ListEvents(ctx, about)
+	if err != nil {
+		return []string{"events can't be read: " + err.Error()}
+	}
+	for _, e := range events {
+		if !e.IsWarning() || isRepetition(e, reported) || len(lines) == maxEvents {
+			continue
+		}
+		reported += "\n" + e.Message
+		if output := e.Output(); output != "" && !showsOutput {
+			e.Message = strings.TrimSuffix(e.Message, output) + mask.Hidden
+		}
+		lines = append(lines, "event "+e.Text())
+	}
+	return lines
+}

@@ -1,0 +1,111 @@
+package cause
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// minCutBytes is the length from which the kubelet may have cut off the start of a termination message.
+const minCutBytes = 2048
+
+// maxShownBytes limits a line of a log in a cause.
+const maxShownBytes = 4096
+
+// Judge returns the troubles of a workload's Pods. It reads the events of the most telling Pod, since
+// a probe or a volume leaves no trace in a status.
+func (f Finder) Judge(ctx context.Context, live *unstructured.Unstructured, all []readiness.Pod) []readiness.Trouble {
+	troubles := readiness.JudgePods(live, all)
+	if len(troubles) > 0 {
+		pod := troubles[0].Pod
+		pod.Events, _ = f.Pods.ListEvents(ctx, pod.Unstructured) // ExplainPod reports the error
+		copy(troubles, readiness.JudgePods(live, []readiness.Pod{pod}))
+	}
+	return troubles
+}
+
+// Describe returns a trouble as one masked line. It starts with the name of a workload's Pod.
+func (f Finder) Describe(ctx context.Context, live *unstructured.Unstructured, t readiness.Trouble) string {
+	if t.Pod.GetUID() == live.GetUID() {
+		return f.describeTrouble(ctx, t)
+	}
+	return "Pod " + t.Pod.GetName() + ": " + f.describeTrouble(ctx, t)
+}
+
+func (f Finder) describeTrouble(ctx context.Context, t readiness.Trouble) string {
+	output := t.Output
+	if len(output) >= minCutBytes { // a part of a secret can't be masked
+		_, output, _ = strings.Cut(output, "\n")
+	}
+	if t.OutputIsLog && !f.ShowsLogs {
+		output = ""
+	}
+	isLocked := output != "" && f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured) != nil
+	if output = strings.TrimSpace(f.Logs.Scrub(output)); output == "" {
+		return f.Logs.Scrub(t.Reason)
+	} else if isLocked {
+		output = mask.Hidden
+	}
+	lines := strings.Split(output, "\n")
+	return f.Logs.Scrub(t.Reason) + ": " + strings.TrimSpace(lines[findErrorLine(lines)])
+}
+
+// ExplainPod reads the log and the warnings of a Pod in trouble. live is its workload, or the Pod itself.
+func (f Finder) ExplainPod(ctx context.Context, live *unstructured.Unstructured, t readiness.Trouble) Cause {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	locked := f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured)
+	log, remarks := f.readLog(ctx, t, locked)
+	warnings := f.listWarnings(ctx, t.Pod.Unstructured, t.Reason+": "+t.Output, locked == nil)
+	f.scrub(warnings, remarks)
+	c := Cause{Trouble: t, Headline: f.Describe(ctx, live, t), HasLogLines: len(log) > 0}
+	c.Summary = summarizePod(t, f.describeTrouble(ctx, t), slices.Concat(warnings, remarks), log)
+	for _, line := range log {
+		remarks = append(remarks, "log "+t.Pod.GetName()+"/"+t.Container+": "+line)
+	}
+	if !strings.HasSuffix(readiness.Of(live).Reason, c.Headline) { // the verdict on a bare Pod may have it
+		c.Brief = []string{c.Headline}
+	}
+	c.Details, c.Brief = slices.Concat(c.Brief, warnings, remarks), append(c.Brief, remarks[max(0, len(remarks)-1):]...)
+	return c
+}
+
+// readLog returns the last lines of the container in trouble, or a remark why they are missing.
+func (f Finder) readLog(ctx context.Context, t readiness.Trouble, locked error) (lines, remarks []string) {
+	if !f.ShowsLogs || !t.HasLog() {
+		return nil, nil
+	}
+	lines, err := f.Logs.Tail(ctx, podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}, t.Previous, logLines)
+	if err != nil {
+		return nil, []string{podlog.DescribeError(cmp.Or(locked, err))}
+	}
+	for i, line := range lines { // they are masked, so they may be cut
+		if len(line) > maxShownBytes {
+			lines[i] = strings.ToValidUTF8(line[:maxShownBytes], "") + "…"
+		}
+	}
+	return lines, nil
+}
+
+// addOtherPods names the last eviction, which a new Pod would hide. It also names a Pod that neither a
+// fix nor a rollback reaches.
+func (c *Cause) addOtherPods(live *unstructured.Unstructured, troubles []readiness.Trouble) {
+	for _, t := range slices.Backward(troubles) {
+		if t.Ending == readiness.Evicted && c.Trouble.Ending != readiness.Evicted {
+			text := "earlier Pod " + t.Pod.GetName() + ": " + t.Reason
+			c.Brief, c.Details, c.Summary = append(c.Brief, text), append(c.Details, text), append(c.Summary, text)
+			break
+		}
+	}
+	if c.Trouble.NeedsDeletion {
+		text := "the " + live.GetKind() + " doesn't replace a broken Pod that has an earlier template: delete Pod " + c.Trouble.Pod.GetName()
+		c.Brief, c.Details, c.Summary = append(c.Brief, text), append(c.Details, text), append([]string{text}, c.Summary...)
+	}
+}

@@ -1,0 +1,123 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// These are the steps of an object with Pods. Other objects only have the last one.
+const (
+	stepCreated   = "Pod created"
+	stepScheduled = "Pod scheduled"
+	stepPulled    = "image pulled"
+	stepRunning   = "containers running"
+	stepReady     = "ready"
+)
+
+// Steps lists the steps from a live object to its readiness. live is nil if the object is missing.
+func Steps(live *unstructured.Unstructured) []string {
+	if live == nil || !pods.HasPods(live) && !kinds.IsApplication(object.RefOf(live.Object)) {
+		return []string{stepReady}
+	}
+	return []string{stepCreated, stepScheduled, stepPulled, stepRunning, stepReady}
+}
+
+// Advice describes the progress of an object and the user's next action.
+type Advice struct {
+	// Step is the first of Steps that isn't done. It is empty if no Pod shows that.
+	Step   string
+	Failed bool
+	Next   string
+}
+
+// Commands spells the commands of an advice.
+type Commands struct {
+	// Plugin is the name of this program. Flags select the cluster, and start with a space.
+	Plugin, Flags string
+	// PluginFlags replace Flags in the commands that read records, unless they are empty.
+	PluginFlags string
+}
+
+// Advise returns the advice for a live object with this cause.
+func (c Cause) Advise(live *unstructured.Unstructured, with Commands) Advice {
+	if c.Headline == "" {
+		if pods.HasPods(live) && c.PodsRefused {
+			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
+		}
+		if kinds.IsApplication(object.RefOf(live.Object)) {
+			return Advice{Next: with.Plugin + " packages explain " + live.GetNamespace() + "." + live.GetName() + with.Flags}
+		}
+		return Advice{Next: with.spell("kubectl describe", live)}
+	}
+	advice := c.adviseOnPod(with)
+	if c.Trouble.NeedsDeletion {
+		advice.Failed, advice.Next = true, with.spell("kubectl delete", c.Trouble.Pod.Unstructured)
+	}
+	return advice
+}
+
+func (c Cause) adviseOnPod(with Commands) Advice {
+	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
+	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
+	if c.Trouble.Previous {
+		logs += " --previous"
+	}
+	switch {
+	case c.Trouble.Pod.GetDeletionTimestamp() != nil:
+		return Advice{stepCreated, false, "wait, or check its finalizers and its node: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+	case c.Trouble.Container == "" && !c.Trouble.IsBroken():
+		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes" + with.Flags}
+	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
+		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
+	case waitsFor("ContainerCreating"), waitsFor("PodInitializing"):
+		if c.Trouble.Fault.Text != "" {
+			return Advice{stepRunning, true, "create the Secret or ConfigMap, or fix the volume"}
+		}
+		return Advice{stepPulled, false, "wait, or check its volumes: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+	case c.Trouble.Ending == readiness.OutOfMemory:
+		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
+	case c.Trouble.Ending == readiness.NotStarted:
+		return Advice{stepRunning, true, "check the command and the image of container " + c.Trouble.Container}
+	case c.Trouble.Ending == readiness.KilledByProbe:
+		return Advice{stepRunning, true, "check the port, path and delay of the probe, then the log: " + logs}
+	case c.Trouble.Ending == readiness.Exited && c.Trouble.HasLog():
+		return Advice{stepRunning, true, logs}
+	case c.Trouble.IsBroken():
+		return Advice{stepRunning, true, with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+	}
+	return Advice{stepReady, false, logs + " --follow"}
+}
+
+func (c Commands) spell(command string, u *unstructured.Unstructured) string {
+	command += fmt.Sprintf(" %s/%s", strings.ToLower(u.GroupVersionKind().GroupKind().String()), u.GetName())
+	if u.GetNamespace() != "" {
+		command += " -n " + u.GetNamespace()
+	}
+	return command + c.Flags
+}
+
+// Since returns when the Pod, or else the object, was last ready or available. If it never was,
+// that is its creation. The time is zero if no condition has that information.
+func (c Cause) Since(live *unstructured.Unstructured) time.Time {
+	conditions, _, _ := unstructured.NestedSlice(cmp.Or(c.Trouble.Pod.Unstructured, live).Object, "status", "conditions")
+	for _, item := range conditions {
+		condition, _ := item.(map[string]any)
+		text, _ := condition["lastTransitionTime"].(string)
+		kind, _ := condition["type"].(string)
+		at, err := time.Parse(time.RFC3339, text)
+		if err == nil && condition["status"] == "False" && slices.Contains([]string{"Ready", "Available", "PodScheduled"}, kind) {
+			return at
+		}
+	}
+	return time.Time{}
+}

@@ -1,0 +1,204 @@
+package inventory
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Comparison compares records with live objects.
+type Comparison struct {
+	Client *cluster.Client
+	Rules  *rules.Config
+	// Hasher has the key for the hashes in the records.
+	Hasher mask.Hasher
+	// ToolVersion is the version of this program.
+	ToolVersion string
+	// ShowAdded doesn't mask the values of fields that were added by hand.
+	ShowAdded bool
+}
+
+// Drift is the difference between a record and the live objects.
+type Drift struct {
+	// Objects are the objects that have drifted, and objects that couldn't be compared.
+	Objects []DriftedObject
+	// Added has the fields that people added.
+	Added []report.AddedField
+	// HashOnly is the number of applied objects for which the record only has a hash.
+	HashOnly int
+	// Notes name the facts that couldn't be checked.
+	Notes []string
+}
+
+// DriftedObject is an object that differs from its last applied state.
+type DriftedObject struct {
+	Key state.Key
+	// Status is Drifted, Gone, Announced or Undecided. Reason explains the last two.
+	Status, Reason string
+	// StoredHash is the content hash in the record. LiveHash is the content hash of the
+	// live object.
+	StoredHash, LiveHash string
+	// Planned is the object in a plan that restores it. It is empty if the record only has a hash.
+	Planned report.Object
+	// Added has the added fields that this plan keeps.
+	Added []report.AddedField
+}
+
+// Drift compares one record with the live objects. If some objects can't be compared,
+// it returns an error that lists them, together with the result for the others.
+func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error) {
+	untouched, err := Untouched(ctx, c.Client, rec, c.Rules)
+	if err != nil {
+		return Drift{}, err
+	}
+	rest := rec.Without(untouched)
+	live, err := Live(ctx, c.Client, append(entriesToRead(rest), listUncounted(rec)...))
+	if err != nil {
+		return Drift{}, err
+	}
+	drift, err := c.DriftFrom(ctx, rest, live)
+	scaled := c.FindScaled(ctx, rec, live)
+	for _, e := range rec.Entries {
+		if text := scaled[e.Key]; text != "" {
+			drift.Notes = append(drift.Notes, fmt.Sprintf("%s is %s", e.Key.Ref(), text))
+		}
+	}
+	return drift, err
+}
+
+// DriftFrom is Drift for a caller that has read live objects. They aren't read again.
+func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (Drift, error) {
+	desired, hashed := Wanted(rec, live, c.Hasher)
+	var out Drift
+	failed := c.compareBodies(ctx, rec, desired, live, &out)
+	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
+		return Drift{}, err
+	}
+	for _, e := range hashed {
+		if e.ContentHash != "" {
+			out.HashOnly++
+		}
+	}
+	return out, failed
+}
+
+// entriesToRead returns the entries without a complete last applied object. The plan
+// itself reads the live objects of the other entries.
+func entriesToRead(rec *state.Record) []state.Entry {
+	var out []state.Entry
+	for _, e := range rec.Entries {
+		if HasHashedValues(e) || e.LastApplied() == nil || e.ContentHash == "" {
+			out = append(out, e)
+		}
+	}
+	return out
+}
+
+// HasHashedValues reports whether the record only has hashes for some values of an
+// entry.
+func HasHashedValues(e state.Entry) bool {
+	return e.Key.Group == "" && e.Key.Kind == "Secret" || len(e.Hidden) > 0 || e.Secrecy == state.HiddenUnread
+}
+
+// compareBodies plans an apply of the last applied objects. An object has drifted if
+// the plan would change it. The error lists objects that couldn't be compared.
+func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *Drift) error {
+	policy := planner.ManifestPolicy()
+	policy.Rules, policy.Refresh = c.Rules, true
+	policy.FieldManager = fieldManager(rec)
+	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion}
+	settings.Live = map[object.Ref]*unstructured.Unstructured{}
+	for _, e := range rec.Entries {
+		settings.Live[e.Key.Ref()] = live[e.Key].Object
+	}
+	current, err := settings.Plan(ctx, []planner.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
+	if err != nil {
+		return err
+	}
+	out.Notes = current.Notes
+	for i, shown := range report.New(current.Plan, current.Plan.Masker()).Objects {
+		o := current.Objects[i]
+		added := c.maskAdded(o)
+		out.Added = append(out.Added, added...)
+		status := DriftOf(shown)
+		if status == "" || o.IsRemovedFromFiles() || o.Op == plan.OpError {
+			continue
+		}
+		entry, _ := rec.Find(o.Ref)
+		out.Objects = append(out.Objects, DriftedObject{
+			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added, LiveHash: c.liveHash(entry, o.Live),
+		})
+	}
+	return errors.Join(current.Failed()...)
+}
+
+// asApplied returns a copy of the record whose hashes match the desired objects. These have
+// stand-ins for secret values that have drifted, which the plan must not mistake for changed files.
+func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state.Record {
+	bodies := map[object.Ref]map[string]any{}
+	for _, o := range desired {
+		bodies[o.Ref()] = o.Body
+	}
+	out := rec.Without(nil)
+	for i, e := range out.Entries {
+		if body := bodies[e.Key.Ref()]; body != nil && HasHashedValues(e) {
+			if hash, err := c.Hasher.Content(body); err == nil { // without the key, no value can be compared
+				out.Entries[i].ContentHash = hash
+			}
+		}
+	}
+	return out
+}
+
+// compareHashes compares the objects for which the record only has a hash.
+func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found, out *Drift) error {
+	hashed := c.newHashed(rec)
+	for _, e := range entries {
+		found := live[e.Key]
+		o := DriftedObject{Key: e.Key, Status: Undecided, StoredHash: e.ContentHash}
+		switch {
+		case found.Err != nil:
+			o.Reason = found.Err.Error()
+		case found.Object == nil && e.ContentHash == "":
+			o.Status = Announced
+			o.Reason = "a run planned to create the object, but may not have done so; the next apply creates it or drops it from the record"
+		case found.Object == nil:
+			o.Status = Gone
+		default:
+			same, reason, err := hashed.IsUnchanged(ctx, found.Mapping, found.Object, e)
+			if same {
+				var list []report.AddedField
+				list, err = c.Added(ctx, rec, e, found)
+				out.Added = append(out.Added, list...)
+			}
+			if err != nil && ctx.Err() != nil {
+				return err
+			}
+			if same && err == nil {
+				continue
+			}
+			o.LiveHash = c.liveHash(e, found.Object.Object)
+			if o.Reason = reason; err != nil {
+				o.Reason = err.Error()
+			}
+		}
+		out.Objects = append(out.Objects, o)
+	}
+	return nil
+}
+
+// liveHash returns the hash that the record would have for the live object.
+func (c Comparison) liveHash(e state.Entry, live map[string]any) string {
+	return LiveHash(e, live, c.Hasher, rules.HiddenBy(c.Rules))
+}

@@ -1,0 +1,88 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+func isScalable(k state.Key) bool {
+	return k.Group == "apps" && (k.Kind == "Deployment" || k.Kind == "StatefulSet")
+}
+
+// describeIdle returns "0 replicas" for a workload without Pods, or "".
+func describeIdle(k state.Key, live *unstructured.Unstructured) string {
+	if count, found, _ := unstructured.NestedInt64(live.Object, "spec", "replicas"); isScalable(k) && found && count == 0 {
+		return "0 replicas"
+	}
+	return ""
+}
+
+// listUncounted returns the workloads whose files have no number of replicas.
+func listUncounted(rec *state.Record) (entries []state.Entry) {
+	for _, e := range rec.Entries {
+		if isScalable(e.Key) && e.HasBody() && fields.MapAt(e.LastApplied(), "spec")["replicas"] == nil {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+// FindScaled describes the replica counts that a person set where the files have none. The server records
+// no manager when kubectl scales such a workload, so the sign is a count that no autoscaler explains.
+func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[state.Key]Found) map[state.Key]string {
+	notes := map[state.Key]string{}
+	lists := map[string]func() ([]*unstructured.Unstructured, error){}
+	for _, e := range listUncounted(rec) {
+		k, u := e.Key, cmp.Or(live[e.Key].Object, &unstructured.Unstructured{})
+		count, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
+		if !found || count == 1 || c.isCountedByProgram(u) {
+			continue
+		}
+		if lists[k.Namespace] == nil {
+			lists[k.Namespace] = sync.OnceValues(func() ([]*unstructured.Unstructured, error) { return c.listAutoscalers(ctx, k.Namespace) })
+		}
+		autoscalers, err := lists[k.Namespace]()
+		how := "by hand"
+		if err != nil {
+			how = "by hand or by an autoscaler"
+		}
+		if !slices.ContainsFunc(autoscalers, func(a *unstructured.Unstructured) bool { return canScale(a, k, count) }) {
+			notes[k] = fmt.Sprintf("scaled to %s %s: the files have no count, so apply keeps it", wording.Count(int(count), "replica"), how)
+		}
+	}
+	return notes
+}
+
+// canScale reports whether an autoscaler explains a count. Only one with a controller, such as KEDA, reaches 0.
+func canScale(autoscaler *unstructured.Unstructured, k state.Key, count int64) bool {
+	target := fields.MapAt(autoscaler.Object, "spec", "scaleTargetRef")
+	return target["kind"] == k.Kind && target["name"] == k.Name && (count > 0 || len(autoscaler.GetOwnerReferences()) > 0)
+}
+
+func (c Comparison) isCountedByProgram(live *unstructured.Unstructured) bool {
+	owners, _ := compare.Owners(live.Object) // the search for added fields reports an error
+	return slices.ContainsFunc(owners, func(o compare.Owner) bool {
+		return compare.Holds(o.Fields, fieldpath.MakePathOrDie("spec", "replicas")) && !c.Rules.IsByHand(o.Author.Manager, o.Author.Operation)
+	})
+}
+
+func (c Comparison) listAutoscalers(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
+	m, err := c.Client.Mapping(ctx, schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}, "")
+	if err != nil {
+		return nil, err
+	}
+	return c.Client.List(ctx, m, cluster.ListOptions{Namespace: namespace})
+}

@@ -1,0 +1,130 @@
+package records
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
+)
+
+const (
+	// maxCauses limits the number of objects for which a status searches the cause.
+	maxCauses = 50
+	// causeAge is how long a cause is reused. Pods and events change without their workload.
+	causeAge = 5 * time.Second
+)
+
+// foundCause is a masked cause with the version of its object and the time of the search.
+type foundCause struct {
+	cause.Cause
+	version string
+	at      time.Time
+}
+
+// findCauses updates the causes of the objects that aren't ready.
+func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
+	newFinder := sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx) })
+	known, now := r.causes, r.host.Clock.Now()
+	r.causes = map[state.Key]*foundCause{}
+	var searches sync.WaitGroup
+	for _, o := range objects {
+		u, c := live[o.Key].Object, known[o.Key]
+		switch {
+		case o.Status != inventory.NotReady:
+			continue
+		case len(r.causes) >= maxCauses:
+			c = &foundCause{Cause: cause.Cause{Brief: []string{"status KIND/NAME shows the cause"}}}
+		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
+			c = &foundCause{version: u.GetResourceVersion(), at: now}
+			searches.Go(func() {
+				if finder, err := newFinder(); err != nil {
+					c.Brief = []string{"the cause can't be masked: " + err.Error()}
+				} else {
+					c.Cause = finder.Find(ctx, u, o.Reason)
+				}
+			})
+		}
+		r.causes[o.Key] = c
+	}
+	searches.Wait()
+}
+
+// newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
+func (r *Set) newFinder(ctx context.Context) (cause.Finder, error) {
+	masker := r.host.Masker(false).WithRules(rules.MaskRules(&r.Rules))
+	var entries []state.Entry
+	for _, ofManifest := range r.secretEntries {
+		entries = append(entries, ofManifest...)
+	}
+	live, err := inventory.Live(ctx, r.Client, entries)
+	var bodies []map[string]any
+	for _, e := range entries {
+		if u := live[e.Key].Object; u != nil {
+			masker.Rules, bodies = append(masker.Rules, e.MaskRules()...), append(bodies, u.Object)
+		}
+	}
+	return cause.Finder{Pods: pods.NewReader(r.Client), Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
+}
+
+// describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
+// do. Its own reason names a step of the rollout, such as "Updated: 1/2".
+func describeState(live *unstructured.Unstructured, v inventory.Verdict) string {
+	desired, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
+	ready, _, _ := unstructured.NestedInt64(live.Object, "status", "readyReplicas")
+	if live.GroupVersionKind().GroupKind().String() != "Deployment.apps" || ready >= desired || v.Failed || live.GetDeletionTimestamp() != nil {
+		return v.Reason
+	}
+	return fmt.Sprintf("%d of %d Pods ready", ready, desired)
+}
+
+// Step is a step on the way to a ready object. State is done, failed, underway or waiting.
+type Step struct{ Name, State string }
+
+// explain adds the steps of an object, its cause and the advice. c may be nil.
+func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, commands cause.Commands) {
+	const exists = "exists"
+	names, advice := append([]string{"recorded", exists}, cause.Steps(live)...), cause.Advice{Next: "nothing to do"}
+	switch {
+	case o.Status == inventory.Missing:
+		advice = cause.Advice{Step: exists, Failed: true, Next: commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
+	case o.Status == inventory.Unknown:
+		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
+	case c != nil:
+		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live, commands)
+		o.Since, o.Summary = c.Since(live), append([]string{describeState(live, o.Verdict)}, c.Summary...)
+		if c.Summary == nil {
+			o.Summary = append(o.Summary, c.Brief...)
+		}
+		advice.Failed = advice.Failed || o.Failed
+		o.Failed = advice.Failed
+	}
+	if advice.Step == "" { // no Pod has shown the steps in between
+		names = slices.Delete(names, 2, len(names)-1)
+		if c != nil {
+			advice.Step = names[2]
+		}
+	}
+	o.Next = advice.Next
+	rest := "done"
+	for _, name := range names {
+		step := Step{name, rest}
+		if name == advice.Step {
+			step.State, rest = "underway", "waiting"
+			if advice.Failed {
+				step.State = "failed"
+			}
+		}
+		o.Steps = append(o.Steps, step)
+	}
+}

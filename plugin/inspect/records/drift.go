@@ -1,0 +1,153 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Drift is the difference between a live object and its last apply. The zero value is no drift.
+type Drift struct {
+	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
+	Planned *report.Object
+	// added has the fields that people added, and that this plan keeps.
+	added []report.AddedField
+	// IsDeleted is set if the object was applied and is missing.
+	IsDeleted bool
+	// Unknown is the reason why the object isn't compared.
+	Unknown string
+}
+
+// unrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.
+const unrecordedRun = "a run is underway or was killed"
+
+// foundDrift is the drift of a record, with the objects that were compared.
+type foundDrift struct {
+	objects map[object.Ref]Drift
+	// unknown is set if the comparison has failed or can't be made.
+	unknown string
+	notes   []string
+
+	record *state.Record
+	live   map[state.Key]inventory.Found
+}
+
+// findDrift compares a record with live objects. It reuses the last result while only the status of
+// objects changes, as in a rollout.
+func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
+	switch {
+	case !r.Drift:
+		return &foundDrift{}
+	case rec.LastRun.Result == state.ResultRunning:
+		return &foundDrift{unknown: unrecordedRun}
+	}
+	found := r.drifts[rec.Address()]
+	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+		return !isSameSpec(found.live[e.Key].Object, live[e.Key].Object)
+	}) {
+		found = r.compareRecord(ctx, rec, live)
+	}
+	found.record, found.live, r.drifts[rec.Address()] = rec, live, found
+	return found
+}
+
+// isSameSpec reports whether two versions of an object differ at most in their status. Both may be nil.
+func isSameSpec(a, b *unstructured.Unstructured) bool {
+	if a == nil || b == nil || a == b {
+		return a == b
+	}
+	return a.GetUID() == b.GetUID() && (a.GetResourceVersion() == b.GetResourceVersion() ||
+		object.Equal(compare.WithoutStatus(compare.Normalize(a.Object)), compare.WithoutStatus(compare.Normalize(b.Object))))
+}
+
+// compareRecord only sends requests for objects that were written since the record found them unchanged.
+func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
+	out := &foundDrift{objects: map[object.Ref]Drift{}}
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.host.Version, ShowAdded: r.ShowAdded}
+	decided := map[object.Ref]bool{}
+	for _, e := range rec.Entries {
+		ref, found := e.Key.Ref(), live[e.Key]
+		switch {
+		case found.Err != nil:
+			out.objects[ref] = Drift{Unknown: found.Err.Error()}
+		case found.Object == nil:
+			out.objects[ref] = Drift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
+		case planner.IsUntouched(e, found.Object, &r.Rules):
+		case inventory.HasHashedValues(e):
+			var err error
+			comparison.Hasher.Key, err = r.hashKey(ctx)
+			if err == nil || e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey) { // the original tool hashes without a key
+				continue
+			}
+			out.objects[ref] = Drift{Unknown: err.Error()}
+		default:
+			continue
+		}
+		decided[ref] = true
+	}
+	if rest := rec.Without(decided); len(rest.Entries) > 0 {
+		drift, err := comparison.DriftFrom(ctx, rest, live)
+		maps.Copy(out.objects, toDrifts(drift, live, cmp.Or(rec.FieldManager, plan.DefaultFieldManager)))
+		if out.notes = drift.Notes; err != nil {
+			out.unknown = err.Error()
+		}
+	}
+	return out
+}
+
+func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager string) map[object.Ref]Drift {
+	out := map[object.Ref]Drift{}
+	for _, o := range drift.Objects {
+		switch {
+		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
+			out[o.Key.Ref()] = Drift{Unknown: unrecordedRun}
+		case o.Status == inventory.Drifted:
+			out[o.Key.Ref()] = Drift{Planned: &o.Planned, added: o.Added}
+		case o.Status == inventory.Gone:
+			out[o.Key.Ref()] = Drift{IsDeleted: true}
+		default:
+			out[o.Key.Ref()] = Drift{Unknown: o.Reason}
+		}
+	}
+	return out
+}
+
+// isWrittenBy reports whether a manager has applied a differing value, and no other manager has written one.
+func isWrittenBy(manager string, live *unstructured.Unstructured, differences []plan.Difference) bool {
+	if live == nil || slices.ContainsFunc(differences, func(d plan.Difference) bool { return len(d.Authors) > 0 }) {
+		return false
+	}
+	owners, err := compare.Owners(live.Object)
+	if err != nil { // without owners, the difference stays drift
+		return false
+	}
+	applied := compare.Ownership{Manager: manager, Entries: owners}.Owned().Leaves()
+	return slices.ContainsFunc(differences, func(d plan.Difference) bool {
+		for n := len(d.At); n > 0 && d.HasLive; n-- { // an atomic value is owned as a whole
+			if applied.Has(d.At[:n]) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// hashKey reads the key for hashes once.
+func (r *Set) hashKey(ctx context.Context) ([]byte, error) {
+	if r.key == nil && r.keyErr == nil {
+		r.key, r.keyErr = r.Store.HashKey(ctx, false)
+	}
+	return r.key, r.keyErr
+}

@@ -1,0 +1,90 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// chooseHome returns the namespace of the records: that of the flag, of the environment or of the file.
+func chooseHome(h *input.Loader, l *input.Loaded) (state.Home, error) {
+	name := h.RecordNamespace
+	switch {
+	case l.Source.Generated != nil: // the packages controller has cluster-scoped objects
+		return "", nil
+	case name != "" && len(validation.IsDNS1123Label(name)) > 0:
+		return "", fmt.Errorf("--record-namespace: wanted the name of a namespace, found %q", name)
+	case l.File != nil:
+		name = cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)
+	}
+	return state.NewHome(name), nil
+}
+
+// FindElsewhere looks for a record in the other place: the default namespace of records, or else the
+// namespace of its objects. If that is "", it uses the context's. It returns nil if the user may not look.
+func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace string) (*state.Record, error) {
+	var home state.Home
+	if current, _ := k.Client.Namespace(); k.Store.Home == "" {
+		home = state.NewHome(cmp.Or(namespace, current))
+	}
+	if home == k.Store.Home {
+		return nil, nil
+	}
+	if k.others[home] == nil {
+		k.others[home] = k.Store.At(home).NewReader()
+	}
+	headers, err := k.others[home].List(ctx)
+	for _, h := range headers {
+		if h.Manifest != at.Manifest || h.Environment != at.Environment && h.Environment != "" && at.Environment != "" {
+			continue
+		}
+		rec, readErr := k.others[home].Read(ctx, h.Address)
+		// Another team may use the same name for objects in its own namespace.
+		if readErr == nil && rec.Exists && (home != "" || slices.Contains(rec.Namespaces(), k.Store.Home.String())) {
+			return rec, nil
+		}
+		err = cmp.Or(err, readErr)
+	}
+	if apierrors.IsForbidden(err) {
+		return nil, nil
+	}
+	return nil, err
+}
+
+// RefuseIfElsewhere refuses a missing record that FindElsewhere finds.
+func (k *Lookup) RefuseIfElsewhere(ctx context.Context, rec *state.Record, namespace string) error {
+	if rec.Exists {
+		return nil
+	}
+	other, err := k.FindElsewhere(ctx, rec.Address(), namespace)
+	if other == nil {
+		return err
+	}
+	return host.Refuse("the record of manifest %s is in namespace %s: use --record-namespace %[2]s\nto move it to namespace %s, run: %s state rename %[1]s %[1]s -n %[5]s%[6]s",
+		other.Address(), other.Home, k.Store.Home, k.host.Program, cmp.Or(other.Home, k.Store.Home), k.Store.ClusterFlags)
+}
+
+// MoveHere moves a result of FindElsewhere into the namespace of the Lookup.
+func (k *Lookup) MoveHere(ctx context.Context, old, next *state.Record) error {
+	err := k.Store.CheckEntries(ctx, old.Entries)
+	if err == nil {
+		err = k.move(ctx, old.Address(), next, "state rename")
+	}
+	if err != nil {
+		return fmt.Errorf("move the record of manifest %s: %w", old.Address(), err)
+	}
+	k.host.Say("Moved the record of manifest %s from namespace %s to %s.", old.Address(), old.Home, next.Home)
+	if slices.ContainsFunc(old.Entries, inventory.HasHashedValues) {
+		k.host.Warn("each namespace has its own hash key: run apply now, so that secret values can be compared again. A rollback to an earlier revision needs --keep-current-secrets")
+	}
+	return nil
+}

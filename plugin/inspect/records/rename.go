@@ -1,0 +1,157 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// Rename gives the entries, the objects and the history of a record to another manifest or environment,
+// and deletes the record. It only changes the record's label on the objects.
+func (k *Lookup) Rename(ctx context.Context, old, next *state.Record) (err error) {
+	from, to := old.Address().String(), next.Address().String()
+	if old.Environment == next.Environment {
+		from, to = old.Manifest, next.Manifest
+	}
+	if old.Manifest == next.Manifest && (!next.Exists || old.Address().Name() == next.Address().Name()) {
+		err = k.Rewrite(ctx, next.TakeOver(old), "state rename", func(*state.Session) error { return nil })
+	} else if next, err = k.Place(ctx, next); err == nil {
+		err = k.move(ctx, old.Address(), next, "state rename")
+	}
+	if err != nil {
+		return fmt.Errorf("rename manifest %s to %s: %w", from, to, err)
+	}
+	k.host.Say("Renamed manifest %s to %s.", from, to)
+	return nil
+}
+
+// RenameTo is Rename for records that may have changed since they were read.
+func (k *Lookup) RenameTo(ctx context.Context, from state.Address, manifest, environment string) error {
+	k.Refresh()
+	old, err := k.Reader.Read(ctx, from)
+	if err != nil || !old.Exists {
+		return err
+	}
+	next, err := k.Reader.FindExactly(ctx, manifest, environment)
+	if err != nil {
+		return err
+	}
+	return k.Rename(ctx, old, next)
+}
+
+// Migrate moves a record out of the objects that it shares with other environments.
+func (k *Lookup) Migrate(ctx context.Context, rec *state.Record) error {
+	next := rec.AtOwnName()
+	if err := k.checkNames(ctx, next.Address()); err != nil {
+		return err
+	}
+	return k.move(ctx, rec.Address(), next, "state migrate")
+}
+
+// FinishMove completes a killed call of Rename or Migrate. rec is the new record, and has an OldCopy.
+func (k *Lookup) FinishMove(ctx context.Context, rec *state.Record) error {
+	old, err := k.Store.Read(ctx, rec.OldCopy.Address())
+	switch {
+	case err != nil:
+	case old.Exists && (old.Address().String() == rec.Address().String() || old.LastRun.Time.Equal(rec.OldCopy.LastRun)):
+		err = k.move(ctx, old.Address(), rec, "state rename")
+	case rec.LastRun.OldCopy != nil:
+		err = k.Rewrite(ctx, rec, "state rename", func(s *state.Session) error { s.ForgetOldCopy(); return nil })
+	}
+	if err != nil {
+		return fmt.Errorf("finish the move of the record of manifest %s: %w", rec.Address(), err)
+	}
+	return nil
+}
+
+// move stores a record under another name. The old record is deleted last, so a second call completes a
+// killed one.
+func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record, operation string) error {
+	held, both := map[state.Address]*state.Session{}, []state.Address{from, to.Address()}
+	stores := map[state.Home]*state.Store{from.Home: k.Store.At(from.Home)}
+	stores[k.Store.Home] = k.Store
+	k.Store.Expect(from.Name(), to.Address().Name())
+	slices.SortFunc(both, func(a, b state.Address) int {
+		return cmp.Or(cmp.Compare(a.Home, b.Home), cmp.Compare(a.Name(), b.Name()))
+	})
+	for _, at := range both {
+		session, err := stores[at.Home].Begin(ctx, at, operation)
+		if err != nil {
+			return err
+		}
+		defer k.unlock(ctx, session)
+		held[at] = session
+	}
+	old, next := held[from], held[to.Address()]
+	if next.Record().Revision() != to.Revision() {
+		return &ChangedError{Manifest: to.Manifest}
+	}
+	err := CheckRenamable(old.Record())
+	if err == nil {
+		err = inherit(ctx, k.host, k.Client, old.Record(), next)
+	}
+	if err == nil {
+		err = relabel(ctx, k.Client, old.Record(), next.Record())
+	}
+	if err == nil {
+		err = dropRecord(ctx, k.host, stores[from.Home], old)
+	}
+	if err != nil {
+		return err
+	}
+	next.ForgetOldCopy()
+	return next.Save(ctx, true, cmp.Or(next.Record().Metadata, old.Record().Metadata))
+}
+
+// CheckRenamable refuses a record if a rename would lose a part of it.
+func CheckRenamable(rec *state.Record) error {
+	switch {
+	case !rec.Exists:
+		return fmt.Errorf("manifest %s has no record", rec.Manifest)
+	case len(rec.Damaged) > 0:
+		return host.Refuse("the record of manifest %s has unreadable entries: see state show", rec.Manifest)
+	case !rec.BodiesKnown && !rec.BodiesLost && !rec.LastRun.Time.IsZero() && len(rec.Notes) > 0:
+		return host.Refuse("the last applied objects in Secret %s/%s can't be read", rec.Home, state.BodiesName(rec.Address().Name()))
+	}
+	return nil
+}
+
+// inherit saves the entries of old in another record. A record that already exists keeps its history.
+func inherit(ctx context.Context, h *input.Loader, client *cluster.Client, old *state.Record, session *state.Session) error {
+	metadata := session.Record().Metadata
+	if !session.Record().Exists {
+		metadata = old.Metadata
+		if err := history.Copy(ctx, client, old, session.Record()); apierrors.IsForbidden(err) {
+			h.Note("the history of manifest %s is left behind: %v", old.Manifest, err)
+		} else if err != nil {
+			return err
+		}
+	}
+	session.Inherit(old)
+	if err := session.Save(ctx, true, metadata); err != nil {
+		return err
+	}
+	if session.Pending(true) { // Save only notes that it couldn't write the bodies
+		return errors.New("the last applied objects couldn't be saved")
+	}
+	return nil
+}
+
+// dropRecord deletes a record with its entries and its history.
+func dropRecord(ctx context.Context, h *input.Loader, store *state.Store, session *state.Session) error {
+	for _, e := range session.Record().Entries {
+		session.Removed(e.Key)
+	}
+	followRecord(ctx, h, store, session)
+	return session.Delete(ctx)
+}

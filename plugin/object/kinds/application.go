@@ -1,0 +1,52 @@
+package kinds
+
+import (
+	"strings"
+
+	"github.com/Masterminds/semver/v3"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+// Application is an instance of an application package. Its objects have no owner references, only InstanceLabel.
+var Application = schema.GroupKind{Group: "deckhouse.io", Kind: "Application"}
+
+// InstanceLabel has the name of the Application that an object of the same namespace belongs to.
+const InstanceLabel = "packages.deckhouse.io/instance"
+
+// IsApplication reports whether an object is of the kind Application.
+func IsApplication(ref object.Ref) bool { return ref.GroupKind() == Application }
+
+// FindApplication returns the Application that the label of an object names.
+func FindApplication(o metav1.Object) (ref object.Ref, found bool) {
+	ref = object.Ref{Group: Application.Group, Kind: Application.Kind, Namespace: o.GetNamespace(), Name: o.GetLabels()[InstanceLabel]}
+	return ref, ref.Name != ""
+}
+
+// IsHigherVersion compares two versions of a package. It returns false if one of them is invalid.
+func IsHigherVersion(version, than string) bool {
+	a, errA := semver.NewVersion(version)
+	b, errB := semver.NewVersion(than)
+	return errA == nil && errB == nil && a.GreaterThan(b)
+}
+
+// ReadPackageVersion returns the version in the spec of an Application.
+func ReadPackageVersion(body map[string]any) string {
+	return fields.TextAt(body, "spec", "packageVersion")
+}
+
+// IsDowngrade reports whether a change gives an Application a lower version. With automatic updates, the
+// installed version stays.
+func IsDowngrade(live, desired map[string]any) bool {
+	isHigher := func(version string) bool { return IsHigherVersion(version, ReadPackageVersion(desired)) }
+	return IsApplication(object.RefOf(desired)) && !UpdatesItself(desired) &&
+		(isHigher(ReadPackageVersion(live)) || isHigher(fields.TextAt(live, "status", "currentVersion", "version")))
+}
+
+// UpdatesItself reports whether the controller chooses the versions of an Application.
+func UpdatesItself(body map[string]any) bool {
+	return strings.HasPrefix(fields.TextAt(body, "spec", "update", "mode"), "Auto")
+}

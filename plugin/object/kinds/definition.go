@@ -1,0 +1,33 @@
+package kinds
+
+import (
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+// CustomResourceDefinition is the kind whose objects define other kinds.
+var CustomResourceDefinition = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
+
+// IsDefinition reports whether an object is a CustomResourceDefinition.
+func IsDefinition(ref object.Ref) bool { return ref.GroupKind() == CustomResourceDefinition }
+
+// Definition has the names and the scope of a CustomResourceDefinition. Missing fields are empty.
+type Definition struct {
+	schema.GroupKind
+	Plural, Scope string
+}
+
+// ReadDefinition reads the body of a CustomResourceDefinition.
+func ReadDefinition(body map[string]any) Definition {
+	spec := fields.MapAt(body, "spec")
+	return Definition{
+		GroupKind: schema.GroupKind{Group: fields.TextAt(spec, "group"), Kind: fields.TextAt(spec, "names", "kind")},
+		Plural:    fields.TextAt(spec, "names", "plural"),
+		Scope:     fields.TextAt(spec, "scope"),
+	}
+}
+
+// IsNamespaced reports whether objects of the defined kind live in a namespace.
+func (d Definition) IsNamespaced() bool { return d.Scope == "Namespaced" }

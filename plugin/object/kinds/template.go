@@ -1,0 +1,82 @@
+package kinds
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+// Pod is the kind of Pods.
+var Pod = schema.GroupKind{Kind: "Pod"}
+
+// TemplatePath returns the keys of an object's Pod template. They are empty for a Pod. Unknown kinds
+// get the usual place, spec.template.
+func TemplatePath(ref object.Ref) []string {
+	if w, found := workloads[ref.GroupKind()]; found {
+		return w.Template
+	}
+	if ref.GroupKind() == (schema.GroupKind{Kind: "PodTemplate"}) {
+		return []string{"template"}
+	}
+	return specTemplate
+}
+
+// Template returns the template of a workload's Pods, or the Pod itself.
+func Template(ref object.Ref, body map[string]any) map[string]any {
+	return fields.MapAt(body, TemplatePath(ref)...)
+}
+
+// PodSpec returns the spec of Template.
+func PodSpec(ref object.Ref, body map[string]any) map[string]any {
+	return fields.MapAt(Template(ref, body), "spec")
+}
+
+// PodSelector returns the selector of a workload's Pods. It returns nil for any other object.
+func PodSelector(body map[string]any) labels.Selector {
+	raw := fields.MapAt(body, "spec", "selector")
+	if len(raw) == 0 || !workloads[object.RefOf(body).GroupKind()].HasSelector {
+		return nil
+	}
+	return ParseSelector(raw)
+}
+
+// ParseSelector reads matchLabels and matchExpressions. It returns nil for a missing or invalid selector.
+func ParseSelector(raw map[string]any) labels.Selector {
+	parsed := &metav1.LabelSelector{}
+	if raw == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(raw, parsed) != nil {
+		return nil
+	}
+	selector, err := metav1.LabelSelectorAsSelector(parsed)
+	if err != nil {
+		return nil
+	}
+	return selector
+}
+
+// ReadLabels converts the labels of a body.
+func ReadLabels(values map[string]any) labels.Set {
+	out := labels.Set{}
+	for key := range values {
+		out[key] = fields.TextAt(values, key)
+	}
+	return out
+}
+
+// Containers returns the containers of all types in the spec of a Pod.
+func Containers(pod map[string]any) []map[string]any {
+	var all []map[string]any
+	for _, list := range []string{"initContainers", "containers", "ephemeralContainers"} {
+		all = append(all, fields.MapsAt(pod, list)...)
+	}
+	return all
+}
+
+// HasEnded reports whether a live Pod is terminating or has finished.
+func HasEnded(pod map[string]any) bool {
+	phase := fields.TextAt(pod, "status", "phase")
+	return object.Field(pod, "metadata", "deletionTimestamp") != nil || phase == "Succeeded" || phase == "Failed"
+}

@@ -1,0 +1,122 @@
+package kinds
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+// Workload describes a kind that runs Pods. Paths are lists of keys, and must not be changed.
+type Workload struct {
+	// Template is the path of the Pod template. It is empty for a Pod.
+	Template []string
+	// HasSelector is set if spec.selector is a label selector for the Pods.
+	HasSelector bool
+	// Ends is set if the Pods run to completion.
+	Ends bool
+	// RollsOut is set if a changed template replaces the Pods.
+	RollsOut bool
+	// ReplacesInPlace is set if a new Pod only starts after the old one was deleted.
+	ReplacesInPlace bool
+	// KeepsBrokenPods is set if an old Pod that isn't ready stops the rollout.
+	KeepsBrokenPods bool
+	// Child is the kind between the workload and its Pods. It is zero if the workload owns them itself.
+	Child schema.GroupVersionKind
+	// HashLabel is the Pod's label with the end of its Child's name. The beginning is the workload's name.
+	HashLabel string
+	// Revision is the path of the newest revision in the workload. ChildRevision is the path of the
+	// revision in a Child, or else in a Pod. Both are empty if all Pods count as new.
+	Revision, ChildRevision []string
+}
+
+var (
+	specTemplate = []string{"spec", "template"}
+	replicaSet   = schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "ReplicaSet"}
+	job          = schema.GroupVersionKind{Group: "batch", Version: "v1", Kind: "Job"}
+)
+
+var workloads = map[schema.GroupKind]Workload{
+	Pod:                             {},
+	{Kind: "ReplicationController"}: {Template: specTemplate},
+	replicaSet.GroupKind():          {Template: specTemplate, HasSelector: true},
+	job.GroupKind():                 {Template: specTemplate, HasSelector: true, Ends: true},
+	{Group: "batch", Kind: "CronJob"}: {
+		Template: []string{"spec", "jobTemplate", "spec", "template"}, Ends: true, Child: job,
+	},
+	{Group: "apps", Kind: "Deployment"}: {
+		Template: specTemplate, HasSelector: true, RollsOut: true, Child: replicaSet, HashLabel: "pod-template-hash",
+		Revision: annotation("deployment.kubernetes.io/revision"), ChildRevision: annotation("deployment.kubernetes.io/revision"),
+	},
+	{Group: "apps", Kind: "StatefulSet"}: {
+		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true, KeepsBrokenPods: true,
+		Revision: []string{"status", "updateRevision"}, ChildRevision: label("controller-revision-hash"),
+	},
+	{Group: "apps", Kind: "DaemonSet"}: {
+		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true,
+		Revision: annotation("deprecated.daemonset.template.generation"), ChildRevision: label("pod-template-generation"),
+	},
+}
+
+func annotation(key string) []string { return []string{"metadata", "annotations", key} }
+
+func label(key string) []string { return []string{"metadata", "labels", key} }
+
+// FindWorkload returns the facts about a kind. They are zero if the kind doesn't run Pods.
+func FindWorkload(kind schema.GroupKind) Workload { return workloads[kind] }
+
+// IsWorkload reports whether an object is a Pod, or of a known kind with a Pod template.
+func IsWorkload(ref object.Ref) bool {
+	_, found := workloads[ref.GroupKind()]
+	return found
+}
+
+// MayOwnPods reports whether an object is a workload, or a custom resource in a namespace.
+func MayOwnPods(ref object.Ref) bool {
+	return ref.Namespace != "" && (IsWorkload(ref) || !IsBuiltIn(ref.Group))
+}
+
+// GuessOwner returns the workload of a Pod without a request, because children are named after
+// their workload. It returns the Pod's controller if that isn't such a child, or else the Pod itself.
+func GuessOwner(pod metav1.Object) object.Ref {
+	ref := object.Ref{Kind: Pod.Kind, Namespace: pod.GetNamespace(), Name: pod.GetName()}
+	owner := metav1.GetControllerOfNoCopy(pod)
+	if owner == nil {
+		return ref
+	}
+	child, podLabels := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), pod.GetLabels()
+	ref.Group, ref.Kind, ref.Name = child.Group, child.Kind, owner.Name
+	for kind, w := range workloads {
+		if hash := podLabels[w.HashLabel]; hash != "" && w.Child.Kind == child.Kind && strings.HasSuffix(owner.Name, "-"+hash) {
+			ref.Group, ref.Kind, ref.Name = kind.Group, kind.Kind, strings.TrimSuffix(owner.Name, "-"+hash)
+		}
+	}
+	return ref
+}
+
+// DesiredRevision returns the revision that a live workload wants for one of its Pods. A partition
+// keeps the first Pods at the current revision.
+func DesiredRevision(workload map[string]any, pod string) string {
+	partition, _ := object.Field(workload, "spec", "updateStrategy", "rollingUpdate", "partition").(int64)
+	first, _ := object.Field(workload, "spec", "ordinals", "start").(int64)
+	if ordinal, err := strconv.ParseInt(pod[strings.LastIndex(pod, "-")+1:], 10, 64); err == nil && ordinal < first+partition {
+		return fields.TextAt(workload, "status", "currentRevision")
+	}
+	return fields.TextAt(workload, workloads[object.RefOf(workload).GroupKind()].Revision...)
+}
+
+// ListLastingWorkloads returns the kinds that may start Pods at any time, and that no other workload creates.
+func ListLastingWorkloads() (all []schema.GroupKind) {
+	for kind, w := range workloads {
+		if w.RollsOut || !w.Child.Empty() {
+			all = append(all, kind)
+		}
+	}
+	slices.SortFunc(all, func(a, b schema.GroupKind) int { return strings.Compare(a.Kind, b.Kind) })
+	return all
+}

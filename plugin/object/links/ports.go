@@ -1,0 +1,38 @@
+package links
+
+import (
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
+
+// readPort returns the first name or number at a path, or "".
+func readPort(mapping map[string]any, path string) string {
+	if parent, rest, isNested := strings.Cut(path, "."); isNested {
+		return readPort(fields.MapAt(mapping, parent), rest)
+	}
+	for key := range strings.SplitSeq(path, "|") {
+		if value := mapping[key]; value != nil && value != "" && value != int64(0) {
+			return fmt.Sprint(value)
+		}
+	}
+	return ""
+}
+
+// ListPorts returns the names and numbers of the ports in a container, or in the spec of a Pod, Service or Gateway.
+func ListPorts(spec map[string]any) sets.Set[string] {
+	ports := sets.New[string]()
+	for _, holder := range append(kinds.Containers(spec), spec) {
+		for _, port := range append(fields.MapsAt(holder, "ports"), fields.MapsAt(holder, "listeners")...) {
+			ports.Insert(readPort(port, "name"), readPort(port, "port|containerPort"))
+		}
+	}
+	return ports.Delete("")
+}
+
+// IsNumber reports whether a port is given by its number.
+func IsNumber(port string) bool { return port != "" && strings.Trim(port, "0123456789") == "" }

@@ -1,0 +1,32 @@
+package yamlio
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+const misplacement = "; move it one level up"
+
+// rememberUnset stores the fields that a mapping doesn't set, for the messages of its children.
+func (r *Reader) rememberUnset(at string, fields []Field, pairs []Pair) {
+	if r.unset == nil {
+		r.unset = map[string][]string{}
+	}
+	r.unset[at] = slices.DeleteFunc(Keys(fields), func(key string) bool {
+		return slices.ContainsFunc(pairs, func(p Pair) bool { return p.Key.Value == key })
+	})
+}
+
+// advise returns the end of a message about an unknown key of the mapping at a path. A key that the
+// parent lacks is probably indented too far.
+func (r *Reader) advise(key, at string, fields []Field) string {
+	i := strings.LastIndex(at, ".")
+	parent, block := at[:max(i, 0)], at[i+1:]
+	if at != "" && slices.Contains(r.unset[parent], key) {
+		block, _, _ = strings.Cut(block, "[")
+		return misplacement + `, next to "` + block + `"`
+	}
+	return wording.DidYouMean(key, Keys(fields))
+}
