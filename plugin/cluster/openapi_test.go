@@ -42,7 +42,7 @@ func (s *schemaServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "/openapi/v3/apis/apps/v1":
 		s.documents.Add(1)
 		assert.Equal(s.t, s.hash.Load(), r.URL.Query().Get("hash"))
-		data, err := os.ReadFile("../openapi/testdata/openapi-apps-v1.json")
+		data, err := os.ReadFile("../object/openapi/testdata/openapi-apps-v1.json")
 		assert.NoError(s.t, err)
 		answer(200, string(data))(w, r)
 	case "/openapi/v3/apis/empty.example/v1":

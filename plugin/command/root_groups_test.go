@@ -8,7 +8,7 @@ import (
 )
 
 func TestRootHelpGroupsCommands(t *testing.T) {
-	help := output(t, "--help")
+	help := output(t, "--help-all")
 	listed := map[string][]string{}
 	for section := range strings.SplitSeq(help, "\n\n") {
 		title, rows, _ := strings.Cut(section, ":\n")

@@ -26,7 +26,7 @@ func TestUnknownCommandsAndFlagsGetSuggestions(t *testing.T) {
 }
 
 func TestWordsThatReadNeverSuggestADeletion(t *testing.T) {
-	for _, line := range []string{"histroy", "story", "desc", "details", "state target", "state format", "state lock", "packages installed", "packages module display", "apply --print"} {
+	for _, line := range []string{"histroy", "story", "desc", "details", "state target", "state format", "state locks", "packages installed", "packages module display", "apply --print"} {
 		root := NewRoot(cli.SystemEnv("dev", nil))
 		root.PersistentPreRunE = func(*cobra.Command, []string) error { return errors.New("the command exists") }
 		root.SetArgs(strings.Fields(line))

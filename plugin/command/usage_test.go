@@ -69,7 +69,7 @@ func TestEveryFlagOfALargeCommandHasAGroup(t *testing.T) {
 
 func TestHelpGroupsFlags(t *testing.T) {
 	assert.Regexp(t, `(?s)\nCommon flags:\n  -f, --filename .*--yes .*\nInput:\n.*--set .*\nSelection:\n.*--kind .*`+
-		`\nDeletion:\n.*--max-prune .*\nWaiting:\n +--wait .*\nOutput:\n.*--view `, output(t, "apply", "--help"))
+		`\nDeletion:\n.*--max-prune .*\nWaiting:\n +--wait .*\nOutput:\n.*--view `, output(t, "apply", "--help-all"))
 	assert.Regexp(t, `(?s)\nController:\n +--image `, output(t, "packages", "install", "--help"))
 	assert.Contains(t, output(t, "state", "forget", "--help"), "\nFlags:\n")
 }

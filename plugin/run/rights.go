@@ -18,7 +18,7 @@ import (
 // a dry run, or if the run itself may grant the rights.
 func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
-	missing, err := r.planned.lookup.FindMissingRights(ctx, append(recordRights(r.planned.store.Home, r.manifestsToLock()), objectRights(objects)...))
+	missing, err := r.planned.lookup.FindMissingRights(ctx, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
 		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
 		return nil
@@ -53,8 +53,9 @@ func (r *Run) mayGrantRights(ctx context.Context) bool {
 }
 
 // recordRights lists the rights to lock and to write records.
-func recordRights(home state.Home, manifests []plan.Manifest) []cluster.Right {
+func recordRights(manifests []plan.Manifest) []cluster.Right {
 	var out []cluster.Right
+	var home state.Home
 	add := func(verb, resource, name string) {
 		out = append(out, cluster.Right{Verb: verb, Resource: schema.ParseGroupResource(resource), Namespace: home.String(), Name: name})
 	}
@@ -62,6 +63,7 @@ func recordRights(home state.Home, manifests []plan.Manifest) []cluster.Right {
 		if m.Record == nil {
 			continue
 		}
+		home = m.Record.Home
 		add("create", "leases.coordination.k8s.io", "")
 		add("update", "configmaps", state.StateName(m.Record.Address().Name()))
 		if !m.Record.Exists {

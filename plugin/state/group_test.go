@@ -38,7 +38,7 @@ func putFormat3(t *testing.T, entries string, runs ...string) *Store {
 	f.put(configMapBody(StateName("m"), map[string]any{AnnotationLastRun: last.encode()}, data))
 	packed, _, err := encodeBodies(parseEntries(entries), bodiesLimit)
 	require.NoError(t, err)
-	f.put((&Session{draft: &draft{manifest: "m"}}).renderPart(0, 1, packed[0], nil, nil))
+	f.put((&Session{store: &Store{}, draft: &draft{manifest: "m"}}).renderPart(0, 1, packed[0], nil, nil))
 	return newStore(f)
 }
 

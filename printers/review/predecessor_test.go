@@ -23,7 +23,7 @@ func TestReferencesAndChecksumsTakeOneLine(t *testing.T) {
 		Name: "c-old", Before: map[string]any{"timeout": "30s"}, After: map[string]any{"timeout": "30ms"},
 	}}
 	text := shownBy(t, Review, 200, successor, user("web"))
-	assert.Regexp(t, `~ ConfigMap shop/c-new +1 change, new name \(was c-old\)\n +timeout +30s → 30ms\n`, text)
+	assert.Regexp(t, `\+ ConfigMap shop/c-new +1 change, new name \(was c-old\)\n +timeout +30s → 30ms\n`, text)
 	assert.Regexp(t, `4 changes\n +annotations.commit .*\n +2 references, 1 checksum +now point to c-new; checksum/config changed\n\n`, text)
 
 	assert.Contains(t, shownBy(t, Review, 200, successor, user("a"), user("b"), user("c")), "The same 4 changes in 3 objects")

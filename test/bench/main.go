@@ -135,7 +135,7 @@ func (w *world) listGroups(o options, t *table) map[string]func() error {
 		"text":       func() error { return w.text(t) },
 		"controller": func() error { return w.applications(t, o.applicationCounts(), o.idle) },
 		"start": func() error {
-			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) })
+			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) }, func() error { return w.compareWithRevision(t) })
 		},
 	}
 }

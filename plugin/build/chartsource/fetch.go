@@ -77,7 +77,7 @@ func (f Fetcher) readLocal(s Source) (*chart.Chart, error) {
 		if err != nil {
 			return nil, err
 		}
-		defer in.Close()
+		defer func() { _ = in.Close() }() // it is only read
 		return chart.LoadArchive(in)
 	}
 	if s.Within == "" {

@@ -55,7 +55,7 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 			data, err := read(string(path))
 			files[string(path)], readErr = string(data), cmp.Or(readErr, err)
 		}
-		return files[string(path)], nil
+		return files[string(path)], readErr
 	}
 	v := Values{Set: f.Set, setters: []setter{ // in Helm's order: the last one wins
 		{FlagSetJSON, f.SetJSON, parseJSON},

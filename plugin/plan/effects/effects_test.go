@@ -14,7 +14,7 @@ import (
 )
 
 func TestFailOnKnowsEveryType(t *testing.T) {
-	assert.ElementsMatch(t, append(Types(), plan.FailOnAdded, plan.FailOnWarning), config.FailOnValues())
+	assert.ElementsMatch(t, append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning), config.FailOnValues())
 }
 
 func TestHarmlessChangesSendNoRequest(t *testing.T) {
