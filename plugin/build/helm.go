@@ -151,6 +151,8 @@ func (c ChartFlags) Manifest() (Manifest, error) {
 	m := Manifest{Type: TypeHelm, Path: c.Path(), Options: o}
 	if m.Path == "" {
 		o.chart = c.Name
+	} else if c.Version != "" {
+		return m, fmt.Errorf("--chart-version has no effect, because %s is a local chart", m.Path)
 	}
 	if o.source(m).Check() != nil {
 		return m, fmt.Errorf("--chart %s: wanted a directory, an archive or its URL, oci://HOST/REPOSITORY, or REPOSITORY/CHART after helm repo add", mask.BareURL(c.Name))

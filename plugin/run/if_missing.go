@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -54,12 +55,12 @@ func (p *Prepared) exists(ctx context.Context, o object.Object) (bool, error) {
 	return len(found) > 0, err
 }
 
-// findCreatedNamespaces returns the Namespaces of createNamespace without the files. They have only a
-// name, while one from a chart's templates has Helm's annotations.
+// findCreatedNamespaces returns the Namespaces of createNamespace without the files: those of a release
+// that have nothing but a name.
 func findCreatedNamespaces(rec *state.Record) (found []object.Ref) {
 	for _, r := range rec.Renderings {
-		ref := object.Ref{Kind: "Namespace", Name: r.Namespace}
-		if e, _ := rec.Find(ref); e.HasBody() && fields.MapAt(e.LastApplied(), "metadata", "annotations") == nil {
+		ref := object.Ref{Kind: "Namespace", Name: cmp.Or(r.Namespace, rec.DefaultNamespace)}
+		if e, _ := rec.Find(ref); len(fields.MapAt(e.LastApplied(), "metadata")) == 1 {
 			found = append(found, ref)
 		}
 	}

@@ -3,7 +3,7 @@
 //
 // # Objects in the cluster
 //
-// A record consists of these objects in namespace "tazuna":
+// A record consists of these objects in its Home, by default the namespace "tazuna":
 //
 //	ConfigMap tazuna-state-<manifest>[.N]    the recorded objects: one data key for each, with its content hash
 //	Secret    tazuna-record-<manifest>[.N]   their last-applied bodies, uid and resourceVersion; a cache
@@ -47,7 +47,8 @@
 //   - An entry stays in its ConfigMap (shard), unless a proxy refuses that ConfigMap as too large.
 //   - Reading never writes. A Session writes only its Lease until WriteAhead or Save has something
 //     to write.
-//   - The namespace is created only after a write has failed with status 404.
+//   - The default namespace is created only after a write has failed with status 404.
+//   - A record in another namespace lists only objects of that namespace. Reads and writes check that.
 //   - No secret value is stored. A body with masked values that aren't hashed is left out.
 //   - Unknown fields in a value, and unknown data keys that start with "_", come from a newer
 //     version. They are reported as Damaged, which prevents deletions.

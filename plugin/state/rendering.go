@@ -50,7 +50,9 @@ type HookHashes struct {
 
 // Rendering returns how a release was rendered. ok is false if that isn't recorded.
 func (r *Record) Rendering(release, namespace string) (last Rendering, ok bool) {
-	i := slices.IndexFunc(r.Renderings, func(x Rendering) bool { return x.Release == release && x.Namespace == namespace })
+	i := slices.IndexFunc(r.Renderings, func(x Rendering) bool {
+		return x.Release == release && cmp.Or(x.Namespace, r.DefaultNamespace) == cmp.Or(namespace, r.DefaultNamespace)
+	})
 	if i < 0 {
 		return Rendering{}, false
 	}

@@ -248,10 +248,10 @@ func (w *planting) shiftLists(t *testing.T) {
 		insert(spec, "containers", m{"name": "theirs", "image": "registry.example/proxy:1"})
 		insert(spec["dnsConfig"].(m), "options", m{"name": "option", "value": "theirs"})
 		spec["hostname"] = "theirs"
-		spec["nodeSelector"] = m{"password": w.keep("x" + w.word(15))}
 		require.NoError(t, unstructured.SetNestedMap(u.Object, spec, "template", "spec"))
 		_, err := client.Update(t.Context(), &u, metav1.UpdateOptions{FieldManager: "other-user"})
 		require.NoError(t, err)
+		w.kubectl(t, "annotate", "podtemplate", u.GetName(), "password="+w.keep("x"+w.word(15)))
 	}
 }
 

@@ -1,5 +1,5 @@
 // Package override parses and applies the flags that change a build without a change of its files:
-// --image, --values, --set and --set-string. Images follow kustomize's rules, and values Helm's.
+// --image, --values, --var, and --set with its variants. Images follow kustomize's rules, and values Helm's.
 //
 // # Invariants
 //

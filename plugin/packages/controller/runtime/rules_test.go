@@ -125,7 +125,7 @@ func TestStatusReportsValuesThatNeverSettle(t *testing.T) {
 	w.start(shop)
 	assert.Contains(t, w.waitFalse(shop, status.ValuesSettled, status.ReasonValuesNotSettled), "hook hooks/peers.sh changes them")
 	w.waitState(shop, lifecycle.Paused)
-	assert.LessOrEqual(t, w.revision(shop).Number, 6)
+	assert.LessOrEqual(t, w.revision(shop).Number, 6*2, "each of six runs applies again if the values change during afterHelm")
 	assert.True(t, w.revision(shop).Deployed())
 }
 
