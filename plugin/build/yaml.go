@@ -64,7 +64,7 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	if !info.IsDir() { // for -f, the caller has already read such a path into Inline
 		return content{}, notAFile(m.Path)
 	}
-	files, err := b.filesOf(m.Path, m.Recursive)
+	files, err := b.listFiles(m.Path, m.Recursive)
 	if err != nil {
 		return content{}, err
 	}
@@ -120,9 +120,9 @@ func isBlank(data []byte) bool {
 	return len(bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\xef\xbb\xbf")))) == 0
 }
 
-// filesOf lists the files of a directory that may contain objects, sorted by path. It
+// listFiles lists the files of a directory that may contain objects, sorted by path. It
 // follows links, but reads each directory only once, so that loops of links end.
-func (b Builder) filesOf(dir string, recursive bool) ([]string, error) {
+func (b Builder) listFiles(dir string, recursive bool) ([]string, error) {
 	l := lister{tree: b.Files, recursive: recursive, seen: map[string]bool{}}
 	if err := l.list(dir); err != nil {
 		return nil, err

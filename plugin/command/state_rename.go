@@ -95,7 +95,7 @@ func refuseOtherRecord(old, next *state.Record) error {
 	return nil
 }
 
-// move moves a record from the other namespace. It returns notFound if there is none.
+// move moves a record from the other namespace. It returns notFound if that namespace lacks it.
 func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes bool, notFound error) error {
 	k, err := o.connect(ctx, env)
 	if err != nil {

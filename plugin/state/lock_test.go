@@ -567,3 +567,8 @@ func TestEndWithoutTheRightToDelete(t *testing.T) {
 	assert.Empty(t, leaseHolder(f.get("Lease", "tazuna-lock-m")))
 	_ = begin(t, newStore(f), "m")
 }
+
+func TestHolderNamesTheEnvironmentAndTheJob(t *testing.T) {
+	who := Identity{User: "ci", Host: "runner", PID: 7, JobURL: "https://ci.example/7"}
+	assert.Equal(t, "ci@runner pid 7 apply -e prod (job https://ci.example/7)", who.holder("apply", "prod"))
+}

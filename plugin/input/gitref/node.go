@@ -49,7 +49,7 @@ func (n *node) newChild(name string, mode fs.FileMode) *node {
 	return &node{path: filepath.Join(n.path, name), mode: mode, parent: n, repository: n.repository, name: path.Join(n.name, name)}
 }
 
-// walk returns the node for a path from a directory, and follows all links. It returns nil if there is none.
+// walk returns the node for a path from a directory, and follows all links. It returns nil for a missing path.
 func (t *Tree) walk(at *node, path string, links int) (_ *node, err error) {
 	if volume := filepath.VolumeName(path); filepath.IsAbs(path) {
 		at, path = &node{path: volume + string(filepath.Separator), mode: fs.ModeDir}, path[len(volume):]

@@ -57,7 +57,7 @@ func (q Request) secrets(input *contexts, written Result) []map[string]any {
 
 // Contexts returns the binding contexts of the run, as the hook read them. hide replaces the
 // fields of each object. The result is nil if the hook didn't start, or if its snapshots
-// have more than most bytes.
+// have more than limit bytes.
 func (r Result) Contexts(limit int, hide func(binding string, fields map[string]any, ofSecret bool) map[string]any) []any {
 	c := r.input
 	if c == nil {

@@ -81,10 +81,9 @@ func (c *check) isClaimOfStatefulSet(claim *unstructured.Unstructured) bool {
 }
 
 func makesClaims(set map[string]any, template string, claimLabels labels.Set) bool {
-	templates, _ := fields.MapAt(set, "spec")["volumeClaimTemplates"].([]any)
+	templates := fields.MapsAt(fields.MapAt(set, "spec"), "volumeClaimTemplates")
 	selector := kinds.PodSelector(set)
-	return selector != nil && selector.Matches(claimLabels) && slices.ContainsFunc(templates, func(item any) bool {
-		body, _ := item.(map[string]any)
+	return selector != nil && selector.Matches(claimLabels) && slices.ContainsFunc(templates, func(body map[string]any) bool {
 		return fields.TextAt(body, "metadata", "name") == template
 	})
 }

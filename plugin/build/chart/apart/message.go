@@ -122,7 +122,7 @@ func (f *format) write(to io.Writer, message any) error {
 	return err
 }
 
-// read receives one message of at most most bytes. With maxBytes 0 there is no limit.
+// read receives one message of at most maxBytes. With maxBytes 0 there is no limit.
 func (f *format) read(from io.Reader, maxBytes int64, into any) error {
 	data, err := readFrame(from, maxBytes)
 	if err != nil {
