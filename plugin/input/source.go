@@ -375,8 +375,11 @@ func (l *Loaded) FileManifests() []config.Manifest {
 	return l.File.Tazuna.Spec.Manifests
 }
 
-// SelectedManifests returns the selected manifests of the tazuna.yaml.
+// SelectedManifests returns the selected manifests of the tazuna.yaml, or the one that --chart stands for.
 func (l *Loaded) SelectedManifests() []config.Manifest {
+	if l.Source.Chart.Name != "" && len(l.Manifests) == 1 {
+		return []config.Manifest{{Name: l.Manifests[0].Name, Type: build.TypeHelm}}
+	}
 	return slices.DeleteFunc(slices.Clone(l.FileManifests()), func(m config.Manifest) bool { return !l.Selected[m.Name] })
 }
 

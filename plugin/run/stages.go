@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -21,10 +23,10 @@ import (
 // stages orders the selected manifests of the tazuna.yaml by their dependencies. hooked are
 // those whose hooks run around the objects.
 func orderStages(l *input.Loaded, hooked []releases.Hooked) []order.Stage {
-	if l.File == nil {
-		return nil
+	var dependencies map[string][]string
+	if l.File != nil {
+		dependencies = l.File.Dependencies()
 	}
-	dependencies := l.File.Dependencies()
 	var out []order.Stage
 	for _, m := range l.SelectedManifests() {
 		why := fmt.Sprintf("the order in %s", filepath.Base(m.File))
@@ -177,6 +179,9 @@ func (p *Prepared) listTexts() (all []ManifestText) {
 
 func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
 	namespace, _ := p.client.Namespace()
+	if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == manifest }); i >= 0 {
+		namespace = cmp.Or(p.inputs[i].DefaultNamespace, namespace) // the recorded one, in a run without -n
+	}
 	policy.WaitRules = p.rules.WaitRules
 	return hooks.Runner{
 		Cluster: p.client, Clock: p.host.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,
