@@ -51,7 +51,7 @@ func (m Masker) All(sides ...map[string]any) []map[string]any {
 	}
 	var rules []Rule
 	for _, side := range sides {
-		rules = append(rules, sensitiveRules(side)...)
+		rules = append(rules, findOwnRules(side)...)
 	}
 	return m.replace(rules, marks{}.markFor, sides...)
 }
@@ -62,8 +62,8 @@ func (m Masker) One(body map[string]any) map[string]any {
 	return masked
 }
 
-// HasRuleFor reports whether a rule names the object's kind, or the object marks itself as
-// sensitive. The result doesn't depend on Show.
+// HasRuleFor reports whether a rule names the object's kind, or the object has credentials or marks
+// itself as sensitive. The result doesn't depend on Show.
 func (m Masker) HasRuleFor(body map[string]any) bool {
 	gvk := object.GVKOf(body)
 	for _, rule := range m.Rules {
@@ -71,7 +71,7 @@ func (m Masker) HasRuleFor(body map[string]any) bool {
 			return true
 		}
 	}
-	return len(sensitiveRules(body)) > 0
+	return len(findOwnRules(body)) > 0
 }
 
 // replace returns masked copies of versions of one object. If a value is hidden in one

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // Rule selects secret values of objects.
@@ -55,6 +56,28 @@ func (r Rule) selects(group, kind string) bool {
 		return true
 	}
 	return strings.EqualFold(r.Kind, kind) && (r.Group == "*" || r.Group == group)
+}
+
+// findOwnRules returns the rules that follow from the content of an object.
+func findOwnRules(body map[string]any) []Rule {
+	return append(sensitiveRules(body), findCredentialRules(body)...)
+}
+
+// findCredentialRules selects the credentials of a PackageRepository, which can't refer to a Secret.
+// A repository without credentials gets no rule, so its hash and its saved plan need no key.
+func findCredentialRules(body map[string]any) []Rule {
+	if body["kind"] != kinds.PackageRepository.Kind || object.GVKOf(body).Group != kinds.PackageRepository.Group {
+		return nil
+	}
+	var paths []object.Path
+	registry, _ := object.Field(body, "spec", "registry").(map[string]any)
+	for _, key := range sortedKeys(registry) {
+		isCredential := strings.EqualFold(key, "password") || strings.EqualFold(key, "dockerCfg")
+		if isCredential && registry[key] != nil && registry[key] != "" {
+			paths = append(paths, object.Path{"spec", "registry", key})
+		}
+	}
+	return HidePaths(object.RefOf(body), paths)
 }
 
 // sensitiveRules reads Nelm's annotations werf.io/sensitive and

@@ -24,7 +24,7 @@ type walk struct {
 // object applies the rules to one object. It then processes the objects inside it: the
 // items of a list, and Secrets embedded in fields.
 func (w *walk) object(body map[string]any, name kindName, at object.Path, extra []Rule) {
-	for _, rule := range append(sensitiveRules(body), extra...) {
+	for _, rule := range append(findOwnRules(body), extra...) {
 		w.rule(body, rule, at)
 	}
 	w.applyKindRules(body, name, at)

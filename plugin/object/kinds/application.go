@@ -14,6 +14,9 @@ import (
 // Application is an instance of an application package. Its objects have no owner references, only InstanceLabel.
 var Application = schema.GroupKind{Group: "deckhouse.io", Kind: "Application"}
 
+// PackageRepository is the registry that an Application gets its package from.
+var PackageRepository = schema.GroupKind{Group: Application.Group, Kind: "PackageRepository"}
+
 // InstanceLabel has the name of the Application that an object of the same namespace belongs to.
 const InstanceLabel = "packages.deckhouse.io/instance"
 
