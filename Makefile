@@ -76,7 +76,7 @@ cluster-stop: ## Stop that control plane and remove its data
 	@[ ! -d $(CLUSTER) ] || { bin/controlplane stop --dir $(CLUSTER) && rm -rf $(CLUSTER); }
 
 .PHONY: demo
-demo: ## Tell the story of an application on a real control plane, from apply to rollback
+demo: ## Show diff, state and packages on a real control plane (KEEP=1 leaves it running)
 	@LDFLAGS='$(LDFLAGS)' sh demo/build.sh bin/demo $(KUBERNETES)
 	@sh demo/demo.sh bin/demo
 

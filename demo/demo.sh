@@ -1,10 +1,10 @@
 #!/bin/sh
 # Tells the story of an application on a real control plane:
 #
-#	sh demo/demo.sh BIN
+#	[KEEP=1] sh demo/demo.sh BIN
 #
 # BIN has the programs of build.sh. The script prints every command with its output, and fails if
-# an exit code or an output is wrong.
+# an exit code or an output is wrong. With KEEP=1, the cluster and the controller run for another hour.
 set -eu
 
 [ $# -eq 1 ] || { echo "usage: demo.sh BIN" >&2; exit 2; }
@@ -32,7 +32,7 @@ fail() {
 escape=$(printf '\033')
 bold='' plain='' pause=0 columns=100
 if [ -t 1 ]; then
-	pause=4 # seconds to read a screen
+	pause=3 # seconds to read a screen
 	columns=$(stty size 2>/dev/null </dev/tty | awk '$2 > 0 { n = $2 } END { print n ? n : 100 }')
 	[ -n "${NO_COLOR:-}" ] || bold="${escape}[1m" plain="${escape}[0m"
 else
@@ -86,12 +86,12 @@ prompt() {
 run() {
 	prompt "$2"
 	rm -f "$dir/code"
-	on_terminal "$2 </dev/null; echo \$? >'$dir/code'" | tee "$dir/output" | display
+	on_terminal "{ $2; } </dev/null; echo \$? >'$dir/code'" | tee "$dir/output" | display
 	code=$(cat "$dir/code")
 	[ "$code" -eq "$1" ] || fail "exit code $code, wanted $1: $2"
-	! grep -q "$secrets" "$dir/output" || fail "the value of a Secret was shown"
+	! grep -Eq "$secrets" "$dir/output" || fail "the value of a Secret was shown"
 }
-secrets='correct-horse\|battery-staple\|Y29ycmVjdC1ob3JzZQ\|YmF0dGVyeS1zdGFwbGU'
+secrets='correct-horse|battery-staple|Y29ycmVjdC1ob3JzZQ|YmF0dGVyeS1zdGFwbGU'
 
 # shown PATTERN...: checks that the last command printed each pattern. Lines may break anywhere
 # between words.
@@ -139,8 +139,27 @@ chapter "1. Apply"
 say "The tazuna.yaml lists two manifests: plain YAML and a kustomization."
 run 0 'kubectl tazuna apply --yes --message "first release"'
 shown 'Deployment shop/web' '8 created'
+echo
+say "Kubernetes has added a status to the Deployment. That isn't a difference."
+run 0 'kubectl -n shop get deployment/web -o yaml | grep -A 1 ^status:'
+shown 'status: availableReplicas: 2'
+run 0 'kubectl tazuna diff'
+shown 'No object changes'
 
-chapter "2. A risky change"
+chapter "2. The state"
+say "The cluster has a record of each manifest, with a hash of each object."
+run 0 'kubectl tazuna state list'
+shown 'Manifest:* platform' 'Deployment.shop/web [0-9a-f]\{12\}'
+echo
+say "You keep the backups for longer."
+edit platform/backups.yaml 'keep: 7' 'keep: 30'
+run 0 'kubectl tazuna state diff'
+shown 'modified' 'Backup.shop/orders'
+sleep "$pause"
+run 0 'kubectl tazuna state sync --yes'
+shown '7 → 30' '1 updated'
+
+chapter "3. A risky change"
 say "You change a password, and mistype the selector of the Service."
 edit shop/login.yaml 'correct-horse' 'battery-staple'
 edit shop/web.yaml '^    app: web$' '    app: wbe'
@@ -149,7 +168,7 @@ shown 'password' 'Service shop/web loses all 2 ready Pods'
 say "Nothing was written. You undo both edits."
 cp "$here"/shop/*.yaml shop
 
-chapter "3. A hand edit"
+chapter "4. A hand edit"
 run 0 'kubectl -n shop scale deployment/web --replicas=5'
 run 0 'kubectl -n shop set env deployment/web DEBUG=1'
 await_web '1.4.2 5 5 5'
@@ -159,7 +178,7 @@ sleep "$pause"
 run 0 'kubectl tazuna apply --yes --remove-added --message "undo a hand edit"'
 await_web '1.4.2 2 2 2'
 
-chapter "4. A bad release"
+chapter "5. A bad release"
 say "Version 1.5.0 crashes. Two annotations simulate that."
 edit shop/web.yaml 'web:1.4.2' 'web:1.5.0'
 cat >>shop/kustomization.yaml <<'EOF'
@@ -175,7 +194,7 @@ EOF
 run 1 'kubectl tazuna apply --yes --fail-fast --timeout 3m --message "release 1.5.0"'
 shown 'crashing' 'rollback --manifest shop'
 
-chapter "5. History"
+chapter "6. History"
 say "A colleague has no files. The cluster knows what is broken, and who applied it."
 cd "$HOME"
 run 0 'kubectl tazuna status'
@@ -183,16 +202,18 @@ shown '3/4' 'Deployment shop/web'
 run 0 'kubectl tazuna history --manifest shop'
 shown 'failed.*release 1.5.0' 'done.*first release'
 
-chapter "6. Rollback"
+chapter "7. Rollback"
 run 0 'kubectl tazuna rollback --manifest shop --yes'
 shown 'revision 2' '1 updated'
 await_web '1.4.2 2 2 2'
 
-chapter "7. A package"
+chapter "8. A package"
 say "A package is an application that a controller installs and keeps running."
 run 0 'kubectl tazuna packages init blog'
+cp "$here/hooks/peers" blog/hooks
+say "Its hook collects the addresses of the Services with the label blog/peer."
 prompt "kubectl tazuna packages controller &"
-kubectl tazuna packages controller >"$dir/controller.log" 2>&1 &
+nohup kubectl tazuna packages controller >"$dir/controller.log" 2>&1 &
 controller=$!
 cat >blog.yaml <<EOF
 apiVersion: deckhouse.io/v1alpha1
@@ -214,8 +235,56 @@ run 0 'kubectl tazuna packages list -n shop'
 shown 'news blog'
 run 0 'kubectl -n shop get deployments'
 shown 'd8a-news-server'
-kill -INT "$controller"
-wait "$controller" || fail "the controller ended with an error: $(tail -n 3 "$dir/controller.log")"
-controller=
+
+chapter "9. An investigation"
+say "A colleague adds a peer, but the blog doesn't get its address."
+run 0 'kubectl -n shop label service/web blog/peer=true'
+await 'exit code 1' kubectl tazuna packages queue shop.news
+run 0 'kubectl tazuna packages queue shop.news'
+shown 'retry' 'a peer has no port named http'
+echo
+say "The hook fails, and waits for a retry. Which peer does it mean?"
+run 0 'kubectl tazuna packages snapshots shop.news'
+shown 'Service shop/web "web:null"'
+sleep "$pause"
+echo
+say "You name the port of that Service."
+run 0 "kubectl -n shop patch service/web -p 'spec: {ports: [{port: 80, name: http}]}'"
+await 'web:80' kubectl tazuna packages snapshots shop.news
+run 0 'kubectl tazuna packages retry shop.news'
+await '^web:80$' kubectl -n shop get configmap/d8a-news-config -o 'jsonpath={.data.peers}'
+await 'Nothing: the application is ready' kubectl tazuna packages explain shop.news
+run 0 'kubectl tazuna packages dump shop.news'
+shown 'HooksProcessed True' 'web:80'
+sleep "$pause"
+run 0 'kubectl tazuna packages render shop.news | grep -A 5 templates/config.yaml'
+shown 'peers: "*web:80' 'kind: ConfigMap'
 
 chapter "Done. To try it on your own cluster, read docs/quick-start.md."
+if [ "${KEEP:-}" != 1 ]; then
+	say "To look around in this one, run: make demo KEEP=1"
+	kill -INT "$controller"
+	wait "$controller" || fail "the controller ended with an error: $(tail -n 3 "$dir/controller.log")"
+	controller=
+	exit
+fi
+
+# Without the bad release, the user can apply the files.
+cp "$here"/shop/*.yaml "$dir/demo/shop"
+: >"$dir/running"
+nohup sh "$here/keep.sh" "$bin" "$dir" "$controller" 3600 >/dev/null 2>&1 &
+trap - EXIT
+cat <<EOF
+
+The cluster and the controller run for another hour. To use them, open a new terminal:
+
+  export KUBECONFIG='$KUBECONFIG'
+  export PATH='$bin':"\$PATH" XDG_RUNTIME_DIR='$dir'
+  cd '$dir/demo'
+  kubectl tazuna status
+  kubectl tazuna packages dump shop.news
+
+To stop them earlier and remove their files:
+
+  rm '$dir/running'
+EOF
