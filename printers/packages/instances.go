@@ -76,6 +76,10 @@ func Instance(i *report.Instance, o printers.Options) error {
 	p.conditionTable(i.Status.Conditions, "")
 	p.list("hooks", i.Hooks)
 	p.list("images", pairLines(i.Digests))
+	if o.Terminal {
+		p.printBriefState(i)
+		return p.Flush()
+	}
 	for _, part := range []struct {
 		title string
 		value any
@@ -90,6 +94,46 @@ func Instance(i *report.Instance, o printers.Options) error {
 	}
 	p.list("origins of values", pairLines(i.Origins))
 	return p.Flush()
+}
+
+// maxTerminalValues keeps the dump of a package with many values within two screens.
+const maxTerminalValues = 20
+
+// printBriefState prints each value with its origin, and only the counts of the last apply.
+func (p *printer) printBriefState(i *report.Instance) {
+	values := report.ValuesOf(i).Items
+	isDefault := func(v report.Value) bool { return v.From == "default" }
+	shown := values
+	if len(values) > maxTerminalValues {
+		shown = slices.DeleteFunc(slices.Clone(values), isDefault)
+		shown = shown[:min(len(shown), maxTerminalValues)]
+	}
+	t := &printers.Table{Header: []string{"PATH", "FROM", "VALUE"}}
+	for _, v := range shown {
+		t.Add(
+			printers.Cell{Text: printers.CleanCell(v.Path)},
+			printers.Cell{Text: printers.CleanCell(v.From)},
+			printers.Cell{Text: printers.CleanCell(shortenValue(v.Value))},
+		)
+	}
+	p.below("values", t)
+	p.Part()
+	if len(shown) < len(values) {
+		p.Text(fmt.Sprintf("%d of %d values are shown.", len(shown), len(values)))
+	}
+	if progress, err := i.Status.DecodeTracking(); err == nil && progress != nil { // Deckhouse may have another format
+		p.Text(fmt.Sprintf("Last apply: %d of %d operations done.", progress.Completed, progress.Completed+progress.Remaining))
+	}
+	p.Text("-o yaml shows everything.")
+}
+
+func shortenValue(value any) string {
+	const maxRunes = 60
+	text := []rune(report.ValueText(value))
+	if len(text) > maxRunes {
+		return string(text[:maxRunes]) + "…"
+	}
+	return string(text)
 }
 
 func pairLines(pairs map[string]string) []string {

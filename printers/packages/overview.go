@@ -260,6 +260,7 @@ func Explanation(e *report.Explanation, o printers.Options) error {
 	state := p.state(e.State)
 	p.Line(p.applicationName(e.Name), "  ", printers.Paint(state.Color, state.Text))
 	p.packageNotes(e.Running, e.Warnings)
-	p.Steps(e.Steps, e.Why, e.Next)
+	why := strings.Join(append([]string{e.Why}, e.Log...), "\n  ")
+	p.Steps(e.Steps, why, e.Next)
 	return p.Flush()
 }

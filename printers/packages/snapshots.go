@@ -37,6 +37,9 @@ func (p *printer) snapshot(name string, s report.Snapshot) error {
 	fresh := s.Operations.SinceLastExecution
 	p.Text(fmt.Sprintf("  %s: %d object(s); since the last run %d added, %d modified, %d deleted",
 		printers.CleanCell(name), len(s.Snapshot), fresh.Added, fresh.Modified, fresh.Deleted))
+	if s.Selection != "" {
+		p.Text("    selects ", printers.CleanCell(s.Selection))
+	}
 	if s.Error != "" {
 		p.Text("    ", printers.Paint(p.Paint.Bad, "error: "), printers.CleanParagraph(s.Error, "      "))
 	}

@@ -98,7 +98,7 @@ var mayImport = map[string][]string{
 		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/inspect": {
-		"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
+		"plugin/inspect/cause", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
 		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",

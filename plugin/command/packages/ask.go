@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -52,10 +54,73 @@ func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
 // given reports whether a flag selects the controller.
 func (o *askOptions) given() bool { return o.socket != "" || o.via != "" }
 
-// client returns a client for the selected controller.
-func (o *askOptions) client(ctx context.Context, env *cli.Env) (debug.Client, error) {
+// client returns a client for the process that runs an application. The name may be empty.
+func (o *askOptions) client(ctx context.Context, env *cli.Env, name string) (debug.Client, error) {
+	all, err := o.clients(ctx, env, name)
+	if err != nil {
+		return debug.Client{}, err
+	}
+	return all[0], nil
+}
+
+// clients returns the one process that runs an application. Without a name, it returns the controller
+// and then each "packages dev".
+func (o *askOptions) clients(ctx context.Context, env *cli.Env, name string) ([]debug.Client, error) {
+	devs, err := o.findDevClients(ctx, env, name)
+	if err != nil {
+		return nil, err
+	}
+	if name != "" && len(devs) > 0 {
+		return devs, nil
+	}
 	transport, err := o.transport(ctx, env)
-	return debug.Client{Transport: transport, Secrets: o.secrets}, err
+	if remote.IsAbsent(err) && len(devs) > 0 {
+		return devs, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return append([]debug.Client{{Transport: transport, Secrets: o.secrets}}, devs...), nil
+}
+
+// findDevClients returns clients for "packages dev", unless a flag selects a controller.
+func (o *askOptions) findDevClients(ctx context.Context, env *cli.Env, name string) ([]debug.Client, error) {
+	if o.socket != "" || o.via != "" && o.via != string(remote.Socket) {
+		return nil, nil
+	}
+	sockets, err := locateDevSockets(env)
+	if err != nil {
+		return nil, err
+	}
+	var all []debug.Client
+	for _, socket := range sockets.Find(ctx, name) {
+		all = append(all, debug.Client{Transport: socket, Secrets: o.secrets})
+	}
+	return all, nil
+}
+
+func locateDevSockets(env *cli.Env) (debug.DevSockets, error) {
+	client, err := env.Connect()
+	if err != nil {
+		return debug.DevSockets{}, err
+	}
+	return debug.DevSockets{Getenv: env.Getenv, Server: client.Context().Server}, nil
+}
+
+// askAll joins the answers of several processes. entries selects the map in an answer.
+func askAll[T, E any](clients []debug.Client, ask func(debug.Client) (*T, error), entries func(*T) *map[string]E) (*T, error) {
+	var last *T
+	all := map[string]E{}
+	for _, client := range slices.Backward(clients) { // the controller's other fields count
+		answer, err := ask(client)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(all, *entries(answer))
+		last = answer
+	}
+	*entries(last) = all
+	return last, nil
 }
 
 // resolve returns the full name of an application, and a client for its controller.
@@ -64,7 +129,7 @@ func (o *askOptions) resolve(ctx context.Context, env *cli.Env, text string) (st
 	if err != nil {
 		return "", debug.Client{}, err
 	}
-	client, err := o.client(ctx, env)
+	client, err := o.client(ctx, env, name)
 	return name, client, err
 }
 
@@ -208,7 +273,7 @@ func completeInstances(env *cli.Env, o *askOptions) cobra.CompletionFunc {
 		if o.socket == "" {
 			return completeApplications(env)(cmd, args, text)
 		}
-		client, err := o.client(cmd.Context(), env)
+		client, err := o.client(cmd.Context(), env, "")
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}

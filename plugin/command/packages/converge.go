@@ -21,7 +21,7 @@ On Deckhouse, it lists modules instead. The command only reads, and doesn't wait
 		Example: fmt.Sprintf("  %s packages converge -o jsonpath={.converged}", env.Name),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			client, err := o.client(cmd.Context(), env)
+			client, err := o.client(cmd.Context(), env, "")
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
@@ -30,6 +32,9 @@ import (
 
 // devRemoval is the timeout for removing the test instance.
 const devRemoval = 2 * time.Minute
+
+// devCrashInterval is the time between two looks at the Pods of an instance that isn't ready.
+const devCrashInterval = 2 * time.Second
 
 type devOptions struct {
 	lint lintOptions
@@ -49,11 +54,14 @@ func newDev(env *cli.Env) *cobra.Command {
 		Long: `Installs a test instance of the package in DIR, and updates it whenever a file is saved.
 A save with lint errors isn't applied. Hooks run on this machine and see the cluster.
 The command needs no controller. Ctrl-C removes the instance.
+If a container crashes, the command prints the end of its masked log.
+
+In a second terminal, dump, queue, snapshots, render, values, explain, status, logs and
+"hooks replay" answer for the instance, as NAMESPACE.INSTANCE.
 
 It ignores the package's requirements, and each save resets the values of hooks. It doesn't
-work in a cluster that protects the objects of applications (--protect). A running controller
-doesn't know the instance. A controller that starts uninstalls it, like every instance that
-has no Application and no volume claims.`,
+work in a cluster that protects the objects of applications (--protect). A controller leaves
+the instance alone. To remove a kept instance, run the command again and press Ctrl-C.`,
 		Example: fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
 		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -96,6 +104,13 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 	if err := objects.CheckFree(ctx, client, o.instance.Namespace, o.instance.Name); err != nil {
 		return err
 	}
+	sockets, err := locateDevSockets(env)
+	if err != nil {
+		return err
+	}
+	if len(sockets.Find(ctx, o.instance.String())) > 0 {
+		return fmt.Errorf(`another "packages dev" runs the instance %s: stop it, or choose another --instance`, o.instance)
+	}
 	dir, err := os.MkdirTemp("", "tazuna-dev-")
 	if err != nil {
 		return err
@@ -105,13 +120,13 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
 		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(),
-		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines,
+		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines, Socket: sockets.Path(o.instance.String()),
 		Hooks: instance.HookOptions{Namespaces: loader.Namespaces, Env: loader.Env, Limits: loader.Limits},
-	}, func(g *serve.Guest) error { return o.watch(ctx, env, g) })
+	}, env.Warn, func(g *serve.Guest) error { return o.watch(ctx, env, client, g) })
 }
 
 // watch applies every save until ctx ends, and then removes the instance.
-func (o *devOptions) watch(ctx context.Context, env *cli.Env, g *serve.Guest) error {
+func (o *devOptions) watch(ctx context.Context, env *cli.Env, client *cluster.Client, g *serve.Guest) error {
 	var printing sync.WaitGroup
 	defer printing.Wait()
 	after, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -124,6 +139,7 @@ func (o *devOptions) watch(ctx context.Context, env *cli.Env, g *serve.Guest) er
 			}
 		}
 	})
+	printing.Go(func() { o.reportCrashes(after, env, client, g) })
 	edits.Watch(ctx, func() {
 		if err := o.apply(ctx, env, g); err != nil && ctx.Err() == nil {
 			env.Note("Not applied: %v", err)
@@ -134,10 +150,32 @@ func (o *devOptions) watch(ctx context.Context, env *cli.Env, g *serve.Guest) er
 	}
 	within, cancel := context.WithTimeout(after, devRemoval)
 	defer cancel()
+	if err := objects.CheckFree(within, client, o.instance.Namespace, o.instance.Name); err != nil {
+		return fmt.Errorf("the instance %s stays, because a controller may run it now: %w", o.instance, err)
+	}
 	if err := g.Uninstall(within, o.instance.Namespace, o.instance.Name); err != nil {
 		return fmt.Errorf("remove the instance %s: %w", o.instance, err)
 	}
 	return nil
+}
+
+// reportCrashes adds the logs of crashed containers to the timeline, until ctx ends.
+func (o *devOptions) reportCrashes(ctx context.Context, env *cli.Env, client *cluster.Client, g *serve.Guest) {
+	name := o.instance.String()
+	watcher := objects.CrashWatcher{Client: client, Namespace: o.instance.Namespace, Instance: o.instance.Name}
+	var warning sync.Once
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		if !g.MayHaveCrashed(name) {
+			return
+		}
+		lines, err := watcher.ReadNewLogs(ctx, env.Masker(false).With(g.Hide(name).Secrets...))
+		for _, line := range lines {
+			g.Lines.Note(name, env.Clock.Now(), line)
+		}
+		if err != nil && ctx.Err() == nil {
+			warning.Do(func() { env.Warn("the log of a crash may be missing: " + err.Error()) })
+		}
+	}, devCrashInterval)
 }
 
 // apply installs a copy of the sources, so that running hooks don't see later edits.

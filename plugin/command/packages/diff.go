@@ -74,7 +74,7 @@ func (o *diffOptions) run(ctx context.Context, env *cli.Env, text string) error 
 		return o.view.Fail(err)
 	}
 	o.ask.secrets = o.view.Unmasked()
-	client, err := o.ask.client(ctx, env)
+	client, err := o.ask.client(ctx, env, name)
 	if err != nil {
 		return o.view.Fail(err)
 	}
@@ -101,7 +101,7 @@ func completeVersions(env *cli.Env) cobra.CompletionFunc {
 
 // versionsOf lists the versions of an application's package in its repository.
 func versionsOf(ctx context.Context, env *cli.Env, text string) ([]string, error) {
-	apps, app, err := findApplication(ctx, env, text)
+	apps, app, err := new(askOptions).findApplication(ctx, env, text)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
@@ -19,6 +20,7 @@ func newDump(env *cli.Env) *cobra.Command {
 		Short: "Show the controller's state of applications",
 		Long: `Asks the running controller for an application, or for all: version, conditions,
 settings and values, images, repository, hooks, and the progress of the last apply.
+A terminal gets a short form. A pipe and -o get everything.
 Secret values are masked unless --show-secrets is given.
 
 NAME is ` + nameUsage + `.`,
@@ -44,18 +46,20 @@ NAME is ` + nameUsage + `.`,
 }
 
 func dump(ctx context.Context, env *cli.Env, o *askOptions, name string) error {
-	client, err := o.client(ctx, env)
+	clients, err := o.clients(ctx, env, name)
 	if err != nil {
 		return err
 	}
 	if name == "" {
-		all, err := client.Instances(ctx)
+		all, err := askAll(clients,
+			func(c debug.Client) (*report.Instances, error) { return c.Instances(ctx) },
+			func(i *report.Instances) *map[string]report.Instance { return &i.Apps })
 		if err != nil {
 			return err
 		}
 		return o.print(env, all, func(p printers.Options) error { return packageprinters.Instances(all, p) })
 	}
-	one, err := client.Instance(ctx, name)
+	one, err := clients[0].Instance(ctx, name)
 	if err != nil {
 		return explainNotLoaded(ctx, env, name, err)
 	}

@@ -23,7 +23,7 @@ NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %[1]s packages events demo.shop", env.Name),
 		Args:    oneArg(nameUsage),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			apps, app, err := findApplication(cmd.Context(), env, args[0])
+			apps, app, err := new(askOptions).findApplication(cmd.Context(), env, args[0])
 			if err != nil {
 				return err
 			}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -19,21 +20,20 @@ func newExplain(env *cli.Env) *cobra.Command {
 		Short: "Show an application's current step, and what to do next",
 		Long: `Checks the steps of an application: download, load, scheduling, configuration,
 hook initialization, apply, workloads. It prints the current step, the reason, and the
-next action to take.
+next action to take. If a container crashes, it adds the end of its masked log.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %[1]s packages explain demo.shop", env.Name),
 		Args:    oneArg(nameUsage),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := instanceName(env, args[0])
+			apps, app, err := o.findApplication(cmd.Context(), env, args[0])
 			if err != nil {
 				return err
 			}
-			v, err := o.overview(cmd.Context(), env, name)
-			if err != nil {
-				return err
+			e := overview.Explain(o.collectOverview(cmd.Context(), env, apps, app), env.Name)
+			if e.State != string(api.StateReady) {
+				e.Log = apps.ReadCrashLog(cmd.Context(), app, env.Masker(o.secrets))
 			}
-			e := overview.Explain(v, env.Name)
 			return o.print(env, e, func(p printers.Options) error { return packageprinters.Explanation(e, p) })
 		},
 		ValidArgsFunction: completeApplications(env),

@@ -46,7 +46,7 @@ func (o *followOptions) run(ctx context.Context, env *cli.Env, text string) erro
 	if err != nil {
 		return err
 	}
-	f := newFollower(env, &o.ask, client)
+	f := newFollower(env, &o.ask, name, client)
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse {
 		return f.dumps(ctx, name)
 	}

@@ -30,8 +30,8 @@ type follower struct {
 	find func(context.Context) (debug.Client, error)
 }
 
-func newFollower(env *cli.Env, o *askOptions, client debug.Client) *follower {
-	return &follower{env: env, client: client, find: func(ctx context.Context) (debug.Client, error) { return o.client(ctx, env) }}
+func newFollower(env *cli.Env, o *askOptions, name string, client debug.Client) *follower {
+	return &follower{env: env, client: client, find: func(ctx context.Context) (debug.Client, error) { return o.client(ctx, env, name) }}
 }
 
 // pause reports whether the context is still active after followPause.

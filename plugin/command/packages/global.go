@@ -31,7 +31,7 @@ A change runs every application. While the ConfigMap is invalid, nothing is appl
 		Example: fmt.Sprintf("  %s packages global dump", env.Name),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			client, err := o.client(cmd.Context(), env)
+			client, err := o.client(cmd.Context(), env, "")
 			if err != nil {
 				return err
 			}

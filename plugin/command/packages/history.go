@@ -1,7 +1,6 @@
 package packages
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -10,7 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
@@ -28,7 +26,7 @@ NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %s packages history demo.shop", env.Name),
 		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			apps, app, err := findApplication(cmd.Context(), env, args[0])
+			apps, app, err := new(askOptions).findApplication(cmd.Context(), env, args[0])
 			if err != nil {
 				return err
 			}
@@ -37,6 +35,10 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Target{}))
+			if apps.IsDev() { // there is no Application to patch
+				h.EarlierVersion = ""
+				h.Command = ""
+			}
 			return env.PrintResult(output, h, h.Print)
 		},
 	}
@@ -61,18 +63,4 @@ func describeHistory(app *api.Application, revisions []*release.Revision, cluste
 	}
 	h.Command = fmt.Sprintf("kubectl patch applications.%s %s -n %s%s --type merge -p %s", api.Group, app.Name, app.Namespace, clusterFlags, host.QuoteArgument(`{"spec":{`+spec+`}}`))
 	return h
-}
-
-// findApplication returns the Application that an argument names.
-func findApplication(ctx context.Context, env *cli.Env, text string) (*objects.Applications, *api.Application, error) {
-	name, err := instanceName(env, text)
-	if err != nil {
-		return nil, nil, err
-	}
-	apps, err := findApplications(ctx, env)
-	if err != nil {
-		return nil, nil, err
-	}
-	app, err := apps.Get(ctx, name)
-	return apps, app, err
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -72,23 +72,15 @@ const optionalTimeout = 5 * time.Second
 func (o *askOptions) instancesAndQueues(ctx context.Context, env *cli.Env) (map[string]report.Instance, *report.Queues, error) {
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
-	client, err := o.client(ctx, env)
-	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || err != nil {
+	transport, err := o.transport(ctx, env)
+	if _, deckhouse := transport.(remote.Platform); deckhouse || err != nil {
 		return nil, nil, err
 	}
+	client := debug.Client{Transport: transport}
 	all, err := client.Instances(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	queues, err := client.Queues(ctx, "")
 	return all.Apps, queues, err
-}
-
-// findApplications connects to the cluster and finds its Applications.
-func findApplications(ctx context.Context, env *cli.Env) (*objects.Applications, error) {
-	client, err := env.Connect()
-	if err != nil {
-		return nil, err
-	}
-	return objects.Find(ctx, client, env.Name)
 }

@@ -89,7 +89,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env, text string) error 
 	if o.workloads {
 		return o.printWorkloads(ctx, env, name)
 	}
-	client, err := o.ask.client(ctx, env)
+	client, err := o.ask.client(ctx, env, name)
 	if err != nil {
 		return err
 	}
@@ -107,12 +107,12 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env, text string) error 
 	if err := o.print(env, logs); err != nil || !o.follow {
 		return err
 	}
-	return newFollower(env, &o.ask, client).lines(ctx, name, logs, o.print)
+	return newFollower(env, &o.ask, name, client).lines(ctx, name, logs, o.print)
 }
 
 // printWorkloads prints the logs of the application's Pods.
 func (o *logsOptions) printWorkloads(ctx context.Context, env *cli.Env, name string) error {
-	apps, err := findApplications(ctx, env)
+	apps, err := o.ask.findApplicationsWith(ctx, env, name)
 	if err != nil {
 		return err
 	}

@@ -17,36 +17,24 @@ import (
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
-func newQueue(env *cli.Env) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "queue",
-		Short: "Inspect the task queues of the controller",
-		Args:  cobra.NoArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newQueueDump(env))
-	return cmd
-}
-
 type queueOptions struct {
 	ask   askOptions
 	name  string
 	watch watchOptions
 }
 
-func newQueueDump(env *cli.Env) *cobra.Command {
+func newQueue(env *cli.Env) *cobra.Command {
 	o := &queueOptions{}
 	cmd := &cobra.Command{
-		Use:     "dump [NAME]",
-		Aliases: []string{"list"},
-		Short:   "Show the running and waiting tasks of an application",
+		Use:   "queue [NAME]",
+		Short: "Show the running and waiting tasks of an application",
 		Long: `Shows the running controller's task queues for an application and its hooks, or for all
 applications. It lists each task with its age, next retry and last error. Only the first
 task of a queue runs or is retried.
 
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf(`  %[1]s packages queue dump --name demo.shop
-  %[1]s packages queue dump shop -n demo --watch`, env.Name),
+		Example: fmt.Sprintf(`  %[1]s packages queue demo.shop
+  %[1]s packages queue shop -n demo --watch`, env.Name),
 		Args:              atMostName,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 		ValidArgsFunction: completeInstances(env, &o.ask),
@@ -65,15 +53,17 @@ func (o *queueOptions) run(ctx context.Context, env *cli.Env, args []string) err
 		return err
 	}
 	return o.watch.run(ctx, env, o.ask.output.Value, func(ctx context.Context) (answer, error) {
-		client, err := o.ask.client(ctx, env)
+		clients, err := o.ask.clients(ctx, env, name)
 		if err != nil {
 			return answer{}, err
 		}
-		all, err := client.Queues(ctx, name)
+		all, err := askAll(clients,
+			func(c debug.Client) (*report.Queues, error) { return c.Queues(ctx, name) },
+			func(q *report.Queues) *map[string]report.Queue { return &q.Queues })
 		if err != nil {
 			return answer{}, explainNotLoaded(ctx, env, name, err)
 		}
-		all.Warnings = o.warnings(ctx, env, client, name)
+		all.Warnings = o.warnings(ctx, env, clients[0], name)
 		return answer{all.Shape() + strings.Join(all.Warnings, "\n"), func() error {
 			return o.ask.print(env, all, func(p printers.Options) error { return packageprinters.Queues(all, p) })
 		}}, nil

@@ -96,7 +96,7 @@ packages.deckhouse.io/application-endpoint-description.`,
 // running asks the controller for the objects of an application.
 func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, name string) error {
 	o.ask.secrets = o.in.showSecrets
-	client, err := o.ask.client(cmd.Context(), env)
+	client, err := o.ask.client(cmd.Context(), env, name)
 	if err != nil {
 		return err
 	}

@@ -41,6 +41,9 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 	if err != nil {
 		return err
 	}
+	if v.IsDev {
+		return fmt.Errorf(`%s is an instance of "packages dev": save a file of the package to run it again`, name)
+	}
 	if v.Unattended {
 		return fmt.Errorf(`no controller is running: start one with "%s packages controller"`, env.Name)
 	}

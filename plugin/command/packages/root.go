@@ -31,7 +31,7 @@ need no cluster. The other commands run or inspect applications in a cluster.
 
 To query the controller, a command uses the first available connection, or that of --via:
 
-  socket     your own controller for this cluster, on this machine
+  socket     your own controller or "packages dev" for this cluster, on this machine
   exec       the leader's Pod. Only the Lease in --system-namespace counts
   deckhouse  deckhouse-controller in the leader's Pod in d8-system
 
@@ -50,8 +50,20 @@ Manual: ` + manual.WritePackages,
 		newInit(env), newLint(env), newRender(env), newValues(env), newHooks(env),
 		newBuild(env), newPush(env), newDev(env), newFollow(env), newRetry(env), newScan(env),
 		newController(env), newInstall(env, engine), newUninstall(env, engine), newModule(env), newList(env), newStatus(env), newExplain(env), newEvents(env), newHistory(env), newLogs(env), newDiff(env, engine),
-		newDump(env), newSnapshots(env), newQueue(env), newScheduler(env), newConverge(env), newGlobal(env), newAsk(env), newRenderer(env),
+		newDump(env), newSnapshots(env), newConverge(env), newGlobal(env), newAsk(env), newRenderer(env),
+		withDumpAlias(env, newQueue, "list"), withDumpAlias(env, newScheduler),
 	)
+	return cmd
+}
+
+// withDumpAlias creates a command that also answers as "COMMAND dump", the spelling of Deckhouse.
+func withDumpAlias(env *cli.Env, create func(*cli.Env) *cobra.Command, otherAliases ...string) *cobra.Command {
+	alias := create(env)
+	alias.Use = "dump [NAME]"
+	alias.Aliases = otherAliases
+	alias.Hidden = true
+	cmd := create(env)
+	cmd.AddCommand(alias)
 	return cmd
 }
 

@@ -14,23 +14,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
-
-func newScheduler(env *cli.Env) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "scheduler",
-		Short: "Inspect the scheduling of applications",
-		Args:  cobra.NoArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newSchedulerDump(env))
-	return cmd
-}
 
 type schedulerOptions struct {
 	ask     askOptions
@@ -42,10 +32,10 @@ type schedulerOptions struct {
 	version string
 }
 
-func newSchedulerDump(env *cli.Env) *cobra.Command {
+func newScheduler(env *cli.Env) *cobra.Command {
 	o := &schedulerOptions{}
 	cmd := &cobra.Command{
-		Use:   "dump [NAME]",
+		Use:   "scheduler [NAME]",
 		Short: "Show which requirement of an application is not met",
 		Long: `Shows the running controller's scheduling of one application, or of all applications and
 modules: whether each may run, its unmet requirement, and its dependencies.
@@ -57,10 +47,10 @@ modules: whether each may run, its unmet requirement, and its dependencies.
 Modules in a dependency cycle are refused. The other modules are still used.
 
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf(`  %[1]s packages scheduler dump --name demo.shop
+		Example: fmt.Sprintf(`  %[1]s packages scheduler demo.shop
 
   # check a package against a Kubernetes version and a module
-  %[1]s packages scheduler dump --bundle . --kube-version v1.31.0 --module ingress=v1.2.0`, env.Name),
+  %[1]s packages scheduler --bundle . --kube-version v1.31.0 --module ingress=v1.2.0`, env.Name),
 		Args:              atMostName,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, env, args) },
 		ValidArgsFunction: completeInstances(env, &o.ask),
@@ -91,18 +81,20 @@ func (o *schedulerOptions) run(cmd *cobra.Command, env *cli.Env, args []string) 
 	if err != nil {
 		return err
 	}
-	client, err := o.ask.client(cmd.Context(), env)
+	clients, err := o.ask.clients(cmd.Context(), env, name)
 	if err != nil {
 		return err
 	}
 	if name == "" {
-		all, err := client.Scheduler(cmd.Context())
+		all, err := askAll(clients,
+			func(c debug.Client) (*report.Scheduler, error) { return c.Scheduler(cmd.Context()) },
+			func(s *report.Scheduler) *map[string]report.Node { return &s.Nodes })
 		if err != nil {
 			return err
 		}
 		return o.print(env, all, all)
 	}
-	node, err := client.Node(cmd.Context(), name)
+	node, err := clients[0].Node(cmd.Context(), name)
 	if err != nil {
 		return err
 	}

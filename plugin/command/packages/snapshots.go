@@ -30,7 +30,7 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return err
 			}
-			client, err := o.client(cmd.Context(), env)
+			client, err := o.client(cmd.Context(), env, name)
 			if err != nil {
 				return err
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -95,19 +96,21 @@ func shapeOf(v *report.Overview) (string, error) {
 
 // overview collects all information about an application.
 func (o *askOptions) overview(ctx context.Context, env *cli.Env, name string) (*report.Overview, error) {
-	apps, err := findApplications(ctx, env)
+	apps, app, err := o.findApplication(ctx, env, name)
 	if err != nil {
 		return nil, err
 	}
-	app, err := apps.Get(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	f := overview.Facts{Application: app}
+	return o.collectOverview(ctx, env, apps, app), nil
+}
+
+func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *objects.Applications, app *api.Application) *report.Overview {
+	name := api.InstanceName(app.Namespace, app.Name)
+	f := overview.Facts{Application: app, IsDev: apps.IsDev()}
+	var err error
 	if f.Events, err = apps.Events(ctx, app); err != nil {
 		f.Without = append(f.Without, "events: "+err.Error())
 	}
-	client, err := o.client(ctx, env)
+	client, err := o.client(ctx, env, name)
 	if err == nil {
 		err = askController(ctx, client, name, &f)
 	}
@@ -115,7 +118,7 @@ func (o *askOptions) overview(ctx context.Context, env *cli.Env, name string) (*
 		f.Without = append(f.Without, err.Error())
 		f.Unattended = remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}.Unattended(ctx, err, env.Clock.Now())
 	}
-	return overview.Of(f, env.Clock.Now()), nil
+	return overview.Of(f, env.Clock.Now())
 }
 
 // askController adds the information that only the controller has.

@@ -87,7 +87,7 @@ func (o *valuesOptions) running(cmd *cobra.Command, env *cli.Env, name string) e
 	if o.ask.secrets = o.in.showSecrets; cmd.Flags().Changed("output") {
 		o.ask.output = o.output
 	}
-	client, err := o.ask.client(cmd.Context(), env)
+	client, err := o.ask.client(cmd.Context(), env, name)
 	if err != nil {
 		return err
 	}

@@ -46,6 +46,8 @@ type Cause struct {
 	Summary []string
 	// Trouble is that of the most telling Pod. It isn't masked.
 	Trouble readiness.Trouble
+	// Log is the end of Details: the lines of the log, or the reason why they are missing.
+	Log []string
 	// HasLogLines is set if Details have lines of a log.
 	HasLogLines bool
 	// PodsRefused is set if the server refuses to create the Pods of a workload.

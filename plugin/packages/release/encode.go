@@ -7,14 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/release/common"
-
 	helmrelease "helm.sh/helm/v4/pkg/release/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
@@ -24,6 +22,8 @@ import (
 const (
 	checksumLabel    = "packageChecksum"
 	maintenanceLabel = "maintenance"
+	// devLabel marks a revision of "packages dev".
+	devLabel = "packages.tazuna.pepabo.com/dev"
 )
 
 // maxUnsignedBytes limits the unpacked size of a revision without a valid signature, because
@@ -68,6 +68,9 @@ func encode(r *Revision, modified int64) (map[string]any, error) {
 		"modifiedAt":  strconv.FormatInt(modified, 10),
 		checksumLabel: r.Checksum, maintenanceLabel: strconv.FormatBool(r.Maintenance),
 		api.AnnotationManagedBy: api.ManagedByDeckhouse,
+	}
+	if r.isDev {
+		labels[devLabel] = "true"
 	}
 	meta := map[string]any{"name": secretName(r.Name, r.Number), "namespace": r.Namespace, "labels": labels}
 	return map[string]any{

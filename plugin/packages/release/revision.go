@@ -38,6 +38,7 @@ type Revision struct {
 
 	rendering  rendering
 	hookValues []byte // only set while the revision is written
+	isDev      bool   // only set while the revision is written
 	// trust says whether the signature was verified.
 	trust trust
 	// loaded reports whether the payload was read. Before that, only the data from labels

@@ -64,6 +64,8 @@ type Service struct {
 	// empty, revisions aren't signed. Then a revision counts only for live objects that
 	// have the annotations of the release.
 	KeyNamespace string
+	// IsDev marks new revisions as those of "packages dev".
+	IsDev bool
 	// Warn receives warnings about objects that an uninstall leaves alone. An upgrade
 	// returns its warnings in the Outcome. Warn may be nil.
 	Warn func(release, text string)

@@ -176,6 +176,8 @@ type Found struct {
 	// Revision is the number of the newest revision, Status its status.
 	Revision int
 	Status   common.Status
+	// IsDev is set if "packages dev" wrote that revision.
+	IsDev bool
 }
 
 // listInstalled lists the releases of this controller, sorted by name. It ignores other
@@ -213,6 +215,7 @@ func (s store) listInstalled(ctx context.Context, namespaces []string) ([]Found,
 		}
 		newest[name] = Found{
 			Namespace: namespace, Name: name, Instance: instance, Revision: number, Status: common.Status(u.GetLabels()[helm.StatusLabel]),
+			IsDev: u.GetLabels()[devLabel] == "true",
 		}
 	}
 	out := make([]Found, 0, len(newest))

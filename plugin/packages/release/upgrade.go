@@ -305,6 +305,7 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 		Namespace: u.Namespace, Name: u.id.name, Number: 1, Status: common.StatusPendingInstall, Description: "Initial install underway",
 		Package: u.Package, Version: u.Version, Checksum: u.checksum, Maintenance: u.Maintenance, First: now, Last: now,
 		Objects: append(u.objectsToRecord(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept, KeptClaims: u.keptClaims},
+		isDev: u.IsDev,
 	}
 	if len(u.HookValues) <= maxHookValuesBytes {
 		revision.hookValues = u.HookValues

@@ -1,8 +1,11 @@
 package report
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
 // Instances has all applications of a controller, as "packages dump" prints them. The JSON has
@@ -69,6 +72,17 @@ type InstanceStatus struct {
 	Tracking any            `json:"tracking"`
 	Settings map[string]any `json:"settings"`
 	URLs     []URL          `json:"urls"`
+}
+
+// DecodeTracking returns the progress of the last apply, or nil before the first one.
+func (s InstanceStatus) DecodeTracking() (*api.Tracking, error) {
+	data, err := json.Marshal(s.Tracking)
+	if err != nil {
+		return nil, err
+	}
+	var tracking *api.Tracking
+	err = json.Unmarshal(data, &tracking)
+	return tracking, err
 }
 
 // Condition is a condition of the controller or of an Application.

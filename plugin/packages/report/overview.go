@@ -6,7 +6,9 @@ type Overview struct {
 	Tip             string `json:"tip,omitempty"`
 	Maintenance     string `json:"maintenance,omitempty"`
 	// Unattended means that no controller runs.
-	Unattended bool        `json:"unattended,omitempty"`
+	Unattended bool `json:"unattended,omitempty"`
+	// IsDev is set for an instance of "packages dev".
+	IsDev      bool        `json:"dev,omitempty"`
 	URLs       []URL       `json:"urls"`
 	Conditions []Condition `json:"conditions"`
 	// Operations are the operations of the current or the last apply, as a tree. Each operation
@@ -69,6 +71,8 @@ type Explanation struct {
 	// Stands names the first step that isn't done, or "" if all steps are done.
 	Stands string `json:"stands,omitempty"`
 	Why    string `json:"why,omitempty"`
+	// Log has the masked end of the log of a crashed container, or the reason why it is missing.
+	Log []string `json:"log,omitempty"`
 	// Running describes the hooks and tasks that run now.
 	Running []string `json:"running,omitempty"`
 	// Next is the next thing to do.

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Queues has the task queues, as "packages queue dump" prints them. The JSON has the format of
+// Queues has the task queues, as "packages queue" prints them. The JSON has the format of
 // Deckhouse. Package controller/queue creates it.
 type Queues struct {
 	Queues map[string]Queue `json:"queues"`

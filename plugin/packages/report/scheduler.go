@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Scheduler is the graph of modules and applications, as "packages scheduler dump" prints it.
+// Scheduler is the graph of modules and applications, as "packages scheduler" prints it.
 // The JSON has the format of Deckhouse. Package controller/schedule creates it.
 type Scheduler struct {
 	Nodes map[string]Node `json:"nodes"`

@@ -27,6 +27,8 @@ type Snapshot struct {
 	Operations Operations      `json:"operations"`
 	// Error is the reason why there is no snapshot.
 	Error string `json:"error,omitempty"`
+	// Selection has the kind and the selectors of the binding, if the snapshot is empty.
+	Selection string `json:"selection,omitempty"`
 }
 
 // SnapshotEntry is one object of a snapshot.

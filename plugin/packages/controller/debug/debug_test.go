@@ -354,10 +354,25 @@ func TestServeCleansUpOnExit(t *testing.T) {
 }
 
 func TestSocketPath(t *testing.T) {
-	long := strings.Repeat("x", 80)
-	assert.LessOrEqual(t, len(SocketPath(func(string) string { return "/run/" + long }, "c941420f-ac33-46c3-84ff-2fac3bf3bb1d")), maxSocketPathBytes)
-	assert.Equal(t, "/run/user/7/kubectl-tazuna/abc.sock", SocketPath(func(string) string { return "/run/user/7" }, "abc"))
-	assert.Equal(t, filepath.Join(os.TempDir(), fmt.Sprintf("kubectl-tazuna-%d", os.Getuid()), "abc.sock"), SocketPath(func(string) string { return "" }, "abc"))
+	if runtime.GOOS == "windows" {
+		t.Skip("the controller doesn't run on Windows")
+	}
+	const uid = "c941420f-ac33-46c3-84ff-2fac3bf3bb1d"
+	long := "/" + strings.Repeat("x", 59)
+	own := fmt.Sprintf("/kubectl-tazuna-%d", os.Getuid())
+	for _, test := range []struct{ runtimeDir, tempDir, want string }{
+		{"/run/user/7", "/var/tmp", "/run/user/7/kubectl-tazuna"},
+		{"", "/var/tmp", "/var/tmp" + own},
+		{long, "/var/tmp", "/var/tmp" + own},
+		{"", long, "/tmp" + own},
+	} {
+		t.Setenv("TMPDIR", test.tempDir)
+		getenv := func(string) string { return test.runtimeDir }
+		assert.Equal(t, test.want+"/"+uid+".sock", SocketPath(getenv, uid))
+		dev := DevSockets{Getenv: getenv, Server: long}.Path(long)
+		assert.Equal(t, test.want, filepath.Dir(dev))
+		assert.Less(t, len(dev), 104)
+	}
 }
 
 func TestDefinitionOf(t *testing.T) {

@@ -137,6 +137,7 @@ func (m masking) maskSnapshots(all map[string]map[string]live.State) map[string]
 
 func (m masking) maskSnapshot(s live.State) live.State {
 	s.Error = m.maskText(s.Error)
+	s.Selection = m.maskText(s.Selection)
 	entries := make([]live.Shown, len(s.Snapshot))
 	for i, e := range s.Snapshot {
 		if e.Object != nil {

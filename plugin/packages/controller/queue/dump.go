@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// Dump is the state of queues, as "packages queue dump" prints it.
+// Dump is the state of queues, as "packages queue" prints it.
 type Dump struct {
 	Queues map[string]QueueDump `json:"queues"`
 }

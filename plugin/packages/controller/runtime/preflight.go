@@ -43,6 +43,10 @@ func (r *Runtime) cleanUpAtStart(ctx context.Context, applications []Desired) er
 // from a backup, the Application may still come, and needs the Secrets of the release too.
 func (r *Runtime) removeAbandoned(ctx context.Context, f release.Found) error {
 	name := api.InstanceName(f.Namespace, f.Instance)
+	if f.IsDev { // it may run on another machine
+		r.Log.Info(`keeping an instance of "packages dev": it is removed when that command ends without --keep`, "application", name)
+		return nil
+	}
 	switch hasClaims, err := r.Releases.HasClaims(ctx, f.Namespace, f.Instance); {
 	case err != nil:
 		r.Log.Warn("keeping a release that has no Application, because it can't be read", "application", name, "error", err.Error())

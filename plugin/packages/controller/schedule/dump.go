@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Dump is the dependency graph, as "packages scheduler dump" prints it.
+// Dump is the dependency graph, as "packages scheduler" prints it.
 type Dump struct {
 	Nodes map[string]NodeDump `json:"nodes"`
 }

@@ -3,6 +3,7 @@ package serve
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -10,7 +11,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
 // Guest runs a package from a directory as a controller does, but without an Application.
@@ -21,7 +24,7 @@ type Guest struct {
 
 // RunGuest calls use with a running Guest. The Guest outlives ctx until use returns, so that
 // use can still uninstall.
-func RunGuest(ctx context.Context, o Options, use func(*Guest) error) error {
+func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest) error) error {
 	version, err := o.Client.ServerVersion(ctx)
 	if err != nil {
 		return err
@@ -30,15 +33,34 @@ func RunGuest(ctx context.Context, o Options, use func(*Guest) error) error {
 	if err := w.newRuntime(nil, g); err != nil {
 		return err
 	}
-	g.Runtime, w.Guest = w.Runtime, true
+	g.Runtime = w.Runtime
+	w.Guest = true
+	w.releases.IsDev = true
 	g.SetFacts(runtime.Facts{Kubernetes: version.GitVersion, Bootstrapped: true})
 	defer o.Render.Close()
 	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	go func() { ended <- g.Run(ctx, nil) }()
+	var background sync.WaitGroup
+	background.Go(func() { w.watchGuestHealth(ctx) })
+	background.Go(func() {
+		if err := debug.Serve(ctx, o.Socket, w.Runtime, nil); err != nil {
+			warn("the debug commands can't reach this instance: " + err.Error())
+		}
+	})
 	err = use(g)
 	stop()
+	background.Wait()
 	return errors.Join(err, <-ended)
+}
+
+// watchGuestHealth reports on the workloads until ctx ends. The instance is applied even if they
+// can't be watched.
+func (w *worker) watchGuestHealth(ctx context.Context) {
+	defer w.health.Stop()
+	if w.health.Start(ctx) == nil { // it only fails when ctx ends
+		w.checkPods(ctx)
+	}
 }
 
 // Install installs the files of a directory. They must not change afterwards.
@@ -61,4 +83,10 @@ func (g *Guest) Uninstall(ctx context.Context, namespace, name string) error {
 	return wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(context.Context) (bool, error) {
 		return g.Remove(runtime.Desired{Namespace: namespace, Name: name})
 	})
+}
+
+// MayHaveCrashed reports whether an instance waits for its apply or its workloads.
+func (g *Guest) MayHaveCrashed(name string) bool {
+	known, isKnown := g.Store.Get(name)
+	return isKnown && (!known.Is(status.ManifestsApplied) || !known.Is(status.Scaled))
 }

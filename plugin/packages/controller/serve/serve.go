@@ -183,7 +183,7 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	defer w.health.Stop()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go wait.UntilWithContext(ctx, func(ctx context.Context) { w.health.CheckPods(ctx, pods.NewReader(w.options.Client)) }, health.PodInterval)
+	go w.checkPods(ctx)
 	ready, answered := make(chan struct{}), make(chan error, 1)
 	go func() { answered <- w.serveDebugSocket(ctx, cancel, func() { close(ready) }) }()
 	select {
@@ -201,6 +201,11 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	w.options.Render.Close()
 	cancel()
 	return errors.Join(err, <-answered, <-admitted)
+}
+
+// checkPods looks for failing Pods until ctx ends.
+func (w *worker) checkPods(ctx context.Context) {
+	wait.UntilWithContext(ctx, func(ctx context.Context) { w.health.CheckPods(ctx, pods.NewReader(w.options.Client)) }, health.PodInterval)
 }
 
 func (w *worker) findInstalled(ctx context.Context, app *api.Application) (string, error) {

@@ -175,9 +175,9 @@ func suggestNextStep(phase Phase, f *finding, name string) string {
 		return "To see the cause, run " + command("explain") + "."
 	case ExternalDeleting:
 		if f.failed {
-			return "Fix the cause of the error. To see when the removal is retried, run " + command("queue dump") + "."
+			return "Fix the cause of the error. To see when the removal is retried, run " + command("queue") + "."
 		}
-		return "Wait. To see the current step, run " + command("queue dump") + "."
+		return "Wait. To see the current step, run " + command("queue") + "."
 	case ExternalReconciling:
 		if f.internal == IsReady && f.failed {
 			return "Fix the cause that the readiness hook reports. The hook runs again regularly."

@@ -12,6 +12,8 @@ type State struct {
 	Operations Operations `json:"operations"`
 	// Error is the reason why there is no snapshot.
 	Error string `json:"error,omitempty"`
+	// Selection has the kind and the selectors of the binding, if the snapshot is empty.
+	Selection string `json:"selection,omitempty"`
 	// Kind is the kind of the objects. The caller needs it to mask them. It isn't part of the
 	// JSON.
 	Kind string `json:"-"`
@@ -50,7 +52,11 @@ func (m *Monitor) State() map[string]map[string]State {
 			if all[h.ID] == nil {
 				all[h.ID] = map[string]State{}
 			}
-			all[h.ID][k.Name] = m.stateOf(h.ID, k)
+			state := m.stateOf(h.ID, k)
+			if len(state.Snapshot) == 0 {
+				state.Selection = k.DescribeSelection()
+			}
+			all[h.ID][k.Name] = state
 		}
 	}
 	return all

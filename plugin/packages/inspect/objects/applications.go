@@ -23,6 +23,8 @@ import (
 type Applications struct {
 	Client  *cluster.Client
 	mapping cluster.Mapping
+	// dev replaces the Applications of the cluster, unless it is nil.
+	dev *devInstance
 }
 
 // UnknownError reports that the cluster doesn't have the application. Others is a hint with similar
@@ -41,11 +43,14 @@ func Find(ctx context.Context, client *cluster.Client, program string) (*Applica
 	if errors.As(err, &none) {
 		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: start a local controller with \"%s packages controller\", or install one with \"%[1]s packages install\"", program)
 	}
-	return &Applications{client, m}, err
+	return &Applications{Client: client, mapping: m}, err
 }
 
 // List returns the Applications of a namespace, or of all namespaces if it is empty.
 func (a *Applications) List(ctx context.Context, namespace string) ([]*api.Application, error) {
+	if a.IsDev() {
+		return []*api.Application{a.dev.app}, nil
+	}
 	found, err := a.Client.List(ctx, a.mapping, cluster.ListOptions{Namespace: namespace})
 	if err != nil {
 		return nil, err
@@ -61,6 +66,9 @@ func (a *Applications) List(ctx context.Context, namespace string) ([]*api.Appli
 
 // Get returns the application NAMESPACE.INSTANCE. If it doesn't exist, the error is an *UnknownError.
 func (a *Applications) Get(ctx context.Context, name string) (*api.Application, error) {
+	if a.IsDev() {
+		return a.dev.app, nil
+	}
 	namespace, instance, _ := api.SplitInstanceName(name)
 	u, err := a.Client.Get(ctx, a.mapping, namespace, instance)
 	if apierrors.IsNotFound(err) {

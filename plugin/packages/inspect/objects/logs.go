@@ -34,17 +34,14 @@ func (a *Applications) Logs(ctx context.Context, name string, tail int, masker m
 	if err != nil {
 		return nil, 0, err
 	}
-	secrets, err := a.secrets(ctx, app)
-	if apierrors.IsForbidden(err) { // it may be unknown which settings are secret
-		secrets = append(secrets, hideSettings(app, func(all map[string]any) any { return all })...)
-	} else if err != nil {
-		return nil, 0, fmt.Errorf("find the secrets to mask in the logs of %s: %w", name, err)
+	reader, err := a.newLogReader(ctx, app, masker)
+	if err != nil {
+		return nil, 0, err
 	}
 	if tail < 0 {
 		tail = defaultTail
 	}
 	logs = &report.Logs{Items: []report.LogLine{}}
-	reader := podlog.NewReader(a.Client, masker.With(secrets...))
 	for _, pod := range found {
 		if err := reader.Unlock(ctx, live, pod); err != nil {
 			warn(pod.GetName() + ": " + podlog.DescribeError(err) + ". --show-secrets shows it unmasked")
@@ -53,6 +50,17 @@ func (a *Applications) Logs(ctx context.Context, name string, tail int, masker m
 		logs.Items = append(logs.Items, readPodLog(ctx, reader, readiness.Pod{Unstructured: pod}, tail, warn)...)
 	}
 	return logs, len(found), nil
+}
+
+// newLogReader returns a reader that masks the secrets of an application.
+func (a *Applications) newLogReader(ctx context.Context, app *api.Application, masker mask.Masker) (*podlog.Reader, error) {
+	secrets, err := a.secrets(ctx, app)
+	if apierrors.IsForbidden(err) { // it may be unknown which settings are secret
+		secrets = append(secrets, hideSettings(app, func(all map[string]any) any { return all })...)
+	} else if err != nil {
+		return nil, fmt.Errorf("find the secrets to mask in the logs of %s: %w", api.InstanceName(app.Namespace, app.Name), err)
+	}
+	return podlog.NewReader(a.Client, masker.With(secrets...)), nil
 }
 
 // findPods returns the Pods that the objects of an application own, directly or indirectly.

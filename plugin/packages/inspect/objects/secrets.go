@@ -35,6 +35,9 @@ func (a *Applications) secrets(ctx context.Context, app *api.Application) (all [
 // secretSettings returns the settings that the schemas mark as secret, both in the
 // desired settings and in those of the last apply.
 func (a *Applications) secretSettings(ctx context.Context, app *api.Application) ([]map[string]any, error) {
+	if a.IsDev() {
+		return []map[string]any{a.dev.secrets}, nil
+	}
 	m, err := a.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplicationPackageVersion}, api.GroupVersion().Version)
 	if err != nil {
 		return nil, err

@@ -40,6 +40,7 @@ const eventHooks status.Type = "EventHooks"
 // Advice that several steps share.
 const (
 	newVersion      = "To change a published package, publish a new version and set spec.packageVersion."
+	editSettings    = `Correct spec.settings: "kubectl edit OBJECT".`
 	hookFailed      = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. ` + newVersion
 	renderFailed    = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values. ` + newVersion
 	applyFailed     = `Fix the template of an invalid object, or check the Pods and events of an object that isn't ready. "PROGRAM packages render NAME" shows the desired objects. ` + newVersion
@@ -53,8 +54,8 @@ func steps() []step {
 	return []step{
 		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository is reachable and has this version: \"PROGRAM packages scan REPOSITORY\"."},
 		{"Load", status.Loaded, "Load", "The package is invalid. Check it with \"PROGRAM packages lint DIR\", or choose another version."},
-		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler dump NAME" lists all requirements.`},
-		{"Configuration", status.Configured, "Configure", `Correct spec.settings: "kubectl edit OBJECT".`},
+		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler NAME" lists all requirements.`},
+		{"Configuration", status.Configured, "Configure", editSettings},
 		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
 		{"Apply", status.ManifestsApplied, "Run", applyFailed},
 		{"Events and schedules", eventHooks, "", hookFailed},
@@ -79,6 +80,9 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 		e.Next = `The application is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
 	case !pending(o) && slices.ContainsFunc(o.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }):
 		e.Next += retry
+	}
+	if o.IsDev {
+		e.Next = adaptAdviceToDev(e.Next)
 	}
 	e.Running = slices.DeleteFunc(slices.Clone(o.Running), func(text string) bool { return strings.Contains(e.Why, text) })
 	e.Next = strings.NewReplacer("NAME", e.Name, "PROGRAM", program, "REPOSITORY", o.Repository,

@@ -15,6 +15,8 @@ import (
 // Facts has the data for an overview. Everything except Application may be nil.
 type Facts struct {
 	Application *api.Application
+	// IsDev is set if Application is the result of NewDevApplication.
+	IsDev bool
 	// Instance, Queues and Node are answers of the controller.
 	Instance *report.Instance
 	Queues   *report.Queues
@@ -32,7 +34,7 @@ func Of(f Facts, now time.Time) *report.Overview {
 	o := &report.Overview{
 		ApplicationLine: Line(f, now), Unattended: f.Unattended != "", Maintenance: string(a.Spec.Maintenance), Without: f.Without,
 		URLs: []report.URL{}, Conditions: []report.Condition{}, Operations: []report.OperationNode{},
-		Queue: []report.QueuedTask{}, Hooks: []string{}, Events: f.Events,
+		Queue: []report.QueuedTask{}, Hooks: []string{}, Events: f.Events, IsDev: f.IsDev,
 	}
 	if o.Events == nil {
 		o.Events = []report.EventLine{}

@@ -218,12 +218,10 @@ const silence = time.Minute
 // Unattended returns the evidence that no controller runs, or "". failed is the error of a
 // question. A user who merely lacks the permissions to find a controller gets "".
 func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) string {
-	var local *debug.NoControllerError
-	var none *NoControllerError
-	var one *AbsentError
-	if !errors.As(failed, &local) && !errors.As(failed, &none) && !errors.As(failed, &one) {
+	if !IsAbsent(failed) {
 		return ""
 	}
+	var one *AbsentError
 	if _, err := f.findDeckhouse(ctx); !errors.As(err, &one) || one.Err != nil {
 		return ""
 	}

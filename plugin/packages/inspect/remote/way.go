@@ -80,6 +80,14 @@ func (e *NoControllerError) Error() string {
 	return fmt.Sprintf("no packages controller found (%s): start one with \"packages controller\"%s", strings.Join(reasons, "; "), advice)
 }
 
+// IsAbsent reports whether an error means that no controller was found.
+func IsAbsent(err error) bool {
+	var local *debug.NoControllerError
+	var none *NoControllerError
+	var one *AbsentError
+	return errors.As(err, &local) || errors.As(err, &none) || errors.As(err, &one)
+}
+
 // Look searches for a controller in one way. It returns an *AbsentError if it finds no controller.
 type Look func(ctx context.Context) (debug.Transport, error)
 
