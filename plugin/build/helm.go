@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -28,7 +27,6 @@ type helmOptions struct {
 	valuesAt    string
 	skipCRDs    bool
 	skipSchema  bool
-	makesHome   bool
 	kubeVersion string
 	apiVersions []string
 	server      serverOptions
@@ -73,7 +71,7 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 		}},
 		{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.skipCRDs = !r.Bool(v, at) }},
 		{Key: "skipSchemaValidation", Read: func(v *yamlio.Node, at string) { o.skipSchema = r.Bool(v, at) }},
-		{Key: "createNamespace", Read: func(v *yamlio.Node, at string) { o.makesHome = r.Bool(v, at) }},
+		{Key: "createNamespace", Read: func(v *yamlio.Node, at string) { m.CreateNamespace = r.Bool(v, at) }},
 		{Key: "kubeVersion", Read: text(&o.kubeVersion)},
 		{Key: "apiVersions", Read: func(v *yamlio.Node, at string) { o.apiVersions = r.Texts(v, at) }},
 		{Key: "wait", Read: func(v *yamlio.Node, at string) { m.Wait = r.Bool(v, at) }},
@@ -116,25 +114,16 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 		return content{}, err
 	}
 	all, err := b.render(ctx, r)
-	if err == nil && o.makesHome {
+	if err == nil && m.CreateNamespace {
 		all.Objects = append(newNamespace(cmp.Or(o.namespace, b.Namespace), m.Path), all.Objects...)
 	}
 	return all, err
 }
 
-// newNamespace returns the Namespace object for a release.
-func newNamespace(namespace, path string) []object.Object {
-	return []object.Object{{
-		Body:   map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}},
-		Origin: object.Origin{File: path}, IfMissing: true,
-	}}
-}
-
 // ChartFlags describe a release on the command line.
 type ChartFlags struct {
 	// Name is a directory, an archive, or a value of helm.chart.
-	Name, Version   string
-	CreateNamespace bool
+	Name, Version string
 }
 
 // Path returns the local chart, or "".
@@ -147,7 +136,7 @@ func (c ChartFlags) Path() string {
 
 // Manifest returns the manifest that a tazuna.yaml would have for the release, without its name.
 func (c ChartFlags) Manifest() (Manifest, error) {
-	o := &helmOptions{version: c.Version, makesHome: c.CreateNamespace}
+	o := &helmOptions{version: c.Version}
 	m := Manifest{Type: TypeHelm, Path: c.Path(), Options: o}
 	if m.Path == "" {
 		o.chart = c.Name

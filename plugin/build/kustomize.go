@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resmap"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -26,16 +27,14 @@ const staysEncrypted = "this file is encrypted with SOPS, and reaches the cluste
 	"the files of a generator aren't decrypted. To decrypt values, use envs, or an encrypted Secret in resources"
 
 func kustomizeType() Type {
-	return Type{Type: config.Type{Name: TypeKustomize, Block: "kustomize", Read: readKustomizeOptions}, build: buildKustomize}
+	return Type{Type: config.Type{Name: TypeKustomize, Block: "kustomize", Read: readKustomizeOptions}, build: withNamespaces(buildKustomize)}
 }
 
 func readKustomizeOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	if block == nil {
 		return
 	}
-	r.Mapping(block, at,
-		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
-	)
+	readWithNamespaces(r, block, at, m)
 }
 
 // buildKustomize runs kustomize on a directory. First it reads all input files of the
@@ -64,6 +63,10 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 			encrypted = append(encrypted, w)
 		}
 		return data, nil
+	}
+	if read.hasSchema || fetched { // kustomize keeps its schema in global variables, and only adds to them
+		openapi.ResetOpenAPI()
+		defer openapi.ResetOpenAPI()
 	}
 	built, err := runUntil(ctx, disk, m.Path)
 	if ctx.Err() != nil {

@@ -32,6 +32,8 @@ type reading struct {
 
 	// hasCharts is set if a kustomization may have helmCharts.
 	hasCharts bool
+	// hasSchema is set if a kustomization may have the field openapi.
+	hasSchema bool
 
 	// texts are the files that kustomize parses, by their canonical path. They may be encrypted.
 	// Other files become the data of objects, so they stay as they are.
@@ -73,6 +75,7 @@ func (r *reading) readDirectory(dir string, plugins bool) string {
 	r.addError(err)
 	r.hasCharts = r.hasCharts || mentionsCharts(data)
 	for _, d := range r.parseDocuments(file, data) {
+		r.hasSchema = r.hasSchema || valueOf(d.Root, "openapi") != nil
 		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.readFields(d.Root)
 	}
 	return file

@@ -31,6 +31,10 @@ type Manifest struct {
 	// DefaultNamespace is the namespace for namespaced objects that have none. If it is
 	// empty, Finish uses its own default.
 	DefaultNamespace string
+	// Namespace replaces the namespaces of all objects, unless it is empty.
+	Namespace string
+	// CreateNamespace creates the namespace of the objects if it is missing.
+	CreateNamespace bool
 	// Recursive includes the subdirectories of a directory.
 	Recursive bool
 	// AllowEmpty allows a manifest without objects.
@@ -50,10 +54,12 @@ type Manifest struct {
 type Type struct {
 	config.Type
 	// build returns the objects in the order of the source.
-	build func(ctx context.Context, b Builder, m Manifest) (content, error)
+	build buildFunc
 	// charts lists the charts of a manifest. It is nil for types that render no charts.
 	charts func(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error)
 }
+
+type buildFunc func(ctx context.Context, b Builder, m Manifest) (content, error)
 
 // Types lists all manifest types. It is the only place that names all of them.
 func Types() []Type {
@@ -96,6 +102,7 @@ func FromConfig(m config.Manifest) Manifest {
 	return Manifest{
 		Name: m.Name, Type: m.Type, Path: m.Path,
 		DefaultNamespace: m.DefaultNamespace, Recursive: m.Recursive, Options: m.Options,
+		Namespace: m.Namespace, CreateNamespace: m.CreateNamespace,
 	}
 }
 

@@ -22,15 +22,14 @@ import (
 const TypeYAML = "yaml"
 
 func yamlType() Type {
-	return Type{Type: config.Type{Name: TypeYAML, Block: "yaml", Read: readYAMLOptions}, build: buildYAML}
+	return Type{Type: config.Type{Name: TypeYAML, Block: "yaml", Read: readYAMLOptions}, build: withNamespaces(buildYAML)}
 }
 
 func readYAMLOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	if block == nil {
 		return
 	}
-	r.Mapping(block, at,
-		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+	readWithNamespaces(r, block, at, m,
 		yamlio.Field{Key: "recursive", Read: func(v *yamlio.Node, at string) { m.Recursive = r.Bool(v, at) }},
 	)
 }

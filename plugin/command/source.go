@@ -17,7 +17,7 @@ func addSourceFlags(cmd *cobra.Command, s *input.Source) {
 	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
 	f.StringVar(&s.Chart.Name, "chart", "", "A chart: a directory, an archive, oci://HOST/NAME or REPOSITORY/NAME")
 	f.StringVar(&s.Chart.Version, "chart-version", "", "Version of --chart, or a constraint (default the highest)")
-	f.BoolVar(&s.Chart.CreateNamespace, "create-namespace", false, "Create the namespace of --chart if it is missing")
+	f.BoolVar(&s.CreateNamespace, "create-namespace", false, "Create the namespace of -f, -k or --chart if it is missing")
 	f.BoolVarP(&s.Recursive, "recursive", "R", false, "Read the directories of -f recursively")
 	f.StringSliceVar(&s.Manifests, "manifest", nil, "Name for the objects of -f, -k or --chart. With a tazuna.yaml, the manifests to select")
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags")

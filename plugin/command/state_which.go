@@ -38,7 +38,7 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	var k *records.Lookup
 	var err error
 	if o.environment == "" { // it searches all records, whatever the directory has
-		k, err = records.NewLookup(ctx, env.Loader(), &input.Loaded{}, 0)
+		k, err = records.NewLookup(ctx, env.Loader(), input.Source{}.WithoutFiles(), 0)
 	} else {
 		k, err = o.connect(ctx, env)
 	}

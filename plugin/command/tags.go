@@ -31,7 +31,7 @@ func listTags(env *cli.Env, s *input.Source) error {
 	if err != nil {
 		return err
 	}
-	if loaded.File == nil {
+	if !loaded.File.DescribesProject {
 		return errors.New("plain objects have no tags: -f must name a tazuna.yaml")
 	}
 	for _, tag := range loaded.File.Tags() {

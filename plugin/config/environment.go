@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -153,7 +154,7 @@ func describeUnknown(asked string, all []Environment) string {
 // SuggestEnvironment adds a line to an error if a template of the file depends on -e and the flag is
 // missing.
 func (f *File) SuggestEnvironment(err error) error {
-	if err == nil || f == nil || !f.lacksEnvironment {
+	if err == nil || !f.lacksEnvironment {
 		return err
 	}
 	advice := "-e NAME"
@@ -176,4 +177,12 @@ func (f *File) CheckCluster(context, uid string) error {
 		return fmt.Errorf("%s: context %q is refused: environment %s needs the cluster %s, found %s; select another with --context",
 			f.Path, context, e.Name, e.Cluster, uid)
 	}
+}
+
+// WithoutEnvironment returns the file without the context, the namespaces and the guards of the selected environment.
+func (f *File) WithoutEnvironment() *File {
+	bare := *f
+	bare.Environment = Environment{}
+	bare.guards = slices.DeleteFunc(slices.Clone(f.guards), func(g guard) bool { return g.Environment != "" })
+	return &bare
 }

@@ -43,7 +43,7 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 // load reads a file and then checks names and dependencies, which needs the whole
 // content.
 func load(data []byte, path string, o LoadOptions) (*loader, error) {
-	l := &loader{options: o.withDefaults(), file: &File{Path: path, Environment: Environment{Name: o.Environment}}}
+	l := &loader{options: o.withDefaults(), file: &File{Path: path, Traits: newFileTraits(path), Environment: Environment{Name: o.Environment}}}
 	l.readVars(data, path)
 	if l.readStates(data, path); l.file.States != nil {
 		l.readVars(data, path) // variables may locate a state, and may come from one

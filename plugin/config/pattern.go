@@ -32,9 +32,9 @@ func FindEnvironment(all []Environment, name string) (Environment, bool) {
 	return e, true
 }
 
-// IsPreview reports whether only a pattern declares an environment. f may be nil.
+// IsPreview reports whether only a pattern declares an environment.
 func (f *File) IsPreview(name string) bool {
-	return f != nil && slices.ContainsFunc(f.Declared, func(e Environment) bool { return e.matches(name) }) && !slices.Contains(Names(f.Declared), name)
+	return slices.ContainsFunc(f.Declared, func(e Environment) bool { return e.matches(name) }) && !slices.Contains(Names(f.Declared), name)
 }
 
 // ExampleName returns a value of -e for the name of an environment or a pattern.

@@ -75,3 +75,14 @@ func (f *File) allKnown(what string, words, known []string) error {
 	}
 	return errors.Join(all...)
 }
+
+// FindManifest returns the manifest of this name.
+func (f *File) FindManifest(name string) (Manifest, bool) {
+	all := f.Tazuna.Spec.Manifests
+	for i := range all {
+		if all[i].Name == name {
+			return all[i], true
+		}
+	}
+	return Manifest{}, false
+}

@@ -18,9 +18,10 @@ const (
 
 // File is the validated content of a tazuna.yaml and its included files.
 type File struct {
-	// Path is the path that was passed to Load.
+	// Path is the path that was passed to Load. It is empty for a file that stands for flags.
 	Path   string
 	Tazuna Tazuna
+	Traits
 	// Environment is the selected environment. It only has a name if the file doesn't declare it.
 	Environment Environment
 	// Declared are all environments of the file.
@@ -114,6 +115,10 @@ type Manifest struct {
 	// DefaultNamespace is the namespace for namespaced objects that have none. If it is
 	// empty, the caller of the build decides.
 	DefaultNamespace string
+	// Namespace replaces the namespaces of all objects, unless it is empty.
+	Namespace string
+	// CreateNamespace creates the namespace of the objects if it is missing.
+	CreateNamespace bool
 	// Recursive includes subdirectories for type yaml.
 	Recursive bool
 	// Wait makes the following manifests wait until the objects of this one are ready.

@@ -115,7 +115,7 @@ func overrideVars(declared map[string]any, given map[string]string) map[string]a
 
 // CheckVar returns an error unless --var may set a variable. f may be nil.
 func (f *File) CheckVar(name string) error {
-	if f == nil || f.Environment.Name == "" {
+	if f.Environment.Name == "" {
 		return errors.New("variables belong to an environment of a tazuna.yaml: use -e")
 	}
 	switch value, isDeclared := f.Environment.Vars[name]; {

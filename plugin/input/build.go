@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host/trace"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -72,9 +71,7 @@ func (h *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, 
 	if out.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
 	}
-	if l.File != nil {
-		h.addRules(out, l.File.Tazuna.Spec.Rules)
-	}
+	h.addRules(out, l.File.Tazuna.Spec.Rules)
 	for i := range out.Results {
 		r := &out.Results[i]
 		loader := &rules.Loader{Lenient: l.Source.Lenient}
@@ -197,11 +194,8 @@ func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		Repositories:  h.repositories,
 		FindGenerated: l.Source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
 	}
-	var declared []config.Provider
-	if l.File != nil {
-		declared, b.States = l.File.Tazuna.Spec.Providers, l.File.States
-	}
-	b.Providers = secretsource.NewProviders(declared, secretsource.RunCommand)
+	b.States = l.File.States
+	b.Providers = secretsource.NewProviders(l.File.Tazuna.Spec.Providers, secretsource.RunCommand)
 	b.Providers.Warn = func(text string) { h.Warn("%s", text) }
 	var err error
 	if b.Registry, err = h.Registries(l.Source.Offline, l.Source.NoCache); err != nil {
@@ -220,7 +214,7 @@ func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 // traceManifests adds facts about the manifests to the trace of the run.
 func (l *Loaded) traceManifests(ctx context.Context) {
 	facts := []trace.Attribute{{Key: "manifests.count", Value: len(l.Manifests)}}
-	if l.File != nil {
+	if l.File.Path != "" {
 		facts = append(facts, trace.Attribute{Key: "tazuna.yaml.path", Value: l.File.Path})
 	}
 	trace.Current(ctx).Set(facts...)

@@ -14,7 +14,7 @@ func (h *Loader) Charts(ctx context.Context, s Source) ([]build.ChartUse, build.
 	if err != nil {
 		return nil, build.Builder{}, err
 	}
-	if l.File == nil {
+	if !l.File.DescribesProject {
 		return nil, build.Builder{}, errors.New("plain objects have no charts: -f must name a tazuna.yaml")
 	}
 	builder, err := h.newBuilder(l, BuildOptions{})

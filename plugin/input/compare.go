@@ -101,9 +101,9 @@ func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side
 	if err != nil {
 		return side{}, err
 	}
-	out := side{rules: built.Rules, secrets: build.SecretsOf(results), manifests: map[object.Ref]string{}, isTazunaFile: l.File != nil}
+	out := side{rules: built.Rules, secrets: build.SecretsOf(results), manifests: map[object.Ref]string{}, isTazunaFile: l.File.DescribesProject}
 	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
-	out.warnings, out.lacksUnselected, out.environments = ListUnusedValues(results), len(built.Failed) > 0, cmp.Or(l.File, &config.File{}).Declared
+	out.warnings, out.lacksUnselected, out.environments = ListUnusedValues(results), len(built.Failed) > 0, l.File.Declared
 	for _, r := range results {
 		out.objects, out.secretFiles = append(out.objects, r.Objects...), append(out.secretFiles, r.SecretFiles...)
 		out.hasCharts = out.hasCharts || r.HasCharts

@@ -61,14 +61,19 @@ type baseline struct {
 func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) {
 	out := &baseline{source: desired.Source, hasFiles: len(b.Files) > 0}
 	s := &out.source
-	s.isBaseline, s.Manifests, s.Tags = true, nil, nil // buildBaseline selects the manifests
+	s.isBaseline = true
+	s.Tags = nil
+	if desired.File.DescribesProject || out.hasFiles { // buildBaseline selects the manifests. A chart needs its name
+		s.Manifests = nil
+	}
 	s.FindUnusedValues = false
-	if desired.File != nil {
+	if desired.File.DescribesProject {
 		s.Files = []string{desired.File.Path}
 	}
 	var names []string
 	if out.hasFiles {
 		s.Files, s.Kustomize, s.Chart, s.Overrides = b.Files, "", build.ChartFlags{}, override.Flags{}
+		s.CreateNamespace = false
 		for _, path := range b.Files {
 			names = append(names, mask.BareURL(streamName(path)))
 		}
@@ -77,14 +82,14 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 		}
 	}
 	if b.Environment != "" {
-		if desired.File == nil && !out.hasFiles {
+		if !desired.File.DescribesProject && !out.hasFiles {
 			return nil, errors.New("--against-environment needs a " + DefaultFile + ": to compare two directories, use --against")
 		}
 		s.Environment, out.pairing = b.Environment, pairAndIgnoreNamespaces
 		names = append(names, "environment "+b.Environment)
 	}
 	if b.Ref != "" {
-		if err := out.useRevision(ctx, b.Ref, desired.File != nil && !out.hasFiles); err != nil {
+		if err := out.useRevision(ctx, b.Ref, desired.File.DescribesProject && !out.hasFiles); err != nil {
 			return nil, errors.Join(fmt.Errorf("--against-ref: %w", err), out.revision.Close())
 		}
 		names = append(names, fmt.Sprintf("%s (%s)", b.Ref, out.revision.Commit))
@@ -200,7 +205,7 @@ func (h *Loader) buildBaseline(ctx context.Context, b *baseline, desired *Loaded
 	if err != nil {
 		return side{}, err
 	}
-	if names, tags := desired.Source.Manifests, desired.Source.Tags; desired.File != nil && len(names)+len(tags) > 0 {
+	if names, tags := desired.Source.Manifests, desired.Source.Tags; desired.File.DescribesProject && l.File.DescribesProject && len(names)+len(tags) > 0 {
 		for _, m := range l.FileManifests() {
 			l.Selected[m.Name] = desired.Selected[m.Name] || slices.ContainsFunc(m.Tags, func(tag string) bool { return slices.Contains(tags, tag) })
 		}

@@ -14,9 +14,6 @@ import (
 
 // Target returns the context and the namespace of the selected environment.
 func (l *Loaded) Target() host.Target {
-	if l.File == nil {
-		return host.Target{}
-	}
 	return host.Target{Context: l.File.Environment.Context, Namespace: l.File.Environment.Namespace}
 }
 
@@ -36,9 +33,6 @@ func (h *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*clus
 // CheckCluster refuses a context or a cluster that the tazuna.yaml doesn't allow. It checks those that
 // the client really uses.
 func (l *Loaded) CheckCluster(ctx context.Context, client *cluster.Client) error {
-	if l.File == nil {
-		return nil
-	}
 	name := client.Context().Context
 	if err := l.File.CheckContext(name); err != nil {
 		return &host.Error{Ending: host.Refused, Err: err}

@@ -26,7 +26,7 @@ func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
 	switch {
 	case err != nil:
 		return nil, nil, err
-	case !l.IsDeclared() || !l.IsRecorded:
+	case !l.IsRecorded:
 		return s.selectRecordsByName()
 	case byName:
 		names, _, err := s.selectRecordsByName()
@@ -64,7 +64,7 @@ func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 			return nil, nil, fmt.Errorf("--manifest: %w", err)
 		}
 	}
-	return s.Manifests, &Loaded{Source: s}, nil
+	return s.Manifests, s.WithoutFiles(), nil
 }
 
 // LoadForState loads the tazuna.yaml of the directory for a command that only names records. Without -e,
@@ -72,11 +72,15 @@ func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 func (h *Loader) LoadForState(environment string) (*Loaded, error) {
 	s := Source{Environment: environment, Lenient: true}
 	if s.IsEmpty() {
-		return &Loaded{Source: s}, nil
+		return s.WithoutFiles(), nil
 	}
 	file, err := config.Load(DefaultFile, h.LoadOptions(s))
 	if err != nil && environment != "" {
 		return nil, err
+	}
+	if err != nil {
+		file = &config.File{}
+		file.Declared, _ = s.Environments() // an unreadable file declares none
 	}
 	return &Loaded{File: file, Source: s, Path: DefaultFile}, nil
 }

@@ -1,30 +1,28 @@
 package input
 
 import (
+	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Project returns spec.project of the tazuna.yaml. It distinguishes several files for one cluster.
 func (l *Loaded) Project() string {
-	if l.File == nil {
-		return ""
-	}
 	return l.File.Tazuna.Spec.Project
 }
 
 // HasManifest reports whether the tazuna.yaml has a manifest of this name.
 func (l *Loaded) HasManifest(manifest string) bool {
-	return slices.ContainsFunc(l.FileManifests(), func(m config.Manifest) bool { return m.Name == manifest })
+	_, found := l.File.FindManifest(manifest)
+	return found
 }
 
 // CheckProject refuses the record of another project. Otherwise the run would delete its objects,
 // since they aren't in this file.
 func (l *Loaded) CheckProject(rec *state.Record) error {
-	if l.File == nil || rec.Project == "" || rec.Project == l.Project() {
+	if !l.File.DescribesProject || rec.Project == "" || rec.Project == l.Project() {
 		return nil
 	}
 	if l.Project() == "" {
@@ -39,7 +37,7 @@ func (l *Loaded) CheckProject(rec *state.Record) error {
 // the manifest, or the record must have the same project.
 func (l *Loaded) CheckOwnsRecord(rec *state.Record) error {
 	sameProject := l.Project() != "" && l.Project() == rec.Project
-	if l.File == nil || sameProject || l.HasManifest(rec.Manifest) {
+	if !l.File.DescribesProject || sameProject || l.HasManifest(rec.Manifest) {
 		return nil
 	}
 	whose := "and its record belongs to no project"
@@ -50,9 +48,20 @@ func (l *Loaded) CheckOwnsRecord(rec *state.Record) error {
 		"To delete it anyway, run destroy --manifest %s without -f in a directory without a %s", l.File.Path, rec.Manifest, whose, rec.Manifest, DefaultFile)
 }
 
+// CheckMayPrune refuses to delete the objects of a project if the files belong to no project.
+func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
+	for _, name := range slices.Sorted(maps.Keys(records)) {
+		if rec := records[name]; !l.File.DescribesProject && rec.Project != "" {
+			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another --manifest, or omit --prune",
+				rec.Manifest, rec.Project, DefaultFile)
+		}
+	}
+	return nil
+}
+
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
 func (l *Loaded) FailOn(flag []string) []string {
-	if flag != nil || l.File == nil {
+	if flag != nil {
 		return flag
 	}
 	return l.File.Tazuna.Spec.FailOn

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -51,6 +50,8 @@ type Source struct {
 	Kustomize string
 	// Chart replaces both.
 	Chart build.ChartFlags
+	// CreateNamespace creates the missing namespaces of Files, Kustomize or Chart.
+	CreateNamespace bool
 	// Recursive also reads the subdirectories of Files.
 	Recursive bool
 	// Manifests and Tags select manifests of a tazuna.yaml. Plain objects have one name in
@@ -98,14 +99,14 @@ type Generated struct {
 
 // Loaded has the manifests of a Source before they are built.
 type Loaded struct {
-	// File is the tazuna.yaml; nil for plain objects.
+	// File is the tazuna.yaml, or one in memory that stands for the flags. It is never nil.
 	File *config.File
 	// Manifests has all manifests of the file, and Selected those of the run. The others are also
 	// built. So an object that moved to another manifest doesn't count as removed.
 	Manifests []build.Manifest
 	Selected  map[string]bool
 
-	// Path is that of the tazuna.yaml, also if File is nil because the file needs -e.
+	// Path is that of the tazuna.yaml, also if File is empty because the file needs -e.
 	Path      string
 	Source    Source
 	Overrides override.Overrides
@@ -153,7 +154,7 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 	case len(s.Files) > 0 && s.Kustomize != "":
 		return nil, errors.New("-f and -k can't be used together")
 	case s.Kustomize != "":
-		return s.loadPlain(build.Manifest{Type: "kustomize", Path: s.Kustomize})
+		return s.loadFlags(config.Traits{}, build.Manifest{Type: "kustomize", Path: s.Kustomize})
 	case len(s.Files) == 0:
 		if _, err := os.Stat(DefaultFile); err != nil {
 			return nil, ErrNoInput
@@ -170,33 +171,6 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 		}
 	}
 	return h.loadPlainFiles(s)
-}
-
-func (s Source) loadChart() (*Loaded, error) {
-	switch {
-	case s.Chart.Name == "":
-		return nil, errors.New("--chart-version and --create-namespace need --chart")
-	case len(s.Files) > 0 || s.Kustomize != "":
-		return nil, errors.New("--chart can't be used with -f or -k: for a file with values, use --values")
-	}
-	m, err := s.Chart.Manifest()
-	if err != nil {
-		return nil, err
-	}
-	return s.loadPlain(m)
-}
-
-// loadGenerated returns the manifests that the caller has generated.
-func (s Source) loadGenerated() *Loaded {
-	l := &Loaded{Selected: map[string]bool{}, IsRecorded: true}
-	for _, m := range s.Generated {
-		l.Selected[m.Name] = true
-		l.Manifests = append(l.Manifests, build.Manifest{
-			Name: m.Name, Type: "yaml", Path: m.Origin, Inline: bytes.NewReader(m.YAML),
-			DefaultNamespace: "default", // the objects have namespaces, but otherwise the record would have the namespace of the context
-		})
-	}
-	return l
 }
 
 // IsTazunaFile reports whether a file is a tazuna.yaml. A directory never is, even if it contains
@@ -220,6 +194,9 @@ func (s Source) IsTazunaFile(path string) (bool, error) {
 }
 
 func (h *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
+	if s.CreateNamespace {
+		return nil, fmt.Errorf("--create-namespace needs -f, -k or --chart: in %s, set createNamespace for a manifest", path)
+	}
 	file, err := config.Load(path, h.LoadOptions(s))
 	if err != nil {
 		return nil, suggestLenient(err)
@@ -267,48 +244,6 @@ func suggestLenient(err error) error {
 		return fmt.Errorf("%w\nuse --lenient to turn these errors into warnings", err)
 	}
 	return err
-}
-
-// loadPlainFiles joins all files of the command line in one manifest.
-func (h *Loader) loadPlainFiles(s Source) (*Loaded, error) {
-	var parts []build.Manifest
-	for _, path := range s.Files {
-		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
-		if IsStream(path) {
-			data, err := h.readStream(path)
-			if err != nil {
-				return nil, err
-			}
-			m.Path, m.Inline = streamName(path), bytes.NewReader(data)
-		} else if !strings.Contains(path, "://") {
-			m.Path = filepath.Clean(path)
-		}
-		parts = append(parts, m)
-	}
-	return s.loadPlain(parts...)
-}
-
-// loadPlain joins several parts in one manifest.
-func (s Source) loadPlain(parts ...build.Manifest) (*Loaded, error) {
-	if len(s.Tags) > 0 {
-		return nil, errors.New("--tags selects manifests of a tazuna.yaml and can't be used with plain objects")
-	}
-	if len(s.Manifests) > 1 {
-		return nil, errors.New("plain objects have only one record: use one --manifest")
-	}
-	name := ""
-	if len(s.Manifests) == 1 {
-		name = s.Manifests[0]
-		if err := config.CheckName(name); err != nil {
-			return nil, err
-		}
-	}
-	l := &Loaded{Selected: map[string]bool{name: true}, IsRecorded: len(s.Manifests) == 1}
-	for _, m := range parts {
-		m.Name, m.AllowEmpty = name, s.AllowEmpty
-		l.Manifests = append(l.Manifests, m)
-	}
-	return l, nil
 }
 
 // IsStream reports whether a file can only be read once. It is either standard input, or a pipe
@@ -369,22 +304,13 @@ func streamName(path string) string {
 
 // FileManifests returns the manifests of the tazuna.yaml.
 func (l *Loaded) FileManifests() []config.Manifest {
-	if l.File == nil {
-		return nil
-	}
 	return l.File.Tazuna.Spec.Manifests
 }
 
-// SelectedManifests returns the selected manifests of the tazuna.yaml, or the one that --chart stands for.
+// SelectedManifests returns the selected manifests of the tazuna.yaml.
 func (l *Loaded) SelectedManifests() []config.Manifest {
-	if l.Source.Chart.Name != "" && len(l.Manifests) == 1 {
-		return []config.Manifest{{Name: l.Manifests[0].Name, Type: build.TypeHelm}}
-	}
 	return slices.DeleteFunc(slices.Clone(l.FileManifests()), func(m config.Manifest) bool { return !l.Selected[m.Name] })
 }
-
-// IsDeclared reports whether the source is a tazuna.yaml, or --chart, which stands for one.
-func (l *Loaded) IsDeclared() bool { return l.File != nil || l.Source.Chart.Name != "" }
 
 // NeedRecord refuses plain objects without --manifest.
 func (l *Loaded) NeedRecord() error {

@@ -65,7 +65,7 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 		return nil, err
 	}
 	client := p.client
-	p.loaded = &input.Loaded{Source: l.Source} // the file only selects and guards the cluster
+	p.loaded = l.Source.WithoutFiles() // the file only selects and guards the cluster
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err

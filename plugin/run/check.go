@@ -84,9 +84,6 @@ func bodyInAnyNamespace(o object.Object) map[string]any {
 // checkFile compiles all tests of a tazuna.yaml. It warns about patterns for contexts that match
 // more than they seem to.
 func checkFile(remarks *plan.Remarks, file *config.File) error {
-	if file == nil {
-		return nil
-	}
 	for _, f := range file.Unanchored() {
 		remarks.AddWarning("%s", f)
 	}

@@ -48,7 +48,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.host, l)); err != nil && !r.options.DryRun {
 		return nil, err
 	}
-	if l.IsDeclared() && !noHooks {
+	if !noHooks {
 		if err := p.renderDeletionHooks(ctx, names); err != nil {
 			return nil, err
 		}
@@ -71,7 +71,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 // deleting all records of a cluster is never intended.
 func recordsToDestroy(h *input.Loader, s input.Source) ([]string, *input.Loaded, error) {
 	names, l, err := h.FindRecorded(s)
-	if err == nil && len(names) == 0 && l.File == nil {
+	if err == nil && len(names) == 0 && !l.File.DescribesProject {
 		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
 	}
 	return names, l, err
@@ -80,7 +80,7 @@ func recordsToDestroy(h *input.Loader, s input.Source) ([]string, *input.Loaded,
 // checkMayDestroy requires DestroyVariable for a tazuna.yaml. It is checked after the allowed
 // contexts.
 func checkMayDestroy(h *input.Loader, l *input.Loaded) error {
-	if l.File == nil {
+	if !l.File.GuardsDestroy {
 		return nil
 	}
 	if allowed, err := strconv.ParseBool(h.Getenv(DestroyVariable)); err != nil || !allowed {
@@ -157,6 +157,9 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
 		return !slices.Contains(names, m.Name) || !p.records[m.Name].Exists || !build.HasReleases(m.Type)
 	})
+	if len(charts.Manifests) == 0 {
+		return nil
+	}
 	built, err := p.host.BuildEach(ctx, &charts, input.BuildOptions{Client: p.client, Namespaces: p.defaultNamespaces(), History: p.releases().History})
 	if err != nil {
 		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
@@ -182,7 +185,7 @@ func (p *Prepared) findRecordsToDestroy(ctx context.Context, names []string) (er
 		}
 		hasStrays = hasStrays || !p.records[name].Exists && len(p.lookup.FindStrays(p.records[name])) > 0
 	}
-	if !hasStrays || p.loaded.File == nil {
+	if !hasStrays || !p.loaded.File.DescribesProject {
 		return nil
 	}
 	built, err := p.host.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})

@@ -31,7 +31,7 @@ func TestDestroySelectsRecords(t *testing.T) {
 		"one manifest of the file":                  {file: twoManifests, from: input.Source{Manifests: []string{"web"}}, want: []string{"web"}},
 		"manifests with a tag":                      {file: twoManifests, from: input.Source{Tags: []string{"one"}}, want: []string{"base"}},
 		"a manifest that was removed from the file": {file: twoManifests, from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
-		"a file that can't be read":                 {file: "spec: {", from: input.Source{Manifests: []string{"old"}}, fails: "tazuna.yaml"},
+		"a file that can't be read":                 {file: "spec: {", from: input.Source{Manifests: []string{"old"}}, fails: "tazuna.yaml", Traits: config.Traits{GuardsDestroy: true}},
 		"no file and a name":                        {from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
 		"no file and no name":                       {fails: "--manifest NAME"},
 		"an invalid name":                           {from: input.Source{Manifests: []string{"a/b"}}, fails: "a/b"},
@@ -63,6 +63,6 @@ func TestDestroyWithFileNeedsEnvironmentVariable(t *testing.T) {
 		err := checkMayDestroy(h, fromFile)
 		assert.Equal(t, allowed, err == nil, value)
 		assert.Equal(t, !allowed, host.IsRefused(t.Context(), err), "a missing variable is a refusal, not a success as in the original tool")
-		assert.NoError(t, checkMayDestroy(h, &input.Loaded{}), "without a file no variable is needed")
+		assert.NoError(t, checkMayDestroy(h, input.Source{}.WithoutFiles()), "without a file no variable is needed")
 	}
 }

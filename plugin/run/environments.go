@@ -79,7 +79,7 @@ func (p *Prepared) checkUnnamedEnvironments() error {
 		if err != nil {
 			return err
 		}
-		wanted := cmp.Or(l, &input.Loaded{}).Target()
+		wanted := cmp.Or(l, input.Source{}.WithoutFiles()).Target()
 		if p.host.TypedNamespace != "" {
 			wanted.Namespace = cmp.Or(wanted.Namespace, p.recordedIn[rec.Manifest])
 		}

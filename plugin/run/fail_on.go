@@ -10,7 +10,8 @@ import (
 
 // withSettings takes the values of flags that aren't given from the tazuna.yaml.
 func withSettings(policy planner.Policy, l *input.Loaded) planner.Policy {
-	policy.FailOn, policy.RemoveAdded = l.FailOn(policy.FailOn), cmp.Or(policy.RemoveAdded, new(l.File != nil && l.File.Tazuna.Spec.RemoveAdded))
+	policy.FailOn = l.FailOn(policy.FailOn)
+	policy.RemoveAdded = cmp.Or(policy.RemoveAdded, new(l.File.Tazuna.Spec.RemoveAdded))
 	return policy
 }
 

@@ -103,7 +103,7 @@ func (p *Prepared) warnAboutIgnoredNamespace() []string {
 			}
 		}
 	}
-	if typed == "" || len(used) == 0 || used.Has(typed) || p.loaded.Source.Generated != nil {
+	if typed == "" || len(used) == 0 || used.Has(typed) || p.loaded.File.IsBuiltIn {
 		return nil
 	}
 	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s", typed, wording.List(sets.List(used), maxRefusals))}
@@ -112,7 +112,7 @@ func (p *Prepared) warnAboutIgnoredNamespace() []string {
 // checkTypedNamespace refuses a record whose namespaced objects are all outside the namespace of -n.
 func (p *Prepared) checkTypedNamespace(rec *state.Record) error {
 	typed, used := p.host.TypedNamespace, rec.Namespaces()
-	if typed == "" || len(used) == 0 || slices.Contains(used, typed) || p.loaded.Source.Generated != nil {
+	if typed == "" || len(used) == 0 || slices.Contains(used, typed) || p.loaded.File.IsBuiltIn {
 		return nil
 	}
 	return host.Refuse("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment\nnothing was written",

@@ -19,7 +19,7 @@ import (
 // findNextCommands returns the commands that show more about a failed run, and that roll it back.
 func (r *Run) findNextCommands(ctx context.Context, failure error) (next NextCommands) {
 	switch isRefused := host.IsRefused(ctx, failure); {
-	case failure == nil || ctx.Err() != nil || r.planned.loaded.Source.Generated != nil:
+	case failure == nil || ctx.Err() != nil || r.planned.loaded.File.IsBuiltIn:
 		return next
 	case r.target != nil && (isRefused || len(r.planned.Plan.Failed()) > 0):
 		next.Rollbacks = []string{r.rollbackCommand(r.options.Source.Manifests[0], r.findRetryFlags())}

@@ -10,6 +10,8 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -24,7 +26,7 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 		o.Commit, o.Uncommitted = r.target.Commit, r.target.Uncommitted
 		return o
 	}
-	if o.Commit, o.Uncommitted, err = gitref.FindCommit(ctx, r.planned.listInputs()); errors.Is(err, gitref.ErrRefused) {
+	if o.Commit, o.Uncommitted, err = gitref.FindCommit(ctx, listInputs(r.planned.loaded.File, r.planned.results)); errors.Is(err, gitref.ErrRefused) {
 		o.Commit = findJobCommit(r.planned.host.Getenv)
 		r.result.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(o.Commit, "none"))
 	}
@@ -33,13 +35,9 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 
 // listInputs returns the files and directories that the user has named, and then the files with
 // objects.
-func (p *Prepared) listInputs() []string {
-	s := p.loaded.Source
-	paths := append([]string{s.Kustomize, s.Chart.Path()}, s.Files...)
-	if p.loaded.File != nil {
-		paths = []string{p.loaded.File.Path}
-	}
-	for _, r := range p.results {
+func listInputs(file *config.File, results []build.Result) []string {
+	paths := slices.Clone(file.Inputs)
+	for _, r := range results {
 		for _, o := range r.Objects {
 			paths = append(paths, o.Origin.File)
 		}

@@ -51,7 +51,8 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	charts, prunes := p.releases(), policy.Prune
 
 	// Complete the policy and the inputs.
-	policy.Rules, policy.RecreateRuns = p.rules, policy.RecreateRuns || p.loaded.IsDeclared()
+	policy.Rules = p.rules
+	policy.RecreateRuns = policy.RecreateRuns || p.loaded.File.RecreatesRuns
 	policy.IsPreview = p.store.IsPreview
 	policy.WhyUnpruned = p.explainNoPruning(policy)
 	policy.Prune = prunes && policy.WhyUnpruned == ""

@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -265,15 +264,4 @@ func (p *Prepared) setNamespaces(ctx context.Context, kinds *scopes) error {
 		return err
 	}
 	return refuseReserved(p.store.Home, p.results)
-}
-
-// checkMayPrune refuses to delete the objects of a project if the files belong to no project.
-func (p *Prepared) checkMayPrune() error {
-	for _, name := range slices.Sorted(maps.Keys(p.records)) {
-		if rec := p.records[name]; p.loaded.File == nil && rec.Project != "" {
-			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another --manifest, or omit --prune",
-				rec.Manifest, rec.Project, input.DefaultFile)
-		}
-	}
-	return nil
 }

@@ -27,11 +27,12 @@ func (p *Prepared) makeInputs(ctx context.Context, started time.Time) error {
 		for _, w := range r.Warnings {
 			p.remarks.AddWarning("%s", w)
 		}
+		declared, _ := p.loaded.File.FindManifest(r.Manifest)
 		p.inputs = append(p.inputs, planner.Input{
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
 			Authoritative: r.AlwaysSync, Project: p.loaded.Project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
-			Releases: p.releases().Keys(r), WaitTimeout: p.findTimeout(r.Manifest),
+			Releases: p.releases().Keys(r), WaitTimeout: declared.Timeout,
 		})
 	}
 	p.dropUndeclared(ctx)
@@ -150,19 +151,9 @@ func (p *Prepared) warnAboutRules() {
 // addRecorded adds a manifest that is planned only from its record, without files.
 func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
 	in.Manifest, in.Record = cmp.Or(in.Manifest, rec.Manifest), rec
-	in.WaitTimeout = p.findTimeout(in.Manifest)
+	declared, _ := p.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
+	in.WaitTimeout = declared.Timeout
 	p.records[in.Manifest] = rec
 	p.recordOnly = append(p.recordOnly, in.Manifest)
 	p.inputs = append(p.inputs, in)
-}
-
-// findTimeout returns the timeout that the tazuna.yaml has for a manifest, or 0.
-func (p *Prepared) findTimeout(manifest string) time.Duration {
-	all := p.loaded.FileManifests()
-	for i := range all {
-		if all[i].Name == manifest {
-			return all[i].Timeout
-		}
-	}
-	return 0
 }

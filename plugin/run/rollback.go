@@ -132,7 +132,7 @@ func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
 	if err := cmp.Or(file.CheckProject(rec), p.suggestHistory(p.checkTypedNamespace(rec))); err != nil {
 		return nil, err
 	}
-	p.loaded, p.records = &input.Loaded{Source: source}, map[string]*state.Record{rec.Manifest: rec}
+	p.loaded, p.records = source.WithoutFiles(), map[string]*state.Record{rec.Manifest: rec}
 	p.warnAboutDamage(rec)
 	if manager := rec.FieldManager; manager != "" && manager != r.options.Plan.FieldManager {
 		p.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s", rec.Manifest, manager)

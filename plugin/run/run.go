@@ -93,7 +93,7 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	if err := p.loaded.NeedRecord(); err != nil && !o.DryRun {
 		return nil, err
 	}
-	if err := p.checkMayPrune(); err != nil && o.Plan.Prune {
+	if err := p.loaded.CheckMayPrune(p.records); err != nil && o.Plan.Prune {
 		return nil, err
 	}
 	// The build may have led to the record of a former name.

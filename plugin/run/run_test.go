@@ -50,7 +50,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 			h := &input.Loader{Host: host.Host{Clock: clock.RealClock{}}}
 			c.options.Plan.Destroys = c.destroys
 			r, err := Run{options: c.options, host: h, plan: func(context.Context, *Run) (*Planned, error) {
-				return &Planned{Prepared: &Prepared{host: h, loaded: &input.Loaded{}, lookup: &records.Lookup{}}, Plan: &c.plan}, nil
+				return &Planned{Prepared: &Prepared{host: h, loaded: input.Source{}.WithoutFiles(), lookup: &records.Lookup{}}, Plan: &c.plan}, nil
 			}}.start(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, c.question, r.Question())

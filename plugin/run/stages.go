@@ -23,10 +23,7 @@ import (
 // stages orders the selected manifests of the tazuna.yaml by their dependencies. hooked are
 // those whose hooks run around the objects.
 func orderStages(l *input.Loaded, hooked []releases.Hooked) []order.Stage {
-	var dependencies map[string][]string
-	if l.File != nil {
-		dependencies = l.File.Dependencies()
-	}
+	dependencies := l.File.Dependencies()
 	var out []order.Stage
 	for _, m := range l.SelectedManifests() {
 		why := fmt.Sprintf("the order in %s", filepath.Base(m.File))

@@ -15,9 +15,6 @@ import (
 
 // fileTests returns the tests of the tazuna.yaml itself. They run after all manifests.
 func fileTests(l *input.Loaded) []config.Test {
-	if l.File == nil {
-		return nil
-	}
 	return l.File.Tazuna.Spec.Tests
 }
 

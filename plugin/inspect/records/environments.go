@@ -31,10 +31,10 @@ func (r *Set) findAddresses(ctx context.Context, manifest string) ([]state.Addre
 		return all, nil
 	case i >= 0:
 		return all[i : i+1], nil
-	case len(all) > 0 && all[0].Environment == "" && !r.Store.IsPreview(r.environment) && (len(all) == 1 || r.loaded.File != nil) && r.mayHaveEnvironment(ctx, all[0]):
+	case len(all) > 0 && all[0].Environment == "" && !r.Store.IsPreview(r.environment) && (len(all) == 1 || r.loaded.File.DescribesProject) && r.mayHaveEnvironment(ctx, all[0]):
 		r.host.Note("the record of manifest %s doesn't name the environment of these objects yet: the next apply -e does that", manifest)
 		return all[:1], nil
-	case len(all) > 0 && r.loaded.File != nil:
+	case len(all) > 0 && r.loaded.File.DescribesProject:
 		r.host.Note("manifest %s isn't applied in environment %s", manifest, r.environment)
 	}
 	rec, err := r.Reader.Find(ctx, manifest, r.environment)

@@ -19,14 +19,12 @@ import (
 func chooseHome(h *input.Loader, l *input.Loaded) (state.Home, error) {
 	name := h.RecordNamespace
 	switch {
-	case l.Source.Generated != nil: // the packages controller has cluster-scoped objects
+	case l.File.IsBuiltIn: // the packages controller has cluster-scoped objects
 		return "", nil
 	case name != "" && len(validation.IsDNS1123Label(name)) > 0:
 		return "", fmt.Errorf("--record-namespace: wanted the name of a namespace, found %q", name)
-	case l.File != nil:
-		name = cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)
 	}
-	return state.NewHome(name), nil
+	return state.NewHome(cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)), nil
 }
 
 // FindElsewhere looks for a record in the other place: the default namespace of records, or else the

@@ -48,11 +48,10 @@ func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests i
 		Client: client, Store: newStore(h, client, l, home), host: h, loaded: l,
 		files: map[string]*input.Loaded{}, guards: map[string]error{}, rights: map[cluster.Right]bool{},
 	}
-	if k.Store.Namespaces = map[string]string{}; l.File != nil {
-		for _, e := range l.File.Declared {
-			if !e.IsPattern() {
-				k.Store.Namespaces[e.Name] = e.Namespace
-			}
+	k.Store.Namespaces = map[string]string{}
+	for _, e := range l.File.Declared {
+		if !e.IsPattern() {
+			k.Store.Namespaces[e.Name] = e.Namespace
 		}
 	}
 	k.Refresh()

@@ -22,14 +22,15 @@ func loadAsPreview(h *input.Loader, s input.Source, failure error) ([]string, *i
 	if err != nil {
 		return nil, nil, failure
 	}
-	h.Note("%s needs an environment, so this shows the manifests and the cluster of %s", l.Path, declared[i].Name)
-	l.Source.Environment, l.File.Environment.Namespace = "", ""
+	h.Note("%s needs an environment, so this shows the manifests of %s, in the current context", l.Path, declared[i].Name)
+	l.Source.Environment = ""
+	l.File = l.File.WithoutEnvironment()
 	return names, l, nil
 }
 
 // ListPreviews returns the oldest record of each preview of the file, the oldest first.
 func (r *Set) ListPreviews(ctx context.Context) (found []state.Header) {
-	if r.loaded.File == nil {
+	if !slices.ContainsFunc(r.loaded.File.Declared, config.Environment.IsPattern) {
 		return nil
 	}
 	headers, _ := r.Reader.List(ctx) // FindNamed has reported all errors but a missing right

@@ -72,7 +72,7 @@ func FindNamed(ctx context.Context, h *input.Loader, l *input.Loaded, s input.So
 	coversCluster := len(names) == 0 && s.IsEmpty()
 	switch r.Rules, err = rules.Defaults(); {
 	case err != nil:
-	case l.File != nil:
+	case l.File.DescribesProject:
 		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
 	case coversCluster:
 		names, err = r.Reader.Manifests(ctx)
@@ -92,7 +92,7 @@ func FindNamed(ctx context.Context, h *input.Loader, l *input.Loaded, s input.So
 			r.Records = append(r.Records, found...)
 		}
 	}
-	if s.Environment != "" && l.File == nil { // a tazuna.yaml has checked the name
+	if s.Environment != "" && !l.File.DescribesProject { // a tazuna.yaml has checked the name
 		err = r.checkEnvironment()
 	}
 	return r, err

@@ -17,7 +17,7 @@ func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
 		if k.Store.IsPreview(rec.Environment) || k.Store.IsPreview(at.Environment) {
 			return true
 		}
-		if _, isDeclared := k.Store.Namespaces[at.Environment]; isDeclared || at.Environment == "" || k.loaded.File == nil {
+		if _, isDeclared := k.Store.Namespaces[at.Environment]; isDeclared || at.Environment == "" || !k.loaded.File.DescribesProject {
 			return at.Environment != ""
 		}
 		l, err := k.LoadEnvironment(at.Environment) // its name may be a template
@@ -46,7 +46,7 @@ func DescribeStray(environment string) string {
 // Orphans returns the records of the file's project whose manifests aren't in the file. For a file without
 // a project, they may belong to other files. If the source selects only some manifests, the result is empty.
 func (k *Lookup) Orphans(ctx context.Context) []state.Address {
-	if s := k.loaded.Source; k.loaded.File == nil || len(s.Manifests) > 0 || len(s.Tags) > 0 {
+	if s := k.loaded.Source; !k.loaded.File.DescribesProject || len(s.Manifests) > 0 || len(s.Tags) > 0 {
 		return nil
 	}
 	found, err := k.FindRemoved(ctx)
