@@ -29,6 +29,9 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"json":             cmdJSON,
 		"waitfor":          cmdWaitfor,
 		"terminal":         terminal,
+		"on-terminal":      cmdOnTerminal,
+		"replace":          cmdReplace,
+		"mode":             cmdMode,
 		"own-controlplane": cmdOwnControlplane,
 		"package":          cmdPackage,
 		"deckhouse":        cmdDeckhouse,
@@ -88,7 +91,12 @@ func cmdCpctl(ts *testscript.TestScript, neg bool, args []string) {
 
 // exec runs a program that must succeed, or fail if neg is set.
 func (run *script) exec(ts *testscript.TestScript, neg bool, program string, args ...string) {
-	code, err := exitCode(ts.Exec(program, args...))
+	run.checkExit(ts, neg, program, ts.Exec(program, args...))
+}
+
+// checkExit records the exit code in the result of a program. It must be zero unless neg is set.
+func (run *script) checkExit(ts *testscript.TestScript, neg bool, program string, result error) {
+	code, err := exitCode(result)
 	ts.Check(err)
 	run.code = code
 	switch {

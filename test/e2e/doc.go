@@ -35,7 +35,7 @@
 //	[!] tazuna ARG...         run kubectl-tazuna; with ! it must fail
 //	[!] kubectl ARG...        run the real kubectl
 //	cpctl ARG...              run controlplane with --dir, see its README
-//	code N                    check the exit code of the last tazuna or kubectl
+//	code N                    check the exit code of the last tazuna, kubectl or on-terminal
 //	[!] writes N              check the number of write requests of the last tazuna
 //	requests                  print the requests of the last tazuna, one JSON object a line
 //	apply-twice ARG...        run tazuna apply -y ARG... twice; the second one must write nothing
@@ -47,6 +47,11 @@
 //	                          repeat until the program succeeds (and its output matches)
 //	terminal FILE COMMAND     run a shell command on a terminal; FILE has lines `see REGEXP` and
 //	                          `type "KEYS"`
+//	[!] on-terminal COMMAND   run a shell command on a terminal without input, and print its output
+//	replace REGEXP TEXT FILE...
+//	                          replace every match with the literal TEXT, and fail if a file doesn't
+//	                          change; ^ and $ match at each line, and '.*word.*\n' is a whole line
+//	mode OCTAL FILE           check the permissions of a file
 //	own-controlplane [CONTEXT]
 //	                          start a control plane for this script alone; with a name, it is an
 //	                          additional context, and its directory is $WORK/cpCONTEXT
@@ -72,4 +77,12 @@
 //	                          the current output instead
 //	extension-server GROUP    serve a group through the aggregator, with kinds that don't support
 //	                          patches
+//
+// Scripts must also work with the programs of macOS. test/house/portable_test.go lists the forms to
+// avoid. Give --socket a relative path, since $WORK may be too long for a socket. Two more programs
+// are on the PATH, also for shell scripts:
+//
+//	sha256-hex [FILE...]      print the SHA-256 of each file, or of the standard input
+//	time-limit DURATION PROGRAM ARG...
+//	                          run a program and pass on its exit code; kill it after DURATION
 package e2e

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"io"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -13,9 +14,11 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
+const maxTerminalTime = 90 * time.Second
+
 // terminal runs a shell command on a terminal, and plays a dialogue with it.
 func terminal(ts *testscript.TestScript, _ bool, args []string) {
-	ctx, cancel := context.WithTimeout(context.Background(), 90*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), maxTerminalTime)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "sh", "-c", args[1])
 	cmd.Dir, cmd.Env = ts.MkAbs("."), []string{"TERM=xterm"}
@@ -48,4 +51,26 @@ func terminal(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	_, err = ts.Stdout().Write([]byte(output))
 	ts.Check(err)
+}
+
+// cmdOnTerminal runs a shell command on a terminal until it ends, with all variables of the script.
+func cmdOnTerminal(ts *testscript.TestScript, neg bool, args []string) {
+	if len(args) != 1 {
+		ts.Fatalf("usage: [!] on-terminal COMMAND")
+	}
+	run := of(ts)
+	ctx, cancel := context.WithTimeout(context.Background(), maxTerminalTime)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", "-c", args[0])
+	cmd.Dir = ts.MkAbs(".")
+	for _, name := range run.again.variables {
+		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
+	}
+	tty, err := pty.Start(cmd)
+	ts.Check(err)
+	defer tty.Close()
+	_, _ = io.Copy(ts.Stdout(), tty) // Linux reports the end of the output as an error
+	err = cmd.Wait()
+	ts.Check(ctx.Err())
+	run.checkExit(ts, neg, args[0], err)
 }
