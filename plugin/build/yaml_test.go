@@ -180,7 +180,8 @@ metadata: {name: b}
 func TestYAMLReadsFilesOnly(t *testing.T) {
 	dir := files(t, "-- a.yaml --\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n")
 	socket := filepath.Join(dir, "b.yaml")
-	l, err := net.Listen("unix", socket)
+	t.Chdir(dir) // the absolute path may be too long for a socket
+	l, err := net.Listen("unix", "b.yaml")
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = l.Close() })
 	for _, path := range []string{dir, socket} {

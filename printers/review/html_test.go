@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func samplePage(t *testing.T) string {
@@ -71,9 +73,7 @@ func TestHTMLWorksInChromium(t *testing.T) {
 		fmt.Fprint(w, pages[r.URL.Path])
 	}))
 	defer server.Close()
-	profile, err := os.MkdirTemp("", "chromium")
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(profile) }) // a process of the browser may still write there
+	profile := fixture.SocketDir(t)
 	args := []string{
 		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
 		"--disable-component-update", "--disable-sync", "--user-data-dir=" + profile, "--dump-dom",
@@ -83,7 +83,11 @@ func TestHTMLWorksInChromium(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, program, append(args, server.URL)...).Output()
-	require.NoError(t, err)
+	var stderr strings.Builder
+	browser := exec.CommandContext(ctx, program, append(args, server.URL)...)
+	browser.Env = append(os.Environ(), "TMPDIR="+profile) // Chromium creates a socket there
+	browser.Stderr = &stderr
+	out, err := browser.Output()
+	require.NoError(t, err, stderr.String())
 	assert.Contains(t, string(out), "<title>search=1 op=3 kind=1 namespace=1 drift=1 unfold=4 fold=0 v1/ConfigMap/shop/plain elements=1</title>")
 }

@@ -19,14 +19,17 @@ import (
 // background is a packages controller that runs while its cost is measured.
 type background struct {
 	cmd *exec.Cmd
-	// metrics is the URL of its metrics, and socket the path for queries.
-	metrics, socket string
+	// metrics is the URL of its metrics, and dir its working directory.
+	metrics, dir string
 	// ended is closed when the process has ended. Then err has the reason.
 	ended chan struct{}
 	err   error
 	// log is its output. It may only be read after ended is closed.
 	log bytes.Buffer
 }
+
+// controllerSocket is relative to the directory of the controller, whose path may be too long for a socket.
+const controllerSocket = "s"
 
 // controller starts a packages controller, which writes only into its own directory.
 func (w *world) controller(kubeconfig string, drift time.Duration) (*background, error) {
@@ -38,10 +41,11 @@ func (w *world) controller(kubeconfig string, drift time.Duration) (*background,
 	if err != nil {
 		return nil, err
 	}
-	b := &background{metrics: "http://" + address + "/metrics", socket: filepath.Join(dir, "s"), ended: make(chan struct{})}
+	b := &background{metrics: "http://" + address + "/metrics", dir: dir, ended: make(chan struct{})}
 	b.cmd = exec.Command(filepath.Join(w.bin, "kubectl-tazuna"), "packages", "controller", "--log-level", "warn", //nolint:noctx // stop ends it
-		"--packages-dir", filepath.Join(dir, "packages"), "--socket", b.socket, "--metrics-bind-address", address,
+		"--packages-dir", filepath.Join(dir, "packages"), "--socket", controllerSocket, "--metrics-bind-address", address,
 		"--drift-interval", drift.String(), "--kubeconfig", kubeconfig)
+	b.cmd.Dir = dir
 	b.cmd.Env = w.environment()
 	b.cmd.Stderr = &b.log
 	if err := b.cmd.Start(); err != nil {

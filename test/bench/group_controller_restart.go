@@ -57,7 +57,9 @@ func (w *world) restart(relay *relay, n int) (restart, error) {
 // awaitRuns waits until the controller answers and has run n applications.
 func (w *world) awaitRuns(b *background, n int) error {
 	return b.until("all applications have run", func() (bool, error) {
-		out, err := w.run(tazuna("packages", "scheduler", "dump", "--socket", b.socket, "-o", "jsonpath={.nodes.*.state}"))
+		dump := tazuna("packages", "scheduler", "dump", "--socket", controllerSocket, "-o", "jsonpath={.nodes.*.state}")
+		dump.dir = b.dir
+		out, err := w.run(dump)
 		return err == nil && strings.Count(out.stdout, "active") == n+1, nil // the platform is a node too
 	})
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // plane is a control plane for one test.
@@ -27,8 +29,7 @@ func startPlane(t *testing.T, flags ...string) plane {
 	if bin == "" || os.Getenv("TAZUNA_TEST_KUBECONFIG") == "" {
 		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test-rest` or `make chaos`")
 	}
-	dir, err := os.MkdirTemp("", "tazuna-chaos-") // a short path, since it contains sockets
-	require.NoError(t, err)
+	dir := fixture.SocketDir(t)
 	p := plane{bin: bin, dir: dir}
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -36,7 +37,6 @@ func startPlane(t *testing.T, flags ...string) plane {
 		if out, err := exec.CommandContext(ctx, filepath.Join(bin, "controlplane"), "stop", "--kill", "--dir", dir).CombinedOutput(); err != nil {
 			t.Logf("stop the control plane: %v\n%s", err, out)
 		}
-		_ = os.RemoveAll(dir)
 	})
 	p.start(t, flags...)
 	return p

@@ -16,6 +16,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // TestPackagesMasking puts random secrets wherever an application or its repository can have one.
@@ -46,9 +48,7 @@ type packagesMasking struct {
 func newPackagesMasking(t *testing.T, s site, seed uint64) *packagesMasking {
 	t.Helper()
 	b := s.newSandbox(t, "secret")
-	dir, err := os.MkdirTemp("", "tz") // the path of a socket must be short
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(dir)) })
+	dir := fixture.SocketDir(t)
 	return &packagesMasking{
 		masking: masking{sandbox: b, secrets: newSecrets(seed)},
 		socket:  filepath.Join(dir, "s"), log: filepath.Join(b.home, "controller.log"),

@@ -15,7 +15,6 @@ oldest=1.29 newest=1.37 chosen=${KUBERNETES:-any}
 # Fewer garbage collections save a fifth of the CPU time of the compiler, the servers and the scripts.
 export GOGC="${GOGC:-400}"
 
-# The path must be short, since the directory contains sockets.
 dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-test.XXXXXX")
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 130' HUP INT TERM

@@ -30,6 +30,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const secret = "hunter2-hunter2"
@@ -125,19 +126,10 @@ func (shop) Scheduler() schedule.Dump {
 	}}
 }
 
-// directory creates a directory whose path is short enough for a socket.
-func directory(t *testing.T) string {
-	t.Helper()
-	dir, err := os.MkdirTemp("", "tz")
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(dir)) })
-	return dir
-}
-
 // serve runs the debug socket of a controller until the end of the test.
 func serve(t *testing.T, p Provider) string {
 	t.Helper()
-	path := filepath.Join(directory(t), "run", "uid.sock")
+	path := filepath.Join(fixture.SocketDir(t), "run", "uid.sock")
 	ctx, cancel := context.WithCancel(t.Context())
 	ready, ended := make(chan struct{}), make(chan error, 1)
 	go func() { ended <- Serve(ctx, path, p, func() { close(ready) }) }()
@@ -284,7 +276,7 @@ func TestErrorsAreOneClearMessage(t *testing.T) {
 }
 
 func TestClientReportsMissingController(t *testing.T) {
-	dir := directory(t)
+	dir := fixture.SocketDir(t)
 	require.NoError(t, os.Chmod(dir, 0o700))
 	path := filepath.Join(dir, "uid.sock")
 	c := Client{Transport: Socket{Path: path}}
@@ -310,7 +302,7 @@ func stale(t *testing.T, path string) {
 }
 
 func TestListenReplacesOnlyStaleSockets(t *testing.T) {
-	dir := directory(t)
+	dir := fixture.SocketDir(t)
 	require.NoError(t, os.Chmod(dir, 0o700))
 	path := filepath.Join(dir, "uid.sock")
 	stale(t, path)
@@ -338,7 +330,7 @@ func TestPermissionDeniedIsExplained(t *testing.T) {
 
 func TestServeCleansUpOnExit(t *testing.T) {
 	before := runtime.NumGoroutine()
-	path := filepath.Join(directory(t), "run", "uid.sock")
+	path := filepath.Join(fixture.SocketDir(t), "run", "uid.sock")
 	for range 5 {
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error, 1)
