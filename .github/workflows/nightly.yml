@@ -32,4 +32,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Allow the sandbox of Chromium # Ubuntu's AppArmor denies it user namespaces
+        if: matrix.command == 'make test-all'
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.command }}

@@ -22,6 +22,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Allow the sandbox of Chromium # Ubuntu's AppArmor denies it user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: make test-all
 
   release:

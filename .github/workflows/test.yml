@@ -36,6 +36,9 @@ jobs:
         with:
           path: ~/.cache/kubectl-tazuna
           key: tools-${{ matrix.target }}-${{ hashFiles('Makefile', 'test/tools/*', 'test/controlplane/**', 'test/helm/**') }}
+      - name: Allow the sandbox of Chromium # Ubuntu's AppArmor denies it user namespaces
+        if: matrix.target == 'test-rest'
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: make ${{ matrix.target }}
 
   unit:
