@@ -42,7 +42,18 @@ jobs:
           kubectl-tazuna diff -e prod --against-ref "origin/$GITHUB_BASE_REF..." --exit-code=false -o markdown >comment.md
           cat comment.md >>"$GITHUB_STEP_SUMMARY"
       - if: github.event.pull_request.head.repo.full_name == github.repository # a fork can't comment
-        run: gh pr comment "$NUMBER" --body-file comment.md --edit-last --create-if-none
+        run: |
+          # All workflows comment as the same bot. A hidden first line marks the comment of this job.
+          export MARKER="<!-- kubectl-tazuna: $GITHUB_WORKFLOW/$GITHUB_JOB -->"
+          printf '%s\n\n' "$MARKER" | cat - comment.md >marked.md
+          issues="repos/$GITHUB_REPOSITORY/issues"
+          own='.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARKER))) | .id'
+          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
+          if [ -n "$id" ]; then
+            gh api --silent --method PATCH "$issues/comments/$id" --field body=@marked.md
+          else
+            gh api --silent --method POST "$issues/$NUMBER/comments" --field body=@marked.md
+          fi
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}

@@ -20,6 +20,7 @@ import (
 // TestMain puts programs on the PATH. Unlike the commands of scripts, a shell can run them.
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){
+		"fake-gh":    newProgram(fakeGH),
 		"sha256-hex": newProgram(printHashes),
 		"time-limit": newProgram(runWithTimeLimit),
 	})
