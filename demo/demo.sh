@@ -199,11 +199,11 @@ say "A colleague has no files. The cluster knows what is broken, and who applied
 cd "$HOME"
 run 0 'kubectl tazuna status'
 shown '3/4' 'Deployment shop/web'
-run 0 'kubectl tazuna history --manifest shop'
+run 0 'kubectl tazuna history shop'
 shown 'failed.*release 1.5.0' 'done.*first release'
 
 chapter "7. Rollback"
-run 0 'kubectl tazuna rollback --manifest shop --yes'
+run 0 'kubectl tazuna rollback shop --yes'
 shown 'revision 2' '1 updated'
 await_web '1.4.2 2 2 2'
 

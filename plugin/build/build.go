@@ -94,6 +94,9 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	if set.isEmpty() { // the caller allows that
 		set.emptyFiles = nil
 	}
+	for i := range set.releases {
+		set.releases[i].RunNamespace = b.Namespace
+	}
 	return Result{
 		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.collected.empty,
 		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,

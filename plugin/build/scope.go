@@ -89,3 +89,11 @@ func builtinGroups() map[string][]string {
 		"storagemigration.k8s.io":      {"*"},
 	}
 }
+
+// WithDefinitions returns a Scoper that prefers the CRDs among the results, and asks s once for each other kind.
+func WithDefinitions(results []Result, s Scoper) Scoper { return newScopes(results, s) }
+
+// Namespaced implements Scoper.
+func (s scopes) Namespaced(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
+	return s.namespaced(gk.WithVersion(version))
+}

@@ -191,6 +191,8 @@ type Release struct {
 	// the namespace of the chart's objects that have none. If it is empty, they use the
 	// namespace of the run.
 	Name, Namespace string
+	// RunNamespace is that namespace of the run.
+	RunNamespace string
 	// Chart is empty if the program helmfile has rendered the release.
 	Chart chart.Metadata
 	// Hooks are objects that only exist for an event.
@@ -307,4 +309,15 @@ func (b Builder) providers() *secretsource.Providers {
 
 func (b Builder) fetcher() chartsource.Fetcher {
 	return chartsource.Fetcher{Files: b.Files, Registry: b.Registry, Repositories: b.Repositories}
+}
+
+// Remote returns the chart, or the directory in an artifact, of a manifest that has no path.
+func (m Manifest) Remote() string {
+	switch o := m.Options.(type) {
+	case *helmOptions:
+		return mask.BareURL(o.repository) + " " + mask.BareURL(o.chart)
+	case *orasOptions:
+		return o.target
+	}
+	return ""
 }

@@ -1,11 +1,15 @@
 package command
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -18,6 +22,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	var ways []string
 	for _, way := range []struct{ flag, text string }{
 		{"kustomize", "-f or -k to name files"},
+		{"chart", "--chart to name a chart"},
 		{"manifest", "--manifest to name a manifest"},
 		{"plan", "--plan to name a saved plan"},
 	} {
@@ -56,4 +61,80 @@ func acceptManifestFlag(cmd *cobra.Command) {
 	if cmd.RunE = withName(cmd.RunE); cmd.Args != nil {
 		cmd.Args = withName(cmd.Args)
 	}
+}
+
+// acceptManifestArgument lets the first argument stand for --manifest.
+func acceptManifestArgument(cmd *cobra.Command) {
+	name, rest, _ := strings.Cut(cmd.Use, " ")
+	cmd.Use = strings.TrimSpace(name + " [" + manifestArg + "] " + rest)
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 || isForgottenFlag(cmd, args[0]) {
+			return noArgs(cmd, args)
+		}
+		if err := noArgs(cmd, args[1:]); err != nil {
+			return err
+		}
+		return setFromArgument(cmd, "manifest", args[0])
+	}
+}
+
+// isForgottenFlag reports whether an argument is a path, and no name of a manifest.
+func isForgottenFlag(cmd *cobra.Command, word string) bool {
+	name, _, _ := strings.Cut(word, "/")
+	if config.CheckName(name) != nil {
+		return true
+	}
+	kustomize := cmd.Flag("kustomize")
+	needsFiles := kustomize != nil && !kustomize.Hidden
+	hasFiles := slices.ContainsFunc([]string{"filename", "kustomize", "chart"}, cmd.Flags().Changed) || !input.Source{}.IsEmpty()
+	return needsFiles && !hasFiles
+}
+
+// setFromArgument sets the flag that an argument stands for.
+func setFromArgument(cmd *cobra.Command, flag, word string) error {
+	if cmd.Flags().Changed(flag) {
+		return flagError(cmd, fmt.Errorf("unexpected argument %q: it stands for --%s, which is set too", word, flag))
+	}
+	return cmd.Flags().Set(flag, word)
+}
+
+// readObjectArguments reads the arguments [MANIFEST] [KIND/NAME]. A single A/B may still be a manifest, see
+// recordOptions.findWithObject.
+func readObjectArguments(object *string) cobra.PositionalArgs {
+	return cobra.MatchAll(wantArgs(cobra.MaximumNArgs(2)), func(cmd *cobra.Command, args []string) error {
+		if len(args) == 2 && !strings.Contains(args[1], "/") {
+			return fmt.Errorf("wanted KIND/NAME, found %q: for an object, write %s/%[1]s", args[1], args[0])
+		}
+		if len(args) == 2 || len(args) == 1 && config.CheckName(args[0]) == nil && !cmd.Flags().Changed("manifest") {
+			*object = strings.Join(args[1:], "")
+			return setFromArgument(cmd, "manifest", args[0])
+		}
+		*object = strings.Join(args, "")
+		return nil
+	})
+}
+
+// refuseEmptyArguments makes a command and those below it fail for an empty argument.
+func refuseEmptyArguments(cmd *cobra.Command) {
+	for _, sub := range cmd.Commands() {
+		refuseEmptyArguments(sub)
+	}
+	check := cmd.Args
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if slices.Contains(args, "") {
+			return flagError(cmd, errors.New("an argument is empty, which may be an unset variable"))
+		}
+		if check == nil {
+			return nil
+		}
+		return check(cmd, args)
+	}
+}
+
+// refuseEmptyManifest keeps an unset variable from selecting all manifests of a file.
+func refuseEmptyManifest(cmd *cobra.Command, s input.Source) error {
+	if cmd.Flags().Changed("manifest") && len(s.Manifests) == 0 {
+		return errors.New("--manifest is empty, which may be an unset variable: name the manifest, or omit the flag")
+	}
+	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // completionTime is the time limit for completions that ask a cluster, because the user
@@ -110,24 +111,61 @@ func afterLastComma(complete cobra.CompletionFunc) cobra.CompletionFunc {
 // These words in the usage line of a command stand for arguments that complete.
 const (
 	manifestArg = "MANIFEST"
+	revisionArg = "REVISION"
 	objectArg   = "KIND/NAME"
 )
 
 // arguments completes the next argument by its word in the usage line.
 func (c completer) arguments(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	usage := strings.Fields(strings.NewReplacer("[", "", "]", "").Replace(cmd.Use))[1:]
-	next, repeats := strings.CutSuffix(usage[min(len(args), len(usage)-1)], "...")
+	position := len(args)
+	if usage[0] == manifestArg && cmd.Flags().Changed("manifest") {
+		position++
+	}
+	next, repeats := strings.CutSuffix(usage[min(position, len(usage)-1)], "...")
 	var values []cobra.Completion
 	switch {
-	case len(args) >= len(usage) && !repeats:
+	case position >= len(usage) && !repeats:
 	case next == manifestArg:
-		values = c.records(cmd.Context())
-	case next == objectArg && usage[0] == manifestArg:
-		values = c.objects(cmd, input.Source{Manifests: args[:1]}, word)
+		values = c.manifestArguments(cmd, word)
+		if strings.Contains(cmd.Use, "["+manifestArg+"] ["+objectArg) {
+			values = append(values, c.objects(cmd, c.source(cmd, nil), word)...)
+		}
+	case next == revisionArg:
+		return c.revisions(cmd, args, word)
 	case next == objectArg:
-		values = c.objects(cmd, c.source(cmd), word)
+		values = c.objects(cmd, c.source(cmd, args), word)
 	}
 	return slices.DeleteFunc(values, func(value string) bool { return slices.Contains(args, value) }), cobra.ShellCompDirectiveNoFileComp
+}
+
+// manifestArguments completes NAME, and after a slash its environments and installations.
+func (c completer) manifestArguments(cmd *cobra.Command, word string) []cobra.Completion {
+	manifest, _, hasSlash := strings.Cut(word, "/")
+	if !hasSlash && cmd.Flag("filename") == nil {
+		return c.records(cmd.Context())
+	}
+	if !hasSlash {
+		names, _ := c.manifests(cmd, nil, word)
+		return names
+	}
+	var names []string
+	for _, h := range c.listHeaders(cmd.Context()) {
+		if h.Manifest == manifest {
+			names = append(names, target.FormatName(h))
+		}
+	}
+	isKnown := true // the file may need an environment
+	if file := c.file(cmd); file != nil {
+		_, isKnown = file.FindManifest(manifest)
+	}
+	declared, _ := declaredEnvironments(cmd) // empty after an error
+	for _, e := range declared {
+		if isKnown && !e.IsPattern() {
+			names = append(names, manifest+"/"+e.Name)
+		}
+	}
+	return toCompletions(names)
 }
 
 func (c completer) contexts(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -214,10 +252,18 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 
 // records returns the names of all records in the cluster.
 func (c completer) records(ctx context.Context) []cobra.Completion {
+	var names []string
+	for _, h := range c.listHeaders(ctx) {
+		names = append(names, h.Manifest)
+	}
+	return toCompletions(names)
+}
+
+func (c completer) listHeaders(ctx context.Context) []state.Header {
 	client, err := c.env.Connect()
 	if err != nil {
 		return nil
 	}
-	names, _ := (&state.Store{Client: client, Home: state.NewHome(c.env.Host().RecordNamespace)}).NewReader().Manifests(ctx) // empty after an error
-	return names
+	headers, _ := (&state.Store{Client: client, Home: state.NewHome(c.env.Host().RecordNamespace)}).NewReader().List(ctx) // empty after an error
+	return headers
 }

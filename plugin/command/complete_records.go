@@ -18,10 +18,13 @@ import (
 
 // source returns the flags that select records. It omits files other than a tazuna.yaml, so that
 // completion reads neither standard input nor a URL.
-func (c completer) source(cmd *cobra.Command) input.Source {
+func (c completer) source(cmd *cobra.Command, args []string) input.Source {
 	s, f := input.Source{Lenient: true}, cmd.Flags() // a command may lack each flag
 	s.Manifests, _ = f.GetStringSlice("manifest")
 	s.Manifests = slices.Compact(slices.Sorted(slices.Values(s.Manifests))) // cobra parses the flags twice
+	if len(args) > 0 && strings.Contains(cmd.Use, manifestArg) {
+		s.Manifests = args[:1]
+	}
 	if c.file(cmd) != nil {
 		s.Files, _ = f.GetStringSlice("filename")
 		s.Files = s.Files[:min(len(s.Files), 1)]
@@ -70,8 +73,8 @@ func (c completer) objects(cmd *cobra.Command, source input.Source, word string)
 
 // kinds completes the recorded kinds. If none begins with the word, it completes the served kinds,
 // since the files may have new objects.
-func (c completer) kinds(cmd *cobra.Command, _ []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, refs := c.listRecorded(cmd, c.source(cmd))
+func (c completer) kinds(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	set, refs := c.listRecorded(cmd, c.source(cmd, args))
 	var kinds []string
 	add := func(kind string) {
 		if kind = strings.ToLower(kind); strings.HasPrefix(kind, word) {
@@ -91,8 +94,8 @@ func (c completer) kinds(cmd *cobra.Command, _ []string, word string) ([]cobra.C
 }
 
 // names completes the names of recorded objects that have one of the kinds of --kind.
-func (c completer) names(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, refs := c.listRecorded(cmd, c.source(cmd))
+func (c completer) names(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	set, refs := c.listRecorded(cmd, c.source(cmd, args))
 	kinds, _ := cmd.Flags().GetStringSlice("kind")
 	var names []string
 	for _, ref := range refs {
@@ -105,8 +108,8 @@ func (c completer) names(cmd *cobra.Command, _ []string, _ string) ([]cobra.Comp
 }
 
 // revisions completes the revisions of the only selected manifest, the newest first.
-func (c completer) revisions(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, err := records.Find(cmd.Context(), c.env.Loader(), c.source(cmd))
+func (c completer) revisions(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	set, err := records.Find(cmd.Context(), c.env.Loader(), c.source(cmd, args), records.Scope{})
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -57,7 +57,7 @@ func TestCompletionSuggestsValues(t *testing.T) {
 		"no suggestion after the name of a record": {"state unlock web ", nil},
 		"several environments":                     {"status --environments ", []string{"prod", "all"}},
 		"the next value of a list":                 {"apply -t base,", []string{"base,apps\tshop"}},
-		"objects without a cluster":                {"status --kubeconfig none ", nil},
+		"manifests without a cluster":              {"status --kubeconfig none ", []string{"cni\tthe network", "shop"}},
 		"views":                                    {"diff --view ", []string{"changes", "text", "fields", "server"}},
 	}
 	for name, test := range tests {

@@ -13,7 +13,7 @@ func newDestroy(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("destroy")
 	var force, noHooks bool
 	cmd := &cobra.Command{
-		Use:   "destroy [-f FILE] [--manifest NAME]",
+		Use:   "destroy [-f FILE]",
 		Short: "Delete recorded objects in reverse order, then their records",
 		Long: `Deletes the recorded objects of the manifests, dependents first, and waits for the
 deletion. Each object must still have the uid that was read. Then the command removes
@@ -33,9 +33,12 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
   `+run.DestroyVariable+`=true %[1]s destroy
 
   # one manifest by its record alone, without a tazuna.yaml
-  %[1]s destroy --manifest web`, env.Name),
+  %[1]s destroy web`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := refuseEmptyManifest(cmd, o.run.Source); err != nil {
+				return err
+			}
 			if force {
 				env.Note("note: --force is the original tool's name for --yes")
 				o.run.Agreed = true

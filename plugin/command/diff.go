@@ -83,12 +83,12 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fai
 
 func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.plan = planner.ManifestPolicy()
-	addChangeNamespaceFlag(cmd, &o.plan)
 	addSourceFlags(cmd, &o.source)
 	addValidateFlag(cmd, &o.source)
 	o.view.addFlags(cmd)
 	o.selected.addFlags(cmd)
 	addPlanFlags(cmd, &o.plan)
+	addChangeNamespaceFlag(cmd, &o.plan)
 	addOverrideFlags(cmd, &o.plan)
 	addBuildOverrideFlags(cmd, &o.source)
 	addBaselineFlags(cmd, &o.against)
@@ -157,7 +157,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 		if obstacle := planned.DescribeObstacle(); obstacle != "" {
 			env.Note("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
 		} else {
-			env.Note("Saved the plan. To apply it, run: %s apply --plan %s%s", env.Name, host.QuoteArgument(o.save), env.Host().ClusterFlags(host.Target{}))
+			env.Note("Saved the plan. To apply it, run: %s apply --plan %s%s", env.Name, host.QuoteArgument(o.save), env.Host().ClusterFlags(host.Defaults{}))
 		}
 	}
 	return planned.Plan, nil
@@ -205,6 +205,6 @@ func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 }
 
 func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
-	cmd.Flags().BoolVar(&o.ChangeNamespace, "change-namespace", false,
-		"Also delete objects that -n moves to another namespace, or that may belong to another environment")
+	cmd.Flags().BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
+		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment")
 }

@@ -33,7 +33,7 @@ type historyOptions struct {
 func newHistory(env *cli.Env) *cobra.Command {
 	o := &historyOptions{}
 	cmd := &cobra.Command{
-		Use:   "history [--manifest NAME] [--revision N]",
+		Use:   "history [--revision N]",
 		Short: "List the revisions of manifests, or show the changes of one",
 		Long: `Lists the revisions of the file's manifests, or of all records if there is no file. Each
 run that changes objects stores a revision, also if it fails.
@@ -41,13 +41,13 @@ run that changes objects stores a revision, also if it fails.
 --revision shows who ran a revision and what it changed, in the views of diff. Secret values
 stay masked, because revisions have only their hashes. The command builds and writes nothing.`,
 		Example: fmt.Sprintf(`  # the revisions of one manifest
-  %[1]s history --manifest web
+  %[1]s history web
 
   # the changes of revision 14
-  %[1]s history --manifest web --revision 14
+  %[1]s history web --revision 14
 
   # all changes from revision 9 to revision 14
-  %[1]s history --manifest web --revision 14 --against-revision 9`, env.Name),
+  %[1]s history web --revision 14 --against-revision 9`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
@@ -89,20 +89,20 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	set, err := records.Find(ctx, env.Loader(), o.source)
+	set, err := records.Find(ctx, env.Loader(), o.source, records.Scope{})
 	switch {
 	case err != nil:
 		return err
 	case o.revision == 0:
 		return o.list(ctx, env, set)
 	case len(set.Records) > 1 && set.Records[0].Manifest == set.Records[len(set.Records)-1].Manifest:
-		rec, err := set.Find(ctx, set.Records[0].Manifest)
+		rec, err := set.FindByName(ctx, set.Records[0].Manifest)
 		if err != nil {
 			return err
 		}
 		set.Records = []state.Address{rec.Address()}
 	case len(set.Records) != 1:
-		return errors.New("--revision needs one manifest: use --manifest NAME")
+		return errors.New(`--revision needs one manifest: use "history NAME"`)
 	}
 	return o.show(ctx, env, set)
 }
@@ -114,7 +114,7 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *records.Se
 	for _, at := range set.Records {
 		name := at.Manifest
 		revisions, err := set.Revisions(ctx, at)
-		if slices.Contains(set.Unrecorded, name) && slices.Contains(o.source.Manifests, name) {
+		if slices.Contains(set.Unrecorded, name) && o.source.Names(name) {
 			err = fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", name, env.Name)
 		}
 		failed = append(failed, err)
@@ -126,6 +126,8 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *records.Se
 	switch {
 	case len(list) == 0 && err != nil:
 		return err
+	case len(set.Records) == 0 && set.HasRecords():
+		return fmt.Errorf("no selected manifest is installed in namespace %s: omit -n", env.Namespace())
 	case len(list) == 0:
 		env.Note("No revisions in context %q. `%s apply` stores one.", set.Client.Context().Context, env.Name)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"slices"
 	"strings"
 	"time"
 
@@ -34,7 +33,7 @@ type logsOptions struct {
 func newLogs(env *cli.Env) *cobra.Command {
 	o := &logsOptions{}
 	cmd := &cobra.Command{
-		Use:   "logs [KIND/NAME] [--manifest NAME] [-f]",
+		Use:   "logs [MANIFEST] [KIND/NAME] [-f]",
 		Short: "Print the logs of a manifest's Pods",
 		Long: `Prints the logs of all Pods that the recorded objects own, each line with its Pod and
 container. KIND/NAME selects one workload or Pod. It needs no files.
@@ -44,13 +43,12 @@ a Secret of a Pod, its log needs --show-secrets.
 
 Exit codes: 0, or 1 if a log can't be shown.`,
 		Example: fmt.Sprintf(`  # follow all Pods of a manifest, also through a rollout
-  %[1]s logs --manifest shop -f --since 10m
+  %[1]s logs shop -f --since 10m
 
   # the last lines before the containers of one workload crashed
-  %[1]s logs --manifest shop deploy/api --previous --tail 20`, env.Name),
-		Args: wantArgs(cobra.MaximumNArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			o.selection.Object = strings.Join(args, "")
+  %[1]s logs shop deploy/api --previous --tail 20`, env.Name),
+		Args: readObjectArguments(&o.selection.Object),
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			return printers.IgnoreClosed(o.run(cmd.Context(), env))
 		},
 	}
@@ -75,7 +73,7 @@ func (o *logsOptions) validate() error {
 	case strings.HasSuffix(object, "tazuna.yaml"):
 		return errors.New("-f means --follow for logs: use --filename to name a tazuna.yaml")
 	case object != "" && !strings.Contains(object, "/"):
-		return fmt.Errorf("wanted KIND/NAME, found %q: use pod/%[2]s for a Pod, or --manifest %[2]s for a manifest", object, object)
+		return fmt.Errorf("wanted KIND/NAME, found %q: use pod/%[2]s for a Pod", object, object)
 	case o.follow && o.selection.Log.Previous:
 		return errors.New("--previous can't be used with --follow")
 	case o.since < 0:
@@ -94,10 +92,13 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	set, err := records.Find(ctx, env.Loader(), o.source)
+	search := recordOptions{source: o.source}
+	set, object, err := search.findWithObject(ctx, env, o.selection.Object)
 	if err != nil {
 		return err
 	}
+	o.source = search.source
+	o.selection.Object = object
 	if len(set.Records) == 0 {
 		noteNoRecords(env, set)
 		return nil
@@ -105,6 +106,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	if len(set.Records) > 1 && o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == "" {
 		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
 	}
+	set.Filter.Namespace = "" // the reader selects the Pods, and masks with the Secrets of all namespaces
 	reader := &logs.Reader{
 		Selection: o.selection, Client: set.Client, Clock: env.Clock, Masker: env.Masker(false),
 		Entries: func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
@@ -132,8 +134,8 @@ func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *record
 		if err != nil {
 			return nil, err
 		}
-		if !rec.Exists && slices.Contains(o.source.Manifests, at.Manifest) {
-			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", at, env.Name)
+		if !rec.Exists && o.source.Names(at.Manifest) {
+			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests. For a Pod, use pod/%s", at, env.Name, at.Manifest)
 		}
 		entries = append(entries, rec.Entries...)
 	}

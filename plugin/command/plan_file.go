@@ -20,8 +20,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-// namespaceFlag is missing in the plans of older versions, even if the user has set it.
-const namespaceFlag = "namespace"
+const (
+	namespaceFlag       = "namespace"
+	changeNamespaceFlag = "change-namespace"
+)
+
+// newerPlanFlags are missing in the plans of older versions, even if the user has set them.
+var newerPlanFlags = []string{namespaceFlag, recordNamespaceFlag, changeNamespaceFlag}
 
 // planFlagNames returns the flags that a saved plan depends on. They decide what is
 // built and what may be changed.
@@ -30,7 +35,7 @@ func planFlagNames() []string {
 	addSourceFlags(c, &input.Source{})
 	addPlanFlags(c, &planner.Policy{})
 	addOverrideFlags(c, &planner.Policy{})
-	names := []string{namespaceFlag, recordNamespaceFlag, override.FlagImage, override.FlagValues} // values of --set may be secret
+	names := append(slices.Clone(newerPlanFlags), override.FlagImage, override.FlagValues) // values of --set may be secret
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
 			names = append(names, f.Name)
@@ -74,7 +79,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
-		if _, was := f.Flags[name]; !was && (name == namespaceFlag || name == recordNamespaceFlag) || name == failOnFlag { // --fail-on doesn't change the plan
+		if _, was := f.Flags[name]; !was && slices.Contains(newerPlanFlags, name) || name == failOnFlag { // --fail-on doesn't change the plan
 			continue
 		} else if !was {
 			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))

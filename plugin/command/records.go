@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -18,6 +19,8 @@ import (
 type recordOptions struct {
 	source        input.Source
 	allNamespaces bool
+	// findsTeams lets -n and -A find the records in teams' namespaces.
+	findsTeams bool
 }
 
 func (o *recordOptions) addFlags(cmd *cobra.Command) {
@@ -30,11 +33,42 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 }
 
 func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, error) {
-	set, err := records.Find(ctx, env.Loader(), o.source)
+	return o.findWith(ctx, env.Loader())
+}
+
+func (o *recordOptions) findWith(ctx context.Context, h *input.Loader) (*records.Set, error) {
+	scope := records.Scope{IgnoresNamespace: o.allNamespaces, HasTeams: o.findsTeams && (o.allNamespaces || h.TypedNamespace != "")}
+	set, err := records.Find(ctx, h, o.source, scope)
 	if err == nil && !o.allNamespaces {
-		set.Filter.Namespace = env.Namespace()
+		set.Filter.Namespace = h.TypedNamespace
 	}
 	return set, err
+}
+
+// findWithObject is find for a command with the argument A/B. That is KIND/NAME, unless only a manifest
+// has this name. It returns the object, or "" for a manifest.
+func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word string) (*records.Set, string, error) {
+	_, suffix, hasSuffix := strings.Cut(word, "/")
+	if !hasSuffix || len(o.source.Manifests) > 0 {
+		set, err := o.find(ctx, env)
+		return set, word, err
+	}
+	h := env.Loader()
+	notify := h.Notify
+	var notices []host.Notice
+	h.Notify = func(n host.Notice) { notices = append(notices, n) }
+	set, err := o.findWith(ctx, h)
+	h.Notify = notify
+	// Without its environment, a file may not load, or may refuse the context.
+	if err == nil && set.IsManifestName(ctx, word) || err != nil && o.source.Declares(suffix) {
+		o.source.Manifests = []string{word}
+		set, err = o.find(ctx, env)
+		return set, "", err
+	}
+	for _, n := range notices {
+		notify(n)
+	}
+	return set, word, err
 }
 
 // isChangesView reads --view of a command that only has the views changes and text.
@@ -49,7 +83,7 @@ func isChangesView(env *cli.Env, view string) (bool, error) {
 // there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
 func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (found bool) {
 	for _, name := range set.Unrecorded {
-		if slices.Contains(o.source.Manifests, name) {
+		if o.source.Names(name) {
 			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
 			found = true
 		}
@@ -59,7 +93,7 @@ func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (fou
 
 // noteNoRecords explains an empty result.
 func noteNoRecords(env *cli.Env, set *records.Set) {
-	if namespace := set.Filter.Namespace; namespace != "" && len(set.Records) > 0 {
+	if namespace := set.Filter.Namespace; namespace != "" && set.HasRecords() {
 		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
 		return
 	}
@@ -67,16 +101,20 @@ func noteNoRecords(env *cli.Env, set *records.Set) {
 }
 
 // stateOptions select the records of the commands that name a manifest as an argument.
-type stateOptions struct{ environment string }
+type stateOptions struct{ source input.Source }
 
-func addEnvironmentFlag(cmd *cobra.Command, environment *string) {
-	cmd.Flags().StringVarP(environment, "environment", "e", "", "Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace")
+func addEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
+	cmd.Flags().VarP(environmentValue{s}, "environment", "e", "Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace")
 }
 
-// connect returns the lookup for the environment and the tazuna.yaml of the directory.
-func (o stateOptions) connect(ctx context.Context, env *cli.Env) (*records.Lookup, error) {
+// connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
+// MANIFEST/ENVIRONMENT selects the context too. The name may be empty.
+func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*records.Lookup, error) {
+	if _, suffix, _ := strings.Cut(name, "/"); o.source.Environment == "" && o.source.Declares(suffix) {
+		o.source.Environment = suffix
+	}
 	loader := env.Loader()
-	l, err := loader.LoadForState(o.environment)
+	l, err := loader.LoadForState(o.source)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +123,7 @@ func (o stateOptions) connect(ctx context.Context, env *cli.Env) (*records.Looku
 
 // findExisting returns the record that an argument names, and fails if it doesn't exist.
 func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word string) (*records.Lookup, *state.Record, error) {
-	k, err := o.connect(ctx, env)
+	k, err := o.connect(ctx, env, word)
 	if err != nil {
 		return nil, nil, err
 	}

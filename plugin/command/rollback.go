@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,14 +16,14 @@ func newRollback(env *cli.Env) *cobra.Command {
 	o := newWriteOptions(run.OperationRollback)
 	var back run.RollbackOptions
 	cmd := &cobra.Command{
-		Use:   "rollback --manifest NAME [--to REVISION]",
+		Use:   "rollback [MANIFEST] [REVISION]",
 		Short: "Return a manifest to an earlier revision, without its files",
 		Long: `Compares the objects of an earlier revision with the cluster, asks, and applies
 that diff like apply. The result is a new revision.
 
-Without --to, it returns to the newest good revision before the current one that
+Without REVISION, it returns to the newest good revision before the current one that
 wasn't rolled back, had no object that never became ready, and differs from the
-live objects. Right after a rollback, another one needs --to.
+live objects. Right after a rollback, another one needs REVISION.
 
 CustomResourceDefinitions stay at their current version. Objects that later revisions
 added need --prune. No hooks run, and data isn't restored. The history has only hashes
@@ -30,12 +31,15 @@ of secret values. If they have changed, use --keep-current-secrets.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused.`,
 		Example: fmt.Sprintf(`  # return to the last good revision
-  %[1]s rollback --manifest shop
+  %[1]s rollback shop
 
   # show the changes back to revision 4, including deletions
-  %[1]s rollback --manifest shop --to 4 --prune --dry-run`, env.Name),
-		Args: noArgs,
+  %[1]s rollback shop 4 --prune --dry-run`, env.Name),
+		Args: cobra.MatchAll(wantArgs(cobra.MaximumNArgs(2)), readRollbackArguments),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := refuseEmptyManifest(cmd, o.run.Source); err != nil {
+				return err
+			}
 			if cmd.Flags().Changed("to") && back.To < 1 {
 				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
 			}
@@ -65,4 +69,30 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	}
 	hideFlags(cmd, "tags", "refresh")
 	return cmd
+}
+
+// readRollbackArguments reads [MANIFEST] [REVISION]. A single number is a revision if a flag or a file can
+// name the manifest.
+func readRollbackArguments(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	revision := args[len(args)-1]
+	_, err := strconv.Atoi(revision)
+	hasName := cmd.Flags().Changed("manifest") || cmd.Flags().Changed("filename") || !input.Source{}.IsEmpty()
+	if len(args) == 1 && (err != nil || !hasName) {
+		return setFromArgument(cmd, "manifest", args[0])
+	}
+	if err != nil {
+		return fmt.Errorf("wanted the number of a revision, found %q", revision)
+	}
+	if len(args) == 2 {
+		if err := setFromArgument(cmd, "manifest", args[0]); err != nil {
+			return err
+		}
+	}
+	if revision == "0" { // Helm's word for the previous revision
+		return nil
+	}
+	return setFromArgument(cmd, "to", revision)
 }

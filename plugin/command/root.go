@@ -1,15 +1,15 @@
 package command
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
+	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
-
-	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
-
 	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // turns off the log of libraries
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // NewRoot creates the command tree. It does nothing else, because the command reference
@@ -43,10 +43,15 @@ Manual: ` + manual.Start,
 	addOldLevelLetter(root)
 	// After addOldLevelLetter, because the original tool has no such command.
 	root.AddCommand(packages.New(env, packages.Engine{PlanView: &planView{env: env}, Applier: newPackagesApplier(env), Remover: newPackagesRemover(env)}))
+	for _, path := range []string{"diff", "plan", "apply", "destroy", "history", "build", "check", "chart list", "state list", "state diff", "state drift", "state sync"} {
+		cmd, _, _ := root.Find(strings.Fields(path)) // a test checks the paths
+		acceptManifestArgument(cmd)
+	}
 	addCompletionForKubectl(root, env)
 	addCompletions(root, env)
 	groupCommands(root)
 	suggestCommands(root)
+	refuseEmptyArguments(root)
 	addHelpAllFlag(root)
 	root.SetFlagErrorFunc(flagError)
 	return root

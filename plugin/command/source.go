@@ -46,7 +46,7 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 // addFileFlags adds the flags for reading a tazuna.yaml.
 func addFileFlags(cmd *cobra.Command, s *input.Source) {
 	f := cmd.Flags()
-	f.StringVarP(&s.Environment, "environment", "e", "", "Environment of the tazuna.yaml. Selects its context, namespace and variables")
+	f.VarP(environmentValue{s}, "environment", "e", "Environment of the tazuna.yaml. Selects its context, namespace and variables")
 	f.BoolVar(&s.Lenient, "lenient", false, "Only warn about mistakes that the original tazuna or kapp accept, such as unknown fields")
 }
 
@@ -66,6 +66,24 @@ func hideFlags(cmd *cobra.Command, names ...string) {
 			f.Hidden = true
 		}
 	}
+}
+
+// environmentValue is the value of -e.
+type environmentValue struct{ source *input.Source }
+
+func (v environmentValue) String() string { return v.source.Environment }
+
+func (environmentValue) Type() string { return "string" }
+
+// Set refuses a second value, since the last one would silently win.
+func (v environmentValue) Set(name string) error {
+	s := v.source
+	if (s.Environment != "" || s.IsEnvironmentEmpty) && s.Environment != name {
+		return fmt.Errorf("it is already set to %q: use one -e, or --environments for several", s.Environment)
+	}
+	s.Environment = name
+	s.IsEnvironmentEmpty = name == ""
+	return nil
 }
 
 // validateLevel is the value of --validate.

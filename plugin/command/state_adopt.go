@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -44,7 +45,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	}
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
-	addEnvironmentFlag(cmd, &o.run.Source.Environment)
+	addEnvironmentFlag(cmd, &o.run.Source)
 	f := cmd.Flags()
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
@@ -54,7 +55,8 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 
 // checkAdoption validates the arguments, which depend on the tool.
 func checkAdoption(a run.Adoption) error {
-	if err := config.CheckName(a.Manifest); err != nil {
+	name, _, _ := strings.Cut(a.Manifest, "/")
+	if err := config.CheckName(name); err != nil {
 		return err
 	}
 	switch isKubectl := a.Tool == run.Kubectl; {

@@ -47,7 +47,7 @@ may have written them.`,
 			return o.run(cmd.Context(), env, args[0], args[1:])
 		},
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	f := cmd.Flags()
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
 	f.StringVar(&o.heir, "hand-over", "", "Give the applied fields to this field manager, such as helm or kubectl")

@@ -29,7 +29,7 @@ Older versions of the plugin ignore the mark.`,
 		Args:    wantArgs(cobra.ExactArgs(1)),
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.lock(cmd.Context(), env, args[0], message) },
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	cmd.Flags().StringVar(&message, "message", "", "Reason, which refused runs print")
 	return cmd
 }
@@ -68,14 +68,14 @@ lock that its run still renews.`,
 			return o.unlock(cmd.Context(), env, args[0], yes, force)
 		},
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
 	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
 	return cmd
 }
 
 func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool) error {
-	k, err := o.connect(ctx, env)
+	k, err := o.connect(ctx, env, manifest)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 	isFrozen := err == nil && rec.Freeze != nil
 	if err == nil {
 		at = rec.Address()
-	} else if _, isRefusal := errors.AsType[*host.Error](err); isRefusal || o.environment != "" {
+	} else if _, isRefusal := errors.AsType[*host.Error](err); isRefusal || o.source.Environment != "" {
 		return err
 	}
 	lock, held, err := k.Store.Holder(ctx, at)

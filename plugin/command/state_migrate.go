@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,7 +36,7 @@ versions misread names with characters other than letters, digits, "-" and ".".
 The next apply of a tazuna.yaml with spec.project also sets the project.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
 	cli.AddYesFlag(cmd, &o.yes)
 	return cmd
@@ -54,7 +55,11 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 	if o.project != "" && len(names) == 0 {
 		return errors.New("--project needs the names of the manifests to assign")
 	}
-	k, err := o.connect(ctx, env)
+	onlyName := ""
+	if len(names) == 1 {
+		onlyName = names[0]
+	}
+	k, err := o.connect(ctx, env, onlyName)
 	if err != nil {
 		return err
 	}
@@ -65,9 +70,11 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 		}
 	}
 	var failed []error
-	for _, name := range names {
+	for _, word := range names {
+		name, environment, _ := strings.Cut(word, "/")
+		environment = cmp.Or(environment, o.source.Environment)
 		all, err := records.ListNewestFirst(ctx, k, name)
-		all = slices.DeleteFunc(all, func(at state.Address) bool { return o.environment != "" && at.Environment != o.environment })
+		all = slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Environment != environment })
 		if err == nil && len(all) == 0 && isNamed {
 			err = explainMissing(&state.Record{Manifest: name})
 		}
@@ -81,7 +88,7 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 
 // migrate moves one record into objects of its own, or else converts its keys.
 func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.Lookup, at state.Address) error {
-	rec, err := k.Reader.FindExactly(ctx, at.Manifest, at.Environment)
+	rec, err := k.Reader.Find(ctx, at.Manifest, at.Environment)
 	if err != nil {
 		return err
 	}

@@ -34,14 +34,14 @@ apply finds them in the files and completes their entries.`,
 		Args: wantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	cli.AddFieldManagerFlag(cmd, &o.manager)
 	cli.AddYesFlag(cmd, &o.yes)
 	return cmd
 }
 
 func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string) error {
-	k, err := o.connect(ctx, env)
+	k, err := o.connect(ctx, env, manifest)
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ flag, it moves the record from the namespace of -n back to the default one.`,
 			return o.rename(cmd.Context(), env, args[0], args[1], yes)
 		},
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
 	return cmd
 }
@@ -63,7 +63,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if !hasEnvironment {
 		environment = old.Environment
 	}
-	next, err := k.FindByName(ctx, manifest+"/"+environment)
+	next, err := k.FindDestination(ctx, manifest, environment)
 	if err != nil {
 		return err
 	}
@@ -97,16 +97,16 @@ func refuseOtherRecord(old, next *state.Record) error {
 
 // move moves a record from the other namespace. It returns notFound if that namespace lacks it.
 func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes bool, notFound error) error {
-	k, err := o.connect(ctx, env)
+	k, err := o.connect(ctx, env, name)
 	if err != nil {
 		return err
 	}
 	manifest, environment, _ := strings.Cut(name, "/")
-	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Environment: cmp.Or(environment, o.environment)}, "")
+	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Environment: cmp.Or(environment, o.source.Environment)}, "")
 	if old == nil {
 		return cmp.Or(err, notFound)
 	}
-	next, err := k.FindByName(ctx, manifest+"/"+old.Environment)
+	next, err := k.FindDestination(ctx, manifest, old.Environment)
 	if err != nil {
 		return err
 	}

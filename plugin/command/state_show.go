@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
@@ -36,7 +37,7 @@ output of "state list". The command writes nothing.`,
 		},
 	}
 	output.AddFlag(cmd, &record.StateShow{})
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	addAllNamespaces(cmd, &all)
 	return cmd
 }
@@ -47,7 +48,7 @@ func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, w
 		namespace = ""
 	}
 	k, rec, err := o.findExisting(ctx, env, manifest)
-	if several, ok := errors.AsType[*state.AmbiguousError](err); ok { // the command only reads
+	if several, ok := errors.AsType[*target.AmbiguousError](err); ok { // the command only reads
 		rec, err = joinEnvironments(ctx, k, several)
 	}
 	if err != nil {
@@ -110,14 +111,14 @@ func authorsOf(entries []metav1.ManagedFieldsEntry) []compare.Author {
 }
 
 // joinEnvironments returns a record with the entries of all environments of a manifest.
-func joinEnvironments(ctx context.Context, k *records.Lookup, several *state.AmbiguousError) (*state.Record, error) {
+func joinEnvironments(ctx context.Context, k *records.Lookup, several *target.AmbiguousError) (*state.Record, error) {
 	var entries []state.Entry
-	for _, environment := range several.Environments {
-		rec, err := k.Reader.FindExactly(ctx, several.Manifest, environment)
+	for _, h := range several.Candidates {
+		rec, err := k.Reader.Find(ctx, h.Manifest, h.Environment)
 		if err != nil {
 			return nil, err
 		}
 		entries = append(entries, rec.Entries...)
 	}
-	return state.RecordOf(several.Manifest, entries), nil
+	return state.RecordOf(several.Candidates[0].Manifest, entries), nil
 }

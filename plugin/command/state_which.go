@@ -27,7 +27,7 @@ Exit codes: 0, or 1 if no manifest records the object.`,
 		Args:    wantArgs(cobra.ExactArgs(1)),
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.which(cmd.Context(), env, args[0]) },
 	}
-	addEnvironmentFlag(cmd, &o.environment)
+	addEnvironmentFlag(cmd, &o.source)
 	return cmd
 }
 
@@ -37,15 +37,15 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	}
 	var k *records.Lookup
 	var err error
-	if o.environment == "" { // it searches all records, whatever the directory has
+	if o.source.Environment == "" { // it searches all records, whatever the directory has
 		k, err = records.NewLookup(ctx, env.Loader(), input.Source{}.WithoutFiles(), 0)
 	} else {
-		k, err = o.connect(ctx, env)
+		k, err = o.connect(ctx, env, "")
 	}
 	if err != nil {
 		return err
 	}
-	found, chain, err := records.Which(ctx, k, o.environment, word)
+	found, chain, err := records.Which(ctx, k, o.source.Environment, word)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	}
 	var manifests []string
 	for _, at := range found {
-		if manifests = append(manifests, at.Manifest); at.Environment != o.environment {
+		if manifests = append(manifests, at.Manifest); at.Environment != o.source.Environment {
 			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Environment)
 		}
 	}

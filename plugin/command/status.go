@@ -35,13 +35,13 @@ type statusOptions struct {
 }
 
 func newStatus(env *cli.Env) *cobra.Command {
-	o := &statusOptions{}
+	o := &statusOptions{records: recordOptions{findsTeams: true}}
 	cmd := &cobra.Command{
-		Use:   "status [KIND/NAME] [-f FILE]",
+		Use:   "status [MANIFEST] [KIND/NAME] [-f FILE]",
 		Short: "Show which recorded objects are ready, and why the others aren't",
 		Long: `Shows whether the recorded objects are ready, with the cause from their Pods, events and
 logs. It reads the records of the file, or all records if there is no file. -n selects a
-namespace. It builds and writes nothing.
+namespace. -n and -A also find the records that teams keep in their own namespaces.
 
 On a terminal, it prints a row for each manifest: ready objects, drift and the last run.
 Then it lists the objects with a problem. Elsewhere, it lists every object as Ready,
@@ -61,12 +61,9 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
   %[1]s status deploy/web -n shop
 
   # wait in a script until one manifest is ready
-  %[1]s status --manifest web --watch --timeout 5m --exit-code`, env.Name),
-		Args: wantArgs(cobra.MaximumNArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			o.object = strings.Join(args, "")
-			return o.run(cmd.Context(), env)
-		},
+  %[1]s status web --watch --timeout 5m --exit-code`, env.Name),
+		Args: readObjectArguments(&o.object),
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
@@ -82,7 +79,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
 		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
 			own := *o
-			own.records.source.Environment, own.object = name, f.Arg(0)
+			own.records.source.Environment = name
 			return own.run(ctx, env)
 		})
 	}, "watch")
@@ -108,10 +105,11 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*records.Set, [
 	if err = cmp.Or(err, o.validate()); err != nil {
 		return nil, nil, err
 	}
-	set, err := o.records.find(ctx, env)
+	set, object, err := o.records.findWithObject(ctx, env, o.object)
 	if err != nil {
 		return nil, nil, err
 	}
+	o.object = object
 	set.Filter.Object, set.Logs, set.ShowAdded = o.object, o.logs, o.show
 	set.PrefersNamespace, set.Drift = !o.records.allNamespaces, isOverview && o.output.Value == ""
 	found, err := set.Status(ctx)
@@ -127,7 +125,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if len(found) == 0 && o.object != "" && !strings.Contains(o.object, "/") {
-		return fmt.Errorf("wanted KIND/NAME, found %q: use --manifest to name a manifest", o.object)
+		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
 	}
 	if len(found) == 0 && o.object != "" {
 		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
@@ -232,7 +230,11 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 	var list []record.StatusManifest
 	for _, m := range found {
 		out := record.StatusManifest{Manifest: m.Manifest, Environment: set.ShownEnvironment(m.Address), Flags: set.Flags(m.Address)}
-		out.LastRun = record.NewLastRun(env.Name, out.Flags, m.Manifest, m.LastRun)
+		out.Name = set.Name(m.Address)
+		if set.IsOfTeam(m.Address) {
+			out.RecordNamespace = m.Home.String()
+		}
+		out.LastRun = record.NewLastRun(env.Name, out.Flags, out.Name, m.LastRun)
 		out.DriftUnknown, out.Notes, out.Record, out.Locked = m.DriftUnknown, m.Notes, m.Record, m.Record.Freeze
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause, Note: s.Note}

@@ -13,47 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// otherCommands maps commands of kapp, Helm and kubectl to this tool's commands. The first one that
-// exists below the current command is suggested.
-func otherCommands() map[string][]string {
-	list, remove := []string{"list", "state list"}, []string{"destroy", "uninstall", "forget"}
-	look, write, past := []string{"status", "show"}, []string{"apply", "install", "sync"}, []string{"logs", "history"}
-	return map[string][]string{
-		"deploy": write, "install": write, "upgrade": write, "sync": write,
-		"inspect": look, "get": look, "describe": look,
-		"ls": list, "list": list, "delete": remove, "uninstall": remove, "rm": remove,
-		"template": {"build", "render"}, "lint": {"check"}, "drift": {"state drift"},
-		"log": past, "revisions": past, "releases": past, "undo": {"rollback"}, "revert": {"rollback"}, "restore": {"rollback"},
-	}
-}
-
-// otherFlags maps flags of kapp, Helm and kubectl to this tool's flags.
-func otherFlags() map[string]string {
-	return map[string]string{
-		"a": "manifest", "app": "manifest", "file": "filename", "c": "view", "diff-changes": "view", "diff-run": "dry-run",
-		"diff-context": "context-lines", "into-ns": "namespace", "kube-context": "context", "kubeconfig-context": "context",
-		"force": "force-conflicts", "take-ownership": "adopt", "rollback-on-failure": "atomic", "json": "output",
-	}
-}
-
-// flagAdvice has the advice for flags that users expect on a command, and that have no equivalent.
-func flagAdvice(cmd *cobra.Command) map[string]string {
-	const settings = "put the settings in a file, and use --settings FILE"
-	advice := map[string]string{}
-	if strings.Contains(cmd.Use, "PACKAGE") || strings.Contains(cmd.Use, " DIR") {
-		advice["bundle"] = "name the directory of the package as an argument"
-	}
-	if cmd.Flag("settings") != nil {
-		advice["set"], advice["values"] = settings, settings
-	}
-	if cmd.Flag("manifest") != nil {
-		advice["server-side"] = "remove it, because every apply is server-side"
-		advice["save"] = `use "plan --save FILE" to save a plan`
-		advice["detailed-exitcode"] = "remove it, because diff always exits with 1 for differences and with 2 for an error"
-	}
-	return advice
-}
-
 // suggestCommands makes every group of commands answer an unknown word with the nearest command.
 func suggestCommands(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
@@ -78,13 +37,7 @@ func unknownCommand(cmd *cobra.Command, args []string) error {
 			known = append(known, sub.Name())
 		}
 	}
-	hint := cmp.Or(wording.Near(args[0], withoutDeleting(args[0], known)), "; known: "+strings.Join(known, ", "))
-	for _, equivalent := range otherCommands()[args[0]] {
-		if _, rest, err := cmd.Find(strings.Fields(equivalent)); err == nil && len(rest) == 0 {
-			hint = fmt.Sprintf("; did you mean %q?", equivalent)
-			break
-		}
-	}
+	hint := cmp.Or(answerHabit(cmd, args[0]), guessBySpelling(args[0], known), "; known: "+strings.Join(known, ", "))
 	return fmt.Errorf("unknown command %q for %q%s", args[0], cmd.CommandPath(), hint)
 }
 
@@ -98,11 +51,8 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 		return unknownCommand(cmd, words) // the flag belongs to that command
 	}
 	name := unknown.GetSpecifiedName()
-	if equivalent := otherFlags()[name]; cmd.Flag(equivalent) != nil {
-		return fmt.Errorf("%w; did you mean %q?", err, "--"+equivalent)
-	}
-	if advice := flagAdvice(cmd)[name]; advice != "" {
-		return fmt.Errorf("%w; %s", err, advice)
+	if answer := answerHabit(cmd, "--"+name); answer != "" {
+		return fmt.Errorf("%w%s", err, answer)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -110,7 +60,28 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 			known = append(known, "--"+f.Name)
 		}
 	})
-	return fmt.Errorf("%w%s", err, wording.Near("--"+name, withoutDeleting("--"+name, known)))
+	return fmt.Errorf("%w%s", err, guessBySpelling("--"+name, known))
+}
+
+// minLooseGuessLength is the length from which a name may differ in two letters.
+const minLooseGuessLength = 8
+
+// guessBySpelling suggests a command or flag that a word misspells or abbreviates.
+func guessBySpelling(word string, known []string) string {
+	known = withoutDeleting(word, known)
+	letters := len(strings.TrimLeft(word, "-"))
+	for _, isClose := range []func(name string) bool{
+		func(name string) bool { return letters > 2 && isSlip(strings.ToLower(word), name) },
+		func(name string) bool { return letters > 3 && strings.HasPrefix(name, word) },
+		func(name string) bool {
+			return letters >= minLooseGuessLength && wording.Correct(word, []string{name}) != ""
+		},
+	} {
+		if i := slices.IndexFunc(known, isClose); i >= 0 {
+			return fmt.Sprintf("%s %q?", wording.Suggestion, known[i])
+		}
+	}
+	return ""
 }
 
 // withoutDeleting removes the commands and flags that delete something, unless the word is a slip of

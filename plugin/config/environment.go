@@ -186,3 +186,16 @@ func (f *File) WithoutEnvironment() *File {
 	bare.guards = slices.DeleteFunc(slices.Clone(f.guards), func(g guard) bool { return g.Environment != "" })
 	return &bare
 }
+
+// LastingEnvironments returns the environments of a tazuna.yaml that aren't patterns. The templates in each
+// get its own name.
+func LastingEnvironments(data []byte) []Environment {
+	all := slices.DeleteFunc(Environments(data), Environment.IsPattern)
+	for i, e := range all {
+		expanded := (&loader{file: &File{}, options: LoadOptions{Environment: e.Name}}).previewEnvironments(data, "")
+		if own, found := FindEnvironment(expanded, e.Name); found {
+			all[i] = own
+		}
+	}
+	return all
+}

@@ -29,7 +29,7 @@ type Host struct {
 	// in messages.
 	Version, Program string
 	// ClusterFlags returns the flags that select the cluster, for commands in messages. Each starts with a space.
-	ClusterFlags func(Target) string
+	ClusterFlags func(Defaults) string
 	// Getenv and LookupEnv read the environment.
 	Getenv    func(string) string
 	LookupEnv func(string) (string, bool)
@@ -39,11 +39,11 @@ type Host struct {
 	CacheDir string
 	// Connect returns a client without sending a request. requests limits the number of concurrent
 	// requests; 0 means the default of the client. Commands with a tazuna.yaml use ConnectFor.
-	Connect func(t Target, requests int) (*cluster.Client, error)
-	// HasCluster reports whether a cluster is configured for a target.
-	HasCluster func(t Target) (bool, error)
-	// Namespace returns the namespace of -n, of the target or of the kubeconfig.
-	Namespace func(t Target) (string, error)
+	Connect func(t Defaults, requests int) (*cluster.Client, error)
+	// HasCluster reports whether a cluster is configured for an environment.
+	HasCluster func(t Defaults) (bool, error)
+	// Namespace returns the namespace of -n, of the environment or of the kubeconfig.
+	Namespace func(t Defaults) (string, error)
 	// TypedNamespace is the value of -n, or "".
 	TypedNamespace string
 	// RecordNamespace is the value of --record-namespace or of its variable, or "".
@@ -87,7 +87,7 @@ func (h *Host) Warn(format string, args ...any) {
 	h.Notify(Notice{Warning, fmt.Sprintf(format, args...)})
 }
 
-// Target has the defaults of --context and -n. Its zero value leaves both to the kubeconfig.
-type Target struct {
+// Defaults has the values that an environment gives --context and -n. Its zero value leaves both to the kubeconfig.
+type Defaults struct {
 	Context, Namespace string
 }

@@ -29,7 +29,7 @@ type BuildOptions struct {
 	Namespaces map[string]string
 	// History returns how the releases of a manifest were rendered before. Without it, all charts
 	// are installed.
-	History func(manifest string) build.History
+	History func(manifest, namespace string) build.History
 	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
 	isComparison, allowsUnread bool
 }
@@ -119,7 +119,7 @@ func (h *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Bui
 		b.Namespace = cmp.Or(o.Namespaces[m.Name], b.Namespace)
 		b.Overrides = l.selectOverrides(m.Name)
 		if o.History != nil {
-			b.History = o.History(m.Name)
+			b.History = o.History(m.Name, b.Namespace)
 		}
 		r, err := buildTraced(ctx, b, m)
 		if err == nil && h.warnFailedLookups(r) {
@@ -205,7 +205,7 @@ func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		b.Cluster = &chartCluster{client: o.Client, host: h}
 		b.Context = cmp.Or(o.Client.Context().Context, unnamedContext)
 	}
-	if b.Namespace, err = h.Namespace(l.Target()); err != nil {
+	if b.Namespace, err = h.Namespace(l.Defaults()); err != nil {
 		return b, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
 	return b, nil

@@ -93,7 +93,7 @@ func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side
 	if err != nil {
 		return side{}, err
 	}
-	namespace, err := h.Namespace(l.Target())
+	namespace, err := h.Namespace(l.Defaults())
 	if err != nil {
 		return side{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}

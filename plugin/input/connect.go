@@ -12,16 +12,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 )
 
-// Target returns the context and the namespace of the selected environment.
-func (l *Loaded) Target() host.Target {
-	return host.Target{Context: l.File.Environment.Context, Namespace: l.File.Environment.Namespace}
+// Defaults returns the context and the namespace of the selected environment.
+func (l *Loaded) Defaults() host.Defaults {
+	return host.Defaults{Context: l.File.Environment.Context, Namespace: l.File.Environment.Namespace}
 }
 
 // ConnectFor returns a client for the selected environment, unless the tazuna.yaml doesn't allow its
 // cluster: then it returns the client with an error. requests is as for Connect.
 func (h *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*cluster.Client, error) {
-	client, err := h.Connect(l.Target(), requests)
-	if err != nil && l.Target().Context != "" {
+	client, err := h.Connect(l.Defaults(), requests)
+	if err != nil && l.Defaults().Context != "" {
 		return nil, fmt.Errorf("environment %s: %w; select another context with --context", l.File.Environment.Name, err)
 	}
 	if err != nil {
@@ -60,7 +60,7 @@ func (h *Loader) connectForCharts(ctx context.Context, l *Loaded) (*cluster.Clie
 	if l.Source.Offline {
 		return nil, nil
 	}
-	if has, err := h.HasCluster(l.Target()); !has {
+	if has, err := h.HasCluster(l.Defaults()); !has {
 		return nil, err
 	}
 	client, err := h.ConnectFor(ctx, l, 0)

@@ -4,6 +4,8 @@
 //	Source, Baseline ─ Loader.Compare ─► plan.Plan               two builds, no cluster; compare.go
 //	Loaded ─ Loader.ConnectFor ─► the cluster that the file allows      connect.go
 //
+// Load turns -f, -k and --chart into a tazuna.yaml in memory (flags.go). config.Traits has the differences.
+//
 // No step changes its Source or writes to a cluster. Warnings about files go to Host.Notify at once,
 // since a later error may end the build.
 package input

@@ -14,6 +14,10 @@ import (
 // those of --manifest, which may be missing in the file. The result is empty if the source has
 // neither. The Loaded is for the guards of the file.
 func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
+	s, err := s.SplitNames()
+	if err != nil {
+		return nil, nil, err
+	}
 	if s.IsEmpty() {
 		return s.selectRecordsByName()
 	}
@@ -69,13 +73,17 @@ func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 
 // LoadForState loads the tazuna.yaml of the directory for a command that only names records. Without -e,
 // the command also works if the file can't be loaded, since its templates may need an environment.
-func (h *Loader) LoadForState(environment string) (*Loaded, error) {
-	s := Source{Environment: environment, Lenient: true}
+func (h *Loader) LoadForState(s Source) (*Loaded, error) {
+	s.Lenient = true
+	s, err := s.SplitNames()
+	if err != nil {
+		return nil, err
+	}
 	if s.IsEmpty() {
 		return s.WithoutFiles(), nil
 	}
 	file, err := config.Load(DefaultFile, h.LoadOptions(s))
-	if err != nil && environment != "" {
+	if err != nil && s.Environment != "" {
 		return nil, err
 	}
 	if err != nil {

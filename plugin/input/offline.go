@@ -29,8 +29,8 @@ func (h *Loader) Print(ctx context.Context, s Source, showSecrets bool) ([]map[s
 		return nil, err
 	}
 	namespace := ""
-	if l.Target().Namespace != "" {
-		if namespace, err = h.Namespace(l.Target()); err != nil {
+	if l.Defaults().Namespace != "" {
+		if namespace, err = h.Namespace(l.Defaults()); err != nil {
 			return nil, err
 		}
 	}

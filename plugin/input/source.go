@@ -55,7 +55,7 @@ type Source struct {
 	// Recursive also reads the subdirectories of Files.
 	Recursive bool
 	// Manifests and Tags select manifests of a tazuna.yaml. Plain objects have one name in
-	// Manifests, which is the name of their record.
+	// Manifests, which is the name of their record. A name may have the form NAME/ENVIRONMENT.
 	Manifests, Tags []string
 	// AllowEmpty accepts manifests without objects.
 	AllowEmpty bool
@@ -64,6 +64,9 @@ type Source struct {
 	// Environment and Lenient are options for reading a tazuna.yaml.
 	Environment string
 	Lenient     bool
+	// IsEnvironmentEmpty and Suffix are those of a target.Request. SplitNames sets Suffix.
+	IsEnvironmentEmpty bool
+	Suffix             *string
 	// Offline downloads nothing. NoCache ignores the cache. RemoteBases allows kustomizations to
 	// download bases.
 	Offline, NoCache, RemoteBases bool
@@ -121,6 +124,10 @@ func (h *Loader) Load(s Source) (*Loaded, error) {
 	}
 	if s.Offline && s.RemoteBases {
 		return nil, errors.New("--offline and --remote-bases can't be used together: remote bases are not cached")
+	}
+	s, err := s.SplitNames()
+	if err != nil {
+		return nil, err
 	}
 	vars, err := override.ParseVars(s.Overrides.Vars)
 	if err != nil {

@@ -64,6 +64,8 @@ type Manifest struct {
 	Shared []Shared
 	// DefaultNamespace is used for objects without a namespace.
 	DefaultNamespace string
+	// OnlyNamespace is that of planner.Input.
+	OnlyNamespace string
 }
 
 // RepairForMoves is the Repair of a record that only loses objects to other manifests.

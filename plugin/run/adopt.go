@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
@@ -21,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // Tool is a tool whose objects can be adopted.
@@ -56,7 +55,9 @@ func PlanAdoption(ctx context.Context, h *input.Loader, o Options, a Adoption) (
 
 // planAdoption plans a run in which the desired objects equal the live ones.
 func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
-	l, err := r.host.LoadForState(r.options.Source.Environment)
+	source := r.options.Source
+	source.Manifests = []string{a.Manifest}
+	l, err := r.host.LoadForState(source)
 	if err != nil {
 		return nil, err
 	}
@@ -64,25 +65,28 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	if err != nil {
 		return nil, err
 	}
-	client := p.client
+	a.Manifest = l.Source.Manifests[0]
 	p.loaded = l.Source.WithoutFiles() // the file only selects and guards the cluster
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
 	}
 	p.hasher = mask.Hasher{Key: key}
-	rec, err := p.lookup.Find(ctx, a.Manifest)
-	if err == nil {
-		rec, err = p.lookup.Place(ctx, rec)
+	q := p.lookup.NewRequest(target.Build, a.Manifest)
+	// A manifest may collect objects from several namespaces. But releases of its own name are installations.
+	q.Built = &target.Built{FollowsNamespace: a.Name == a.Manifest}
+	if err := p.findTarget(ctx, q); err != nil {
+		return nil, err
 	}
+	rec, err := p.lookup.Place(ctx, p.records[a.Manifest])
 	if err != nil {
 		return nil, err
 	}
-	objects, err := p.objectsToAdopt(ctx, a)
+	namespace := q.ContextNamespace // the other tool knows nothing about the record
+	objects, err := p.objectsToAdopt(ctx, a, namespace)
 	if err != nil {
 		return nil, err
 	}
-	namespace, _ := client.Namespace()
 	p.addRecorded(rec.Without(otherEntries(rec, objects)), planner.Input{
 		Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, chooseAdoptionNamespace(objects, namespace)),
 	})
@@ -99,11 +103,7 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 // that name no namespace would move the objects to the namespace of the context. It prefers the
 // namespace of the run, and is empty if the objects are in several others.
 func chooseAdoptionNamespace(objects []object.Object, ofRun string) string {
-	used := sets.New[string]()
-	for _, o := range objects {
-		used.Insert(o.Namespace())
-	}
-	used.Delete("")
+	used := collectNamespaces(objects)
 	switch {
 	case used.Has(ofRun):
 		return ofRun
@@ -127,15 +127,15 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 }
 
 // objectsToAdopt reads the objects of the tool in the form in which they can be applied.
-func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption) ([]object.Object, error) {
+func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption, namespace string) ([]object.Object, error) {
 	client := p.client
-	keys, err := findAdoptable(ctx, p.host, client, a)
+	keys, err := findAdoptable(ctx, p.host, client, a, namespace)
 	if err != nil {
 		return nil, err
 	}
 	if len(keys) == 0 {
 		where := "" // other tools are searched in all namespaces
-		if namespace, _ := client.Namespace(); a.Tool == Kubectl {
+		if a.Tool == Kubectl {
 			where = " in namespace " + namespace + ": use -n for another namespace, or check -l"
 		}
 		return nil, fmt.Errorf("--from %s: no objects found%s", a.source(), where)
@@ -169,8 +169,7 @@ func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption) ([]object.Obj
 }
 
 // findAdoptable finds the objects of the tool.
-func findAdoptable(ctx context.Context, h *input.Loader, client *cluster.Client, a Adoption) ([]state.Key, error) {
-	namespace, _ := client.Namespace()
+func findAdoptable(ctx context.Context, h *input.Loader, client *cluster.Client, a Adoption, namespace string) ([]state.Key, error) {
 	var s inventory.Search
 	var err error
 	switch a.Tool {

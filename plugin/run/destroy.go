@@ -42,14 +42,14 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := p.readRecordsToDestroy(ctx, names); err != nil {
+	if err := p.readRecordsToDestroy(ctx, names, r.options.Plan.ChangeNamespace); err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.host, l)); err != nil && !r.options.DryRun {
 		return nil, err
 	}
 	if !noHooks {
-		if err := p.renderDeletionHooks(ctx, names); err != nil {
+		if err := p.renderDeletionHooks(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -91,15 +91,16 @@ func checkMayDestroy(h *input.Loader, l *input.Loaded) error {
 
 // readRecordsToDestroy adds each record to the plan without desired objects. The manifests are
 // destroyed in reverse order.
-func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) error {
+func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, coversMixed bool) error {
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil { // a deletion compares no values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
 	p.hasher, p.claimOwners = mask.Hasher{Key: key}, map[object.Ref]object.Ref{}
-	if err := p.findRecordsToDestroy(ctx, names); err != nil {
+	if err := findTargetsToDestroy(ctx, p, names); err != nil {
 		return err
 	}
+	hasOthers := slices.ContainsFunc(names, func(name string) bool { return p.targets[name].IsInstallation && p.targets[name].HasOthers })
 	for _, name := range slices.Backward(names) {
 		rec := p.records[name]
 		if err := cmp.Or(p.loaded.CheckProject(rec), p.lookup.RefuseIfElsewhere(ctx, rec, "")); err != nil {
@@ -113,14 +114,25 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 			p.unrecorded = append(p.unrecorded, rec)
 			continue
 		}
-		if err := cmp.Or(p.loaded.CheckOwnsRecord(rec), p.checkTypedNamespace(rec)); err != nil {
+		if err := p.loaded.CheckOwnsRecord(rec); err != nil {
 			return err
+		}
+		if hasOthers && !p.targets[name].HasOthers && len(rec.Namespaces()) == 0 && !p.loaded.Source.Names(name) {
+			p.remarks.AddNote("manifest %s stays, because the other installations may need its cluster-scoped objects. To delete them, name it", name)
+			continue
 		}
 		claims, err := p.findOwnedClaims(ctx, rec)
 		if err != nil {
 			return err
 		}
-		p.addRecorded(rec, planner.Input{DefaultNamespace: rec.DefaultNamespace, Former: claims, Implicit: findCreatedNamespaces(rec)})
+		in := planner.Input{Former: claims, Implicit: findCreatedNamespaces(rec)}
+		if !coversMixed {
+			if in.OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], rec); err != nil {
+				return err
+			}
+		}
+		in.DefaultNamespace = cmp.Or(in.OnlyNamespace, rec.DefaultNamespace)
+		p.addRecorded(rec, in)
 	}
 	return nil
 }
@@ -152,15 +164,19 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 
 // renderDeletionHooks renders the charts of the destroyed manifests to get their hooks. The objects
 // to delete come from the records.
-func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) error {
+func (p *Prepared) renderDeletionHooks(ctx context.Context) error {
 	charts := *p.loaded
 	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
-		return !slices.Contains(names, m.Name) || !p.records[m.Name].Exists || !build.HasReleases(m.Type)
+		return !slices.Contains(p.recordOnly, m.Name) || !build.HasReleases(m.Type)
 	})
 	if len(charts.Manifests) == 0 {
 		return nil
 	}
-	built, err := p.host.BuildEach(ctx, &charts, input.BuildOptions{Client: p.client, Namespaces: p.defaultNamespaces(), History: p.releases().History})
+	namespaces := map[string]string{}
+	for _, in := range p.inputs {
+		namespaces[in.Manifest] = in.DefaultNamespace
+	}
+	built, err := p.host.BuildEach(ctx, &charts, input.BuildOptions{Client: p.client, Namespaces: namespaces, History: p.releases().History})
 	if err != nil {
 		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
 	}
@@ -173,28 +189,4 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 		}
 	}
 	return nil
-}
-
-// findRecordsToDestroy reads the records. It only builds the files if one may continue a stray record.
-func (p *Prepared) findRecordsToDestroy(ctx context.Context, names []string) (err error) {
-	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.Source.Environment)
-	hasStrays := false
-	for _, name := range names {
-		if p.records[name], err = p.lookup.Find(ctx, name); err != nil {
-			return err
-		}
-		hasStrays = hasStrays || !p.records[name].Exists && len(p.lookup.FindStrays(p.records[name])) > 0
-	}
-	if !hasStrays || !p.loaded.File.DescribesProject {
-		return nil
-	}
-	built, err := p.host.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})
-	if namespace, _ := p.client.Namespace(); err == nil {
-		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: p.client}, namespace)
-	}
-	if err != nil {
-		return fmt.Errorf("find the objects of environment %s: %w", p.loaded.Source.Environment, err)
-	}
-	_, err = p.continueRecords(ctx, built.Results)
-	return err
 }

@@ -31,10 +31,10 @@ func TestDestroySelectsRecords(t *testing.T) {
 		"one manifest of the file":                  {file: twoManifests, from: input.Source{Manifests: []string{"web"}}, want: []string{"web"}},
 		"manifests with a tag":                      {file: twoManifests, from: input.Source{Tags: []string{"one"}}, want: []string{"base"}},
 		"a manifest that was removed from the file": {file: twoManifests, from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
-		"a file that can't be read":                 {file: "spec: {", from: input.Source{Manifests: []string{"old"}}, fails: "tazuna.yaml", Traits: config.Traits{GuardsDestroy: true}},
+		"a file that can't be read":                 {file: "spec: {", from: input.Source{Manifests: []string{"old"}}, fails: "tazuna.yaml"},
 		"no file and a name":                        {from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
 		"no file and no name":                       {fails: "--manifest NAME"},
-		"an invalid name":                           {from: input.Source{Manifests: []string{"a/b"}}, fails: "a/b"},
+		"an invalid name":                           {from: input.Source{Manifests: []string{"a_b"}}, fails: "a_b"},
 		"plain objects, by their record":            {from: input.Source{Files: []string{"objects.yaml"}, Manifests: []string{"m"}}, want: []string{"m"}},
 		"plain objects that have no record":         {from: input.Source{Files: []string{"objects.yaml"}}, fails: "--manifest NAME"},
 	} {
@@ -57,7 +57,7 @@ func TestDestroySelectsRecords(t *testing.T) {
 }
 
 func TestDestroyWithFileNeedsEnvironmentVariable(t *testing.T) {
-	fromFile := &input.Loaded{File: &config.File{Path: "tazuna.yaml"}}
+	fromFile := &input.Loaded{File: &config.File{Path: "tazuna.yaml", Traits: config.Traits{GuardsDestroy: true}}}
 	for value, allowed := range map[string]bool{"true": true, "1": true, "T": true, "": false, "false": false, "yes": false, "0": false} {
 		h := &input.Loader{Host: host.Host{Getenv: func(string) string { return value }}}
 		err := checkMayDestroy(h, fromFile)

@@ -3,7 +3,7 @@
 //
 // # Flow
 //
-//	prepare         files ─► built objects and their records       prepare.go
+//	prepare         files ─► targets, records and built objects    prepare.go, targets.go
 //	Prepared.plan   ─► a plan                                      plan.go
 //	Run.start       adds effects, and the reasons not to write     run.go, obstacles.go
 //	                the caller shows Run.Plan, and asks Run.Question

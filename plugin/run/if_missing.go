@@ -7,6 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -14,13 +15,13 @@ import (
 
 // withoutExisting returns the results without IfMissing objects that others have created.
 // Objects in the record of the manifest stay.
-func (p *Prepared) withoutExisting(ctx context.Context, results []build.Result) ([]build.Result, error) {
+func withoutExisting(ctx context.Context, client *cluster.Client, results []build.Result, records map[string]*state.Record) ([]build.Result, error) {
 	for i := range results {
 		r := &results[i]
 		var kept []object.Object
 		for _, o := range r.Objects {
-			if o.IfMissing && !p.isRecorded(r.Manifest, o.Ref()) {
-				exists, err := p.exists(ctx, o)
+			if o.IfMissing && !isRecorded(records[r.Manifest], o.Ref()) {
+				exists, err := exists(ctx, client, o)
 				if err != nil {
 					return nil, err
 				}
@@ -35,8 +36,7 @@ func (p *Prepared) withoutExisting(ctx context.Context, results []build.Result) 
 	return results, nil
 }
 
-func (p *Prepared) isRecorded(manifest string, ref object.Ref) bool {
-	rec := p.records[manifest]
+func isRecorded(rec *state.Record, ref object.Ref) bool {
 	if rec == nil {
 		return false
 	}
@@ -46,9 +46,9 @@ func (p *Prepared) isRecorded(manifest string, ref object.Ref) bool {
 
 // exists reports whether the cluster has an object. A user who may not read it could not
 // create it either, so it counts as existing.
-func (p *Prepared) exists(ctx context.Context, o object.Object) (bool, error) {
+func exists(ctx context.Context, client *cluster.Client, o object.Object) (bool, error) {
 	gvk := o.GVK()
-	found, err := p.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Namespace(), o.Name())
+	found, err := client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Namespace(), o.Name())
 	if apierrors.IsForbidden(err) {
 		return true, nil
 	}

@@ -117,8 +117,11 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 	if err != nil {
 		return err
 	}
+	if len(next.recordOnly) > 0 && !next.targets.hasSameRecords(r.planned.targets) { // another run has destroyed the target
+		return changed
+	}
 	r.planned = next
-	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), unwritableError(next.Plan)); {
+	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan)); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
@@ -142,6 +145,10 @@ func (r *Run) describeRecords(held locks) {
 		info := state.RunInfo{
 			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.FieldManager, PlanDigest: r.options.Saved.digest(),
 			Project: p.loaded.Project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
+		}
+		info.IsInstallation = new(p.targets[m.Name].IsInstallation)
+		if len(p.recordOnly) == 0 {
+			info.Source = p.loaded.IdentifySource(m.Name)
 		}
 		switch {
 		case p.Plan.Partial(m.Name):

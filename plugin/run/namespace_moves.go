@@ -1,50 +1,106 @@
 package run
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// warnAboutMove warns if -n names another namespace than the record. A manifest with a
-// defaultNamespace of its own doesn't depend on -n.
-func (p *Prepared) warnAboutMove(r *build.Result, namespace string, kinds *scopes) {
-	switch recorded := p.recordedIn[r.Manifest]; {
-	case r.DefaultNamespace != "":
-		delete(p.recordedIn, r.Manifest)
-	case recorded != "" && recorded != namespace && needsDefaultNamespace(r, kinds):
-		p.remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
+// announceNamespace says where objects without a namespace go, if that may surprise the user. current is the
+// namespace of the connection.
+func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record, current string) {
+	switch {
+	case t.IsInstallation && t.HasOthers && !rec.Exists:
+		remarks.AddNote("%s is a new installation of manifest %s, in namespace %s. The other installations stay. To move one, use --change-namespace", t.Name, t.Manifest, t.Namespace)
+	case t.FormerNamespace != "":
+		remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s", t.Manifest, t.FormerNamespace, t.Namespace)
+	case t.Namespace != current && t.Name == t.Manifest:
+		remarks.AddWarning("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
+			t.Manifest, t.Namespace, current)
 	}
 }
 
-// needsDefaultNamespace reports whether a manifest may have a namespaced object without a namespace.
-func needsDefaultNamespace(r *build.Result, kinds *scopes) bool {
-	return slices.ContainsFunc(r.Objects, func(o object.Object) bool {
-		if o.Namespace() != "" {
-			return false
+// confineToTargets keeps a run with files away from other environments, and from another installation in
+// its own record.
+func confineToTargets(ctx context.Context, p *Prepared, policy *planner.Policy) (err error) {
+	if policy.Preview, err = p.lookup.FindPreviewBounds(ctx); err != nil {
+		return err
+	}
+	if !policy.Prune || policy.ChangeNamespace {
+		return nil
+	}
+	for i, in := range p.inputs {
+		t := p.targets[in.Manifest]
+		if in.Record == nil || in.Unselected || t.TypedNamespace == "" || !p.built[in.Manifest].FollowsNamespace || !leavesNamespace(in) {
+			continue
 		}
-		namespaced, known, _ := kinds.Namespaced(o.Ref().GroupKind(), o.GVK().Version) // kinds keeps the error
-		return namespaced || !known
-	})
+		if p.inputs[i].OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, t, in.Record); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// leavesNamespace reports whether a record has a namespace in which the files have no object.
+func leavesNamespace(in planner.Input) bool {
+	return !collectNamespaces(in.Objects).HasAll(in.Record.Namespaces()...)
+}
+
+func collectNamespaces(objects []object.Object) sets.Set[string] {
+	used := sets.New[string]()
+	for _, o := range objects {
+		used.Insert(o.Namespace())
+	}
+	return used.Delete("")
+}
+
+// describeOtherSources returns a text for each manifest whose files are others than last time, and share no
+// namespace with its record. They are probably a second overlay, which would replace the first one.
+func (p *Planned) describeOtherSources() (texts []string) {
+	if p.result.Planner.ChangeNamespace {
+		return nil
+	}
+	for _, in := range p.inputs {
+		if in.Record == nil || in.Unselected || in.Record.Source == "" {
+			continue
+		}
+		recorded := in.Record.Namespaces()
+		built := collectNamespaces(in.Objects)
+		if len(recorded) == 0 || len(built) == 0 || built.HasAny(recorded...) {
+			continue
+		}
+		if source := p.loaded.IdentifySource(in.Manifest); source != "" && source != in.Record.Source {
+			texts = append(texts, fmt.Sprintf("manifest %s was applied from other files to namespace %s, and these files use namespace %s. "+
+				"Use another --manifest to keep both, or --change-namespace to move the objects",
+				in.Record.Address(), wording.List(recorded, maxRefusals), wording.List(sets.List(built), maxRefusals)))
+		}
+	}
+	return texts
 }
 
 // refuseMoves refuses a plan that would move objects to another namespace because of -n, and so
 // delete them from their recorded namespace. -n may be mistyped, or two namespaces may have a
 // manifest of the same name. Once the record lists the objects in the new namespace too, the old
-// ones can be deleted.
+// ones can be deleted. It also refuses the results of describeOtherSources.
 func (p *Planned) refuseMoves() error {
-	var texts []string
+	if p.result.Planner.ChangeNamespace {
+		return nil
+	}
+	texts := p.describeOtherSources()
 	for _, m := range p.Plan.Manifests {
-		from := p.recordedIn[m.Name]
+		from := p.targets[m.Name].FormerNamespace
 		if from == "" || from == m.DefaultNamespace {
 			continue
 		}
@@ -85,7 +141,10 @@ func countMoved(objects []*plan.Object, m plan.Manifest, from string) int {
 // recorded namespace while objects remain there. If -n was mistyped, the next run without -n then
 // finds these objects again.
 func (p *Planned) namespaceToRecord(m plan.Manifest) string {
-	from := p.recordedIn[m.Name]
+	if m.OnlyNamespace != "" && p.result.Planner.Destroys { // the record stays for the other installation
+		return chooseRemainingNamespace(m)
+	}
+	from := p.targets[m.Name].FormerNamespace
 	left := slices.ContainsFunc(p.Plan.Leftover, func(l plan.Leftover) bool { return l.Manifest == m.Name && l.Namespace == from })
 	if from != "" && from != m.DefaultNamespace && (left || p.Plan.Partial(m.Name)) {
 		return ""
@@ -93,28 +152,41 @@ func (p *Planned) namespaceToRecord(m plan.Manifest) string {
 	return m.DefaultNamespace
 }
 
+func chooseRemainingNamespace(m plan.Manifest) string {
+	rest := slices.DeleteFunc(m.Record.Namespaces(), func(namespace string) bool { return namespace == m.OnlyNamespace })
+	if len(rest) == 1 {
+		return rest[0]
+	}
+	return ""
+}
+
 // warnAboutIgnoredNamespace returns a warning if -n applies to none of the namespaced objects.
-func (p *Prepared) warnAboutIgnoredNamespace() []string {
-	typed, used := p.host.TypedNamespace, sets.New[string]()
-	for _, r := range p.results {
-		for _, o := range r.Objects {
-			if p.loaded.Selected[r.Manifest] && o.Namespace() != "" {
-				used.Insert(o.Namespace())
-			}
+func warnAboutIgnoredNamespace(inputs []planner.Input, all targets) []string {
+	typed := ""
+	used := sets.New[string]()
+	for _, in := range inputs {
+		if !in.Unselected && all[in.Manifest].TypedNamespace != "" {
+			typed = all[in.Manifest].TypedNamespace
+			maps.Copy(used, collectNamespaces(in.Objects))
 		}
 	}
-	if typed == "" || len(used) == 0 || used.Has(typed) || p.loaded.File.IsBuiltIn {
+	if len(used) == 0 || used.Has(typed) {
 		return nil
 	}
 	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s", typed, wording.List(sets.List(used), maxRefusals))}
 }
 
-// checkTypedNamespace refuses a record whose namespaced objects are all outside the namespace of -n.
-func (p *Prepared) checkTypedNamespace(rec *state.Record) error {
-	typed, used := p.host.TypedNamespace, rec.Namespaces()
-	if typed == "" || len(used) == 0 || slices.Contains(used, typed) || p.loaded.File.IsBuiltIn {
-		return nil
+// renameMovedInstallations names each further installation after the namespace that it has moved to.
+func (r *Run) renameMovedInstallations(ctx context.Context) error {
+	for _, m := range r.planned.Plan.Manifests {
+		t := r.planned.targets[m.Name]
+		hasMoved := t.IsFurtherInstallation() && t.Environment == t.FormerNamespace && r.planned.namespaceToRecord(m) == t.Namespace
+		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, func(at state.Address) bool { return at.Environment == t.Namespace }) {
+			continue
+		}
+		if err := r.planned.lookup.RenameTo(ctx, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
+			return err
+		}
 	}
-	return host.Refuse("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment\nnothing was written",
-		rec.Address(), typed, wording.List(used, maxRefusals))
+	return nil
 }

@@ -29,7 +29,7 @@ func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
 		"is allowed if -n names the recorded namespace": {[]state.Entry{entry("old")}, "new", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &Planned{Prepared: &Prepared{recordedIn: map[string]string{"m": c.from}}, Plan: &plan.Plan{
+			p := &Planned{Prepared: &Prepared{targets: targets{"m": {FormerNamespace: c.from}}}, Plan: &plan.Plan{
 				Objects:   []*plan.Object{desired, deleted},
 				Manifests: []plan.Manifest{{Name: "m", DefaultNamespace: "new", Record: state.RecordOf("m", c.recorded)}},
 			}}

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // findNextCommands returns the commands that show more about a failed run, and that roll it back.
@@ -22,7 +21,7 @@ func (r *Run) findNextCommands(ctx context.Context, failure error) (next NextCom
 	case failure == nil || ctx.Err() != nil || r.planned.loaded.File.IsBuiltIn:
 		return next
 	case r.target != nil && (isRefused || len(r.planned.Plan.Failed()) > 0):
-		next.Rollbacks = []string{r.rollbackCommand(r.options.Source.Manifests[0], r.findRetryFlags())}
+		next.Rollbacks = []string{r.rollbackCommand(r.planned.recordOnly[0], r.findRetryFlags())}
 	case !isRefused && !r.options.DryRun:
 		for _, manifest := range r.findManifestsToRollBack(ctx) {
 			next.Rollbacks = append(next.Rollbacks, r.rollbackCommand(manifest, ""))
@@ -43,6 +42,9 @@ func (r *Run) inspectCommand(verb string, matches func(apply.ObjectResult) bool)
 	}
 	ref := r.outcome.Objects[i].Ref
 	kind, flags := ref.Kind, ""
+	if r.planned.targets[r.outcome.Objects[i].Manifest].NeedsNamespace && ref.Namespace != "" {
+		flags = " -n " + ref.Namespace
+	}
 	for _, other := range r.planned.Plan.Objects {
 		if other.Ref.Kind != ref.Kind || other.Ref.Name != ref.Name {
 			continue
@@ -67,9 +69,13 @@ func (r *Run) rollbackCommand(manifest, flags string) string {
 // command returns a command for a manifest of this run. It selects the same environment and
 // connection. Each of the arguments starts with a space.
 func (p *Prepared) command(verb, manifest, arguments string) string {
-	command := fmt.Sprintf("%s %s --manifest %s%s", p.host.Program, verb, manifest, arguments)
-	if environment := cmp.Or(p.records[manifest], &state.Record{}).Environment; environment != "" {
-		command += " -e " + host.QuoteArgument(environment)
+	t := p.targets[manifest]
+	command := fmt.Sprintf("%s %s --manifest %s%s", p.host.Program, verb, cmp.Or(t.Name, manifest), arguments)
+	if t.Environment != "" && !t.IsInstallation {
+		command += " -e " + host.QuoteArgument(t.Environment)
+	}
+	if t.NeedsNamespace && verb != "logs" && verb != "status" { // their -n is that of the object
+		command += " -n " + t.TypedNamespace
 	}
 	// Without the flag, the command would obey the guards of a tazuna.yaml that this run didn't use.
 	if _, err := os.Stat(input.DefaultFile); !errors.Is(err, os.ErrNotExist) {

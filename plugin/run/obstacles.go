@@ -20,7 +20,7 @@ func (r *Run) findObstacle() error {
 	switch findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings()); {
 	case findings != nil:
 		return findings
-	case moves != nil && !r.options.Plan.ChangeNamespace:
+	case moves != nil:
 		return moves
 	case r.options.Atomic && refused != nil:
 		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)

@@ -35,11 +35,11 @@ type Planned struct {
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
 func Plan(ctx context.Context, h *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
-	p, err := prepare(ctx, h, Options{Source: s, DryRun: true}, h.Clock.Now(), true)
+	p, err := prepare(ctx, h, Options{Source: s, Plan: policy, DryRun: true}, h.Clock.Now(), true)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.checkUnnamedEnvironments(); err != nil {
+	if err := p.targets.checkAssumed(p.lookup, p.loaded.Selected); err != nil {
 		p.remarks.AddWarning("%v", err)
 	}
 	return p.plan(ctx, withSettings(policy, p.loaded))
@@ -58,6 +58,11 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	policy.Prune = prunes && policy.WhyUnpruned == ""
 	if policy.Prune && policy.ChangeNamespace {
 		p.includeUnclearEntries()
+	}
+	if len(p.recordOnly) == 0 {
+		if err := confineToTargets(ctx, p, &policy); err != nil {
+			return nil, err
+		}
 	}
 	claims := p.readClaims()
 	inputs, takeovers, err := charts.PlanTakeovers(ctx, p.inputs, policy, claims)
@@ -83,6 +88,9 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	if reason, err := charts.FindUnstableHook(ctx, current); err != nil || reason != "" {
 		return nil, cmp.Or(err, host.Refuse("%s", reason))
 	}
+	if err := confinePreviewHooks(ctx, planned); err != nil {
+		return nil, err
+	}
 	charts.AnnounceHooks(current)
 	current.Hooks = charts.CompareHooks(current, func(manifest, release string, h helm.Hook) *plan.Object {
 		return p.newHookRunner(manifest, apply.Policy{FieldManager: policy.FieldManager}).Compare(ctx, release, h)
@@ -95,10 +103,11 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	// Warn about likely mistakes.
 	warnAboutFreezes(current)
 	charts.WarnAboutOthers(current)
-	current.Warnings = slices.Concat(current.Warnings, input.ListUnusedValues(p.results), p.warnAboutIgnoredNamespace())
+	current.Warnings = append(current.Warnings, input.ListUnusedValues(p.results)...)
 	if len(p.recordOnly) == 0 {
 		planned.warnAboutRolledBackFiles(ctx)
 		planned.warnAboutMissingOverrides()
+		current.Warnings = slices.Concat(current.Warnings, warnAboutIgnoredNamespace(p.inputs, p.targets), planned.describeOtherSources())
 	}
 	if len(p.records) == 0 && slices.ContainsFunc(current.Objects, isRefusedObject) {
 		p.remarks.AddNote("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
@@ -143,7 +152,7 @@ func (p *Prepared) isIncomplete() bool {
 
 // explainNoPruning returns why a run with --prune must delete nothing, or "".
 func (p *Prepared) explainNoPruning(policy planner.Policy) string {
-	switch unnamed := p.findUnnamedEnvironments(); {
+	switch unnamed := p.targets.listAssumed(p.loaded.Selected); {
 	case !policy.Prune:
 	case p.isIncomplete():
 		return "not pruned, because a file is empty, a manifest failed or a release is left out"

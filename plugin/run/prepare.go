@@ -1,8 +1,10 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -10,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -22,16 +23,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // Prepared has everything that a run needs to plan: the built manifests, their records, and the
 // cluster.
 type Prepared struct {
-	host   *input.Loader
-	loaded *input.Loaded
-	client *cluster.Client
-	store  *state.Store
-	lookup *records.Lookup
+	host    *input.Loader
+	loaded  *input.Loaded
+	client  *cluster.Client
+	store   *state.Store
+	lookup  *records.Lookup
+	targets targets
+	// built has the facts of results that targets depend on.
+	built map[string]*target.Built
 	// results has the built manifests, and records their records.
 	results  []build.Result
 	records  map[string]*state.Record
@@ -54,8 +59,6 @@ type Prepared struct {
 	helmReleases map[helm.Key]int
 	// claimOwners maps the claims that a destroy deletes to their StatefulSets.
 	claimOwners map[object.Ref]object.Ref
-	// recordedIn are the default namespaces of the records, by manifest, if -n gives another one.
-	recordedIn map[string]string
 	// fingerprint allows the plan to skip objects that are unchanged according to their record or the
 	// local cache. It may be nil.
 	fingerprint func() (string, error)
@@ -86,28 +89,18 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 		return nil, err
 	}
 	p.saved = o.Saved.releases()
-	if err := p.readRecords(ctx); err != nil {
-		return nil, err
-	}
-	if err := p.checkFrozen(o); err != nil {
-		return nil, err
-	}
 	// These requests run during the build. The key follows the records, since another run creates it first.
-	p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
-	if willPlan && l.IsRecorded {
-		p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, p.client) })
-	}
-	if err := p.build(ctx); err != nil {
-		return nil, err
-	}
-	continues, err := p.continueRecords(ctx, p.results)
-	if err != nil {
-		return nil, err
-	}
-	if p.useRenamedRecords(ctx) || continues {
-		if err := h.WithoutNotices(func() error { return p.build(ctx) }); err != nil {
-			return nil, err
+	startReads := func() {
+		p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
+		if willPlan && l.IsRecorded {
+			p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, p.client) })
 		}
+	}
+	if err := buildForTargets(ctx, p, o, startReads); err != nil {
+		return nil, err
+	}
+	if err := p.checkRecords(); err != nil {
+		return nil, err
 	}
 	var more rules.Config
 	if p.records, more = p.releases().KeepInstallOnly(); len(more.RebaseRules) > 0 {
@@ -130,7 +123,18 @@ func newPrepared(ctx context.Context, h *input.Loader, l *input.Loaded, o Option
 	}
 	k.Store.Wait = o.LockTimeout
 	defaults, err := rules.Defaults()
-	return &Prepared{host: h, loaded: l, lookup: k, client: k.Client, store: k.Store, settings: &plan.SettingsSchemas{Cluster: k.Client}, rules: &defaults, records: map[string]*state.Record{}}, err
+	return &Prepared{
+		host:     h,
+		loaded:   l,
+		lookup:   k,
+		client:   k.Client,
+		store:    k.Store,
+		settings: &plan.SettingsSchemas{Cluster: k.Client},
+		rules:    &defaults,
+		records:  map[string]*state.Record{},
+		targets:  targets{},
+		built:    map[string]*target.Built{},
+	}, err
 }
 
 // placeRecords decides where the new records of a run that writes are stored.
@@ -159,36 +163,22 @@ func (p *Prepared) releases() releases.Set {
 	}
 }
 
-// readRecords reads the record of each manifest once.
-func (p *Prepared) readRecords(ctx context.Context) error {
-	if !p.loaded.IsRecorded {
-		return nil
-	}
-	var names []string
-	for _, m := range p.loaded.Manifests {
-		names = append(names, m.Name)
-	}
-	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.Source.Environment)
-	for _, m := range p.loaded.Manifests {
-		if p.records[m.Name] != nil {
-			continue
-		}
-		rec, err := p.lookup.Find(ctx, m.Name)
-		if host.IsRefused(ctx, err) && !p.loaded.Selected[m.Name] { // the run doesn't write it
-			rec, err = p.lookup.Reader.FindExactly(ctx, m.Name, "")
-		}
-		if err != nil {
-			return err
-		}
+// checkRecords refuses the records of another project, and notes what the user should know about the others.
+func (p *Prepared) checkRecords() error {
+	current, _ := p.client.Namespace()
+	for _, name := range slices.Sorted(maps.Keys(p.records)) {
+		rec := p.records[name]
 		if err := p.loaded.CheckProject(rec); err != nil {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
-			p.remarks.AddNote("manifest %s: %s", m.Name, n)
+			p.remarks.AddNote("manifest %s: %s", name, n)
 		}
 		p.warnAboutDamage(rec)
 		p.lookup.SuggestMigration(rec)
-		p.records[m.Name] = rec
+		if p.loaded.Selected[name] && p.built[name] != nil && p.built[name].FollowsNamespace {
+			announceNamespace(&p.remarks, p.targets[name], rec, current)
+		}
 	}
 	return nil
 }
@@ -208,59 +198,34 @@ func relevantNotes(rec *state.Record) []string {
 	return rec.Notes
 }
 
-// build builds all manifests. Objects without a namespace stay in the recorded default namespace.
-// If the kubeconfig has another one now, they must not be created twice.
+// build builds all manifests for their targets.
 func (p *Prepared) build(ctx context.Context) error {
-	current, explicit := p.client.Namespace()
-	namespaces := p.defaultNamespaces()
-	if explicit {
-		p.recordedIn, namespaces = namespaces, nil
-	}
-	built, err := p.host.Build(ctx, p.loaded, input.BuildOptions{Client: p.client, Namespaces: namespaces, History: p.releases().History})
+	built, err := p.host.Build(ctx, p.loaded, input.BuildOptions{Client: p.client, Namespaces: p.targets.listNamespaces(), History: p.releases().History})
 	if err != nil {
 		return err
 	}
-	p.results, p.rules, p.failed, p.emptyFiles = built.Results, &built.Rules, built.Failed, built.EmptyFiles
+	p.results = built.Results
+	p.rules = &built.Rules
 	p.ownRules = built.OwnRules
+	p.failed = built.Failed
+	p.emptyFiles = built.EmptyFiles
 	p.helmReleases = p.releases().FindListed(ctx)
 	go built.Rules.Digest() // the planner needs it later
 	kinds := &scopes{ctx: ctx, client: p.client}
-	for i := range p.results {
-		r := &p.results[i]
-		p.warnAboutMove(r, current, kinds)
-		recorded := namespaces[r.Manifest]
-		if recorded == "" || r.DefaultNamespace != "" {
-			continue
-		}
-		if recorded != current && needsDefaultNamespace(r, kinds) {
-			p.remarks.AddWarning("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
-				r.Manifest, recorded, current)
-		}
-		r.DefaultNamespace = recorded
+	defined := build.WithDefinitions(p.results, kinds)
+	for i, r := range p.results {
+		namespace := p.targets[r.Manifest].Namespace
+		p.built[r.Manifest] = describeBuilt(r, namespace, defined)
+		p.results[i].DefaultNamespace = cmp.Or(r.DefaultNamespace, namespace)
 	}
-	return p.setNamespaces(ctx, kinds)
-}
-
-// defaultNamespaces returns the recorded default namespaces by manifest.
-func (p *Prepared) defaultNamespaces() map[string]string {
-	out := map[string]string{}
-	for name, rec := range p.records {
-		out[name] = rec.DefaultNamespace
-	}
-	return out
-}
-
-// setNamespaces sets the namespaces of the objects.
-func (p *Prepared) setNamespaces(ctx context.Context, kinds *scopes) error {
-	namespace, _ := p.client.Namespace()
-	results, err := build.Finish(ctx, p.results, kinds, namespace)
+	results, err := build.Finish(ctx, p.results, kinds, "")
 	if kinds.failed != nil { // one error for the connection, not one for each object
 		return fmt.Errorf("discover the kinds that %s serves: %w", p.client.Context().Server, kinds.failed)
 	}
 	if err != nil {
 		return err
 	}
-	if p.results, err = p.withoutExisting(ctx, results); err != nil {
+	if p.results, err = withoutExisting(ctx, p.client, results, p.records); err != nil {
 		return err
 	}
 	return refuseReserved(p.store.Home, p.results)

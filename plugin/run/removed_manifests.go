@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
@@ -40,7 +39,7 @@ func (p *Prepared) findRemovedManifests(ctx context.Context) {
 	p.hasSearched = true
 	found, err := p.lookup.FindRemoved(ctx)
 	for _, at := range found {
-		rec, readErr := p.lookup.Reader.FindExactly(ctx, at.Manifest, at.Environment)
+		rec, readErr := p.lookup.Reader.Find(ctx, at.Manifest, at.Environment)
 		if err = errors.Join(err, readErr); readErr == nil && rec.Exists {
 			p.removed = append(p.removed, findHeir(rec, p.results))
 		}
@@ -67,22 +66,6 @@ func findHeir(rec *state.Record, results []build.Result) removedManifest {
 		}
 	}
 	return m
-}
-
-// useRenamedRecords gives each manifest without a record the record of its former name. The run
-// compares with that record and writes it, so a chart is upgraded instead of installed. It reports
-// whether there is such a manifest.
-func (p *Prepared) useRenamedRecords(ctx context.Context) (found bool) {
-	isNew := func(name string) bool { return p.records[name] != nil && !p.records[name].Exists }
-	if slices.ContainsFunc(slices.Collect(maps.Keys(p.loaded.Selected)), isNew) {
-		p.findRemovedManifests(ctx)
-	}
-	for _, m := range p.removed {
-		if m.isRenamed() && isNew(m.heir) && p.lookup.CheckGuards(ctx, m.record.Address()) == nil {
-			p.records[m.heir], found = m.record, true
-		}
-	}
-	return found
 }
 
 // announceRemovedManifests adds renames and warnings to a plan. An unchanged run only looks for removed
@@ -121,7 +104,9 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 			text, m.heir, m.inherited, program, m.record.Address(), cluster)
 	}
 	flags := ""
-	if environment := m.record.Environment; environment != "" {
+	if m.record.IsInstallation {
+		name = m.record.Address().String()
+	} else if environment := m.record.Environment; environment != "" {
 		flags = " -e " + environment
 	}
 	if p.loaded.File.Path != input.DefaultFile {
@@ -168,7 +153,7 @@ func (r *Run) finishRenames(ctx context.Context) error {
 	var failed []error
 	for _, m := range r.planned.removed {
 		if old := m.record; m.isRenamed() && r.planned.loaded.Selected[m.heir] {
-			failed = append(failed, r.planned.lookup.RenameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.options.Source.Environment)))
+			failed = append(failed, r.planned.lookup.RenameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.planned.loaded.Source.Environment)))
 		}
 	}
 	return errors.Join(failed...)

@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // OperationRollback is the Options.Operation of PlanRollback.
@@ -35,18 +36,22 @@ type RollbackOptions struct {
 	KeepSecrets bool
 }
 
-// PlanRollback plans to return the one manifest of o.Source.Manifests to a revision of its history. It
+// PlanRollback plans to return the one manifest of o.Source to a revision of its history. It
 // builds no files, and writes nothing.
 func PlanRollback(ctx context.Context, h *input.Loader, o Options, back RollbackOptions) (*Run, error) {
-	if len(o.Source.Manifests) != 1 {
-		return nil, errors.New("rollback needs one manifest: use --manifest NAME. \"history\" shows the names")
+	names, file, err := h.FindRecorded(o.Source)
+	if err != nil {
+		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s", err, input.DefaultFile)
 	}
-	name := o.Source.Manifests[0]
+	if len(names) != 1 {
+		return nil, errors.New(`rollback needs one manifest: use "rollback NAME". "history" shows the names`)
+	}
+	name := names[0]
 	makePlan := func(ctx context.Context, r *Run) (*Planned, error) {
 		if r.target != nil { // if another run makes this one plan again, the target must not move
 			back.To = r.target.Number
 		}
-		planned, err := r.planReturn(ctx, name, back)
+		planned, err := r.planReturn(ctx, file, name, back)
 		if err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
@@ -57,8 +62,8 @@ func PlanRollback(ctx context.Context, h *input.Loader, o Options, back Rollback
 }
 
 // planReturn plans the rollback to the given revision, or else to the newest target that isn't live.
-func (r *Run) planReturn(ctx context.Context, name string, back RollbackOptions) (chosen *Planned, err error) {
-	p, err := r.prepareRollback(ctx)
+func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, back RollbackOptions) (chosen *Planned, err error) {
+	p, err := r.prepareRollback(ctx, file, name)
 	if err != nil {
 		return nil, err
 	}
@@ -69,13 +74,23 @@ func (r *Run) planReturn(ctx context.Context, name string, back RollbackOptions)
 	timeline, numbers := rollback.Timeline(past.Revisions), []int{back.To}
 	if back.To == 0 {
 		if numbers, err = timeline.ListTargets(past.HasRun); err != nil {
-			return nil, p.suggestHistory(host.Refuse("%w", err))
+			return nil, p.suggestHistory(name, host.Refuse("%w", err))
+		}
+	}
+	onlyNamespace := ""
+	if !r.options.Plan.ChangeNamespace {
+		if onlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], p.records[name]); err != nil {
+			return nil, err
 		}
 	}
 	for _, number := range numbers {
 		target, err := p.readTarget(past, number)
 		if err != nil {
-			return nil, p.suggestHistory(err)
+			return nil, p.suggestHistory(name, err)
+		}
+		target.OnlyNamespace = onlyNamespace
+		if target.IsOfOtherInstallation() {
+			continue
 		}
 		planned, err := p.planRestoration(ctx, target, timeline.Current(), r.options.Plan, back.KeepSecrets)
 		if err != nil {
@@ -90,36 +105,32 @@ func (r *Run) planReturn(ctx context.Context, name string, back RollbackOptions)
 		}
 		p.remarks.AddWarning("revision %d is skipped, because the live objects already match it", number)
 	}
+	if chosen == nil {
+		return nil, p.suggestHistory(name, host.Refuse("its record has two installations, and no such revision was applied to namespace %s", onlyNamespace))
+	}
 	return chosen, nil
 }
 
-// suggestHistory ends an error with the command that lists the revisions. err may be nil.
-func (p *Prepared) suggestHistory(err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("%w\nNext: %s", err, p.command("history", p.loaded.Source.Manifests[0], ""))
+// suggestHistory ends an error with the command that lists the revisions.
+func (p *Prepared) suggestHistory(manifest string, err error) error {
+	return fmt.Errorf("%w\nNext: %s", err, p.command("history", manifest, ""))
 }
 
 // prepareRollback reads the record and the key for its hashes. A tazuna.yaml only selects and guards
 // the cluster.
-func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
-	source := r.options.Source
-	_, file, err := r.host.FindRecorded(source)
-	if err != nil {
-		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s", err, input.DefaultFile)
-	}
+func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name string) (*Prepared, error) {
 	p, err := newPrepared(ctx, r.host, file, r.options)
 	if err != nil {
 		return nil, err
 	}
-	rec, err := p.lookup.Find(ctx, source.Manifests[0])
-	if _, isAmbiguous := errors.AsType[*state.AmbiguousError](err); isAmbiguous {
-		err = p.suggestHistory(err)
+	err = p.findTarget(ctx, p.lookup.NewRequest(target.Undo, name))
+	if host.IsRefused(ctx, err) {
+		return nil, p.suggestHistory(name, err)
 	}
 	if err != nil {
 		return nil, err
 	}
+	rec := p.records[name]
 	if err := p.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return nil, err
 	}
@@ -129,10 +140,10 @@ func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
 	if !rec.Exists {
 		return nil, fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests", p.client.Context().Context)
 	}
-	if err := cmp.Or(file.CheckProject(rec), p.suggestHistory(p.checkTypedNamespace(rec))); err != nil {
+	if err := file.CheckProject(rec); err != nil {
 		return nil, err
 	}
-	p.loaded, p.records = source.WithoutFiles(), map[string]*state.Record{rec.Manifest: rec}
+	p.loaded = file.Source.WithoutFiles()
 	p.warnAboutDamage(rec)
 	if manager := rec.FieldManager; manager != "" && manager != r.options.Plan.FieldManager {
 		p.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s", rec.Manifest, manager)

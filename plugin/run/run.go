@@ -96,8 +96,13 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	if err := p.loaded.CheckMayPrune(p.records); err != nil && o.Plan.Prune {
 		return nil, err
 	}
-	// The build may have led to the record of a former name.
-	if err := cmp.Or(p.checkFrozen(o), p.checkUnnamedEnvironments(), p.placeRecords(ctx)); err != nil {
+	if err := p.checkFrozen(o); err != nil {
+		return nil, err
+	}
+	if err := p.targets.checkAssumed(p.lookup, p.loaded.Selected); err != nil {
+		return nil, err
+	}
+	if err := p.placeRecords(ctx); err != nil {
 		return nil, err
 	}
 	return p.plan(ctx, withSettings(o.Plan, p.loaded))
@@ -159,7 +164,8 @@ func (r *Run) hasWork() bool {
 
 // removesRecord reports whether the run deletes the record of a manifest.
 func (r *Run) removesRecord(m plan.Manifest) bool {
-	return r.options.Plan.Destroys && m.Record != nil && m.Record.Exists && !r.planned.Plan.Partial(m.Name)
+	isWhole := !r.planned.Plan.Partial(m.Name) && m.OnlyNamespace == ""
+	return r.options.Plan.Destroys && m.Record != nil && m.Record.Exists && isWhole
 }
 
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller

@@ -50,10 +50,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 // DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
 // complete plan can be applied.
 func (p *Planned) DescribeObstacle() string {
-	whole := cmp.Or(p.refuseFindings(), p.Plan.OrderErr)
-	if !p.result.Planner.ChangeNamespace {
-		whole = cmp.Or(whole, p.refuseMoves())
-	}
+	whole := cmp.Or(p.refuseFindings(), p.Plan.OrderErr, p.refuseMoves())
 	if whole != nil {
 		return "it: " + strings.TrimSuffix(whole.Error(), "\nnothing was written")
 	}

@@ -111,10 +111,9 @@ func (r *Run) hookNamespaces(manifest string) []string {
 	if !r.options.Plan.Destroys {
 		return nil
 	}
-	current, _ := r.planned.client.Namespace()
 	var out []string
 	for _, release := range r.planned.releases().ToDestroy(r.planned.Plan, manifest) {
-		out = append(out, release.Namespaces(current)...)
+		out = append(out, release.Namespaces(release.RunNamespace)...)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
@@ -175,9 +174,9 @@ func (p *Prepared) listTexts() (all []ManifestText) {
 }
 
 func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
-	namespace, _ := p.client.Namespace()
+	namespace := p.targets[manifest].Namespace
 	if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == manifest }); i >= 0 {
-		namespace = cmp.Or(p.inputs[i].DefaultNamespace, namespace) // the recorded one, in a run without -n
+		namespace = cmp.Or(p.inputs[i].DefaultNamespace, namespace)
 	}
 	policy.WaitRules = p.rules.WaitRules
 	return hooks.Runner{

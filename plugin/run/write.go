@@ -78,6 +78,7 @@ func (r *Run) write(ctx context.Context) error {
 	}
 	if err == nil {
 		r.confirmAwaited(ctx, held)
+		err = r.renameMovedInstallations(ctx)
 	}
 	return errors.Join(err, r.finishRenames(ctx)) // also after a failure, for the next rollback
 }

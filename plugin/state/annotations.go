@@ -21,6 +21,10 @@ const (
 	// AnnotationMembers then lists the entries of each in every ConfigMap, as short hashes of their keys.
 	AnnotationEnvironments = "tazuna.pepabo.com/environments"
 	AnnotationMembers      = "tazuna.pepabo.com/members"
+	// AnnotationInstallation is "true" if the environment of a record only names a further installation.
+	AnnotationInstallation = "tazuna.pepabo.com/installation"
+	// AnnotationSource has a hash of the paths or the chart that were last applied.
+	AnnotationSource = "tazuna.pepabo.com/source"
 	// AnnotationLastRun has a Run as JSON.
 	AnnotationLastRun = "tazuna.pepabo.com/last-run"
 	// AnnotationDefaultNamespace and AnnotationFieldManager have the options of the last apply.
@@ -95,6 +99,9 @@ type Origin struct {
 // is ResultDone after a final save, and ResultFailed otherwise.
 type RunInfo struct {
 	DefaultNamespace, FieldManager string
+	// Source replaces the recorded one, unless it is empty. So does IsInstallation, unless it is nil.
+	Source         string
+	IsInstallation *bool
 	// DeleteHooks replaces the recorded hooks; nil doesn't change them.
 	DeleteHooks []ReleaseHooks
 	// Renderings replaces the recorded ones; nil doesn't change them.

@@ -3,48 +3,26 @@ package state
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// AmbiguousError is returned by Find if a manifest has several environments, and none is given.
-type AmbiguousError struct {
-	Manifest string
-	// Environments can include "", for entries whose environment is unclear.
-	Environments []string
-}
-
-// Error lists the environments.
-func (e *AmbiguousError) Error() string {
-	names := strings.Join(e.Environments, ", ")
-	if rest, found := strings.CutPrefix(names, ", "); found {
-		names = rest + ", and objects without an environment"
+// FindFirst returns the record without an environment, if it is alone under the name of its manifest. It
+// sends no list, so the record has no Siblings. The result may be nil.
+func (r *Reader) FindFirst(ctx context.Context, manifest string) *Record {
+	g, err := r.readGroup(ctx, manifest)
+	if err != nil || g.manifest != manifest || len(g.records) != 1 || g.records[""] == nil { // Find returns the error
+		return nil
 	}
-	return fmt.Sprintf("manifest %s has the environments %s: use -e to choose one", e.Manifest, names)
+	return g.open(Address{Manifest: manifest})
 }
 
-// Find returns the record of a manifest in an environment. Without an environment, that is the record
-// that has none, or else the only one. A record that doesn't exist has the first free name.
+// Find returns the record of a manifest in an environment, or the one without an environment. A record that
+// doesn't exist has the first free name.
 func (r *Reader) Find(ctx context.Context, manifest, environment string) (*Record, error) {
-	return r.find(ctx, manifest, environment, environment == "")
-}
-
-// FindExactly is Find, but an empty environment only means the record that has none.
-func (r *Reader) FindExactly(ctx context.Context, manifest, environment string) (*Record, error) {
-	return r.find(ctx, manifest, environment, false)
-}
-
-func (r *Reader) find(ctx context.Context, manifest, environment string, chooses bool) (*Record, error) {
-	if chooses && len(r.store.Namespaces) == 0 { // the common case needs no list
-		if g, err := r.readGroup(ctx, manifest); err == nil && g.manifest == manifest && len(g.records) == 1 && g.records[""] != nil {
-			return g.open(Address{Manifest: manifest}), nil
-		}
-	}
 	listed, err := r.listManifest(ctx, manifest, environment)
 	if err != nil {
 		return nil, err
@@ -58,11 +36,6 @@ func (r *Reader) find(ctx context.Context, manifest, environment string, chooses
 		return nil, err
 	}
 	listed = plain.correctHeaders(manifest, listed)
-	if chooses && len(listed) > 0 {
-		if environment, err = chooseEnvironment(listed, plain); err != nil {
-			return nil, err
-		}
-	}
 	for _, h := range slices.Backward(listed) { // an own name sorts after the plain one
 		if h.Environment == environment {
 			return r.readWithSiblings(ctx, h.Address, listed)
@@ -76,20 +49,34 @@ func (r *Reader) find(ctx context.Context, manifest, environment string, chooses
 
 // FindAll returns the addresses of all records of a manifest. Read reports those that can't be read.
 func (r *Reader) FindAll(ctx context.Context, manifest string) ([]Address, error) {
-	listed, err := r.listManifest(ctx, manifest, "")
+	headers, err := r.FindHeaders(ctx, manifest, "")
+	return listAddresses(headers), err
+}
+
+// FindHeaders returns one header for each record of a manifest. A user who may not list ConfigMaps only gets
+// the records under the manifest's name, and that of the likely environment.
+func (r *Reader) FindHeaders(ctx context.Context, manifest, likely string) ([]Header, error) {
+	listed, err := r.listManifest(ctx, manifest, likely)
 	if err != nil {
 		return nil, err
 	}
 	plain, _ := r.readGroup(ctx, manifest) // the headers stand for an unreadable one
-	return listAddresses(plain.correctHeaders(manifest, listed)), nil
+	return compactHeaders(plain.correctHeaders(manifest, listed)), nil
 }
 
-// listAddresses returns one address for each environment. An own name wins over the plain one.
-func listAddresses(sorted []Header) (all []Address) {
+// compactHeaders returns one header for each environment. An own name wins over the plain one.
+func compactHeaders(sorted []Header) (all []Header) {
 	for i, h := range sorted {
 		if i+1 == len(sorted) || sorted[i+1].Environment != h.Environment {
-			all = append(all, h.Address)
+			all = append(all, h)
 		}
+	}
+	return all
+}
+
+func listAddresses(sorted []Header) (all []Address) {
+	for _, h := range compactHeaders(sorted) {
+		all = append(all, h.Address)
 	}
 	return all
 }
@@ -105,7 +92,10 @@ func (r *Reader) listManifest(ctx context.Context, manifest, environment string)
 	}
 	at := r.store.Home.newAddress(manifest, environment, chooseOwnName(manifest, environment, r.wanted.Has))
 	g, err := r.readGroup(ctx, at.name)
-	exists := err == nil && g.manifest == manifest && g.records[environment] != nil
+	if err == nil && g.manifest == manifest && g.records[environment] != nil {
+		return []Header{g.open(at).Header()}, nil
+	}
+	exists := false
 	if apierrors.IsForbidden(err) { // RBAC can't limit create to names
 		probe := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()}}
 		_, err = r.store.Client.Create(ctx, configMaps(), probe, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
@@ -126,30 +116,10 @@ func (g *group) correctHeaders(manifest string, listed []Header) []Header {
 	}
 	listed = slices.DeleteFunc(slices.Clone(listed), func(h Header) bool { return h.name == "" })
 	for _, rec := range g.records {
-		listed = append(listed, Header{Address: rec.Address(), Project: rec.Project})
+		listed = append(listed, rec.Header())
 	}
 	slices.SortFunc(listed, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })
 	return listed
-}
-
-// chooseEnvironment returns the environment of a command without -e. plain may be nil.
-func chooseEnvironment(listed []Header, plain *group) (string, error) {
-	var names []string
-	for _, at := range listAddresses(listed) {
-		names = append(names, at.Environment)
-	}
-	if names[0] == "" && len(names) > 1 {
-		if plain == nil || plain.records[""] == nil || !plain.records[""].IsUnclear {
-			return "", nil
-		}
-		if len(plain.records[""].Namespaces()) == 0 { // a few left-over objects are no environment
-			names = names[1:]
-		}
-	}
-	if len(names) > 1 {
-		return "", &AmbiguousError{listed[0].Manifest, names}
-	}
-	return names[0], nil
 }
 
 func (r *Reader) readWithSiblings(ctx context.Context, at Address, listed []Header) (*Record, error) {

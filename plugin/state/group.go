@@ -32,15 +32,19 @@ type facts struct {
 	FieldManager     string         `json:"fieldManager,omitempty"`
 	DeleteHooks      []ReleaseHooks `json:"deleteHooks,omitempty"`
 	IsUnclear        bool           `json:"unclear,omitempty"`
+	IsInstallation   bool           `json:"installation,omitempty"`
+	Source           string         `json:"source,omitempty"`
 }
 
 func (r *Record) facts() facts {
-	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear}
+	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear, r.IsInstallation, r.Source}
 }
 
 func (r *Record) setFacts(f facts) {
 	r.LastRun, r.Metadata, r.IsUnclear = f.LastRun, Metadata{f.Commit, f.SyncedAt}, f.IsUnclear
 	r.DefaultNamespace, r.FieldManager, r.DeleteHooks = f.DefaultNamespace, f.FieldManager, f.DeleteHooks
+	r.IsInstallation = f.IsInstallation
+	r.Source = f.Source
 }
 
 // readFacts reads AnnotationEnvironments. A damaged one counts as missing.

@@ -64,6 +64,8 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 	if f.LastRun.Time.IsZero() && !stored.LastRun.Time.IsZero() {
 		return stored
 	}
+	f.IsInstallation = stored.IsInstallation
+	f.Source = stored.Source
 	f.IsUnclear = environment == "" && max(len(g.records), known) > 1
 	last := f.LastRun.Effective()
 	if latest := whole.LastRun.Effective(); latest.Environment != last.Environment && last.Result == ResultDone {

@@ -44,7 +44,7 @@ func putFormat3(t *testing.T, entries string, runs ...string) *Store {
 
 func find(t *testing.T, s *Store, manifest, environment string) *Record {
 	t.Helper()
-	rec, err := s.NewReader().FindExactly(t.Context(), manifest, environment)
+	rec, err := s.NewReader().Find(t.Context(), manifest, environment)
 	require.NoError(t, err)
 	return rec
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +21,22 @@ type Header struct {
 	Address
 	Project string
 	Created time.Time
+	// The other fields are those of the Record.
+	IsInstallation, IsUnclear bool
+	DefaultNamespace          string
+	Namespaces                []string
+}
+
+// Header returns the facts that select the record.
+func (r *Record) Header() Header {
+	return Header{
+		Address:          r.Address(),
+		Project:          r.Project,
+		IsInstallation:   r.IsInstallation,
+		IsUnclear:        r.IsUnclear,
+		DefaultNamespace: r.DefaultNamespace,
+		Namespaces:       r.Namespaces(),
+	}
 }
 
 // listHeaders returns the headers of all records in the cluster, sorted. It sends one request.
@@ -32,16 +49,59 @@ func (s *Store) listHeaders(ctx context.Context) ([]Header, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listing records: %w", err)
 	}
+	return s.Home.readHeaders(list), nil
+}
+
+// ListOtherHomes returns the headers of the records outside the store's Home, with one request. It looks in one
+// namespace, or in all if namespace is empty.
+func (s *Store) ListOtherHomes(ctx context.Context, namespace string) ([]Header, error) {
+	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: namespace, LabelSelector: ParentIDLabel, MetadataOnly: true})
+	if err != nil {
+		return nil, fmt.Errorf("list the records in other namespaces: %w", err)
+	}
+	byHome := map[Home][]*unstructured.Unstructured{}
+	for _, u := range list {
+		home := NewHome(u.GetNamespace())
+		byHome[home] = append(byHome[home], u)
+	}
+	delete(byHome, s.Home)
+	var all []Header
+	for _, home := range slices.Sorted(maps.Keys(byHome)) {
+		all = append(all, home.readHeaders(byHome[home])...)
+	}
+	return all, nil
+}
+
+// readHeaders returns the sorted headers in the ConfigMaps of one namespace.
+func (h Home) readHeaders(list []*unstructured.Unstructured) []Header {
 	var all []Header
 	for name, parts := range sortByRecord(list) {
 		first := parts[0]
 		manifest := cmp.Or(first.GetAnnotations()[AnnotationRecordOf], name)
 		for _, environment := range listEnvironments(first) {
-			all = append(all, Header{s.Home.newAddress(manifest, environment, name), readProject(first), first.GetCreationTimestamp().Time})
+			all = append(all, newHeader(h.newAddress(manifest, environment, name), first))
 		}
 	}
 	slices.SortFunc(all, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })
-	return all, nil
+	return all
+}
+
+func newHeader(at Address, first *unstructured.Unstructured) Header {
+	annotations := first.GetAnnotations()
+	h := Header{
+		Address:          at,
+		Project:          readProject(first),
+		Created:          first.GetCreationTimestamp().Time,
+		IsInstallation:   annotations[AnnotationInstallation] == "true",
+		DefaultNamespace: annotations[AnnotationDefaultNamespace],
+	}
+	if text := annotations[NamespacesAnnotation]; text != "" {
+		h.Namespaces = strings.Split(text, ",")
+	}
+	if at.Home != "" || h.DefaultNamespace == Namespace { // the annotation omits the record's own namespace
+		h.Namespaces = append(h.Namespaces, at.Home.String())
+	}
+	return h
 }
 
 // sortByRecord returns the ConfigMaps of each stored name, beginning with the first part.

@@ -33,7 +33,7 @@ func (s *Session) Inherit(old *Record) {
 	s.mu.Unlock()
 	s.Describe(RunInfo{
 		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,
-		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings,
+		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings, Source: from.Source, IsInstallation: &from.IsInstallation,
 	})
 }
 

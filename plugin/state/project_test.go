@@ -39,5 +39,7 @@ func TestProjectOfARecord(t *testing.T) {
 
 	all, err := s.NewReader().List(t.Context())
 	require.NoError(t, err)
-	assert.Equal(t, []Header{{Address{Manifest: "m"}, "shop", all[0].Created}}, all)
+	require.Len(t, all, 1)
+	assert.Equal(t, Address{Manifest: "m"}, all[0].Address)
+	assert.Equal(t, "shop", all[0].Project)
 }

@@ -135,6 +135,8 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	for i := range damaged {
 		damaged[i].Home = rec.Home
 	}
+	rec.IsInstallation = first.annotation(AnnotationInstallation) == "true"
+	rec.Source = first.annotation(AnnotationSource)
 	rec.DefaultNamespace = first.annotation(AnnotationDefaultNamespace)
 	rec.FieldManager = first.annotation(AnnotationFieldManager)
 	rec.markFound(first.annotation(AnnotationFoundByLabel))

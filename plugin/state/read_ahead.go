@@ -100,6 +100,10 @@ func (r *Reader) ReadAhead(ctx context.Context, manifests []string, environment 
 	reads.SetLimit(maxParallelReads)
 	for name := range sets.New(manifests...) {
 		reads.Go(func() error {
+			if environment == "" { // the common case needs no list
+				_, err := r.readGroup(ctx, name)
+				return err
+			}
 			_, err := r.Find(ctx, name, environment)
 			return err
 		})

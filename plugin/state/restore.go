@@ -87,7 +87,7 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 		}
 	}
 	if len(environments) > 1 && s.record.Environment == "" {
-		return nil, &AmbiguousError{s.record.Manifest, sets.List(environments)}
+		return nil, fmt.Errorf("manifest %s has the environments %s: use -e to choose one", s.record.Manifest, strings.Join(sets.List(environments), ", "))
 	}
 	s.mu.Lock()
 	s.parts = parts

@@ -244,6 +244,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	own := facts{
 		LastRun: s.run(result), Commit: s.metadata.GitCommitHash, SyncedAt: s.metadata.LastSyncedAt, DeleteHooks: rec.DeleteHooks, IsUnclear: rec.IsUnclear,
 		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace), FieldManager: cmp.Or(s.info.FieldManager, rec.FieldManager),
+		Source: cmp.Or(s.info.Source, rec.Source), IsInstallation: rec.Environment != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
 	}
 	if s.info.DeleteHooks != nil {
 		own.DeleteHooks = s.info.DeleteHooks
@@ -258,6 +259,11 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	if sh.index == 0 {
 		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
 		values[annotationFreezes] = s.encodeFreezes()
+		values[AnnotationSource] = own.Source
+		values[AnnotationInstallation] = ""
+		if own.IsInstallation && values[AnnotationEnvironments] == "" {
+			values[AnnotationInstallation] = "true"
+		}
 		values[AnnotationDefaultNamespace], values[AnnotationFieldManager] = own.DefaultNamespace, own.FieldManager
 	}
 	for name, value := range values {

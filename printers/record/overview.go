@@ -133,7 +133,7 @@ func (v Overview) explain(p *printer) {
 				o.Next = v.driftCommand(m)
 			}
 			p.Part()
-			p.explainObject(formatTitle(m.Manifest, m.Environment), p.Options.Names.Object(o.ref()), o.withSummary())
+			p.explainObject(m.title(), p.Options.Names.Object(o.ref()), o.withSummary())
 			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
 				p.Part()
 				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
@@ -176,7 +176,7 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 func listNotes(manifests []StatusManifest) []printers.ObjectRow {
 	var rows []printers.ObjectRow
 	for _, m := range manifests {
-		name := "Manifest " + printers.CleanCell(formatTitle(m.Manifest, m.Environment))
+		name := "Manifest " + printers.CleanCell(m.title())
 		if m.Locked != nil {
 			rows = append(rows, printers.ObjectRow{Mark: printers.MarkProblem, Name: name, Facts: printers.CleanCell(m.Locked.String())})
 		}
@@ -289,7 +289,7 @@ func (v Overview) suggestCommand() string {
 				continue
 			}
 			if best, next = o.urgency(), v.driftCommand(m); best != urgencyDrifted {
-				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), m.Manifest, m.Flags)
+				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
 			}
 		}
 	}
@@ -297,7 +297,7 @@ func (v Overview) suggestCommand() string {
 }
 
 func (v Overview) driftCommand(m StatusManifest) string {
-	return v.Program + " state drift --manifest " + m.Manifest + m.Flags
+	return v.Program + " state drift --manifest " + cmp.Or(m.Name, m.Manifest) + m.Flags
 }
 
 // urgency is that of the most urgent object. A run that didn't succeed counts like drift.

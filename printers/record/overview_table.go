@@ -44,7 +44,7 @@ func (v Overview) newTable(p *printer, manifests []StatusManifest) *printers.Tab
 				c.fields++
 			}
 		}
-		t.Add(append([]printers.Cell{{Text: printers.CleanCell(formatTitle(m.Manifest, m.Environment))}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
+		t.Add(append([]printers.Cell{{Text: printers.CleanCell(m.title())}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
 	}
 	fitTable(t, p.Options.TerminalColumns())
 	return t

@@ -89,7 +89,10 @@ type StatusManifest struct {
 	Manifest string `json:"manifest"`
 	// Environment is only set if the manifest has several.
 	Environment string `json:"environment,omitempty"`
-	// Flags select the environment and the cluster in a suggested command.
+	// RecordNamespace is only set for a record that -n or -A has found in a team's namespace.
+	RecordNamespace string `json:"recordNamespace,omitempty"`
+	// Name and Flags select the record and the cluster in a suggested command. Name defaults to Manifest.
+	Name    string         `json:"-"`
 	Flags   string         `json:"-"`
 	Orphan  bool           `json:"orphan,omitempty"`
 	Objects []ObjectStatus `json:"objects"`
@@ -156,11 +159,14 @@ func (s *Status) Print(o printers.Options) error {
 				if len(object.Details) <= len(object.Cause) {
 					object.Details = nil
 				}
-				p.explainObject(formatTitle(m.Manifest, m.Environment), printers.CleanCell(object.Kind+" "+object.place()), object)
+				p.explainObject(m.title(), printers.CleanCell(object.Kind+" "+object.place()), object)
 			}
 			continue
 		}
 		p.manifest(m.Manifest, m.Environment, m.Orphan)
+		if m.RecordNamespace != "" {
+			p.Line("  Record namespace: ", printers.CleanCell(m.RecordNamespace))
+		}
 		if len(m.Objects) == 0 {
 			p.Line("  (no state)") // scripts of the original tool look for this line
 			p.Note("the record lists no objects: apply the manifest first")
@@ -241,16 +247,21 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	former := map[key]ObjectStatus{}
 	for _, m := range before.Manifests {
 		for _, object := range m.Objects {
-			former[key{formatTitle(m.Manifest, m.Environment), object.StateResource}] = object
+			former[key{m.title(), object.StateResource}] = object
 		}
 	}
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
-			if old := former[key{formatTitle(m.Manifest, m.Environment), object.StateResource}]; old.Status != object.Status || old.Reason != object.Reason || !slices.Equal(old.Cause, object.Cause) {
-				p.Line(printers.CleanCell(formatTitle(m.Manifest, m.Environment)), ": ", p.objectStatus(object))
+			if old := former[key{m.title(), object.StateResource}]; old.Status != object.Status || old.Reason != object.Reason || !slices.Equal(old.Cause, object.Cause) {
+				p.Line(printers.CleanCell(m.title()), ": ", p.objectStatus(object))
 			}
 		}
 	}
 	return p.Flush()
+}
+
+// title tells a manifest from those of the same name.
+func (m StatusManifest) title() string {
+	return formatTitle(m.Manifest, m.Environment) + withPrefix(" in ", m.RecordNamespace)
 }

@@ -27,13 +27,20 @@ type site struct {
 	worlds map[string]*world
 	// flags are added to each command.
 	flags []string
+	// spell returns the flags that select an environment. Without it, they are -e.
+	spell func(environment string) []string
 }
 
 // newSite also lets the user dev apply the chart, with the role developer.
 func newSite(t *testing.T, id string, staging, prod plane) *site {
 	t.Helper()
+	return newSiteIn(t, id, map[string]plane{"staging": staging, "prod": prod})
+}
+
+func newSiteIn(t *testing.T, id string, planes map[string]plane) *site {
+	t.Helper()
 	s := &site{t: t, worlds: map[string]*world{}}
-	for environment, p := range map[string]plane{"staging": staging, "prod": prod} {
+	for environment, p := range planes {
 		w := newWorld(t, p, id+"-"+environment)
 		w.id, s.worlds[environment] = id, w
 		require.NoError(t, os.CopyFS(w.home, os.DirFS("testdata/environments")))
@@ -65,8 +72,12 @@ func (w *world) kubectl(t *testing.T, args ...string) {
 
 func (s *site) run(environment, command string) outcome {
 	w := s.worlds[environment]
-	run := w.prepare(s.t, slices.Concat(strings.Fields(command), []string{"-e", environment}, s.flags)...)
-	run.command.Dir, run.command.Env = w.home, append(run.command.Env, "TAZUNA_DESTROY_EXECUTABLE=true")
+	selection := []string{"-e", environment}
+	if s.spell != nil {
+		selection = s.spell(environment)
+	}
+	run := w.prepare(s.t, slices.Concat(strings.Fields(command), selection, s.flags)...)
+	run.command.Dir = w.home
 	return run.run(s.t)
 }
 
@@ -89,14 +100,16 @@ var configMaps = schema.GroupVersionResource{Version: "v1", Resource: "configmap
 
 func (s *site) observe(environment string) (observation, *state.Record) {
 	t, w := s.t, s.worlds[environment]
-	o, store := observation{Objects: map[string]any{}}, w.store(t)
+	o := observation{Objects: map[string]any{}}
 	list, err := w.client.Resource(configMaps).Namespace(w.id+"-"+environment).List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
 	for _, u := range list.Items {
-		o.Objects[u.GetName()], o.versions = u.Object["data"], append(o.versions, u.GetResourceVersion())
+		o.versions = append(o.versions, u.GetResourceVersion())
+		if !strings.HasPrefix(u.GetName(), "tazuna-state-") { // a record may be beside its objects
+			o.Objects[u.GetName()] = u.Object["data"]
+		}
 	}
-	rec, err := store.NewReader().Find(t.Context(), w.id, environment)
-	require.NoError(t, err)
+	store, rec := s.findRecord(environment)
 	o.LastRun = fmt.Sprint(rec.LastRun.Operation, rec.LastRun.Revision, rec.LastRun.Result, rec.LastRun.Overrides, rec.LastSyncedAt.IsZero())
 	for _, e := range rec.Entries {
 		o.Entries = append(o.Entries, w.anonymous(fmt.Sprint(e.Key, e.LastApplied()["data"])))
@@ -109,18 +122,48 @@ func (s *site) observe(environment string) (observation, *state.Record) {
 	return o, rec
 }
 
+// findRecord returns the record whose objects are in the namespace of an environment.
+func (s *site) findRecord(environment string) (*state.Store, *state.Record) {
+	w := s.worlds[environment]
+	namespace := w.id + "-" + environment
+	store := w.store(s.t)
+	if environment == teamEnvironment {
+		store.Home = state.NewHome(namespace)
+	}
+	reader := store.NewReader()
+	headers, err := reader.FindHeaders(s.t.Context(), w.id, "")
+	require.NoError(s.t, err)
+	if i := slices.IndexFunc(headers, func(h state.Header) bool { return h.DefaultNamespace == namespace }); i >= 0 && s.spell != nil {
+		environment = headers[i].Environment
+	}
+	rec, err := reader.Find(s.t.Context(), w.id, environment)
+	require.NoError(s.t, err)
+	return store, rec
+}
+
+// observeOthers includes the version of each record that has objects of its own.
+func (s *site) observeOthers(environment string) map[string]observation {
+	all := map[string]observation{}
+	for other := range s.worlds {
+		if other == environment {
+			continue
+		}
+		o, rec := s.observe(other)
+		if s.flags == nil && rec.Exists {
+			o.versions = append(o.versions, rec.Revision())
+		}
+		all[other] = o
+	}
+	return all
+}
+
 var hookLine = regexp.MustCompile(`(?m)^hook \S+`)
 
-// step runs a command in one environment, and checks that the other one is untouched.
+// step runs a command in one environment, and checks that the others are untouched.
 func (s *site) step(environment, command string) (result []any, text string) {
-	other := map[string]string{"staging": "prod", "prod": "staging"}[environment]
-	before, old := s.observe(other)
+	before := s.observeOthers(environment)
 	o := s.run(environment, strings.ReplaceAll(command, "ID", s.worlds[environment].id))
-	after, now := s.observe(other)
-	require.Equal(s.t, before, after, "%s -e %s: %s", command, environment, o.text)
-	if s.flags == nil && old.Exists {
-		require.Equal(s.t, old.Revision(), now.Revision(), "the record of %s was written", other)
-	}
+	require.Equal(s.t, before, s.observeOthers(environment), "%s in %s: %s", command, environment, o.text)
 	own, _ := s.observe(environment)
 	own.versions = nil
 	return []any{o.code, hookLine.FindAllString(o.text, -1), own}, o.text

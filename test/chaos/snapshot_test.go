@@ -105,7 +105,7 @@ func (w *world) store(t *testing.T) *state.Store {
 	flags.KubeConfig = &w.kubeconfig
 	client, err := cluster.Connect(cluster.Options{Getter: flags, UserAgent: "chaos", FieldManager: "chaos"})
 	require.NoError(t, err)
-	return &state.Store{Client: client}
+	return &state.Store{Client: client, FindMapping: client.Mapping}
 }
 
 func (w *world) addRecord(t *testing.T, s *snapshot) {

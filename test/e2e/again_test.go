@@ -147,7 +147,7 @@ func isApply(args []string) bool {
 
 // beside runs the plugin without changing the output that the script sees.
 func (run *script) beside(ts *testscript.TestScript, agent string, args []string) (string, error) {
-	cmd := exec.Command(filepath.Join(run.bin, "kubectl-tazuna"), append(slices.Clone(args), "--yes")...)
+	cmd := exec.Command(filepath.Join(run.bin, "kubectl-tazuna"), run.addChartFlags(append(slices.Clone(args), "--yes"))...)
 	cmd.Dir = ts.MkAbs(".")
 	for _, name := range run.again.variables {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))

@@ -60,7 +60,7 @@ func cmdTazuna(ts *testscript.TestScript, neg bool, args []string) {
 
 func (run *script) tazuna(ts *testscript.TestScript, neg bool, args []string) {
 	run.beginRun(ts)
-	run.exec(ts, neg, "kubectl-tazuna", args...)
+	run.exec(ts, neg, "kubectl-tazuna", run.addChartFlags(args)...)
 }
 
 // beginRun sets a new user agent for the next run of the plugin. The control plane counts requests

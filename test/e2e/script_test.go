@@ -84,6 +84,8 @@ type script struct {
 	code  int
 	agent string
 	again again
+	// usesChartFlag is set by TestChartScriptsWithFlags.
+	usesChartFlag bool
 }
 
 type scriptKey struct{}

@@ -68,9 +68,10 @@ var mayImport = map[string][]string{
 	"plugin/inspect/logs":      {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
 	"plugin/host":              {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
 	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/input/tfstate"},
+	"plugin/target":            {"plugin/config", "plugin/state"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
-		"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
+		"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
 		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records",
 	},
 	"plugin/run/releases":  {"plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
@@ -79,7 +80,7 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/inspect/records":    {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/inspect/records":    {"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
@@ -108,7 +109,7 @@ var mayImport = map[string][]string{
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/inspect/records", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/inspect/records", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
 		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "printers",
 	},
 	"cmd":                {"plugin/command"},

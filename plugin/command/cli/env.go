@@ -101,13 +101,13 @@ func (e *Env) Host() *host.Host {
 }
 
 // Connect creates a client for the selected context without sending a request.
-func (e *Env) Connect() (*cluster.Client, error) { return e.connectTo(host.Target{}, 0) }
+func (e *Env) Connect() (*cluster.Client, error) { return e.connectTo(host.Defaults{}, 0) }
 
 // Namespace returns the value of -n, or "".
 func (e *Env) Namespace() string { return *e.Flags.Namespace }
 
 // connectTo limits the number of concurrent requests. 0 means no limit.
-func (e *Env) connectTo(t host.Target, requests int) (*cluster.Client, error) {
+func (e *Env) connectTo(t host.Defaults, requests int) (*cluster.Client, error) {
 	plugins, err := e.credentialPlugins()
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 		}
 		e.Exit(ExitInterrupted)
 	})
-	root.SetArgs(joinDryRun(args))
+	root.SetArgs(joinDryRun(addSecondDash(args)))
 	err := root.ExecuteContext(ctx)
 	if failed := e.profile.finish(); failed != nil {
 		e.Warn(failed.Error())

@@ -36,3 +36,20 @@ func joinDryRun(args []string) (joined []string) {
 	}
 	return append([]string{}, joined...) // for nil, cobra would read os.Args
 }
+
+// terraformFlags would be read as a letter with a value: -no-color as the namespace "o-color".
+var terraformFlags = []string{
+	"-auto-approve", "-chdir", "-destroy", "-detailed-exitcode", "-input", "-json", "-lock", "-lock-timeout", "-no-color", "-out",
+	"-parallelism", "-refresh", "-replace", "-target", "-var", "-var-file",
+}
+
+// addSecondDash turns the flags of terraform into long flags, which work or get an answer.
+func addSecondDash(args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if name, _, _ := strings.Cut(arg, "="); slices.Contains(terraformFlags, name) {
+			args[i] = "-" + arg
+		}
+	}
+	return args
+}

@@ -13,8 +13,8 @@ import (
 )
 
 // flagsFor returns the connection flags with the defaults of an environment.
-func (e *Env) flagsFor(t host.Target) *genericclioptions.ConfigFlags {
-	if t == (host.Target{}) {
+func (e *Env) flagsFor(t host.Defaults) *genericclioptions.ConfigFlags {
+	if t == (host.Defaults{}) {
 		return e.Flags
 	}
 	flags := copyFlags(e.Flags)
@@ -37,7 +37,7 @@ func copyFlags(flags *genericclioptions.ConfigFlags) *genericclioptions.ConfigFl
 
 // namespaceFor returns the namespace for objects without one. A build without a cluster also works on
 // a machine that lacks the context of the environment.
-func (e *Env) namespaceFor(t host.Target) (string, error) {
+func (e *Env) namespaceFor(t host.Defaults) (string, error) {
 	if has, err := e.HasCluster(t); t.Context != "" && !has {
 		return cmp.Or(e.Namespace(), t.Namespace, "default"), err
 	}
@@ -46,7 +46,7 @@ func (e *Env) namespaceFor(t host.Target) (string, error) {
 }
 
 // HasCluster reports whether a flag names a cluster, or the kubeconfig has the context of a target.
-func (e *Env) HasCluster(t host.Target) (bool, error) {
+func (e *Env) HasCluster(t host.Defaults) (bool, error) {
 	raw, err := e.Flags.ToRawKubeConfigLoader().RawConfig()
 	switch {
 	case err != nil:
@@ -61,7 +61,7 @@ func (e *Env) HasCluster(t host.Target) (bool, error) {
 
 // clusterFlags returns the flags that select the cluster of a target and the user, as a shell reads
 // them. A token is secret, so it becomes a variable.
-func (e *Env) clusterFlags(t host.Target) (text string) {
+func (e *Env) clusterFlags(t host.Defaults) (text string) {
 	add := func(name string, values ...string) {
 		for _, value := range values {
 			if value != "" {

@@ -15,5 +15,5 @@ func TestSuggestedCommandsKeepTheConnection(t *testing.T) {
 	env.AddFlags(root)
 	require.NoError(t, root.ParseFlags([]string{"--as", "it's me", "--as-group", "a", "--as-group", "b", "--user", "u", "--token", "hunter-two", "--insecure-skip-tls-verify"}))
 	assert.Equal(t, ` --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as 'it'\''s me' --as-group a --as-group b`,
-		env.clusterFlags(host.Target{Context: "prod"}))
+		env.clusterFlags(host.Defaults{Context: "prod"}))
 }

@@ -34,7 +34,7 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return err
 			}
-			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Target{}))
+			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Defaults{}))
 			if apps.IsDev() { // there is no Application to patch
 				h.EarlierVersion = ""
 				h.Command = ""

@@ -87,7 +87,7 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 		case planner.IsUntouched(e, found.Object, &r.Rules):
 		case inventory.HasHashedValues(e):
 			var err error
-			comparison.Hasher.Key, err = r.hashKey(ctx)
+			comparison.Hasher.Key, err = r.hashKey(ctx, rec.Home)
 			if err == nil || e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey) { // the original tool hashes without a key
 				continue
 			}
@@ -144,10 +144,11 @@ func isWrittenBy(manager string, live *unstructured.Unstructured, differences []
 	})
 }
 
-// hashKey reads the key for hashes once.
-func (r *Set) hashKey(ctx context.Context) ([]byte, error) {
-	if r.key == nil && r.keyErr == nil {
-		r.key, r.keyErr = r.Store.HashKey(ctx, false)
+// hashKey reads the key for the hashes in a namespace's records once.
+func (r *Set) hashKey(ctx context.Context, home state.Home) ([]byte, error) {
+	if r.keys[home] == nil {
+		key, err := r.Store.At(home).HashKey(ctx, false)
+		r.keys[home] = func() ([]byte, error) { return key, err }
 	}
-	return r.key, r.keyErr
+	return r.keys[home]()
 }

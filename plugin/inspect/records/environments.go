@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,37 +12,59 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// findAddresses returns the records of a manifest in the selected environment, or in all of them. A
-// manifest without a record gets one address too.
-func (r *Set) findAddresses(ctx context.Context, manifest string) ([]state.Address, error) {
-	all, err := r.Reader.FindAll(ctx, manifest)
-	for _, at := range all {
-		r.environments[manifest] = append(r.environments[manifest], at.Environment)
-	}
-	i := slices.Index(r.environments[manifest], r.environment)
-	switch {
-	case err != nil:
+// findAddresses returns the records of a manifest that a command shows. namespace selects among
+// installations. A manifest without a record gets one address too.
+func (r *Set) findAddresses(ctx context.Context, manifest, namespace string) ([]state.Address, error) {
+	q := r.NewRequest(target.Show, manifest)
+	q.Namespace = namespace
+	all, err := r.listCandidates(ctx, q, nil)
+	if err != nil {
 		return nil, err
-	case r.environment == "" && len(all) == 1:
-		return all, r.CheckGuards(ctx, all[0])
-	case r.environment == "" && len(all) > 1:
-		return all, nil
-	case i >= 0:
-		return all[i : i+1], nil
-	case len(all) > 0 && all[0].Environment == "" && !r.Store.IsPreview(r.environment) && (len(all) == 1 || r.loaded.File.DescribesProject) && r.mayHaveEnvironment(ctx, all[0]):
-		r.host.Note("the record of manifest %s doesn't name the environment of these objects yet: the next apply -e does that", manifest)
-		return all[:1], nil
-	case len(all) > 0 && r.loaded.File.DescribesProject:
-		r.host.Note("manifest %s isn't applied in environment %s", manifest, r.environment)
 	}
-	rec, err := r.Reader.Find(ctx, manifest, r.environment)
+	for _, h := range all {
+		r.environments[manifest] = append(r.environments[manifest], h.Environment)
+	}
+	targets, err := target.Resolve(q, all)
+	if err != nil {
+		return nil, err
+	}
+	var found []state.Address
+	for _, t := range targets {
+		i := slices.Index(r.environments[manifest], t.Environment)
+		if i < 0 {
+			return []state.Address{r.findUnlisted(ctx, t, all)}, nil
+		}
+		found = append(found, all[i].Address)
+		if t.IsFurtherInstallation() || t.IsInstallation && t.HasOthers {
+			r.installations[all[i].Address] = target.FormatName(all[i])
+		}
+	}
+	if len(all) == 1 && targets[0].IsAssumed {
+		return found, r.CheckGuards(ctx, found[0])
+	}
+	return found, nil
+}
+
+// findUnlisted returns the address for a target that isn't among all records of its manifest.
+func (r *Set) findUnlisted(ctx context.Context, t target.Target, all []state.Header) state.Address {
+	hasFile := r.loaded.File.DescribesProject
+	hasFirst := len(all) > 0 && all[0].Environment == "" && (len(all) == 1 || hasFile)
+	switch {
+	case hasFirst && !r.Store.IsPreview(t.Environment) && r.mayHaveEnvironment(ctx, all[0].Address):
+		r.host.Note("the record of manifest %s doesn't name the environment of these objects yet: the next apply -e does that", t.Manifest)
+		return all[0].Address
+	case len(all) > 0 && hasFile:
+		r.host.Note("manifest %s isn't applied in environment %s", t.Manifest, t.Environment)
+	}
+	rec, err := r.Reader.Find(ctx, t.Manifest, t.Environment)
 	if err != nil { // Read reports it
-		return []state.Address{{Manifest: manifest, Environment: r.environment}}, nil //nolint:nilerr // see above
+		return state.Address{Manifest: t.Manifest, Environment: t.Environment, Home: t.Home}
 	}
-	return []state.Address{rec.Address()}, nil
+	return rec.Address()
 }
 
 // mayHaveEnvironment reports whether an older version may have stored the selected environment in a
@@ -64,6 +87,8 @@ func (r *Set) withoutOthers(rec *state.Record) *state.Record {
 	return rec.Without(others)
 }
 
+var errNoEnvironment = errors.New("no selected record has the environment")
+
 // checkEnvironment refuses an environment that no record has. A mistyped name would hide all objects, so
 // all would seem well.
 func (r *Set) checkEnvironment() error {
@@ -71,7 +96,7 @@ func (r *Set) checkEnvironment() error {
 	if known.Has(r.environment) || len(known) == 0 || len(known.Delete("")) == 0 && slices.ContainsFunc(r.Records, r.isRecorded) {
 		return nil
 	}
-	return fmt.Errorf("no selected record has the environment %q%s", r.environment, wording.DidYouMean(r.environment, sets.List(known)))
+	return fmt.Errorf("%w %q%s", errNoEnvironment, r.environment, wording.DidYouMean(r.environment, sets.List(known)))
 }
 
 func (r *Set) isRecorded(at state.Address) bool {
@@ -80,7 +105,7 @@ func (r *Set) isRecorded(at state.Address) bool {
 
 // ShownEnvironment returns the environment of a record if its manifest has several, or "".
 func (r *Set) ShownEnvironment(at state.Address) string {
-	if len(r.environments[at.Manifest]) < 2 {
+	if len(r.environments[at.Manifest]) < 2 && r.installations[at] == "" && !r.IsOfTeam(at) {
 		return ""
 	}
 	return at.Environment
@@ -94,7 +119,7 @@ func (r *Set) DescribeLastRun(ctx context.Context, whole *state.Record) history.
 		rec.Metadata = state.Metadata{}
 	}
 	last := history.DescribeLastRun(&rec)
-	if last.Result == history.Running && !r.Store.IsRunning(ctx, rec.Address()) {
+	if last.Result == history.Running && !r.Store.At(rec.Home).IsRunning(ctx, rec.Address()) {
 		last.Result = history.Interrupted
 	}
 	if r.Drift && last.Time.IsZero() { // the original tool only records a time and a commit

@@ -37,15 +37,12 @@ func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace 
 	if home == k.Store.Home {
 		return nil, nil
 	}
-	if k.others[home] == nil {
-		k.others[home] = k.Store.At(home).NewReader()
-	}
-	headers, err := k.others[home].List(ctx)
+	headers, err := k.readerAt(home).List(ctx)
 	for _, h := range headers {
 		if h.Manifest != at.Manifest || h.Environment != at.Environment && h.Environment != "" && at.Environment != "" {
 			continue
 		}
-		rec, readErr := k.others[home].Read(ctx, h.Address)
+		rec, readErr := k.readerAt(home).Read(ctx, h.Address)
 		// Another team may use the same name for objects in its own namespace.
 		if readErr == nil && rec.Exists && (home != "" || slices.Contains(rec.Namespaces(), k.Store.Home.String())) {
 			return rec, nil

@@ -3,14 +3,12 @@ package records
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -32,6 +30,8 @@ type Lookup struct {
 	hasSuggested bool
 	// others reads the records in other namespaces.
 	others map[state.Home]*state.Reader
+	// elsewhere has the results of listOtherHomes, by namespace.
+	elsewhere map[string]listing
 }
 
 // NewLookup connects to the cluster of a source. requests is as for Connect.
@@ -59,32 +59,10 @@ func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests i
 }
 
 // Refresh makes the Lookup read records again.
-func (k *Lookup) Refresh() { k.Reader, k.others = k.Store.NewReader(), map[state.Home]*state.Reader{} }
-
-// Find returns the record of a manifest in the selected environment. It may not exist.
-func (k *Lookup) Find(ctx context.Context, manifest string) (*state.Record, error) {
-	rec, err := k.Reader.Find(ctx, manifest, k.loaded.Source.Environment)
-	if _, isAmbiguous := errors.AsType[*state.AmbiguousError](err); isAmbiguous {
-		return nil, &host.Error{Ending: host.Refused, Err: err}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return rec, k.CheckGuards(ctx, rec.Address())
-}
-
-// FindByName is Find for an argument. MANIFEST/ENVIRONMENT overrides -e, and MANIFEST/ is the record
-// without an environment.
-func (k *Lookup) FindByName(ctx context.Context, word string) (*state.Record, error) {
-	manifest, environment, hasEnvironment := strings.Cut(word, "/")
-	if !hasEnvironment {
-		return k.Find(ctx, manifest)
-	}
-	rec, err := k.Reader.FindExactly(ctx, manifest, environment)
-	if err != nil {
-		return nil, err
-	}
-	return rec, k.CheckGuards(ctx, rec.Address())
+func (k *Lookup) Refresh() {
+	k.Reader = k.Store.NewReader()
+	k.others = map[state.Home]*state.Reader{}
+	k.elsewhere = map[string]listing{}
 }
 
 // CheckGuards applies context_matches and cluster to a record whose environment -e doesn't name.
@@ -147,7 +125,7 @@ func DescribeMissing(rec *state.Record) string {
 func newStore(h *input.Loader, c *cluster.Client, l *input.Loaded, home state.Home) *state.Store {
 	store := &state.Store{Client: c, Home: home, FindMapping: c.Mapping, IsPreview: l.File.IsPreview, Clock: h.Clock, Identity: h.Identity, LazyBodies: true}
 	if h.ClusterFlags != nil {
-		store.ClusterFlags = h.ClusterFlags(l.Target())
+		store.ClusterFlags = h.ClusterFlags(l.Defaults())
 	}
 	if home != "" {
 		store.ClusterFlags += " --record-namespace " + home.String()

@@ -4,8 +4,11 @@ import (
 	"context"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -33,7 +36,7 @@ func (r *Set) ListPreviews(ctx context.Context) (found []state.Header) {
 	if !slices.ContainsFunc(r.loaded.File.Declared, config.Environment.IsPattern) {
 		return nil
 	}
-	headers, _ := r.Reader.List(ctx) // FindNamed has reported all errors but a missing right
+	headers, _ := r.Reader.List(ctx) // Find has reported all errors but a missing right
 	seen := map[string]bool{}
 	for _, h := range slices.SortedStableFunc(slices.Values(headers), func(a, b state.Header) int { return a.Created.Compare(b.Created) }) {
 		isOfFile := h.Project == r.loaded.Project() && (h.Project != "" || r.loaded.HasManifest(h.Manifest))
@@ -42,4 +45,39 @@ func (r *Set) ListPreviews(ctx context.Context) (found []state.Header) {
 		}
 	}
 	return found
+}
+
+// FindPreviewBounds returns the namespaces in which the selected environment is a guest. They are empty unless
+// it is a preview. An environment that declares no namespace has those of its records.
+func (k *Lookup) FindPreviewBounds(ctx context.Context) (planner.PreviewBounds, error) {
+	own := k.loaded.File.Environment
+	if !k.loaded.File.IsPreview(own.Name) {
+		return planner.PreviewBounds{}, nil
+	}
+	bounds := planner.PreviewBounds{Own: own.Namespace, Hosts: map[string]string{}}
+	lasting, err := k.listLasting()
+	if err != nil {
+		return bounds, err
+	}
+	headers, err := k.Reader.List(ctx)
+	if err != nil && !apierrors.IsForbidden(err) {
+		return bounds, err
+	}
+	for _, e := range lasting {
+		var recorded []string
+		for _, h := range headers {
+			if h.Environment == e.Name && k.loaded.HasManifest(h.Manifest) {
+				recorded = append(recorded, h.Namespaces...)
+			}
+		}
+		isInOtherCluster := e.Context != "" && e.Context != k.Client.Context().Context && len(recorded) == 0
+		if e.Namespace == "" {
+			for _, namespace := range recorded {
+				bounds.Hosts[namespace] = e.Name
+			}
+		} else if !isInOtherCluster || e.Namespace != own.Namespace {
+			bounds.Hosts[e.Namespace] = e.Name
+		}
+	}
+	return bounds, nil
 }

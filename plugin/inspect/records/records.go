@@ -3,13 +3,18 @@ package records
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // Set gives commands access to records without building manifests.
@@ -31,25 +36,36 @@ type Set struct {
 	// Unrecorded has the manifests for which Read has found no record.
 	Unrecorded []string
 
-	host   *input.Loader
-	loaded *input.Loaded
 	// environment is the value of -e, and environments has those of each manifest's records.
 	environment  string
 	environments map[string][]string
+	// installations has the argument for each record that its manifest's name alone doesn't select.
+	installations map[state.Address]string
 	// wasRead has the records that Read has returned. It reads them from the cluster again.
 	wasRead map[state.Address]bool
 	causes  map[state.Key]*foundCause
 	drifts  map[state.Address]*foundDrift
-	// key and keyErr are the result of hashKey.
-	key    []byte
-	keyErr error
+	// keys has a function that returns the hash key of each namespace with records.
+	keys map[state.Home]func() ([]byte, error)
 	// secretEntries are the entries with secret values by record, also outside the Filter.
 	secretEntries map[state.Address][]state.Entry
 }
 
+// Scope widens a search for records.
+type Scope struct {
+	// IgnoresNamespace shows all installations in spite of -n.
+	IgnoresNamespace bool
+	// HasTeams adds the records in the namespace of -n. With IgnoresNamespace, it adds those of all namespaces.
+	HasTeams bool
+}
+
 // Find finds the records of a source. Without a file or a manifest, it returns all records of
 // the cluster.
-func Find(ctx context.Context, h *input.Loader, s input.Source) (*Set, error) {
+func Find(ctx context.Context, h *input.Loader, s input.Source, scope Scope) (*Set, error) {
+	s, err := s.SplitNames()
+	if err != nil {
+		return nil, err
+	}
 	names, l, err := h.FindRecorded(s)
 	if err != nil && s.Environment == "" {
 		names, l, err = loadAsPreview(h, s, err)
@@ -57,45 +73,97 @@ func Find(ctx context.Context, h *input.Loader, s input.Source) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	return FindNamed(ctx, h, l, s, names)
-}
-
-// FindNamed is Find for a source that is loaded.
-func FindNamed(ctx context.Context, h *input.Loader, l *input.Loaded, s input.Source, names []string) (_ *Set, err error) {
-	r := &Set{
-		host: h, loaded: l, environment: s.Environment, environments: map[string][]string{}, wasRead: map[state.Address]bool{},
-		drifts: map[state.Address]*foundDrift{}, secretEntries: map[state.Address][]state.Entry{},
-	}
-	if r.Lookup, err = NewLookup(ctx, h, l, 0); err != nil {
-		return nil, err
-	}
-	coversCluster := len(names) == 0 && s.IsEmpty()
-	switch r.Rules, err = rules.Defaults(); {
-	case err != nil:
-	case l.File.DescribesProject:
-		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
-	case coversCluster:
-		names, err = r.Reader.Manifests(ctx)
-	case len(names) == 0:
-		err = l.NeedRecord()
-	}
+	r, err := newSet(ctx, h, l)
 	if err != nil {
 		return nil, err
 	}
-	r.Reader.ReadAhead(ctx, names, s.Environment)
+	namespace := h.TypedNamespace
+	if scope.IgnoresNamespace {
+		namespace = ""
+	}
+	err = r.addManifests(ctx, names, namespace)
+	if !scope.HasTeams || r.Store.Home != "" || host.IsRefused(ctx, err) {
+		return r, err
+	}
+	if teamErr := r.addTeams(ctx, namespace, names); teamErr != nil {
+		return nil, cmp.Or(err, teamErr)
+	}
+	if err != nil && slices.ContainsFunc(r.Records, r.IsOfTeam) && isMissingOrForbidden(err) {
+		h.Note("only the records in teams' namespaces are shown. In namespace %s: %v", r.Store.Home, err)
+		return r, nil
+	}
+	return r, err
+}
+
+// isMissingOrForbidden reports whether an error only says that the user has no such record.
+func isMissingOrForbidden(err error) bool {
+	return apierrors.IsForbidden(err) || errors.Is(err, errNoEnvironment)
+}
+
+func newSet(ctx context.Context, h *input.Loader, l *input.Loaded) (*Set, error) {
+	k, err := NewLookup(ctx, h, l, 0)
+	if err != nil {
+		return nil, err
+	}
+	defaults, err := rules.Defaults()
+	return &Set{
+		Lookup:        k,
+		Rules:         defaults.With(l.File.Tazuna.Spec.Rules),
+		environment:   l.Source.Environment,
+		environments:  map[string][]string{},
+		installations: map[state.Address]string{},
+		wasRead:       map[state.Address]bool{},
+		drifts:        map[state.Address]*foundDrift{},
+		keys:          map[state.Home]func() ([]byte, error){},
+		secretEntries: map[state.Address][]state.Entry{},
+	}, err
+}
+
+// addManifests adds the records of some manifests. Without names and files, it adds all of the cluster.
+func (r *Set) addManifests(ctx context.Context, names []string, namespace string) (err error) {
+	coversCluster := len(names) == 0 && r.loaded.Source.IsEmpty()
+	if coversCluster {
+		names, err = r.Reader.Manifests(ctx)
+	} else if len(names) == 0 {
+		err = r.loaded.NeedRecord()
+	}
+	if err != nil {
+		return err
+	}
+	r.Reader.ReadAhead(ctx, names, r.environment)
 	for _, name := range names {
-		found, err := r.findAddresses(ctx, name)
+		found, err := r.findAddresses(ctx, name, namespace)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if !coversCluster || s.Environment == "" || r.isRecorded(found[0]) {
+		if !coversCluster || r.environment == "" || r.isRecorded(found[0]) {
 			r.Records = append(r.Records, found...)
 		}
 	}
-	if s.Environment != "" && !l.File.DescribesProject { // a tazuna.yaml has checked the name
-		err = r.checkEnvironment()
+	if r.environment != "" && !r.loaded.File.DescribesProject { // a tazuna.yaml has checked the name
+		return r.checkEnvironment()
 	}
-	return r, err
+	return nil
+}
+
+// HasRecords reports whether the selected manifests have records, in any namespace.
+func (r *Set) HasRecords() bool { return len(r.Records)+len(r.environments) > 0 }
+
+// IsManifestName reports whether the argument A/B names a record, and no recorded object KIND/NAME.
+func (r *Set) IsManifestName(ctx context.Context, word string) bool {
+	manifest, suffix, _ := strings.Cut(word, "/")
+	if r.environments[manifest] == nil && !r.loaded.HasManifest(manifest) {
+		return false
+	}
+	headers, _ := r.Reader.FindHeaders(ctx, manifest, "") // Find has reported the error
+	isNamed := func(h state.Header) bool { return h.Environment == suffix || target.FormatName(h) == word }
+	if !slices.ContainsFunc(headers, isNamed) && !r.loaded.Source.Declares(suffix) {
+		return false
+	}
+	return !slices.ContainsFunc(r.Records, func(at state.Address) bool {
+		rec, err := r.readerAt(at.Home).Read(ctx, at)
+		return err == nil && len(inventory.Filter{Object: word}.Of(ctx, r.Client, rec).Entries) > 0
+	})
 }
 
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
@@ -123,9 +191,9 @@ func (r *Set) Read(ctx context.Context, at state.Address) (*state.Record, error)
 
 // readWhole reads a record and warns about its unreadable parts.
 func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, error) {
-	read := r.Reader.Read
+	read := r.readerAt(at.Home).Read
 	if r.wasRead[at] {
-		read = r.Store.Read
+		read = r.Store.At(at.Home).Read
 	}
 	rec, err := read(ctx, at)
 	if err != nil {
@@ -148,10 +216,13 @@ func (r *Set) IsFilteredOut(rec *state.Record) bool {
 	return (r.Filter.Namespace != "" || r.Filter.Object != "") && len(rec.Entries) == 0
 }
 
-// Flags returns the flags that select the environment and the cluster of a record in a suggested command.
+// Name returns the value of --manifest that selects a record in a suggested command.
+func (r *Set) Name(at state.Address) string { return cmp.Or(r.installations[at], at.Manifest) }
+
+// Flags returns the flags that select the environment and the cluster of a record in that command.
 func (r *Set) Flags(at state.Address) string {
-	if environment := cmp.Or(r.environment, r.ShownEnvironment(at)); environment != "" {
-		return " -e " + host.QuoteArgument(environment) + r.Store.ClusterFlags
+	if environment := cmp.Or(r.environment, r.ShownEnvironment(at)); environment != "" && r.installations[at] == "" {
+		return " -e " + host.QuoteArgument(environment) + r.clusterFlagsAt(at)
 	}
-	return r.Store.ClusterFlags
+	return r.clusterFlagsAt(at)
 }

@@ -42,7 +42,7 @@ func (k *Lookup) RenameTo(ctx context.Context, from state.Address, manifest, env
 	if err != nil || !old.Exists {
 		return err
 	}
-	next, err := k.Reader.FindExactly(ctx, manifest, environment)
+	next, err := k.Reader.Find(ctx, manifest, environment)
 	if err != nil {
 		return err
 	}

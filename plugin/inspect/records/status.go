@@ -131,9 +131,11 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 		out, all = append(out, m), append(all, m.Objects...)
 	}
 	r.findCauses(ctx, all, live)
-	commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Target()), PluginFlags: r.Store.ClusterFlags}
-	for _, o := range all {
-		o.explain(live[o.Key].Object, r.causes[o.Key], commands)
+	for _, m := range out {
+		commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Defaults()), PluginFlags: r.clusterFlagsAt(m.Address)}
+		for _, o := range m.Objects {
+			o.explain(live[o.Key].Object, r.causes[o.Key], commands)
+		}
 	}
 	return out
 }
@@ -230,7 +232,7 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	next := &followedRecords{versions: map[state.Key]string{}, stop: cancel}
 	var entries []state.Entry
 	for _, at := range r.Records {
-		key := state.Key{Manifest: at.Manifest, Version: "v1", Kind: "ConfigMap", Namespace: r.Store.Home.String(), Name: state.StateName(at.Name())}
+		key := state.Key{Manifest: at.Manifest, Version: "v1", Kind: "ConfigMap", Namespace: at.Home.String(), Name: state.StateName(at.Name())}
 		next.versions[key] = ""
 		entries = append(entries, state.Entry{Key: key})
 	}

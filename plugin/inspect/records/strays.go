@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -23,6 +24,25 @@ func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
 		l, err := k.LoadEnvironment(at.Environment) // its name may be a template
 		return l != nil || err != nil
 	})
+}
+
+// Continue returns a new record of an environment with the entries of a stray record, if the files build
+// that record's objects. Otherwise it returns nil.
+func (k *Lookup) Continue(ctx context.Context, rec *state.Record, objects []object.Object) (*state.Record, error) {
+	var built []object.Ref
+	for _, o := range objects {
+		built = append(built, o.Ref())
+	}
+	for _, at := range k.FindStrays(rec) {
+		old, err := k.Reader.Read(ctx, at)
+		if err != nil {
+			return nil, err
+		}
+		if next := rec.Continue(old, built, k.loaded.File.Environment.Namespace); next != nil {
+			return next, nil
+		}
+	}
+	return nil, nil
 }
 
 // DescribeStrays returns a text for each result of FindStrays, with the command that renames the record.

@@ -17,8 +17,7 @@ func refuseClaimed(_ context.Context, t *target) error {
 }
 
 func respectClaim(t *target, claim Claim) {
-	changes := func(d plan.Difference) bool { return d.Verdict != plan.VerdictRelease }
-	onlyLabel := (t.Op == plan.OpAdopt || t.Op == plan.OpUpdate && len(t.Differences) > 0) && t.Patch == nil && !slices.ContainsFunc(t.Differences, changes)
+	onlyLabel := t.changesOnlyLabel()
 	switch {
 	case claim.Manifest == "" || t.isOtherEnvironment(claim):
 	case t.Op == plan.OpNone || onlyLabel || t.planner.Policy.ForceConflicts:
@@ -29,4 +28,10 @@ func respectClaim(t *target, claim Claim) {
 	case t.Op.Writes():
 		t.SetOp(plan.OpRefuse, fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim))
 	}
+}
+
+// changesOnlyLabel reports whether a write would only give the object to another record.
+func (t *target) changesOnlyLabel() bool {
+	changes := func(d plan.Difference) bool { return d.Verdict != plan.VerdictRelease }
+	return (t.Op == plan.OpAdopt || t.Op == plan.OpUpdate && len(t.Differences) > 0) && t.Patch == nil && !slices.ContainsFunc(t.Differences, changes)
 }

@@ -12,6 +12,7 @@ import (
 // complete_*.go.
 //
 // These steps refuse objects:
+//   - confinePreview: a preview would write into the namespace of another environment.
 //   - omitUnselected: a new object needs a Namespace or a definition that isn't selected.
 //   - CheckGeneratedSecrets: a chart would replace a password only because its lookup finds nothing.
 //   - CheckNeededSecrets: a rollback would start Pods whose Secret is lost.
@@ -21,6 +22,7 @@ import (
 //   - holdBack: a change would break a link, because the other end is refused.
 func complete(ctx context.Context, d *draft) error {
 	guards := newGuards(ctx, d) // they must know the omitted objects too
+	confinePreview(d)
 	pairPredecessors(ctx, d)
 	if err := omitUnselected(d); err != nil {
 		return err

@@ -28,7 +28,9 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 		return claim.String(), err
 	}
 	var hooks prune.Hook
+	confined := prune.OtherNamespace{}
 	for _, in := range d.inputs {
+		confined[in.Manifest] = in.OnlyNamespace
 		hooks.Refs = append(hooks.Refs, in.Hooks...)
 	}
 	desired := map[types.UID]object.Ref{}
@@ -37,7 +39,7 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 			desired[t.UID] = t.Ref
 		}
 	}
-	guards := append([]prune.Filter{hooks}, prune.EntryFilters(desired, policy.FieldManager, claimed, policy.Prune)...)
+	guards := append([]prune.Filter{confined, hooks}, prune.EntryFilters(desired, policy.FieldManager, claimed, policy.Prune)...)
 	if policy.Guards != nil {
 		return append(guards, policy.Guards...)
 	}

@@ -16,7 +16,7 @@ import (
 func listManifests(d *draft) {
 	for _, in := range d.inputs {
 		if !in.Unselected {
-			d.plan.Manifests = append(d.plan.Manifests, plan.Manifest{Name: in.Manifest, Record: in.Record, DefaultNamespace: in.DefaultNamespace})
+			d.plan.Manifests = append(d.plan.Manifests, plan.Manifest{Name: in.Manifest, Record: in.Record, DefaultNamespace: in.DefaultNamespace, OnlyNamespace: in.OnlyNamespace})
 		}
 	}
 }

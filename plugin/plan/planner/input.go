@@ -36,6 +36,8 @@ type Input struct {
 	Refused map[object.Ref]string
 	// Kept has recorded objects that aren't among Objects, and stay as they are.
 	Kept []object.Ref
+	// OnlyNamespace is set for a record with two installations. Objects outside this namespace aren't deleted.
+	OnlyNamespace string
 	// Hidden selects secret values of Objects that neither the rules nor the record may know.
 	Hidden map[object.Ref][]mask.Rule
 	// Implicit has the Namespaces that only exist for the objects of the charts.

@@ -83,6 +83,8 @@ type Policy struct {
 	WhyUnpruned string
 	// IsPreview reports whether an environment is a preview. It may be nil.
 	IsPreview func(environment string) bool
+	// Preview is empty unless the inputs are those of a preview.
+	Preview PreviewBounds
 	// OnlyAdopts refuses changes of values.
 	OnlyAdopts bool
 }

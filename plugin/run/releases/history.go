@@ -8,6 +8,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -18,10 +19,19 @@ import (
 type history struct {
 	set      Set
 	manifest string
+	// namespace is that of the run.
+	namespace string
 }
 
 // History returns how the releases of a manifest were rendered before.
-func (s Set) History(manifest string) build.History { return history{s, manifest} }
+func (s Set) History(manifest, namespace string) build.History {
+	return history{s, manifest, namespace}
+}
+
+func (h history) key(r build.Release) helm.Key {
+	r.RunNamespace = h.namespace
+	return newKey(r)
+}
 
 // Revision implements build.History.
 func (h history) Revision(r build.Release) (revision int, known bool) {
@@ -47,7 +57,7 @@ func (h history) Exists(ctx context.Context, r build.Release) bool {
 	if s, ok := h.findSaved(r); ok {
 		return s.Exists
 	}
-	key := h.set.key(r)
+	key := h.key(r)
 	return isInstalled(h.set.Records[h.manifest], r) || h.set.findListedIn(ctx, key.Namespace, key.Name)[key] > 0
 }
 
@@ -57,7 +67,7 @@ func (h history) HelmRevision(ctx context.Context, r build.Release) int {
 	if _, isSaved := h.findSaved(r); isSaved || recorded && last.Inputs == r.Inputs {
 		return 0
 	}
-	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.set.key(r))
+	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.key(r))
 	if err != nil {
 		klog.V(2).InfoS("Helm's revisions can't be read", "release", r.Name, "error", err)
 	}
@@ -104,8 +114,8 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 			Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs, EmptyFiles: baseNames(result.EmptyValues),
 			Hooks: s.hashHooks(r), Chart: r.Chart.Name, Version: r.Chart.Version,
 		}
-		if !r.Exists && s.Listed[s.key(r)] > 0 { // this chart doesn't read the revision, but a later version may
-			next.Revision = max(next.Revision, s.Listed[s.key(r)]+1)
+		if !r.Exists && s.Listed[newKey(r)] > 0 { // this chart doesn't read the revision, but a later version may
+			next.Revision = max(next.Revision, s.Listed[newKey(r)]+1)
 		}
 		out = append(out, next)
 	}

@@ -13,10 +13,9 @@ import (
 func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
 	out := map[object.Ref]map[string]any{}
 	for _, r := range s.ToHook(current) {
-		namespace, _ := s.Client.Namespace()
 		result, _ := s.findResult(r.manifest)
 		for _, h := range slices.Concat(r.hooksAt(r.before), r.hooksAt(r.after)) {
-			ref := hookRef(h, cmp.Or(result.DefaultNamespace, namespace))
+			ref := hookRef(h, cmp.Or(result.DefaultNamespace, r.RunNamespace))
 			if strings.HasPrefix(ref.Kind, "ClusterRole") {
 				ref.Namespace = ""
 			}

@@ -74,7 +74,7 @@ func (s Set) listApplied() []Hooked {
 			continue
 		}
 		for _, release := range r.Releases {
-			if isInstalled(s.Records[r.Manifest], release) || s.Listed[s.key(release)] > 0 {
+			if isInstalled(s.Records[r.Manifest], release) || s.Listed[newKey(release)] > 0 {
 				out = append(out, Hooked{release, r.Manifest, helm.PreUpgrade, helm.PostUpgrade})
 			} else {
 				out = append(out, ForInstallation(r.Manifest, release))
@@ -170,11 +170,10 @@ func hookRef(h helm.Hook, namespace string) object.Ref {
 
 // HookRefs identifies all hooks of a manifest.
 func (s Set) HookRefs(r build.Result) []object.Ref {
-	current, _ := s.Client.Namespace()
 	var out []object.Ref
 	for _, release := range r.Releases {
 		for _, h := range release.Hooks {
-			out = append(out, hookRef(h, cmp.Or(r.DefaultNamespace, current)))
+			out = append(out, hookRef(h, cmp.Or(r.DefaultNamespace, release.RunNamespace)))
 		}
 	}
 	return out

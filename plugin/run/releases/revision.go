@@ -14,7 +14,7 @@ import (
 func (s Set) DescribeCharts(manifest string) (charts []revisions.Chart) {
 	result, _ := s.findResult(manifest)
 	for _, r := range result.Releases {
-		c := revisions.Chart{Release: r.Name, Namespace: s.key(r).Namespace, Name: r.Chart.Name, Version: r.Chart.Version, AppVersion: r.Chart.AppVersion}
+		c := revisions.Chart{Release: r.Name, Namespace: newKey(r).Namespace, Name: r.Chart.Name, Version: r.Chart.Version, AppVersion: r.Chart.AppVersion}
 		for _, event := range []helm.Event{helm.PreRollback, helm.PostRollback} {
 			for _, h := range helm.HooksAt(r.Hooks, event) {
 				c.RollbackHooks = append(c.RollbackHooks, fmt.Sprintf("%s %s", event, h.Object.Ref()))

@@ -36,9 +36,8 @@ type Set struct {
 	Remarks *plan.Remarks
 }
 
-func (s Set) key(r build.Release) helm.Key {
-	current, _ := s.Client.Namespace()
-	return helm.Key{Name: r.Name, Namespace: cmp.Or(r.Namespace, current)}
+func newKey(r build.Release) helm.Key {
+	return helm.Key{Name: r.Name, Namespace: cmp.Or(r.Namespace, r.RunNamespace)}
 }
 
 // findResult returns the built manifest with this name.
@@ -56,7 +55,7 @@ func (s Set) FindListed(ctx context.Context) map[helm.Key]int {
 	names := map[string][]string{}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
-			if key := s.key(release); s.Selected[r.Manifest] {
+			if key := newKey(release); s.Selected[r.Manifest] {
 				names[key.Namespace] = append(names[key.Namespace], key.Name)
 			}
 		}
@@ -80,7 +79,7 @@ func (s Set) findListedIn(ctx context.Context, namespace string, names ...string
 // Keys returns the releases of a built manifest.
 func (s Set) Keys(result build.Result) (keys []helm.Key) {
 	for _, r := range result.Releases {
-		keys = append(keys, s.key(r))
+		keys = append(keys, newKey(r))
 	}
 	return keys
 }

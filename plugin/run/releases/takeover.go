@@ -80,7 +80,7 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 	var out []helm.Key
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
-		if key := s.key(r); s.Listed[key] > 0 {
+		if key := newKey(r); s.Listed[key] > 0 {
 			out = append(out, key)
 		}
 	}
@@ -91,7 +91,7 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 func (s Set) noteUnknownReleases(manifest string) {
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
-		if key := s.key(r); s.Listed[key] == 0 && s.Selected[manifest] {
+		if key := newKey(r); s.Listed[key] == 0 && s.Selected[manifest] {
 			s.Remarks.AddNote("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
 		}
 	}
@@ -201,7 +201,7 @@ func (s takeoverPlanner) collectDesiredRefs() map[object.Ref]bool {
 			}
 			for _, ref := range refs {
 				out[ref] = true
-				ref.Namespace = s.key(release).Namespace
+				ref.Namespace = newKey(release).Namespace
 				out[ref] = true
 			}
 		}
@@ -254,7 +254,7 @@ func (s Set) WarnAboutOthers(current *plan.Plan) {
 	seen := map[helm.Key]bool{{}: true}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
-			seen[s.key(release)] = true
+			seen[newKey(release)] = true
 		}
 	}
 	for _, o := range current.Objects {

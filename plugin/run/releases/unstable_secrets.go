@@ -29,14 +29,13 @@ func (s Set) CheckGeneratedSecrets(ctx context.Context, _ *plan.Plan, o *plan.Ob
 // FindUnstableHook is CheckGeneratedSecrets for the hooks that the plan runs. They aren't objects of
 // the plan, so it returns the reason to refuse the run, or "".
 func (s Set) FindUnstableHook(ctx context.Context, current *plan.Plan) (reason string, err error) {
-	namespace, _ := s.Client.Namespace()
 	for _, r := range s.ToHook(current) {
 		for _, hook := range r.Hooks {
 			isDue := slices.ContainsFunc([]helm.Event{r.before, r.after}, hook.On)
 			if r.FindUnstable == nil || !isDue || !object.IsSecret(hook.Object.Body) {
 				continue
 			}
-			ref := hookRef(hook, namespace)
+			ref := hookRef(hook, r.RunNamespace)
 			live, err := s.Client.Lookup(ctx, "v1", "Secret", ref.Namespace, ref.Name)
 			if err == nil {
 				reason, err = explainUnstable(ctx, r.Release, ref, live, object.FoldStringData(hook.Object.Body))

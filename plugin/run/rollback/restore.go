@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -26,6 +28,18 @@ type Target struct {
 	WasRecorded func(object.Ref) bool
 	// DeletesClaims lets the rollback prune the claims of later revisions.
 	DeletesClaims bool
+	// OnlyNamespace is set for a record with two installations. Objects outside this namespace stay as they are.
+	OnlyNamespace string
+}
+
+func (t Target) isOutside(e state.Entry) bool {
+	return t.OnlyNamespace != "" && kinds.FindNamespace(e.Key.Ref()) != t.OnlyNamespace
+}
+
+// IsOfOtherInstallation reports whether the run of the revision has applied nothing to OnlyNamespace.
+func (t Target) IsOfOtherInstallation() bool {
+	leftover := sets.New(t.Leftover...)
+	return t.OnlyNamespace != "" && !slices.ContainsFunc(t.Entries, func(e state.Entry) bool { return !t.isOutside(e) && !leftover.Has(e.Key.Ref()) })
 }
 
 // Live is the result of reading an object. If both fields are nil, the object doesn't exist.
@@ -67,7 +81,8 @@ func (t Target) ToRead() []state.Entry {
 
 // sortEntries returns the entries in the order of their apply.
 func (t Target) sortEntries() []state.Entry {
-	return slices.SortedStableFunc(slices.Values(t.Entries), func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
+	inside := slices.DeleteFunc(slices.Clone(t.Entries), t.isOutside)
+	return slices.SortedStableFunc(slices.Values(inside), func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
 }
 
 func newRestoration(t Target, origin string) *Restoration {
@@ -83,7 +98,9 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 		r.restoreEntry(e, live[e.Key.Ref()])
 	}
 	for _, e := range t.Record.Entries {
-		if ref := e.Key.Ref(); kinds.IsDefinition(ref) && !selected[ref] {
+		if ref := e.Key.Ref(); t.isOutside(e) {
+			r.Kept = append(r.Kept, ref)
+		} else if kinds.IsDefinition(ref) && !selected[ref] {
 			r.Kept, r.definitions = append(r.Kept, ref), append(r.definitions, ref)
 		} else if isClaim(ref) && !selected[ref] && !t.DeletesClaims {
 			r.leave(ref, "a later revision has added it, and it may hold data")

@@ -2,10 +2,12 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: settings}
 data: {v: "{{ .Values.v }}"}
+{{- if not (hasSuffix "-team" .Release.Namespace) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "{{ .Release.Name }}"}
+{{- end }}
 {{- if .Values.banner }}
 ---
 apiVersion: v1

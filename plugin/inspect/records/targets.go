@@ -1,0 +1,170 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+)
+
+// NewRequest returns the request for a manifest, from the flags, the file and the kubeconfig.
+func (k *Lookup) NewRequest(use target.Use, manifest string) target.Request {
+	source := k.loaded.Source
+	q := target.Request{
+		Use:                use,
+		Manifest:           manifest,
+		Environment:        source.Environment,
+		IsEnvironmentEmpty: source.IsEnvironmentEmpty,
+		Suffix:             source.Suffix,
+		Context:            k.Client.Context().Context,
+		Home:               k.Store.Home,
+		File:               k.loaded.File,
+	}
+	q.ContextNamespace, _ = k.Client.Namespace()
+	if !k.loaded.File.IsBuiltIn {
+		q.Namespace = k.host.TypedNamespace
+	}
+	return q
+}
+
+// ReadAhead prepares Find for many manifests.
+func (k *Lookup) ReadAhead(ctx context.Context, manifests []string) {
+	k.Reader.ReadAhead(ctx, manifests, k.loaded.Source.Environment)
+}
+
+// Find returns the one target of a request, and its record. The record may not exist.
+func (k *Lookup) Find(ctx context.Context, q target.Request) (target.Target, *state.Record, error) {
+	rec, err := k.findWithoutChoice(ctx, q)
+	if err != nil {
+		return target.Target{}, nil, err
+	}
+	candidates, err := k.listCandidates(ctx, q, rec)
+	if err != nil {
+		return target.Target{}, nil, err
+	}
+	targets, err := target.Resolve(q, candidates)
+	if err != nil {
+		return target.Target{}, nil, &host.Error{Ending: host.Refused, Err: err}
+	}
+	t := targets[0]
+	if rec == nil || rec.Environment != t.Environment {
+		if rec, err = k.Reader.Find(ctx, t.Manifest, t.Environment); err != nil {
+			return t, nil, err
+		}
+	}
+	if t.IsInstallation {
+		return t, rec, nil
+	}
+	return t, rec, k.CheckGuards(ctx, rec.Address())
+}
+
+// findWithoutChoice returns the record of a request if other records don't matter, or else nil. It saves
+// an unchanged run the list of records.
+func (k *Lookup) findWithoutChoice(ctx context.Context, q target.Request) (*state.Record, error) {
+	if q.Environment != "" {
+		return k.Reader.Find(ctx, q.Manifest, q.Environment)
+	}
+	if first := k.Reader.FindFirst(ctx, q.Manifest); first != nil && len(k.Store.Namespaces) == 0 && q.IsSettledBy(first.Header()) {
+		return first, nil
+	}
+	return nil, nil
+}
+
+// listCandidates returns the records that a request may mean. only is the result of findWithoutChoice.
+func (k *Lookup) listCandidates(ctx context.Context, q target.Request, only *state.Record) ([]state.Header, error) {
+	if only != nil {
+		return []state.Header{only.Header()}, nil
+	}
+	likely := cmp.Or(q.Namespace, q.ContextNamespace)
+	if q.Suffix != nil {
+		likely = *q.Suffix
+	} else if len(q.File.Declared) > 0 && k.Reader.FindFirst(ctx, q.Manifest) == nil {
+		likely = "" // only -e finds an environment
+	}
+	local, err := k.Reader.FindHeaders(ctx, q.Manifest, likely)
+	if err != nil {
+		return nil, err
+	}
+	if q.Use == target.Show || q.Suffix != nil || k.Reader.FindFirst(ctx, q.Manifest) != nil {
+		return local, nil
+	}
+	others, err := k.findEnvironmentsElsewhere(ctx, q, local)
+	return append(local, others...), err
+}
+
+// FindByName returns the record for the argument of a state command. MANIFEST/ENVIRONMENT overrides -e, and
+// MANIFEST/ is the record without an environment.
+func (k *Lookup) FindByName(ctx context.Context, word string) (*state.Record, error) {
+	manifest, suffix, hasSuffix := strings.Cut(word, "/")
+	q := k.NewRequest(target.Edit, manifest)
+	if hasSuffix && (suffix == "" || suffix != q.Environment) {
+		q.Environment = ""
+		q.Suffix = &suffix
+	}
+	_, rec, err := k.Find(ctx, q)
+	return rec, err
+}
+
+// FindDestination returns the record that another one is going to be renamed to.
+func (k *Lookup) FindDestination(ctx context.Context, manifest, environment string) (*state.Record, error) {
+	rec, err := k.Reader.Find(ctx, manifest, environment)
+	if err != nil {
+		return nil, err
+	}
+	return rec, k.CheckGuards(ctx, rec.Address())
+}
+
+// CheckAssumed refuses files without -e in another context or namespace than their record's environment has.
+func (k *Lookup) CheckAssumed(t target.Target) error {
+	l, err := k.LoadEnvironment(t.Environment)
+	if err != nil {
+		return err
+	}
+	var wanted host.Defaults
+	if l != nil {
+		wanted = l.Defaults()
+	}
+	current, _ := k.Client.Namespace()
+	const text = "manifest %s is recorded for environment %s, which has the %s %s, but this run has %s: use -e to choose an environment"
+	if wanted.Context != "" && wanted.Context != t.Context {
+		return host.Refuse(text, t.Manifest, t.Environment, "context", wanted.Context, t.Context)
+	}
+	if namespace := cmp.Or(wanted.Namespace, t.FormerNamespace); namespace != "" && namespace != current {
+		return host.Refuse(text, t.Manifest, t.Environment, "namespace", namespace, current)
+	}
+	return nil
+}
+
+// FindOnlyNamespace returns the namespace of -n if it selects only a part of a record, or else "". See
+// target.IsMixed.
+func (k *Lookup) FindOnlyNamespace(ctx context.Context, t target.Target, rec *state.Record) (string, error) {
+	if used := rec.Namespaces(); !t.IsInstallation || len(used) < 2 || !slices.Contains(used, t.TypedNamespace) {
+		return "", nil
+	}
+	var leftover sets.Set[object.Ref]
+	switch past, err := history.Read(ctx, k.Store, rec, mask.Hasher{}); {
+	case err == nil:
+		for _, r := range past.Revisions {
+			if r.FilesDigest != "" && r.RollbackTo == 0 {
+				leftover = sets.New(r.Leftover...)
+			}
+		}
+	case !apierrors.IsForbidden(err) && !errors.Is(err, history.ErrDamaged):
+		return "", err
+	}
+	if target.IsMixed(rec, t.TypedNamespace, leftover) {
+		return t.TypedNamespace, nil
+	}
+	return "", nil
+}

@@ -1,0 +1,11 @@
+package kinds
+
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+
+// FindNamespace returns the namespace that an object is in. A Namespace counts as being in itself.
+func FindNamespace(ref object.Ref) string {
+	if ref.Group == "" && ref.Kind == "Namespace" {
+		return ref.Name
+	}
+	return ref.Namespace
+}

@@ -1,0 +1,52 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// PreviewBounds are the namespaces that matter to a preview.
+type PreviewBounds struct {
+	// Own is the namespace that the preview declares, or "".
+	Own string
+	// Hosts maps namespaces to the lasting environments that have them.
+	Hosts map[string]string
+}
+
+// PreviewAdvice is for a preview whose files name the namespace of another environment.
+const PreviewAdvice = "set the manifest's kustomize.namespace, yaml.namespace or helm.namespace to the preview's namespace"
+
+// confinePreview keeps a preview away from the objects of others in the namespace of a lasting environment.
+// If it has no object in a namespace of its own, its files probably ignore that namespace.
+func confinePreview(d *draft) {
+	bounds := d.planner.Preview
+	if len(bounds.Hosts) == 0 {
+		return
+	}
+	isOwn := func(o object.Object) bool {
+		return o.Namespace() != "" && (o.Namespace() == bounds.Own || bounds.Own == "" && bounds.Hosts[o.Namespace()] == "")
+	}
+	hasOwn := slices.ContainsFunc(d.inputs, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
+	for _, t := range d.targets {
+		namespace := kinds.FindNamespace(t.Ref)
+		if bounds.Hosts[namespace] == "" || t.recorded && t.Op != plan.OpCreate || !t.Op.Writes() && t.Op != plan.OpNone || t.Strategy.LeftAlone() {
+			continue
+		}
+		place := fmt.Sprintf("namespace %s belongs to environment %s", namespace, bounds.Hosts[namespace])
+		switch {
+		case !hasOwn:
+			t.SetOp(plan.OpRefuse, place+", and the preview has no object in its own: "+PreviewAdvice)
+		case t.Op == plan.OpCreate:
+			t.warn(place + ", but the preview creates this object there")
+		case t.Op == plan.OpNone || t.changesOnlyLabel():
+			t.SetOp(plan.OpSkip, "")
+			t.note(place + ", so the preview uses this object without adopting it")
+		default:
+			t.SetOp(plan.OpRefuse, place+", so a preview doesn't change this object: give it another name in previews, or leave it out")
+		}
+	}
+}

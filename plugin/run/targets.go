@@ -1,0 +1,207 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+)
+
+// targets has what a run is about, by manifest. Only the functions in this file set them, before the run plans.
+type targets map[string]target.Target
+
+// listNamespaces returns the namespace of each manifest's objects that have none.
+func (all targets) listNamespaces() map[string]string {
+	namespaces := map[string]string{}
+	for name, t := range all {
+		namespaces[name] = t.Namespace
+	}
+	return namespaces
+}
+
+// listAssumed returns the selected targets whose environment the user hasn't named.
+func (all targets) listAssumed(selected map[string]bool) []target.Target {
+	var assumed []target.Target
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if all[name].IsAssumed && selected[name] {
+			assumed = append(assumed, all[name])
+		}
+	}
+	return assumed
+}
+
+// checkAssumed refuses files without -e that don't suit the environment of their record.
+func (all targets) checkAssumed(k *records.Lookup, selected map[string]bool) error {
+	for _, t := range all.listAssumed(selected) {
+		if err := k.CheckAssumed(t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasSameRecords reports whether two plans of a run mean the same records.
+func (all targets) hasSameRecords(others targets) bool {
+	return maps.EqualFunc(all, others, func(a, b target.Target) bool { return a.Environment == b.Environment })
+}
+
+// findTarget sets the target and the record of a manifest.
+func (p *Prepared) findTarget(ctx context.Context, q target.Request) error {
+	t, rec, err := p.lookup.Find(ctx, q)
+	if err != nil {
+		return err
+	}
+	p.targets[q.Manifest] = t
+	p.records[q.Manifest] = rec
+	return nil
+}
+
+// buildForTargets finds the targets of all manifests, and builds them. A build needs its target, but only
+// the build shows whether -n applies to the files, and whether they continue a record of another name. So it
+// builds for the likely targets first, and again in the rare case that they were wrong.
+func buildForTargets(ctx context.Context, p *Prepared, o Options, beforeBuild func()) error {
+	build := func() error { return p.build(ctx) }
+	if err := findBuildTargets(ctx, p, o); err != nil {
+		return err
+	}
+	beforeBuild()
+	if err := build(); err != nil {
+		return err
+	}
+	likely := maps.Clone(p.targets)
+	if err := findBuildTargets(ctx, p, o); err != nil {
+		return err
+	}
+	if !likely.hasSameRecords(p.targets) {
+		if err := p.host.WithoutNotices(build); err != nil {
+			return err
+		}
+	}
+	continues, err := continueRecords(ctx, p, target.Build, p.results)
+	if err != nil {
+		return err
+	}
+	if useRenamedRecords(ctx, p) || continues {
+		return p.host.WithoutNotices(build)
+	}
+	return nil
+}
+
+// findBuildTargets sets the targets of all manifests in the file.
+func findBuildTargets(ctx context.Context, p *Prepared, o Options) error {
+	if !p.loaded.IsRecorded {
+		p.targets[""] = p.lookup.NewRequest(target.Build, "").Describe(state.Header{})
+		return nil
+	}
+	var names []string
+	for _, m := range p.loaded.FileManifests() {
+		names = append(names, m.Name)
+	}
+	p.lookup.ReadAhead(ctx, names)
+	for _, name := range names {
+		q := p.lookup.NewRequest(target.Build, name)
+		q.Moves = o.Plan.ChangeNamespace
+		q.Built = p.built[name]
+		err := p.findTarget(ctx, q)
+		if host.IsRefused(ctx, err) && !p.loaded.Selected[name] { // the run doesn't write it, so any record serves
+			q.Suffix = new("")
+			q.Built = nil
+			err = p.findTarget(ctx, q)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeBuilt returns the facts about a manifest whose objects have no default namespace yet. namespace is
+// that of the build.
+func describeBuilt(r build.Result, namespace string, kinds build.Scoper) *target.Built {
+	named := sets.New[string]()
+	for _, o := range r.Objects {
+		if o.Namespace() != "" {
+			named.Insert(o.Namespace())
+		} else if isNamespaced, isKnown, _ := kinds.Namespaced(o.Ref().GroupKind(), o.GVK().Version); isNamespaced || !isKnown { // kinds keeps the error
+			named.Insert(cmp.Or(o.Home, r.DefaultNamespace))
+		}
+	}
+	hasOpenRelease := slices.ContainsFunc(r.Releases, func(release build.Release) bool { return release.Namespace == "" })
+	follows := named.Has("") || hasOpenRelease && named.Has(namespace)
+	return &target.Built{FollowsNamespace: follows, Namespaces: sets.List(named.Delete(""))}
+}
+
+// continueRecords gives an environment without a record the stray record whose objects its files build.
+// It reports whether there is one.
+func continueRecords(ctx context.Context, p *Prepared, use target.Use, results []build.Result) (found bool, err error) {
+	for _, r := range results {
+		rec := p.records[r.Manifest]
+		if rec == nil || rec.Exists || p.targets[r.Manifest].IsInstallation {
+			continue
+		}
+		next, err := p.lookup.Continue(ctx, rec, r.Objects)
+		if err != nil {
+			return false, err
+		}
+		if next != nil {
+			p.records[r.Manifest] = next
+			p.targets[r.Manifest] = p.lookup.NewRequest(use, r.Manifest).Describe(next.Header())
+			found = true
+		}
+	}
+	return found, nil
+}
+
+// useRenamedRecords gives each manifest without a record the record of its former name. The run
+// compares with that record and writes it, so a chart is upgraded instead of installed. It reports
+// whether there is such a manifest.
+func useRenamedRecords(ctx context.Context, p *Prepared) (found bool) {
+	isNew := func(name string) bool { return p.records[name] != nil && !p.records[name].Exists }
+	if slices.ContainsFunc(slices.Collect(maps.Keys(p.loaded.Selected)), isNew) {
+		p.findRemovedManifests(ctx)
+	}
+	for _, m := range p.removed {
+		if m.isRenamed() && isNew(m.heir) && p.lookup.CheckGuards(ctx, m.record.Address()) == nil {
+			p.records[m.heir] = m.record
+			p.targets[m.heir] = p.lookup.NewRequest(target.Build, m.heir).Describe(m.record.Header())
+			found = true
+		}
+	}
+	return found
+}
+
+// findTargetsToDestroy sets the targets of a destroy. It only builds the files if one may continue a stray record.
+func findTargetsToDestroy(ctx context.Context, p *Prepared, names []string) error {
+	p.lookup.ReadAhead(ctx, names)
+	var withStrays *target.Target
+	for _, name := range names {
+		if err := p.findTarget(ctx, p.lookup.NewRequest(target.Undo, name)); err != nil {
+			return err
+		}
+		if rec := p.records[name]; !rec.Exists && len(p.lookup.FindStrays(rec)) > 0 {
+			withStrays = new(p.targets[name])
+		}
+	}
+	if withStrays == nil || !p.loaded.File.DescribesProject {
+		return nil
+	}
+	built, err := p.host.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})
+	if err == nil {
+		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: p.client}, withStrays.Namespace)
+	}
+	if err != nil {
+		return fmt.Errorf("find the objects of environment %s: %w", withStrays.Environment, err)
+	}
+	_, err = continueRecords(ctx, p, target.Undo, built.Results)
+	return err
+}

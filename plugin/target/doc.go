@@ -1,0 +1,14 @@
+// Package target decides which record a command means. It only works on values.
+//
+//	Request (flags, file, context), headers of records ─ Resolve ─► Targets, or the candidates
+//
+// A record belongs to an environment, which -e selects, or to an installation, which a namespace selects.
+// The first installation of a manifest has no environment. A further one is stored like an environment that
+// is named after its namespace.
+//
+// # Invariants
+//
+//   - A command that writes gets exactly one target for each manifest.
+//   - A namespace never selects an environment.
+//   - Only -n starts a further installation, and only if the files leave the namespace to it.
+package target

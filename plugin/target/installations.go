@@ -1,0 +1,116 @@
+package target
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// IsSettledBy reports whether the first installation is the target, whatever other records exist. The caller
+// then needn't list them. The answer may change when the manifest is built.
+func (q Request) IsSettledBy(first state.Header) bool {
+	switch {
+	case q.Use != Build || q.Environment != "" || q.Suffix != nil || q.Moves:
+		return false
+	case q.Built == nil:
+		return q.Namespace == "" || q.Namespace == first.DefaultNamespace || q.Namespace == findNamespace(first)
+	case q.Built.FollowsNamespace:
+		return findNamespace(first) == cmp.Or(q.Namespace, q.ContextNamespace)
+	}
+	return len(q.Built.Namespaces) == 0 && len(first.Namespaces) == 0 || q.sharesNamespace(first)
+}
+
+// selectToShow lets -n select among several installations. Environments stay.
+func (q Request) selectToShow(records, installations []state.Header) []state.Header {
+	if q.Namespace == "" || len(installations) < 2 {
+		return records
+	}
+	return filter(records, func(h state.Header) bool {
+		return !q.isInstallation(h) || findNamespace(h) == q.Namespace || slices.Contains(h.Namespaces, q.Namespace)
+	})
+}
+
+// chooseInstallation selects by the namespace of -n, of the files or of the context.
+func (q Request) chooseInstallation(records, installations []state.Header) (state.Header, error) {
+	first := installations[0]
+	isAlone := len(installations) == 1
+	if q.Moves && q.Use == Build {
+		if isAlone {
+			return first, nil
+		}
+		return first, q.listInstallations(installations, "--change-namespace needs the one to move as an argument")
+	}
+	switch found := q.findMatches(installations); {
+	case len(found) == 1:
+		return found[0], nil
+	case len(found) > 1:
+		return first, q.listInstallations(found, "name one of them as an argument")
+	case q.Use == Build && q.Namespace != "" && q.mayFollowNamespace() && (!isAlone || first.Environment != "" || len(first.Namespaces) > 0):
+		return q.newInstallation(records)
+	case isAlone && first.Environment == "": // a further one isn't assumed: the user may mean the one that was just destroyed
+		return first, nil
+	case q.Namespace != "":
+		return first, q.listInstallations(installations, "none is in namespace "+q.Namespace)
+	}
+	return first, q.listInstallations(installations, "use -n, or name one of them as an argument")
+}
+
+func (q Request) findMatches(installations []state.Header) []state.Header {
+	if !q.mayFollowNamespace() {
+		if found := filter(installations, q.sharesNamespace); len(found) == 1 {
+			return found
+		}
+	}
+	found := findInNamespace(installations, cmp.Or(q.Namespace, q.ContextNamespace))
+	if len(found) > 0 || q.Namespace == "" {
+		return found
+	}
+	return filter(installations, func(h state.Header) bool {
+		mayIgnoreFlag := q.Use == Build && q.Built == nil && h.DefaultNamespace == q.Namespace
+		return mayIgnoreFlag || slices.Contains(h.Namespaces, q.Namespace)
+	})
+}
+
+func findInNamespace(installations []state.Header, namespace string) []state.Header {
+	return filter(installations, func(h state.Header) bool { return namespace != "" && findNamespace(h) == namespace })
+}
+
+func (q Request) sharesNamespace(h state.Header) bool {
+	return sets.New(h.Namespaces...).HasAny(q.Built.Namespaces...)
+}
+
+// newInstallation returns the record for a further installation in the namespace of -n.
+func (q Request) newInstallation(records []state.Header) (state.Header, error) {
+	if environment := q.findEnvironmentInNamespace(records); environment != "" && q.Built != nil {
+		return state.Header{}, fmt.Errorf("-n %s would install manifest %s beside its environment %s: use -e %[3]s, or another --manifest", q.Namespace, q.Manifest, environment)
+	}
+	h, isTaken := q.findByEnvironment(records, q.Namespace)
+	for n := 2; isTaken; n++ { // another installation has moved away, or was renamed
+		h, isTaken = q.findByEnvironment(records, q.Namespace+"-"+strconv.Itoa(n))
+	}
+	h.IsInstallation = true
+	return h, nil
+}
+
+// findEnvironmentInNamespace returns an environment that a new installation would collide with, or "".
+func (q Request) findEnvironmentInNamespace(records []state.Header) string {
+	if q.isDeclared(q.Namespace) {
+		return q.Namespace
+	}
+	for _, e := range q.File.Declared {
+		if e.Namespace == q.Namespace {
+			return e.Name
+		}
+	}
+	for _, h := range records {
+		if !q.isInstallation(h) && (h.Environment == q.Namespace || findNamespace(h) == q.Namespace) {
+			return h.Environment
+		}
+	}
+	return ""
+}

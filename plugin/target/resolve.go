@@ -1,0 +1,140 @@
+package target
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// Resolve returns the targets of a request. records are those of the manifest, sorted by environment. Those
+// outside the request's Home are never a target, but they count as candidates.
+func Resolve(q Request, records []state.Header) ([]Target, error) {
+	if err := q.checkEmptyNames(records); err != nil {
+		return nil, err
+	}
+	local := filter(records, func(h state.Header) bool { return h.Home == q.Home })
+	installations := filter(local, q.isInstallation)
+
+	var chosen state.Header
+	var err error
+	switch {
+	case q.Environment != "":
+		chosen, _ = q.findByEnvironment(local, q.Environment) // the first apply creates it
+	case q.Suffix != nil:
+		chosen, err = q.chooseBySuffix(local, installations)
+	case q.Use == Show && len(local) > 0:
+		return q.describeAll(q.selectToShow(local, installations), installations), nil
+	case len(installations) > 0:
+		chosen, err = q.chooseInstallation(local, installations)
+	default:
+		chosen, err = q.chooseEnvironment(records)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := q.checkNamespace(chosen, installations); err != nil {
+		return nil, err
+	}
+	return q.describeAll([]state.Header{chosen}, installations), nil
+}
+
+func (q Request) describeAll(chosen, installations []state.Header) []Target {
+	var targets []Target
+	for _, h := range chosen {
+		t := q.Describe(h)
+		t.HasOthers = slices.ContainsFunc(installations, func(other state.Header) bool { return other.Environment != h.Environment })
+		targets = append(targets, t)
+	}
+	return targets
+}
+
+// checkEmptyNames keeps an unset variable from selecting another record for a deletion or a rollback.
+func (q Request) checkEmptyNames(records []state.Header) error {
+	hasEnvironments := len(q.File.Declared) > 0 || slices.ContainsFunc(records, func(h state.Header) bool { return h.Environment != "" })
+	switch {
+	case q.Use != Undo:
+		return nil
+	case q.Suffix != nil && *q.Suffix == "":
+		return fmt.Errorf("%s/ has an empty environment, which may be an unset variable: name the environment, or omit the slash", q.Manifest)
+	case q.IsEnvironmentEmpty && hasEnvironments:
+		return errors.New("-e is empty, which may be an unset variable: name the environment, or omit the flag")
+	}
+	return nil
+}
+
+// findByEnvironment returns the record of an environment, or else a new one.
+func (q Request) findByEnvironment(records []state.Header, environment string) (h state.Header, exists bool) {
+	if i := slices.IndexFunc(records, func(h state.Header) bool { return h.Environment == environment }); i >= 0 {
+		return records[i], true
+	}
+	return state.Header{Address: state.Address{Manifest: q.Manifest, Environment: environment, Home: q.Home}}, false
+}
+
+// chooseBySuffix reads the suffix as an environment, or else as the namespace of an installation.
+func (q Request) chooseBySuffix(records, installations []state.Header) (state.Header, error) {
+	suffix := *q.Suffix
+	h, exists := q.findByEnvironment(records, suffix)
+	// The templates of a file only know the environments that it declares.
+	acceptsEnvironment := q.Use != Build || !q.File.DescribesProject
+	if suffix == "" || exists && (acceptsEnvironment || q.isInstallation(h)) {
+		return h, nil
+	}
+	if found := findInNamespace(installations, suffix); len(found) == 1 {
+		return found[0], nil
+	}
+	if found := findInNamespace(installations, q.Namespace); len(found) == 1 && q.Moves && q.Use == Build { // it has already moved
+		return found[0], nil
+	}
+	switch {
+	case q.Use == Build && suffix == q.Namespace && !q.Moves:
+		return q.newInstallation(records)
+	case q.Use == Build && acceptsEnvironment && len(installations) == 0:
+		return h, nil
+	case q.Use == Edit, q.Use != Build && len(records) == 0: // the command reports the missing record
+		return h, nil
+	}
+	return h, q.explainUnknownSuffix(records)
+}
+
+// chooseEnvironment returns the only environment of a manifest, or a new record without one.
+func (q Request) chooseEnvironment(records []state.Header) (state.Header, error) {
+	if len(records) > 1 { // a few left-over objects are no environment
+		records = filter(records, func(h state.Header) bool { return !h.IsUnclear || len(h.Namespaces) > 0 })
+	}
+	switch {
+	case len(records) == 0:
+		h, _ := q.findByEnvironment(nil, "")
+		return h, nil
+	case len(records) == 1 && records[0].Home == q.Home:
+		return records[0], nil
+	}
+	return state.Header{}, q.listEnvironments(records)
+}
+
+// checkNamespace refuses a record that doesn't suit -n.
+func (q Request) checkNamespace(h state.Header, installations []state.Header) error {
+	if q.Namespace == "" || len(h.Namespaces) == 0 || slices.Contains(h.Namespaces, q.Namespace) {
+		return nil
+	}
+	if q.Use == Undo {
+		return fmt.Errorf("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment",
+			h.Address, q.Namespace, wording.List(h.Namespaces, maxNames))
+	}
+	if q.Built == nil || !q.Built.FollowsNamespace || !q.isInstallation(h) || findNamespace(h) == q.Namespace {
+		return nil
+	}
+	if !q.Moves {
+		return fmt.Errorf("installation %s isn't in namespace %s: omit -n, or use --change-namespace to move it", FormatName(h), q.Namespace)
+	}
+	if others := findInNamespace(installations, q.Namespace); len(others) > 0 {
+		return fmt.Errorf("installation %s can't move to namespace %s, which has the installation %s", FormatName(h), q.Namespace, FormatName(others[0]))
+	}
+	return nil
+}
+
+func filter(all []state.Header, keeps func(state.Header) bool) []state.Header {
+	return slices.DeleteFunc(slices.Clone(all), func(h state.Header) bool { return !keeps(h) })
+}

@@ -1,0 +1,143 @@
+package target
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Use is what a command does with its targets.
+type Use int
+
+const (
+	// Show reads any number of records.
+	Show Use = iota
+	// Edit needs one record, and changes no values of objects.
+	Edit
+	// Build compares or applies files. Its record may be new.
+	Build
+	// Undo deletes objects, or rolls them back.
+	Undo
+)
+
+// Request has everything that decides about the targets for one manifest, except the records.
+type Request struct {
+	Use      Use
+	Manifest string
+	// Environment is the value of -e. IsEnvironmentEmpty is set if the user has typed an empty one.
+	Environment        string
+	IsEnvironmentEmpty bool
+	// Suffix is the end of the argument NAME/SUFFIX, unless the file declares it as an environment. It may be nil.
+	Suffix *string
+	// Namespace is the value of -n, and Moves that of --change-namespace.
+	Namespace string
+	Moves     bool
+	// Context and ContextNamespace are those of the kubeconfig.
+	Context, ContextNamespace string
+	// Home is the namespace in which the command keeps its records.
+	Home state.Home
+	File *config.File
+	// Built is nil unless the manifest was built.
+	Built *Built
+}
+
+// Built has the facts about a manifest that only its build shows.
+type Built struct {
+	// FollowsNamespace is set if objects get their namespace from the run.
+	FollowsNamespace bool
+	// Namespaces are those that the objects name.
+	Namespaces []string
+}
+
+// Target is what a command is about.
+type Target struct {
+	// Context names the cluster.
+	Context  string
+	Manifest string
+	// Environment is that of the record. For a further installation, it is the name of the installation.
+	Environment string
+	// Home is the namespace of the record.
+	Home state.Home
+	// Namespace is the namespace for objects whose manifest has none. FormerNamespace is the recorded one, if
+	// the user has chosen another.
+	Namespace, FormerNamespace string
+	// TypedNamespace is the value of -n.
+	TypedNamespace string
+	// IsInstallation is set if a namespace selects the record. HasOthers is set if the manifest is known to
+	// have other installations.
+	IsInstallation, HasOthers bool
+	// IsAssumed is set for the only environment of a manifest, if the user hasn't named it.
+	IsAssumed bool
+	// Name selects the target again as an argument. NeedsNamespace is set if -n must follow.
+	Name           string
+	NeedsNamespace bool
+}
+
+// IsFurtherInstallation reports whether the record is that of an installation, and is stored like an environment.
+func (t Target) IsFurtherInstallation() bool { return t.IsInstallation && t.Environment != "" }
+
+// Describe returns the target for a record that is already chosen. The record may not exist yet.
+func (q Request) Describe(h state.Header) Target {
+	t := Target{
+		Context:        q.Context,
+		Manifest:       q.Manifest,
+		Environment:    h.Environment,
+		Home:           q.Home,
+		TypedNamespace: q.Namespace,
+		IsInstallation: q.isInstallation(h),
+		Name:           q.Manifest,
+	}
+	t.IsAssumed = h.Environment != "" && !t.IsInstallation && q.Environment == "" && q.Suffix == nil
+	t.Namespace, t.FormerNamespace = q.chooseNamespace(h.DefaultNamespace)
+	switch {
+	case t.IsFurtherInstallation(), t.IsInstallation && q.Suffix != nil && !q.Moves:
+		t.Name = FormatName(h)
+	case t.IsInstallation:
+		t.NeedsNamespace = q.Namespace != "" && q.mayFollowNamespace()
+	}
+	return t
+}
+
+// chooseNamespace prefers the recorded namespace to that of the context. Otherwise another kubeconfig would
+// create all objects a second time.
+func (q Request) chooseNamespace(recorded string) (namespace, former string) {
+	chosen := cmp.Or(q.Namespace, q.File.Environment.Namespace)
+	if q.Use != Build || chosen == "" {
+		return cmp.Or(recorded, chosen, q.ContextNamespace), ""
+	}
+	if m, _ := q.File.FindManifest(q.Manifest); m.DefaultNamespace != "" || recorded == chosen {
+		return chosen, ""
+	}
+	return chosen, recorded
+}
+
+// isInstallation reports whether a namespace selects a record. If the file declares the name of an
+// installation, it becomes that environment.
+func (q Request) isInstallation(h state.Header) bool {
+	if h.Environment == "" {
+		return !h.IsUnclear
+	}
+	return h.IsInstallation && !q.isDeclared(h.Environment)
+}
+
+func (q Request) isDeclared(environment string) bool {
+	_, found := config.FindEnvironment(q.File.Declared, environment)
+	return found
+}
+
+func (q Request) mayFollowNamespace() bool { return q.Built == nil || q.Built.FollowsNamespace }
+
+// FormatName returns the argument that selects a record among several: NAME/ENVIRONMENT or NAME/NAMESPACE.
+func FormatName(h state.Header) string {
+	return h.Manifest + "/" + cmp.Or(h.Environment, findNamespace(h))
+}
+
+// findNamespace returns the namespace of an installation, or "".
+func findNamespace(h state.Header) string {
+	if len(h.Namespaces) == 0 || h.IsInstallation || slices.Contains(h.Namespaces, h.DefaultNamespace) {
+		return h.DefaultNamespace
+	}
+	return h.Namespaces[0]
+}
