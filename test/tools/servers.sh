@@ -34,7 +34,7 @@ downloadable() {
 download() {
 	from=$(sh "$here/conda.sh" etcd=3.4.16=ha8f183a_0 "kubernetes-server=$build" "kubernetes-client=$build")
 	sums=$here/servers-$minor.sha256
-	cmp -s "$sums" "$from/checked" || (cd "$from" && sha256sum --check --quiet "$sums" && cp "$sums" checked) || {
+	cmp -s "$sums" "$from/checked" || (cd "$from" && sha256sum --check --quiet "$sums" && cp "$sums" checked) || { # only on Linux
 		echo "servers.sh: the downloaded programs don't match $sums" >&2
 		exit 1
 	}

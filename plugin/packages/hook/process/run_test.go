@@ -304,7 +304,7 @@ func TestEscapedProcessDoesNotHoldTheRun(t *testing.T) {
 	if _, err := exec.LookPath("setsid"); err != nil {
 		t.Skip("there is no setsid here")
 	}
-	c := shell(t, `setsid sh -c 'echo $$ > pid; touch up; sleep 30' & while [ ! -e up ]; do sleep 0.01; done; echo left`)
+	c := shell(t, `setsid sh -c 'echo $$ > pid; touch up; sleep 30' & while [ ! -e up ]; do sleep 0.01; done; echo left`) // only on Linux
 	begin := time.Now()
 	result, err := Run(t.Context(), c)
 	require.NoError(t, err)
