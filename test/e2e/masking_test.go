@@ -73,6 +73,7 @@ func newMasking(t *testing.T, s site, seed uint64) *masking {
 func (w *masking) run(t *testing.T) {
 	t.Helper()
 	w.refusing(t)
+	w.injectSecret(t)
 	w.publishCaches(t)
 	w.file(t, "objects.json", w.objects())
 	require.NotEmpty(t, w.leak(w.must(t, "build", "--show-secrets", "-f", filepath.Join(w.home, "objects.json")).stdout), "the test doesn't detect the secret")
@@ -237,22 +238,19 @@ func (w *masking) changeLive(t *testing.T) {
 	patch("configmaps", "former", m{"metadata": m{"annotations": m{"kubectl.kubernetes.io/last-applied-configuration": `{"data":{"a":"` + w.keep(w.word(8)) + `"}}`}}, "data": m{"open": "changed"}})
 }
 
-// refusing makes the server quote refused objects, and add its own secrets to accepted ones.
+// refusing makes the server quote refused objects.
 func (w *masking) refusing(t *testing.T) {
 	t.Helper()
 	name := w.namespace
-	matches := func(label string) m {
-		rule := m{"apiGroups": list(""), "apiVersions": list("v1"), "operations": list("CREATE", "UPDATE"), "resources": list("secrets", "configmaps")}
-		return m{
-			"namespaceSelector": m{"matchLabels": m{"kubernetes.io/metadata.name": w.namespace}},
-			"objectSelector":    m{"matchLabels": m{label: "yes"}}, "resourceRules": list(rule),
-		}
+	rule := m{"apiGroups": list(""), "apiVersions": list("v1"), "operations": list("CREATE", "UPDATE"), "resources": list("secrets", "configmaps")}
+	matches := m{
+		"namespaceSelector": m{"matchLabels": m{"kubernetes.io/metadata.name": w.namespace}},
+		"objectSelector":    m{"matchLabels": m{"refuse": "yes"}}, "resourceRules": list(rule),
 	}
 	validating := policies.GroupVersion().WithResource("validatingadmissionpolicies")
 	create := func(kind string, spec m) {
 		gvr := policies.GroupVersion().WithResource(map[string]string{
 			"ValidatingAdmissionPolicy": "validatingadmissionpolicies", "ValidatingAdmissionPolicyBinding": "validatingadmissionpolicybindings",
-			"MutatingAdmissionPolicy": "mutatingadmissionpolicies", "MutatingAdmissionPolicyBinding": "mutatingadmissionpolicybindings",
 		}[kind])
 		body := m{"apiVersion": validating.GroupVersion().String(), "kind": kind, "metadata": m{"name": name}, "spec": spec}
 		_, err := w.client.Resource(gvr).Create(t.Context(), &unstructured.Unstructured{Object: body}, metav1.CreateOptions{})
@@ -260,17 +258,10 @@ func (w *masking) refusing(t *testing.T) {
 		w.deleteAtEnd(t, gvr, name)
 	}
 	create("ValidatingAdmissionPolicy", m{
-		"failurePolicy": "Fail", "matchConstraints": matches("refuse"),
+		"failurePolicy": "Fail", "matchConstraints": matches,
 		"validations": list(m{"expression": "false", "messageExpression": `"no to " + string(object.data["token"]) + ", it is not " + object.metadata.name`}),
 	})
 	create("ValidatingAdmissionPolicyBinding", m{"policyName": name, "validationActions": list("Deny")})
-	create("MutatingAdmissionPolicy", m{
-		"failurePolicy": "Fail", "reinvocationPolicy": "Never", "matchConstraints": matches("extend"),
-		"mutations": list(m{"patchType": "JSONPatch", "jsonPatch": m{
-			"expression": `[JSONPatch{op: "add", path: "/data/injected", value: "` + base64.StdEncoding.EncodeToString([]byte(w.next())) + `"}]`,
-		}}),
-	})
-	create("MutatingAdmissionPolicyBinding", m{"policyName": name})
 	refused := encode(m{"apiVersion": "v1", "kind": "ConfigMap", "metadata": m{"name": "probe", "labels": m{"refuse": "yes"}}, "data": m{"token": "probe"}})
 	file := w.file(t, "probe.json", refused)
 	require.Eventually(t, func() bool {
