@@ -29,7 +29,7 @@ LAUNCHER_PACKAGES := . ./cmd/launcher $$(ls -d ./internal/* | grep -v /linked)
 # GOGC trades memory for time, also in the compilers that the linter starts.
 LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.golangci.yml"
 
-# The version of Kubernetes for demo, test, test-rest, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
+# The version of Kubernetes for demo, test, test-rest, test-promises, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
 export KUBERNETES ?= any
 
 # Where `make cluster` keeps its control plane.
@@ -91,6 +91,10 @@ test-all: build lint-servers vet-platforms ## Run every test, also on the oldest
 .PHONY: test-rest
 test-rest: build ## Run the other scripts, the documents, short chaos tests and the race detector
 	@sh test/tools/test.sh rest race
+
+.PHONY: test-promises
+test-promises: build ## Run a short, seeded form of the long tests of masking, deletions and rollbacks
+	@sh test/tools/test.sh promises
 
 .PHONY: test-node
 test-node: build ## Run real containers in the test cluster of KUBECONFIG, see test/node/doc.go

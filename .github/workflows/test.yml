@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, bench-requests, test-rest]
+        target: [lint, test, bench-requests, test-rest, test-promises]
     steps:
       - uses: actions/checkout@v5
         with:

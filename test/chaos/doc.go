@@ -23,9 +23,9 @@
 // deletes. They compare each Application with its desired version, and check that no objects are
 // left when one disappears.
 //
-// `make test-rest` runs a sample of the kills and all storms. `make test-all` adds the models and five
-// rounds with the controller. `make chaos` kills at every request, causes random faults for
-// TAZUNA_TEST_CHAOS (a duration, 30m by
+// `make test-rest` runs a sample of the kills and all storms. `make test-promises` runs 50 steps of the
+// models of owners, deletions and rollbacks. `make test-all` adds five rounds with the controller.
+// `make chaos` kills at every request, causes random faults for TAZUNA_TEST_CHAOS (a duration, 30m by
 // default), and runs 50 rounds with the controller. TAZUNA_TEST_ROUNDS changes the number of rounds,
 // TAZUNA_TEST_STEPS the steps of each model (at most 100 in `make test-all`, 2,000 in `make chaos`),
 // and TAZUNA_TEST_SEED the seed, which is printed. Without TAZUNA_TEST_BIN and

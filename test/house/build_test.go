@@ -66,7 +66,7 @@ func TestReleaseIsCompiledLikeMakeBuild(t *testing.T) {
 // A renamed test would silently return to the stage that skips it.
 func TestListedTestsExist(t *testing.T) {
 	files := textFiles(t)
-	for _, list := range []string{"test/tools/bulk-tests.txt", "test/tools/long-tests.txt"} {
+	for _, list := range []string{"test/tools/bulk-tests.txt", "test/tools/long-tests.txt", "test/tools/promise-tests.txt"} {
 		names := regexp.MustCompile(`(?m)^Test\w+$`).FindAllString(files[list], -1)
 		require.NotEmpty(t, names, list)
 		for _, name := range names {

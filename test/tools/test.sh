@@ -62,6 +62,21 @@ stage_rest() {
 	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos ./test/growth
 }
 
+# promises: the tests of masking, deletions and rollbacks from long-tests.txt, with a fixed seed. Each
+# test of masking runs one round, and each model 50 steps.
+stage_promises() {
+	start_cluster "$chosen"
+	export TAZUNA_TEST_SEED="${TAZUNA_TEST_SEED:-1}" TAZUNA_TEST_MASKING=0s TAZUNA_TEST_STEPS=50
+	list=test/tools/promise-tests.txt
+	go_test -count=1 -run "$(match_names "$list")" ./test/e2e ./test/chaos
+	sed '/^#/d' "$list" | while read -r name; do
+		grep -q "\"Action\":\"pass\".*\"Test\":\"$name\"" "$events" || {
+			echo "test.sh: $name was skipped or not found" >&2
+			exit 1
+		}
+	done
+}
+
 # script: the scripts that match the regular expression $SCRIPT.
 stage_script() {
 	start_cluster "$chosen"
