@@ -30,7 +30,9 @@ func listen(t *testing.T, gate *traffic.Gate, phase *Phase) (*Client, home.State
 		t.Fatal(err)
 	}
 	t.Cleanup(endpoint.Close)
-	return NewClient(state), state
+	client := NewClient(state)
+	t.Cleanup(client.http.CloseIdleConnections) // the next test gets the same port
+	return client, state
 }
 
 func TestStatus(t *testing.T) {
