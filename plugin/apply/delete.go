@@ -62,9 +62,7 @@ func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
 	}
 	kept, err := a.keepIfRecordedElsewhere(read)
 	if kept == nil && err == nil && a.exec.FindUsers != nil {
-		if reason := a.exec.FindUsers(a.requests, a.planned); reason != "" {
-			kept = &prune.Kept{Filter: "in-use", Reason: reason}
-		}
+		kept = a.exec.FindUsers(a.requests, a.planned)
 	}
 	switch {
 	case err != nil:
@@ -244,7 +242,7 @@ func (r *run) handleKept(n *node, kept *prune.Kept) {
 	}
 	outcome := OutcomeKept
 	switch {
-	case kept.Unchecked:
+	case kept.Unread != nil:
 		outcome = OutcomeFailed
 	case kept.Refused:
 		outcome = OutcomeRefused

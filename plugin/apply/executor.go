@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -41,8 +42,8 @@ type Executor struct {
 	Hasher mask.Hasher
 	// Holders is called before deletions. If it is nil, the run doesn't check other records.
 	Holders Holders
-	// FindUsers returns the reason to keep an object just before its deletion, or "". It may be nil.
-	FindUsers func(ctx context.Context, o *plan.Object) string
+	// FindUsers returns the reason to keep an object just before its deletion, or nil. It may be nil.
+	FindUsers func(ctx context.Context, o *plan.Object) *prune.Kept
 	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
 	// planner.Result.Proof. It may be nil.
 	Proof func(o *plan.Object, live map[string]any) string

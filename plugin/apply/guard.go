@@ -36,7 +36,7 @@ func (r *run) newCandidate(o *plan.Object) prune.Candidate {
 // buildGuards adds the guards that depend on this run to the policy's guards.
 func (r *run) buildGuards() *guards {
 	filters := append([]prune.Filter{prune.StillDesired{UIDs: r.uids}}, r.exec.Policy.Guards...)
-	deletions := 0
+	deletions := plan.CountHeld(r.plan.Leftover) // a failed read must not bring the others under the limit
 	for _, o := range r.plan.Objects {
 		if o.Op == plan.OpDelete && prune.First(filters, r.newCandidate(o)) == nil {
 			deletions++

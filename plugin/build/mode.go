@@ -17,10 +17,10 @@ type History interface {
 	// known is false if no earlier rendering is recorded.
 	Revision(r Release) (revision int, known bool)
 	// Exists reports whether a release is installed. r.Objects has its objects.
-	Exists(ctx context.Context, r Release) bool
+	Exists(ctx context.Context, r Release) (bool, error)
 	// HelmRevision returns the last revision that Helm has stored, which the next one must follow. It
 	// is 0 without such a revision, or if Revision repeats an earlier rendering.
-	HelmRevision(ctx context.Context, r Release) int
+	HelmRevision(ctx context.Context, r Release) (int, error)
 }
 
 // InstallOnly is a part of a release that its chart renders only for an installation. Once the
@@ -60,12 +60,20 @@ func (m modes) render(ctx context.Context) (content, error) {
 		if err == nil {
 			of = install.releases[0]
 		}
-		if !m.History.Exists(ctx, of) {
+		exists, unknown := m.History.Exists(ctx, of)
+		if unknown != nil {
+			return content{}, unknown
+		}
+		if !exists {
 			return install, err
 		}
 		revision = max(revision, 2)
 	}
-	return m.renderExisting(ctx, max(revision, m.History.HelmRevision(ctx, of)+1), inputs)
+	stored, err := m.History.HelmRevision(ctx, of)
+	if err != nil {
+		return content{}, err
+	}
+	return m.renderExisting(ctx, max(revision, stored+1), inputs)
 }
 
 // asksForMode reports whether the chart can render something else for an upgrade.

@@ -16,10 +16,10 @@ type past struct {
 	known, exists  bool
 }
 
-func (p past) Revision(Release) (int, bool)         { return p.revision, p.known }
-func (p past) Exists(context.Context, Release) bool { return p.exists }
+func (p past) Revision(Release) (int, bool)                  { return p.revision, p.known }
+func (p past) Exists(context.Context, Release) (bool, error) { return p.exists, nil }
 
-func (p past) HelmRevision(context.Context, Release) int { return p.helm }
+func (p past) HelmRevision(context.Context, Release) (int, error) { return p.helm, nil }
 
 const modeChart = `
 -- web/Chart.yaml --

@@ -2,15 +2,17 @@ package cluster
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// NamespacedKinds returns every namespaced kind that can be listed and deleted, in the
-// server's preferred version. It leaves out Events and Endpoints, because they only
+// NamespacedKinds returns every namespaced kind that can be listed and deleted, once, in the
+// most preferred version that has it. It leaves out Events and Endpoints, because they only
 // describe other objects. complete is false if a group can't be read. The function
 // needs the discovery of all groups, which is usually cached on disk.
 func (c *Client) NamespacedKinds(ctx context.Context) (kinds []Mapping, complete bool, err error) {
@@ -18,33 +20,52 @@ func (c *Client) NamespacedKinds(ctx context.Context) (kinds []Mapping, complete
 	return slices.DeleteFunc(all, func(m Mapping) bool { return !m.Namespaced }), complete, err
 }
 
+// RefreshNamespacedKinds does the same as NamespacedKinds without the cache on disk, which may lack a new kind.
+// It returns the error of each group that can't be read.
+func (c *Client) RefreshNamespacedKinds(ctx context.Context) (kinds []Mapping, unread []error) {
+	c.ForgetKinds(ctx)
+	all, unread, err := c.readKinds(ctx)
+	if err != nil {
+		return nil, []error{err}
+	}
+	return slices.DeleteFunc(all, func(m Mapping) bool { return !m.Namespaced }), unread
+}
+
 // Kinds does the same as NamespacedKinds, but includes cluster-scoped kinds.
 func (c *Client) Kinds(ctx context.Context) (kinds []Mapping, complete bool, err error) {
+	kinds, unread, err := c.readKinds(ctx)
+	return kinds, err == nil && !slices.ContainsFunc(unread, IsFailedRead), err
+}
+
+func (c *Client) readKinds(ctx context.Context) (kinds []Mapping, unread []error, err error) {
 	c.discovery.mu.Lock()
 	defer c.discovery.mu.Unlock()
 	if _, err := c.group(ctx, ""); err != nil { // reads all groups
-		return nil, false, err
+		return nil, nil, err
 	}
-	complete = true
-	for _, g := range c.discovery.groups {
-		if len(g.Versions) == 0 {
-			complete = false
-			continue
+	seen := sets.New[schema.GroupKind]()
+	for _, name := range slices.Sorted(maps.Keys(c.discovery.groups)) {
+		versions := c.discovery.groups[name].Versions
+		if len(versions) == 0 {
+			unread = append(unread, &ErrUnavailable{GroupVersion: schema.GroupVersion{Group: name}})
 		}
-		gv := schema.GroupVersion{Group: g.Name, Version: g.Versions[0].Version}
-		list, err := c.resources(ctx, gv)
-		if err != nil {
-			complete = false
-			continue
-		}
-		for _, r := range list.APIResources {
-			if m, ok := findKind(list, gv.WithKind(r.Kind)); ok && isListable(r) {
-				kinds = append(kinds, m)
+		for _, v := range versions {
+			gv := schema.GroupVersion{Group: name, Version: v.Version}
+			list, err := c.resources(ctx, gv)
+			if err != nil {
+				unread = append(unread, err)
+				continue
+			}
+			for _, r := range list.APIResources {
+				if m, ok := findKind(list, gv.WithKind(r.Kind)); ok && isListable(r) && !seen.Has(m.GVK.GroupKind()) {
+					seen.Insert(m.GVK.GroupKind())
+					kinds = append(kinds, m)
+				}
 			}
 		}
 	}
 	slices.SortFunc(kinds, func(a, b Mapping) int { return strings.Compare(a.GVR.String(), b.GVR.String()) })
-	return kinds, complete, nil
+	return kinds, unread, nil
 }
 
 func isListable(r metav1.APIResource) bool {

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -102,7 +101,7 @@ func (c *Client) Mapping(ctx context.Context, gk schema.GroupKind, version strin
 }
 
 // OptionalMapping does the same as Mapping for a built-in kind that many servers lack. It downloads
-// discovery again only if the server's current schemas have the kind.
+// discovery again only if the server's current schemas have the kind, or can't be read.
 func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapping, error) {
 	c.discovery.mu.Lock()
 	m, err := c.lookUp(ctx, gk, "")
@@ -111,8 +110,8 @@ func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapp
 		return m, err
 	}
 	published, schemaErr := c.hasSchema(ctx, gk)
-	if schemaErr != nil || !published {
-		return Mapping{}, cmp.Or(schemaErr, err)
+	if schemaErr == nil && !published {
+		return Mapping{}, err
 	}
 	return c.Mapping(ctx, gk, "")
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -27,6 +28,8 @@ const DefaultFile = "tazuna.yaml"
 // Loader loads and builds sources.
 type Loader struct {
 	host.Host
+	// NewClaimsPreview connects plans with the packages controller of an environment. It may be nil.
+	NewClaimsPreview func(host.Defaults) deletion.PreviewClaims
 	// streams has the content of files that can only be read once.
 	streams map[string][]byte
 	// repositories has the indexes of the chart repositories that the Loader has read.

@@ -30,6 +30,8 @@ type Effect struct {
 	Message string `json:"message"`
 	// Accepted is set if an annotation accepts the effect. It is then no warning, and stops no run.
 	Accepted bool `json:"accepted,omitempty"`
+	// HasFailed is set if the cause of SeverityNotChecked is a failed read, and not a missing right.
+	HasFailed bool `json:"failed,omitempty"`
 	// Sources are the objects whose values Message may quote. A report doesn't have them.
 	Sources []*Object `json:"-"`
 }
@@ -52,6 +54,9 @@ func (e Effect) Predicate() string { return strings.TrimPrefix(e.Message, e.Obje
 
 // RestartEffect is the type of the effects that restart or stop Pods.
 const RestartEffect = "restart"
+
+// StaleConfigEffect is the only type whose effects are never warnings.
+const StaleConfigEffect = "stale-config"
 
 // IsPlainRestart reports whether an effect only counts the Pods of an ordinary rollout.
 func (e Effect) IsPlainRestart() bool {
@@ -94,6 +99,9 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
 		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none", wording.List(drifted, maxNamedFindings)))
 	}
+	if i := slices.IndexFunc(effects, func(e Effect) bool { return e.HasFailed && e.isRefusedBy(failOn) }); i >= 0 {
+		all = append(all, fmt.Errorf("--fail-on %s needs the check %s, which a failed request prevented: see the plan, and run the command again", strings.Join(failOn, ","), effects[i].Type))
+	}
 	var found []string
 	seen := map[string]bool{}
 	for _, e := range effects {
@@ -101,8 +109,7 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 		if e.Severity == SeverityNotChecked {
 			name = fmt.Sprintf("%s (%s, not checked)", e.Object, e.Type)
 		}
-		isNamed := slices.Contains(failOn, e.Type) || e.Severity == SeverityWarning && slices.Contains(failOn, FailOnWarning)
-		if isNamed && !e.Accepted && !seen[name] {
+		if e.isRefusedBy(failOn) && !e.HasFailed && !seen[name] {
 			found, seen[name] = append(found, name), true
 		}
 	}
@@ -111,6 +118,12 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 			strings.Join(failOn, ","), wording.List(found, maxNamedFindings), AcceptAnnotation))
 	}
 	return errors.Join(all...)
+}
+
+// isRefusedBy reports whether --fail-on names an effect. A failed check may hide a warning.
+func (e Effect) isRefusedBy(failOn []string) bool {
+	mayWarn := e.Severity == SeverityWarning || e.HasFailed && e.Type != StaleConfigEffect
+	return !e.Accepted && (slices.Contains(failOn, e.Type) || mayWarn && slices.Contains(failOn, FailOnWarning))
 }
 
 // AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.

@@ -63,11 +63,28 @@ func (o *Object) Failure() error {
 	return fmt.Errorf("%s: %w", o.Ref, o.Err)
 }
 
-// UncheckedError returns an error if objects are left over because --prune couldn't check them.
+// HeldAdvice ends the message about a deletion that a failed read holds.
+const HeldAdvice = `Run the command again when the API answers, or stop tracking the object with "state forget"`
+
+// CountHeld counts the deletions that failed reads hold.
+func CountHeld(leftover []Leftover) int {
+	return len(slices.DeleteFunc(slices.Clone(leftover), func(l Leftover) bool { return !l.IsHeld }))
+}
+
+// UncheckedError returns an error if objects are left over because the run couldn't check them.
 func UncheckedError(leftover []Leftover) error {
 	all := slices.DeleteFunc(slices.Clone(leftover), func(l Leftover) bool { return !l.Unchecked })
 	if len(all) == 0 {
 		return nil
 	}
-	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", wording.Count(len(all), "object"), all[0].Kind, all[0].Name, all[0].Reason)
+	first := all[max(slices.IndexFunc(all, func(l Leftover) bool { return l.IsHeld }), 0)]
+	actor := "--prune"
+	if first.Destroy {
+		actor = "destroy"
+	}
+	err := fmt.Errorf("%s couldn't check %s, which the record keeps. %s %s: %s", actor, wording.Count(len(all), "object"), first.Kind, first.Name, first.Reason)
+	if first.IsHeld {
+		return fmt.Errorf("%w\n%s", err, HeldAdvice)
+	}
+	return err
 }

@@ -74,6 +74,13 @@ type Object struct {
 	// Dependents are claims and other users' objects that are deleted with the object. For a
 	// StatefulSet that is replaced by orphaning, they are the Pods that the run deletes afterwards.
 	Dependents []Dependent
+	// Owned are the objects of guarded kinds, such as Secrets, that go with the object because it owns them.
+	Owned []object.Ref
+	// Preview is set for a changed Application if its controller was asked. Dependents then has the claims that it loses.
+	Preview struct {
+		IsAnswered bool
+		Err        error
+	}
 	// Admitted has the fields of the record that are still as admission rewrote them.
 	Admitted []state.Admitted
 	// Marks are the annotations that link a deleted object to the record.

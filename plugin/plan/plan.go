@@ -30,9 +30,13 @@ type Plan struct {
 	// Omitted are the objects that the user didn't select. They and their entries stay unchanged.
 	Omitted []*Object
 	// Hooks are the changed hooks of charts. They are only shown: package hooks writes them.
-	Hooks    []*Object
-	Leftover []Leftover
-	Warnings []string
+	Hooks []*Object
+	// HookDeletions are the workloads and the holders of data that the delete policies of hooks remove or replace.
+	// They only have effects. SparedHooks are the hooks that these policies must not delete.
+	HookDeletions []*Object
+	SparedHooks   []object.Ref
+	Leftover      []Leftover
+	Warnings      []string
 	// OrderErr is set if the objects can't be ordered. It is an *order.CycleError or an error about
 	// an invalid annotation.
 	OrderErr error
@@ -98,6 +102,8 @@ type Leftover struct {
 	InUse bool `json:"-"`
 	// Unchecked is set if the run should prune the object and couldn't check whether it may.
 	Unchecked bool `json:"-"`
+	// IsHeld is set if the cause of Unchecked is a failed read, and not a missing right.
+	IsHeld bool `json:"held,omitempty"`
 }
 
 // NewLeftover names a recorded object as left over.

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -155,6 +156,9 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 		default:
 			r.result.RemovedRecords = append(r.result.RemovedRecords, name)
 		}
+	}
+	if leftover := r.planned.Plan.Leftover; plan.CountHeld(leftover) > 0 {
+		return plan.UncheckedError(leftover)
 	}
 	if len(left) == 0 {
 		return nil

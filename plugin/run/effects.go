@@ -11,7 +11,13 @@ import (
 // applies the selected objects.
 func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error {
 	selected := report.SelectObjects(p.Plan, only)
-	p.Plan.Effects = effects.Finder{Cluster: p.client, Pods: p.result.Pods, Hooks: p.releases().ListHookObjects(selected)}.Find(ctx, selected)
+	finder := effects.Finder{Cluster: p.client, Pods: p.result.Pods, Hooks: p.releases().ListHookObjects(selected)}
+	for _, in := range p.inputs {
+		if in.Unselected {
+			finder.Unselected = append(finder.Unselected, in.Objects...)
+		}
+	}
+	p.Plan.Effects = finder.Find(ctx, selected)
 	p.Plan.Warnings = append(p.Plan.Warnings, effects.CheckAnnotations(selected)...)
 	return ctx.Err()
 }

@@ -5,11 +5,14 @@ import (
 	"context"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -55,8 +58,33 @@ func exists(ctx context.Context, client *cluster.Client, o object.Object) (bool,
 	return len(found) > 0, err
 }
 
-// findCreatedNamespaces returns the Namespaces of createNamespace without the files: those of a release
-// that have nothing but a name.
+// listNamespacesToRecord returns the created Namespaces of a manifest for its record. The result isn't nil.
+func listNamespacesToRecord(in planner.Input, policy planner.Policy) []state.CreatedNamespace {
+	all := []state.CreatedNamespace{}
+	inFiles := sets.New[object.Ref]()
+	for _, o := range in.Objects {
+		if o.IfMissing {
+			all = append(all, state.CreatedNamespace{Name: o.Name()})
+		}
+		if o.Ref().Kind == "Namespace" && !policy.Restores { // a revision doesn't tell why it has a Namespace
+			inFiles.Insert(o.Ref())
+		}
+	}
+	for _, n := range in.ListCreatedNamespaces() {
+		ref := object.Ref{Kind: "Namespace", Name: n.Name}
+		if inFiles.Has(ref) || !isRecorded(in.Record, ref) {
+			continue
+		}
+		if policy.Prune && !policy.Restores {
+			n = deletion.WithRemnants(n, in.Record)
+		}
+		all = append(all, n)
+	}
+	return all
+}
+
+// findCreatedNamespaces finds the Namespaces of createNamespace in the record of an older version: those of a
+// release that have nothing but a name.
 func findCreatedNamespaces(rec *state.Record) (found []object.Ref) {
 	for _, r := range rec.Renderings {
 		ref := object.Ref{Kind: "Namespace", Name: cmp.Or(r.Namespace, rec.DefaultNamespace)}

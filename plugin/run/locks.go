@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -147,6 +148,9 @@ func (r *Run) describeRecords(held locks) {
 			Project: p.loaded.Project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
 		}
 		info.IsInstallation = new(p.targets[m.Name].IsInstallation)
+		if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == m.Name }); i >= 0 {
+			info.CreatedNamespaces = listNamespacesToRecord(p.inputs[i], p.result.Planner.Policy)
+		}
 		if len(p.recordOnly) == 0 {
 			info.Source = p.loaded.IdentifySource(m.Name)
 		}
@@ -157,6 +161,9 @@ func (r *Run) describeRecords(held locks) {
 			info.Renderings, info.DeleteHooks = r.target.Settings.Renderings, restoreDeleteHooks(*r.target, m.Record, p.Plan)
 		default:
 			info.Renderings = p.releases().Renderings(m.Name)
+		}
+		if r.target != nil && plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
+			info.Result = state.ResultPartial
 		}
 		session.Describe(info)
 	}

@@ -7,6 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -22,16 +26,36 @@ func (r *Run) findObstacle() error {
 		return findings
 	case moves != nil:
 		return moves
+	case r.isStoppedByHolds():
+		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(p.Leftover))
 	case r.options.Atomic && refused != nil:
 		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
 	case r.options.DryRun:
 		return refused
 	case unwritable != nil:
 		return unwritable
+	case isUncheckable(p):
+		return fmt.Errorf("%w\n--fail-on can't check such a plan: nothing was written", refused)
 	case p.OrderErr != nil && r.hasWork():
 		return p.OrderErr
 	}
 	return nil
+}
+
+// isStoppedByHolds reports whether the run can't leave its held deletions to the next one. Either it must be
+// complete, or --fail-on needs their effects, or no record lists them, as for the objects of a Helm release.
+func (r *Run) isStoppedByHolds() bool {
+	p := r.planned.Plan
+	needsAll := r.options.Atomic || sets.New(p.FailOn...).HasAny(plan.FailOnWarning, "data", "broken-link")
+	return slices.ContainsFunc(p.Leftover, func(l plan.Leftover) bool {
+		return l.IsHeld && (needsAll || !isRecorded(r.planned.records[l.Manifest], l.Ref()))
+	})
+}
+
+// isUncheckable reports whether --fail-on lacks the changes of an object, for another reason than a missing right.
+func isUncheckable(p *plan.Plan) bool {
+	hasFailed := func(o *plan.Object) bool { return o.Unverified == "" && cluster.IsFailedRead(o.Err) }
+	return sets.New(p.FailOn...).HasAny(config.FailOnValues()...) && slices.ContainsFunc(p.Objects, hasFailed)
 }
 
 // resumesWaiting reports whether an earlier run ended while it waited for an object that still

@@ -92,6 +92,9 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 		return nil, err
 	}
 	charts.AnnounceHooks(current)
+	if err := planHookDeletions(ctx, planned); err != nil {
+		return nil, err
+	}
 	current.Hooks = charts.CompareHooks(current, func(manifest, release string, h helm.Hook) *plan.Object {
 		return p.newHookRunner(manifest, apply.Policy{FieldManager: policy.FieldManager}).Compare(ctx, release, h)
 	})
@@ -121,9 +124,12 @@ func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy p
 	settings := planner.Planner{
 		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.host.Version, ClusterFingerprint: p.clusterFingerprint(),
 		Claims: claims, Settings: p.settings, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
-		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) map[*plan.Object]plan.Hold {
+		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) (map[*plan.Object]plan.Hold, error) {
 			return effects.Finder{Cluster: p.client, Pods: live}.FindHeldBack(ctx, current)
 		},
+	}
+	if p.host.NewClaimsPreview != nil {
+		settings.PreviewClaims = p.host.NewClaimsPreview(p.loaded.Defaults())
 	}
 	if p.restoration != nil {
 		settings.CheckNeededSecrets = p.restoration.CheckNeededSecrets(func(ref object.Ref) rollback.Live { return p.readSecret(ctx, ref) })

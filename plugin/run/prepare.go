@@ -209,7 +209,9 @@ func (p *Prepared) build(ctx context.Context) error {
 	p.ownRules = built.OwnRules
 	p.failed = built.Failed
 	p.emptyFiles = built.EmptyFiles
-	p.helmReleases = p.releases().FindListed(ctx)
+	if p.helmReleases, err = p.releases().FindListed(ctx); err != nil {
+		return err
+	}
 	go built.Rules.Digest() // the planner needs it later
 	kinds := &scopes{ctx: ctx, client: p.client}
 	defined := build.WithDefinitions(p.results, kinds)

@@ -77,7 +77,7 @@ func (r *Run) findRetryFlags() string {
 		switch {
 		case o.IsRemovedFromFiles():
 			policy.Prune = policy.Prune && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
-		case o.Op == plan.OpRefuse && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:
+		case o.Op == plan.OpRefuse && !strings.HasSuffix(o.Reason, "--prune-protected") && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:
 			policy.ForceConflicts = true
 		case o.Op == plan.OpBlocked && !plan.HoldsData(o.Ref.GroupKind()) && !r.options.Plan.Recreate:
 			policy.Recreate = true

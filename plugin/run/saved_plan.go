@@ -78,7 +78,7 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 		return nil, err
 	}
 	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: p.masker(false)}, saved.About{
-		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HooksToSave(), Releases: p.releases().ToSave(),
+		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HooksToSave(p.Plan), Releases: p.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
 		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply", err, PlanKeyVariable, minPlanKey)

@@ -8,12 +8,14 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
@@ -128,6 +130,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	}
 	runner := r.planned.newHookRunner(manifest, r.options.Apply)
 	runner.Lock, runner.Report, runner.Done, runner.Masker = session, report, r.observer.HookDone, new(r.planned.masker(r.options.ShowSecrets))
+	runner.Spared = r.planned.Plan.SparedHooks
 	for _, h := range list {
 		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)
 		if err := errors.Join(err, r.restoreShared(ctx, held, manifest, h, report)); err != nil {
@@ -182,4 +185,13 @@ func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Run
 	return hooks.Runner{
 		Cluster: p.client, Clock: p.host.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,
 	}
+}
+
+// planHookDeletions passes the objects that the policies of hooks would delete through the gate.
+func planHookDeletions(ctx context.Context, p *Planned) error {
+	settings := p.result.Planner
+	newGate := sync.OnceValue(func() deletion.Gate { return settings.NewGate(p.result.Pods, p.inputs) })
+	return p.releases().VisitHooks(p.Plan, settings.Destroys, func(manifest, release string, h helm.Hook) error {
+		return p.newHookRunner(manifest, apply.Policy{}).PlanDeletion(ctx, newGate(), p.Plan, release, h)
+	})
 }

@@ -61,6 +61,9 @@ func (p *Prepared) findTarget(ctx context.Context, q target.Request) error {
 	if err != nil {
 		return err
 	}
+	if rec.BodiesErr != nil { // the guards need the uids and the applied values
+		return fmt.Errorf("read the record of manifest %s: %w", rec.Address(), rec.BodiesErr)
+	}
 	p.targets[q.Manifest] = t
 	p.records[q.Manifest] = rec
 	return nil

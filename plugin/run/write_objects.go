@@ -72,7 +72,7 @@ func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
 		Logs: p.client, Replan: p.replan, Holders: p.listOutsideHolders, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
 		Admitted:  p.result.Admitted,
-		FindUsers: deletion.Recheck(p.client, p.Plan, r.host.Clock.Now),
+		FindUsers: deletion.Recheck(p.client, p.Plan, p.result.Planner.Policy.Policy, r.host.Clock.Now),
 		Metadata:  state.Metadata{GitCommitHash: r.origin.Commit},
 	}
 }

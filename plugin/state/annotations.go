@@ -25,6 +25,8 @@ const (
 	AnnotationInstallation = "tazuna.pepabo.com/installation"
 	// AnnotationSource has a hash of the paths or the chart that were last applied.
 	AnnotationSource = "tazuna.pepabo.com/source"
+	// AnnotationCreatedNamespaces has a list of CreatedNamespace as JSON.
+	AnnotationCreatedNamespaces = "tazuna.pepabo.com/created-namespaces"
 	// AnnotationLastRun has a Run as JSON.
 	AnnotationLastRun = "tazuna.pepabo.com/last-run"
 	// AnnotationDefaultNamespace and AnnotationFieldManager have the options of the last apply.
@@ -104,6 +106,8 @@ type RunInfo struct {
 	IsInstallation *bool
 	// DeleteHooks replaces the recorded hooks; nil doesn't change them.
 	DeleteHooks []ReleaseHooks
+	// CreatedNamespaces replaces the recorded ones; nil doesn't change them.
+	CreatedNamespaces []CreatedNamespace
 	// Renderings replaces the recorded ones; nil doesn't change them.
 	Renderings []Rendering
 	// Project is the value of ProjectLabel; an empty one doesn't change the label.

@@ -9,6 +9,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
 // bodiesDataKey is the data key with the bodies.
@@ -72,6 +74,8 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 		why = "this user may not read it"
 	case errors.Is(err, errDamagedBodies):
 		rec.BodiesLost = rec.FieldManager != ""
+	case errors.As(err, new(*cluster.Error)):
+		rec.BodiesErr = err
 	}
 	rec.Notes = append(rec.Notes, fmt.Sprintf("the previously applied fields are inferred from field owners, "+
 		"since the bodies in Secret %s/%s are unavailable: %s", s.Home.String(), BodiesName(rec.Manifest), why))

@@ -25,19 +25,20 @@ type group struct {
 
 // facts are the parts of a record that AnnotationEnvironments has for each environment.
 type facts struct {
-	LastRun          Run            `json:"lastRun,omitzero"`
-	Commit           string         `json:"commit,omitempty"`
-	SyncedAt         time.Time      `json:"syncedAt,omitzero"`
-	DefaultNamespace string         `json:"defaultNamespace,omitempty"`
-	FieldManager     string         `json:"fieldManager,omitempty"`
-	DeleteHooks      []ReleaseHooks `json:"deleteHooks,omitempty"`
-	IsUnclear        bool           `json:"unclear,omitempty"`
-	IsInstallation   bool           `json:"installation,omitempty"`
-	Source           string         `json:"source,omitempty"`
+	LastRun           Run                `json:"lastRun,omitzero"`
+	Commit            string             `json:"commit,omitempty"`
+	SyncedAt          time.Time          `json:"syncedAt,omitzero"`
+	DefaultNamespace  string             `json:"defaultNamespace,omitempty"`
+	FieldManager      string             `json:"fieldManager,omitempty"`
+	DeleteHooks       []ReleaseHooks     `json:"deleteHooks,omitempty"`
+	IsUnclear         bool               `json:"unclear,omitempty"`
+	IsInstallation    bool               `json:"installation,omitempty"`
+	Source            string             `json:"source,omitempty"`
+	CreatedNamespaces []CreatedNamespace `json:"createdNamespaces,omitempty"`
 }
 
 func (r *Record) facts() facts {
-	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear, r.IsInstallation, r.Source}
+	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear, r.IsInstallation, r.Source, r.CreatedNamespaces}
 }
 
 func (r *Record) setFacts(f facts) {
@@ -45,6 +46,7 @@ func (r *Record) setFacts(f facts) {
 	r.DefaultNamespace, r.FieldManager, r.DeleteHooks = f.DefaultNamespace, f.FieldManager, f.DeleteHooks
 	r.IsInstallation = f.IsInstallation
 	r.Source = f.Source
+	r.CreatedNamespaces = f.CreatedNamespaces
 }
 
 // readFacts reads AnnotationEnvironments. A damaged one counts as missing.

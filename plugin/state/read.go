@@ -140,6 +140,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	rec.DefaultNamespace = first.annotation(AnnotationDefaultNamespace)
 	rec.FieldManager = first.annotation(AnnotationFieldManager)
 	rec.markFound(first.annotation(AnnotationFoundByLabel))
+	rec.CreatedNamespaces = decodeCreatedNamespaces(first.annotation(AnnotationCreatedNamespaces))
 	rec.DeleteHooks = deleteHooks(first.live)
 	rec.Project = readProject(first.live)
 	rec.LastRun = lastRun(first.live)

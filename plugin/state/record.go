@@ -36,6 +36,8 @@ type Record struct {
 	// DefaultNamespace is the namespace of objects whose manifest has none. FieldManager is the
 	// field manager of the last apply. Both are empty in records of the original tool.
 	DefaultNamespace, FieldManager string
+	// CreatedNamespaces is empty in the records of older versions.
+	CreatedNamespaces []CreatedNamespace
 	// DeleteHooks are hooks of charts that run when their release is deleted.
 	DeleteHooks []ReleaseHooks
 	// Renderings describe how the charts of releases were rendered. Records of older versions, and
@@ -53,6 +55,8 @@ type Record struct {
 	// BodiesLost reports that a Secret with bodies is missing or damaged, although this tool wrote
 	// the record. The next write recreates it.
 	BodiesLost bool
+	// BodiesErr is set if the request for the bodies has failed, so that a later one may get them.
+	BodiesErr error
 	// PartBytes is the value of AnnotationPartSize, or 0.
 	PartBytes int
 	// Notes are warnings about parts that couldn't be used.

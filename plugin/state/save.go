@@ -246,6 +246,10 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace), FieldManager: cmp.Or(s.info.FieldManager, rec.FieldManager),
 		Source: cmp.Or(s.info.Source, rec.Source), IsInstallation: rec.Environment != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
 	}
+	own.CreatedNamespaces = rec.CreatedNamespaces
+	if s.info.CreatedNamespaces != nil {
+		own.CreatedNamespaces = s.info.CreatedNamespaces
+	}
 	if s.info.DeleteHooks != nil {
 		own.DeleteHooks = s.info.DeleteHooks
 	}
@@ -259,6 +263,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	if sh.index == 0 {
 		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
 		values[annotationFreezes] = s.encodeFreezes()
+		values[AnnotationCreatedNamespaces] = encodeCreatedNamespaces(own.CreatedNamespaces)
 		values[AnnotationSource] = own.Source
 		values[AnnotationInstallation] = ""
 		if own.IsInstallation && values[AnnotationEnvironments] == "" {

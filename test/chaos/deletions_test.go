@@ -134,7 +134,7 @@ func (e *deletions) destroy() {
 func (e *deletions) run(environment string, args ...string) int {
 	s := e.prepare(e.t, append(args, "--yes", "-o=json", "--timeout=2m", "-e", environment, "-f", filepath.Join(e.home, "tazuna.yaml"))...)
 	var stdout strings.Builder
-	s.command.Env, s.command.Stdout = append(s.command.Env, "TAZUNA_DESTROY_EXECUTABLE=true"), &stdout
+	s.command.Stdout = &stdout
 	result := s.run(e.t)
 	e.history = append(e.history, fmt.Sprintf("%s -e %s: %d\n%s", args, environment, result.code, result.text))
 	require.Contains(e.t, []int{0, 3}, result.code)

@@ -71,7 +71,6 @@ func (e *episode) destroy() {
 	s := applyStep{manifests: pick(e.random, e.files), prune: true}
 	e.log("destroy %v", s.manifests)
 	run := e.prepare(e.t, append([]string{"destroy"}, e.source(s)...)...)
-	run.command.Env = append(run.command.Env, "TAZUNA_DESTROY_EXECUTABLE=true")
 	e.finish(s, run)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,18 +29,39 @@ type optionalMapper interface {
 
 // ListKind returns the objects of any kind, and none if the cluster doesn't serve it. An empty namespace means all.
 func (r *Reader) ListKind(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
-	m, err := r.findMapping(ctx, kind)
-	if missing := (*cluster.ErrNoKind)(nil); errors.As(err, &missing) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
 	options := cluster.ListOptions{Namespace: namespace}
 	if kind == (schema.GroupKind{Kind: "Secret"}) {
 		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and nothing points to them
 	}
+	return r.listServed(ctx, options, func() (cluster.Mapping, error) { return r.findMapping(ctx, kind) })
+}
+
+// ListMetadata is like ListKind for a kind that the cluster probably has. It returns only metadata, and leaves no object out.
+func (r *Reader) ListMetadata(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
+	options := cluster.ListOptions{Namespace: namespace, MetadataOnly: true}
+	return r.listServed(ctx, options, func() (cluster.Mapping, error) { return r.client.Mapping(ctx, kind, "") })
+}
+
+func (r *Reader) listServed(ctx context.Context, options cluster.ListOptions, findMapping func() (cluster.Mapping, error)) ([]*unstructured.Unstructured, error) {
+	m, err := findMapping()
+	if err != nil {
+		return nil, dropAnswer(err)
+	}
 	found, err := r.list(ctx, m, options)
-	return found.items, err
+	if missing := (*cluster.ErrNoKind)(nil); errors.As(err, &missing) { // discovery was out of date
+		if _, err := findMapping(); err != nil {
+			return nil, dropAnswer(err)
+		}
+	}
+	return found.items, dropAnswer(err)
+}
+
+// dropAnswer returns nil for an error that only means that there are no objects.
+func dropAnswer(err error) error {
+	if cluster.JudgeRead(err) == cluster.ReadAnswered {
+		return nil
+	}
+	return err
 }
 
 func (r *Reader) findMapping(ctx context.Context, kind schema.GroupKind) (cluster.Mapping, error) {
@@ -81,6 +103,7 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 			}
 		}
 	}
+	slices.SortFunc(failures, func(a, b error) int { return cmp.Compare(a.Error(), b.Error()) })
 	return sources, failures
 }
 

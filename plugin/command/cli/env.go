@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -46,6 +47,8 @@ type Env struct {
 	Verbosity int
 	// RecordNamespace is the value of --record-namespace.
 	RecordNamespace string
+	// NewClaimsPreview connects plans with the packages controller. It may be nil.
+	NewClaimsPreview func(*Env) deletion.PreviewClaims
 	// profile has the value of --profile.
 	profile profile
 	// tracing has the value of --otlp-endpoint.
@@ -88,7 +91,17 @@ func invokedAs(arg0 string, getenv func(string) string) string {
 }
 
 // Loader returns a new loader of sources.
-func (e *Env) Loader() *input.Loader { return &input.Loader{Host: *e.Host()} }
+func (e *Env) Loader() *input.Loader {
+	loader := &input.Loader{Host: *e.Host()}
+	if newPreview := e.process().NewClaimsPreview; newPreview != nil {
+		loader.NewClaimsPreview = func(t host.Defaults) deletion.PreviewClaims {
+			connected := e.process().For(e.Environment)
+			connected.Flags = e.flagsFor(t)
+			return newPreview(connected)
+		}
+	}
+	return loader
+}
 
 // Host returns the external dependencies of a command.
 func (e *Env) Host() *host.Host {

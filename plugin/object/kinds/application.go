@@ -41,12 +41,19 @@ func ReadPackageVersion(body map[string]any) string {
 	return fields.TextAt(body, "spec", "packageVersion")
 }
 
+// ReadInstalledVersion returns the version in the status of an Application.
+func ReadInstalledVersion(live map[string]any) string {
+	return fields.TextAt(live, "status", "currentVersion", "version")
+}
+
 // IsDowngrade reports whether a change gives an Application a lower version. With automatic updates, the
-// installed version stays.
+// installed version stays. A return to the installed version is no downgrade.
 func IsDowngrade(live, desired map[string]any) bool {
-	isHigher := func(version string) bool { return IsHigherVersion(version, ReadPackageVersion(desired)) }
-	return IsApplication(object.RefOf(desired)) && !UpdatesItself(desired) &&
-		(isHigher(ReadPackageVersion(live)) || isHigher(fields.TextAt(live, "status", "currentVersion", "version")))
+	version := ReadPackageVersion(desired)
+	if !IsApplication(object.RefOf(desired)) || UpdatesItself(desired) || version == ReadInstalledVersion(live) {
+		return false
+	}
+	return IsHigherVersion(ReadPackageVersion(live), version) || IsHigherVersion(ReadInstalledVersion(live), version)
 }
 
 // UpdatesItself reports whether the controller chooses the versions of an Application.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -57,12 +58,12 @@ func (u *upgrade) spareData(st *stage) {
 		return u.IsUnattended || u.last() != nil && slices.Contains(u.last().rendering.KeptClaims, claim)
 	}
 	st.plan.Objects = slices.DeleteFunc(st.plan.Objects, func(o *plan.Object) bool {
-		switch claims := listDeletedClaims(o); {
+		switch claims := listLostData(o); {
 		case hooks[o.Ref]:
 			return false
 		case o.Op == plan.OpDelete && apis != "":
 			u.warn([]string{fmt.Sprintf("%s is kept, because the templates check for %s, which doesn't answer", o.Ref.Brief(), apis)})
-		case slices.ContainsFunc(claims, isKept):
+		case o.Op != plan.OpUpdate && slices.ContainsFunc(claims, isKept):
 			u.keptClaims = append(u.keptClaims, claims...)
 		default:
 			u.deletedClaims = append(u.deletedClaims, claims...)
@@ -84,20 +85,18 @@ func (u *upgrade) findRecorded(ref object.Ref) (newest object.Object) {
 	return newest
 }
 
-// listDeletedClaims names the bound claim that an operation deletes, or the claims that go with its object.
-func listDeletedClaims(o *plan.Object) (claims []string) {
-	if o.Op != plan.OpDelete && o.Op != plan.OpReplace {
+// listLostData names the claims that an operation deletes. A claim of the release only counts if it is bound.
+func listLostData(o *plan.Object) []string {
+	if o.Ref.GroupKind() == kinds.Claim && object.Field(o.Live, "spec", "volumeName") == nil {
 		return nil
 	}
-	if o.Ref.Kind == claimKind && object.Field(o.Live, "spec", "volumeName") != nil {
-		return []string{o.Ref.Name}
-	}
-	for _, d := range o.Dependents {
-		if d.Kind == claimKind {
-			claims = append(claims, d.Name)
-		}
-	}
-	return claims
+	return o.NameLostClaims()
+}
+
+// isDeleted reports whether a claim is known to be deleted.
+func (u *upgrade) isDeleted(ctx context.Context, claim string) bool {
+	_, err := u.Cluster.Get(ctx, newCoreMapping(claimKind), u.Namespace, claim)
+	return apierrors.IsNotFound(err)
 }
 
 func (u *upgrade) describeKept(claim string) string {
@@ -107,7 +106,7 @@ func (u *upgrade) describeKept(claim string) string {
 // listKeptClaims describes the kept claims of a revision, unless they are known to be deleted.
 func (u *upgrade) listKeptClaims(ctx context.Context, r *Revision) (texts []string) {
 	for _, claim := range r.rendering.KeptClaims {
-		if _, err := u.Cluster.Get(ctx, newCoreMapping(claimKind), u.Namespace, claim); !apierrors.IsNotFound(err) {
+		if !u.isDeleted(ctx, claim) {
 			texts = append(texts, u.describeKept(claim))
 		}
 	}

@@ -15,10 +15,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 )
 
 // Cluster is the client that releases need. *cluster.Client implements it.
 type Cluster interface {
+	deletion.KindLister
 	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
 	Kinds(ctx context.Context) (kinds []cluster.Mapping, complete bool, err error)
 	InvalidateDiscovery()

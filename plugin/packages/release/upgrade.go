@@ -247,7 +247,11 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 		if len(parts) == 0 && len(entries) == 0 {
 			continue
 		}
-		st, faults, err := u.compareStage(ctx, u.id, stage{name: name, requireAllReady: requireAllReady, removesAdded: u.endsMaintenance()}, parts, entries)
+		options := stage{name: name, requireAllReady: requireAllReady, removesAdded: u.endsMaintenance()}
+		st, faults, err := u.compareStage(ctx, u.id, options, parts, entries)
+		if err == nil && u.retainScaledClaims(ctx, st, parts) {
+			st, faults, err = u.compareStage(ctx, u.id, options, parts, entries)
+		}
 		if err == nil {
 			u.spareData(st)
 			err = conclude(st, faults)

@@ -2,72 +2,166 @@ package deletion
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// checkCascades notes what is deleted with each definition and Namespace, even if the user hasn't
-// allowed that yet. It refuses deletions that would also delete objects that must stay.
-func checkCascades(ctx context.Context, c *check) {
-	desired := newDesiredDependents(c.plan, c.Desired)
-	for _, o := range slices.Clone(c.plan.Objects) {
+// census sorts the members of a cascade.
+type census struct {
+	// desired are in the files or left out of the run, kept have a keep mark, and recorded are those of other manifests.
+	desired, kept []object.Ref
+	recorded      map[string][]object.Ref
+	// dependents and owned are those of plan.Object.
+	dependents []plan.Dependent
+	owned      []object.Ref
+	// contained counts the objects of a Namespace or a definition, and untracked those that users made and no record lists.
+	contained, untracked int
+}
+
+// describeCascades adds what goes with each object to the plan.
+func describeCascades(ctx context.Context, c *check) {
+	staying := indexStaying(c.plan, c.Desired)
+	deleted := findCascading(c.plan)
+	for _, o := range c.plan.Objects {
 		if !isChecked(o) {
 			continue
 		}
-		inside := c.readContents(ctx, o)
-		if slices.Contains(c.Implicit, o.Ref) {
-			if reason := c.explainKeptNamespace(inside); reason != "" {
-				c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because %s", o.Ref, reason))
-				continue
+		found := &census{desired: staying.listInside(o), recorded: map[string][]object.Ref{}}
+		for _, m := range c.cascades[o].members {
+			c.count(ctx, o, m, found)
+			if staying.all.Has(m.ref) && !Contains(o.Ref, o.Live, m.ref) {
+				found.desired = append(found.desired, m.ref)
 			}
-			if notes := noteEachClaim(inside); notes != nil {
-				inside.notes = notes
+			if m.isOwned && isLastingClaim(m) && deleted[m.GetUID()] == nil {
+				found.dependents = append(found.dependents, newDependent(m))
 			}
 		}
-		o.Notes, o.Dependents = append(o.Notes, inside.notes...), append(o.Dependents, inside.dependents...)
-		if text := describeCascade(desired.find(o), inside, len(c.plan.Omitted) > 0); text != "" {
+		c.censuses[o] = found
+		o.Dependents = append(o.Dependents, found.dependents...)
+		o.Owned = found.owned
+		if text := c.describeContents(o, found); text != "" {
+			o.Notes = append(o.Notes, text)
+		}
+	}
+}
+
+// count adds one member of an object's cascade to its census.
+func (c *check) count(ctx context.Context, o *plan.Object, m member, found *census) {
+	if isKept(o, m) {
+		found.kept = append(found.kept, m.ref)
+	}
+	if m.isOwned {
+		found.owned = append(found.owned, m.ref)
+	} else {
+		found.contained++
+	}
+	isControlled := metav1.GetControllerOf(m) != nil && !m.isOwned
+	if c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || isControlled && !isLastingClaim(m) {
+		return
+	}
+	manifest, err := c.FindHolder(ctx, m.ref)
+	c.reportUnknown(o, "the records of other manifests", err)
+	if manifest != "" {
+		found.recorded[manifest] = append(found.recorded[manifest], m.ref)
+	} else if !isControlled {
+		found.untracked++
+	}
+	if !m.isOwned && m.ref.GroupKind() != kinds.Pod {
+		found.dependents = append(found.dependents, newDependent(m))
+	}
+}
+
+// isKept reports whether a member has a keep mark of its own. Controllers also copy the annotations of an owner.
+func isKept(o *plan.Object, m member) bool {
+	mayBeCopied := metav1.GetControllerOf(m) != nil && !isLastingClaim(m)
+	if m.isOwned {
+		mayBeCopied = prune.HasKeepMark(o.Live)
+	}
+	return !mayBeCopied && prune.HasKeepMark(m.Object)
+}
+
+// isRecorded reports whether a record of the run lists an object.
+func (c *check) isRecorded(ref object.Ref) bool {
+	return slices.ContainsFunc(c.plan.Manifests, func(m plan.Manifest) bool {
+		if m.Record == nil {
+			return false
+		}
+		_, listed := m.Record.Find(ref)
+		return listed
+	})
+}
+
+// describeContents returns a note about the objects other than claims that go with an object, or "".
+func (c *check) describeContents(o *plan.Object, found *census) string {
+	taken := c.cascades[o]
+	_, isCreated := c.findCreated(o)
+	switch {
+	case isCreated && slices.ContainsFunc(taken.members, isLastingClaim):
+		return ""
+	case isCreated:
+		return describeUntracked(0, !taken.isPartial) // checkCreatedNamespaces has found none of others
+	case o.Ref.GroupKind() == namespaceKind:
+		return describeUntracked(found.untracked, !taken.isPartial)
+	case kinds.IsDefinition(o.Ref) && taken.isPartial:
+		return "deleting it also deletes all objects of its kind, which can't be listed"
+	case kinds.IsDefinition(o.Ref):
+		return "deleting it also deletes " + wording.Count(found.contained, "object") + " of its kind"
+	}
+	owned := slices.DeleteFunc(slices.Clone(found.owned), func(ref object.Ref) bool {
+		return ref.GroupKind() == kinds.Claim || ref.GroupKind() == namespaceKind
+	})
+	if len(owned) == 0 || kinds.IsApplication(o.Ref) || found.describeProtected(false) != "" {
+		return ""
+	}
+	return "deleting it also deletes " + wording.List(owned, maxNames)
+}
+
+func describeUntracked(count int, complete bool) string {
+	switch {
+	case count == 0 && complete:
+		return "it contains no untracked objects"
+	case count == 0:
+		return "deleting it also deletes all objects in it; found no untracked objects, but not all kinds could be read"
+	case complete:
+		return "deleting it also deletes " + wording.Count(count, "untracked object")
+	}
+	return "deleting it also deletes at least " + wording.Count(count, "untracked object")
+}
+
+// checkCascades refuses deletions that would also delete objects that must stay.
+func checkCascades(_ context.Context, c *check) {
+	for o, found := range c.censuses {
+		if text := found.describeProtected(len(c.plan.Omitted) > 0); text != "" {
 			refuseOrNote(o, text, c.Policy.PruneDependents, "--prune-dependents")
 		}
 	}
 }
 
-// forget drops an object from the plan and from its record.
-func (c *check) forget(o *plan.Object, warning string) {
-	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(other *plan.Object) bool { return other == o })
-	c.plan.Warnings = append(c.plan.Warnings, warning)
-	for i := range c.plan.Manifests {
-		if m := &c.plan.Manifests[i]; m.Name == o.Manifest {
-			m.Gone = append(m.Gone, o.Key)
-		}
-	}
-}
-
-// describeCascade names the objects that must stay, or returns "". partial is set if the user has
+// describeProtected names the objects that must stay, or returns "". isPartial is set if the user has
 // left objects out.
-func describeCascade(desired []object.Ref, inside contents, partial bool) string {
+func (found *census) describeProtected(isPartial bool) string {
 	var parts []string
-	if len(desired) > 0 && partial {
-		parts = append(parts, wording.List(desired, maxNames)+", which this run keeps")
-	} else if len(desired) > 0 {
-		parts = append(parts, wording.List(desired, maxNames)+", which the files still contain")
+	if len(found.desired) > 0 && isPartial {
+		parts = append(parts, wording.List(found.desired, maxNames)+", which this run keeps")
+	} else if len(found.desired) > 0 {
+		parts = append(parts, wording.List(found.desired, maxNames)+", which the files still contain")
 	}
-	if len(inside.kept) > 0 {
-		parts = append(parts, wording.List(inside.kept, maxNames)+", which an annotation keeps")
+	if len(found.kept) > 0 {
+		parts = append(parts, wording.List(found.kept, maxNames)+", which an annotation keeps")
 	}
-	for _, manifest := range slices.Sorted(maps.Keys(inside.recorded)) {
-		parts = append(parts, wording.List(inside.recorded[manifest], maxNames)+" of manifest "+manifest)
+	for _, manifest := range slices.Sorted(maps.Keys(found.recorded)) {
+		parts = append(parts, wording.List(found.recorded[manifest], maxNames)+" of manifest "+manifest)
 	}
 	if len(parts) == 0 {
 		return ""
@@ -75,56 +169,42 @@ func describeCascade(desired []object.Ref, inside contents, partial bool) string
 	return "deleting it also deletes " + strings.Join(parts, ", and ")
 }
 
-// desiredDependents finds the desired objects that the cluster would delete together with one that
-// the run deletes.
-type desiredDependents struct {
-	// byNamespace and byKind have the objects in the files, in order, and the omitted deletions.
+// stayingIndex has the objects in the files, in order, and the omitted deletions. They may not exist yet.
+type stayingIndex struct {
+	all         sets.Set[object.Ref]
 	byNamespace map[string][]object.Ref
 	byKind      map[schema.GroupKind][]object.Ref
-	// owned has the desired objects whose owners are all deleted by the run, by owner.
-	owned map[types.UID][]object.Ref
 }
 
-func newDesiredDependents(p *plan.Plan, desired []object.Object) desiredDependents {
-	d := desiredDependents{owned: map[types.UID][]object.Ref{}, byNamespace: map[string][]object.Ref{}, byKind: map[schema.GroupKind][]object.Ref{}}
+func indexStaying(p *plan.Plan, desired []object.Object) stayingIndex {
+	index := stayingIndex{sets.New[object.Ref](), map[string][]object.Ref{}, map[schema.GroupKind][]object.Ref{}}
 	add := func(ref object.Ref) {
-		d.byNamespace[ref.Namespace] = append(d.byNamespace[ref.Namespace], ref)
-		d.byKind[ref.GroupKind()] = append(d.byKind[ref.GroupKind()], ref)
+		if !index.all.Has(ref) {
+			index.all.Insert(ref)
+			index.byNamespace[ref.Namespace] = append(index.byNamespace[ref.Namespace], ref)
+			index.byKind[ref.GroupKind()] = append(index.byKind[ref.GroupKind()], ref)
+		}
 	}
 	for _, o := range desired {
 		add(o.Ref())
 	}
 	for _, o := range p.Omitted {
-		if o.IsRemovedFromFiles() && o.Live != nil {
+		if o.Live != nil {
 			add(o.Ref)
 		}
 	}
-	deleted := findCascading(p)
-	for _, o := range append(slices.DeleteFunc(slices.Clone(p.Objects), (*plan.Object).IsRemovedFromFiles), p.Omitted...) {
-		owners := (&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()
-		if slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return deleted[r.UID] == nil }) {
-			continue
-		}
-		for _, owner := range owners {
-			d.owned[owner.UID] = append(d.owned[owner.UID], o.Ref)
-		}
-	}
-	return d
+	return index
 }
 
-// find lists the desired objects that the cluster deletes with an object.
-func (d desiredDependents) find(o *plan.Object) []object.Ref {
-	var inside []object.Ref
-	if o.Ref.GroupKind() == namespaceKind {
-		inside = d.byNamespace[o.Ref.Name]
-	} else if kinds.IsDefinition(o.Ref) {
-		inside = d.byKind[kinds.ReadDefinition(o.Live).GroupKind]
+// listInside returns the objects of a Namespace or a definition.
+func (index stayingIndex) listInside(o *plan.Object) []object.Ref {
+	switch {
+	case o.Ref.GroupKind() == namespaceKind:
+		return slices.Clone(index.byNamespace[o.Ref.Name])
+	case kinds.IsDefinition(o.Ref):
+		return slices.Clone(index.byKind[kinds.ReadDefinition(o.Live).GroupKind])
 	}
-	count := map[object.Ref]int{}
-	return slices.DeleteFunc(slices.Concat(d.owned[o.UID], inside), func(ref object.Ref) bool {
-		count[ref]++
-		return count[ref] > 1
-	})
+	return nil
 }
 
 // Contains reports whether home is the Namespace or the definition of an object.

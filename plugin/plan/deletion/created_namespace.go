@@ -1,99 +1,164 @@
 package deletion
 
 import (
+	"context"
+	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// maxOwnerDepth ends the search for an object's owners, which may form a cycle.
-const maxOwnerDepth = 6
+// WithRemnants adds what the objects of a record leave behind in a Namespace: the claims of StatefulSets, and the
+// Secrets of cert-manager's Certificates.
+func WithRemnants(namespace state.CreatedNamespace, rec *state.Record) state.CreatedNamespace {
+	known := sets.New(namespace.Remnants...)
+	add := func(r state.Remnant) {
+		if !known.Has(r) {
+			namespace.Remnants = append(slices.Clip(namespace.Remnants), r)
+		}
+	}
+	for _, e := range rec.Entries {
+		switch kind := e.Key.Ref().GroupKind(); {
+		case e.Key.Namespace != namespace.Name:
+		case kind == schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}:
+			add(state.Remnant{Kind: secretKind.Kind, Name: fields.TextAt(e.LastApplied(), "spec", "secretName")})
+		case kind == statefulSetKind && kinds.PodSelector(e.LastApplied()) != nil:
+			for _, prefix := range kinds.ListClaimPrefixes(e.LastApplied()) {
+				add(state.Remnant{Kind: kinds.Claim.Kind, Name: prefix, Selector: kinds.PodSelector(e.LastApplied()).String()})
+			}
+		case kind == kinds.Application:
+			add(state.Remnant{Kind: kinds.Application.Kind, Name: e.Key.Name})
+		}
+	}
+	return namespace
+}
 
-// explainKeptNamespace returns why a Namespace that was created for a chart must stay, or "".
-func (c *check) explainKeptNamespace(inside contents) string {
-	var others []string
-	for ref := range inside.objects {
-		if !c.belongsToRun(inside, ref, maxOwnerDepth) {
-			others = append(others, ref.String())
+func matchesRemnant(r state.Remnant, m member) bool {
+	switch r.Kind {
+	case kinds.Application.Kind:
+		return isPartOfApplication(m, r.Name)
+	case kinds.Claim.Kind:
+		selector, err := labels.Parse(r.Selector)
+		isNamed := m.ref.GroupKind() == kinds.Claim && kinds.TrimOrdinal(m.ref.Name) == r.Name
+		return err == nil && isNamed && selector.Matches(labels.Set(m.GetLabels()))
+	}
+	return m.ref.GroupKind() == schema.GroupKind{Kind: r.Kind} && m.ref.Name == r.Name
+}
+
+// findCreated returns the Namespace that an operation deletes, if the plugin has created it.
+func (c *check) findCreated(o *plan.Object) (namespace state.CreatedNamespace, found bool) {
+	if o.Ref.GroupKind() != namespaceKind || !o.IsRemovedFromFiles() {
+		return namespace, false
+	}
+	i := slices.IndexFunc(c.Created, func(n state.CreatedNamespace) bool { return n.Name == o.Ref.Name })
+	if i < 0 {
+		return namespace, false
+	}
+	return c.Created[i], true
+}
+
+// checkCreatedNamespaces drops a created Namespace from the plan and from its record if others use it.
+func checkCreatedNamespaces(_ context.Context, c *check) {
+	for _, o := range slices.Clone(c.plan.Objects) {
+		namespace, isCreated := c.findCreated(o)
+		if !isCreated || c.failures[o] != nil {
+			continue
+		}
+		for _, m := range c.plan.Manifests {
+			if m.Record != nil {
+				namespace = WithRemnants(namespace, m.Record)
+			}
+		}
+		if reason := c.explainKeptNamespace(o, namespace.Remnants); reason != "" {
+			c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because %s", o.Ref, reason))
+		}
+	}
+}
+
+func (c *check) forget(o *plan.Object, warning string) {
+	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(other *plan.Object) bool { return other == o })
+	c.plan.Warnings = append(c.plan.Warnings, warning)
+	for i := range c.plan.Manifests {
+		if m := &c.plan.Manifests[i]; m.Name == o.Manifest {
+			m.Gone = append(m.Gone, o.Key)
+		}
+	}
+}
+
+// explainKeptNamespace returns why a created Namespace must stay, or "".
+func (c *check) explainKeptNamespace(o *plan.Object, remnants []state.Remnant) string {
+	inside := c.cascades[o]
+	isGarbage := newGarbageTest(inside)
+	isOwn := func(m member) bool {
+		isTransient := m.GetAnnotations()[helm.HookAnnotation] != "" || isGarbage(m)
+		return c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || isTransient && !isLastingClaim(m) ||
+			slices.ContainsFunc(remnants, func(r state.Remnant) bool { return matchesRemnant(r, m) })
+	}
+	own := c.spreadToOwned(inside, isOwn)
+	var kept, others []string
+	for _, m := range inside.members {
+		needsFlag := isLastingClaim(m) && !c.isRecorded(m.ref) && !c.Policy.PruneProtected
+		if isKept(o, m) {
+			kept = append(kept, m.ref.String())
+		} else if !own.Has(m.GetUID()) || needsFlag {
+			others = append(others, m.ref.String())
 		}
 	}
 	slices.Sort(others)
 	switch {
-	case len(inside.kept) > 0:
-		return "it still contains other objects, which an annotation keeps: " + wording.List(inside.kept, maxNames)
+	case len(kept) > 0:
+		return "it still contains other objects, which an annotation keeps: " + wording.List(kept, maxNames)
 	case len(others) > 0:
 		return "it still contains other objects: " + wording.List(others, maxNames)
-	case !inside.isComplete && c.Policy.PruneProtected:
+	case inside.isPartial && c.Policy.PruneProtected:
 		return "not all kinds of objects in it can be listed"
 	}
 	return ""
 }
 
-// belongsToRun reports whether an object only exists because of the records of the run.
-func (c *check) belongsToRun(inside contents, ref object.Ref, depth int) bool {
-	u := inside.objects[ref]
-	switch {
-	case c.isRecorded(ref) || isMadeByCluster(ref):
-		return true
-	case u == nil || depth == 0:
-		return false
-	case ref.GroupKind() == claimKind && !isEphemeral(u):
-		if !c.Policy.PruneProtected || prune.HasKeepMark(u.Object) {
-			return false
-		}
-		if c.isClaimOfStatefulSet(u) {
-			return true
-		}
-	case u.GetAnnotations()[helm.HookAnnotation] != "" || u.GetDeletionTimestamp() != nil:
-		return true
+// newGarbageTest returns a function that reports whether the cluster is deleting a member, or will do so because
+// its workload or Service is deleted.
+func newGarbageTest(inside cascade) func(member) bool {
+	exists := sets.New[types.UID]()
+	for _, m := range inside.members {
+		exists.Insert(m.GetUID())
 	}
-	return slices.ContainsFunc(u.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
-		kind := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind)
-		return c.belongsToRun(inside, object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: ref.Namespace, Name: owner.Name}, depth-1)
-	})
+	mayExist := func(owner metav1.OwnerReference) bool {
+		isNamespaced := owner.APIVersion == "apps/v1" || owner.APIVersion == "batch/v1" || owner.Kind == "Service"
+		return exists.Has(owner.UID) || inside.isPartial || !isNamespaced
+	}
+	return func(m member) bool {
+		owners := m.GetOwnerReferences()
+		return m.GetDeletionTimestamp() != nil || len(owners) > 0 && !slices.ContainsFunc(owners, mayExist)
+	}
 }
 
-// isClaimOfStatefulSet asks the records, since a killed run may have deleted the StatefulSet.
-func (c *check) isClaimOfStatefulSet(claim *unstructured.Unstructured) bool {
-	for _, m := range c.plan.Manifests {
-		for _, e := range m.Record.Entries {
-			if e.Key.Kind != "StatefulSet" || e.Key.Namespace != claim.GetNamespace() {
-				continue
+// spreadToOwned returns the selected members, and those that they or recorded objects own.
+func (c *check) spreadToOwned(inside cascade, selects func(member) bool) sets.Set[types.UID] {
+	found := sets.New[types.UID]()
+	for before := -1; before < len(found); {
+		before = len(found)
+		for _, m := range inside.members {
+			isFound := func(owner metav1.OwnerReference) bool {
+				kind := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind)
+				return found.Has(owner.UID) || c.isRecorded(object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: m.ref.Namespace, Name: owner.Name})
 			}
-			template, isNamed := strings.CutSuffix(strings.TrimRight(claim.GetName(), "0123456789"), "-"+e.Key.Name+"-")
-			if isNamed && makesClaims(e.LastApplied(), template, claim.GetLabels()) {
-				return true
+			if !found.Has(m.GetUID()) && (selects(m) || slices.ContainsFunc(m.GetOwnerReferences(), isFound)) {
+				found.Insert(m.GetUID())
 			}
 		}
 	}
-	return false
-}
-
-func makesClaims(set map[string]any, template string, claimLabels labels.Set) bool {
-	templates := fields.MapsAt(fields.MapAt(set, "spec"), "volumeClaimTemplates")
-	selector := kinds.PodSelector(set)
-	return selector != nil && selector.Matches(claimLabels) && slices.ContainsFunc(templates, func(body map[string]any) bool {
-		return fields.TextAt(body, "metadata", "name") == template
-	})
-}
-
-func noteEachClaim(inside contents) (notes []string) {
-	for ref, u := range inside.objects {
-		if ref.GroupKind() == claimKind && !isEphemeral(u) {
-			notes = append(notes, "deleting it also deletes "+describeClaims([]*unstructured.Unstructured{u}))
-		}
-	}
-	slices.Sort(notes)
-	return notes
+	return found
 }

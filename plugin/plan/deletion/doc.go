@@ -1,17 +1,21 @@
-// Package deletion is the gate that every planned deletion and replacement passes. Package prune
-// has already decided that the object itself may be deleted. The gate asks two questions about other
-// objects:
+// Package deletion is the gate that every planned deletion and replacement passes, also those of hooks.
+// Package prune has already decided that the object itself may be deleted. The gate looks at other objects:
 //
-//	Who still needs it?   users.go, pods.go         the object stays in the cluster and the record
-//	What goes with it?    cascade.go, contents.go,  the plan names these objects, and needs a flag
-//	                      claims.go                 for some of them
+//	walk.go, owners.go     what goes with it, by owner, Namespace, definition and Application
+//	created_namespace.go   a created Namespace with objects of others stays, and leaves the record
+//	claims.go              claims that go with it need --prune-protected
+//	cascade.go             objects that must stay need --prune-dependents
+//	users.go, pods.go      it stays if others need it, or need an object that goes with it
+//	unknown.go             what happens if one of these can't read something
 //
-// replace.go keeps the claims of a replaced StatefulSet, and names the fields that a replacement
-// loses. [Gate.Check] runs the steps. [Recheck] looks at the Pods again just before a deletion.
+// replace.go keeps the claims of a replaced StatefulSet, and applications.go finds the claims that a changed
+// Application loses. [Gate.Check] runs the steps, and [Gate.CheckHook] those for a hook. [Recheck] looks at the Pods
+// again just before a deletion.
 //
 // # Invariants
 //
-//   - A plan without deletions, replacements and downgrades causes no request.
-//   - A list that the user may not read is reported as "not checked". It never causes a deletion.
+//   - A plan without deletions, replacements and changed Applications causes no request.
+//   - The error of each read reaches check.reportUnknown. A missing right gives "not checked", and any other
+//     error holds the deletions that depend on the read.
 //   - The package only reads.
 package deletion

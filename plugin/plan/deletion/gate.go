@@ -3,14 +3,17 @@ package deletion
 import (
 	"context"
 	"slices"
+	"sync"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Policy has the user's choices about deletions.
@@ -19,25 +22,27 @@ type Policy struct {
 	// another object.
 	PruneProtected bool
 	// PruneDependents allows deleting an owner, a Namespace or a CRD even if that also deletes
-	// objects that are desired, that another record lists, or that an annotation keeps.
+	// objects that are desired, that another record lists, that an annotation keeps, or that others use.
 	PruneDependents bool
 	// KeepUsed keeps objects that other objects or running Pods refer to.
 	KeepUsed bool
 	// Destroys says that the run deletes whole manifests.
 	Destroys bool
-	// Restores is set for a rollback. A claim then keeps its size, and a downgrade of an Application is checked.
+	// Restores is set for a rollback. A claim then keeps its size, and an Application keeps its claims.
 	Restores bool
 }
 
 // Gate checks the deletions and replacements of one plan.
 type Gate struct {
-	Cluster pods.Client
+	Cluster KindLister
 	Pods    *pods.Reader
 	Policy  Policy
 	// Desired has the objects of all manifests, also of those that aren't part of the run.
 	Desired []object.Object
-	// Implicit has the Namespaces that only exist for the objects of a chart.
-	Implicit []object.Ref
+	// Created has the Namespaces that only exist for the other objects of their records.
+	Created []state.CreatedNamespace
+	// PreviewClaims may be nil. Changed Applications are then not checked.
+	PreviewClaims PreviewClaims
 	// FindHolder returns the manifest outside the run whose record lists an object, or "".
 	FindHolder func(ctx context.Context, ref object.Ref) (string, error)
 	// FieldManager is the manager of the run's applies.
@@ -48,23 +53,49 @@ type Gate struct {
 type check struct {
 	Gate
 	plan *plan.Plan
+	// cascades are the result of walk, and censuses that of describeCascades.
+	cascades map[*plan.Object]cascade
+	censuses map[*plan.Object]*census
+	// failures has the failed read that holds an operation.
+	failures map[*plan.Object]error
+	// leftOver has the deletions that the gate has taken out of the plan.
+	leftOver []*plan.Object
+	// These functions keep their first result.
+	listKinds       func() ([]cluster.Mapping, []error)
+	listOwnedInPlan func() map[string][]member
 }
 
-// Check changes the plan. It keeps or refuses objects, and adds notes.
-func (g Gate) Check(ctx context.Context, p *plan.Plan) {
-	c := &check{Gate: g, plan: p}
-	checkDowngrades(ctx, c)
-	if !slices.ContainsFunc(p.Objects, isChecked) {
-		return
+func newCheck(ctx context.Context, g Gate, p *plan.Plan) *check {
+	return &check{
+		Gate:            g,
+		plan:            p,
+		cascades:        map[*plan.Object]cascade{},
+		censuses:        map[*plan.Object]*census{},
+		failures:        map[*plan.Object]error{},
+		listOwnedInPlan: sync.OnceValue(func() map[string][]member { return indexOwned(p) }),
+		listKinds:       sync.OnceValues(func() ([]cluster.Mapping, []error) { return g.Cluster.RefreshNamespacedKinds(ctx) }),
 	}
-	for _, step := range []func(context.Context, *check){
-		orphanStatefulSets, // a replaced StatefulSet leaves its claims behind
-		noteLostFields,     // a replacement drops the fields of other managers
-		checkClaims,        // refused: it takes claims along
-		checkCascades,      // refused: it takes objects along that must stay
-		keepUsed,           // left over: others still need it. It comes last, since refused users stay
-	} {
+}
+
+// Check changes the plan. It keeps, holds or refuses objects, and adds notes.
+func (g Gate) Check(ctx context.Context, p *plan.Plan) {
+	c := newCheck(ctx, g, p)
+	steps := []func(context.Context, *check){checkApplications}
+	if slices.ContainsFunc(p.Objects, isChecked) {
+		steps = append(steps,
+			orphanStatefulSets,     // a replaced StatefulSet leaves its claims behind
+			noteLostFields,         // a replacement drops the fields of other managers
+			walk,                   // what goes with each object
+			checkCreatedNamespaces, // forgotten: it contains objects of others
+			describeCascades,
+			checkClaims,   // refused: it takes claims along
+			checkCascades, // refused: it takes objects along that must stay
+			keepUsed,      // left over: others still need it. It comes last, since refused users stay
+		)
+	}
+	for _, step := range steps {
 		step(ctx, c)
+		settle(c, nil)
 	}
 }
 
@@ -99,16 +130,8 @@ func refuseOrNote(o *plan.Object, text string, allowed bool, flag string) {
 	o.SetOp(plan.OpRefuse, text+"; allow it with "+flag)
 }
 
-// noteUnchecked tells the user once that a question has no answer.
-func (c *check) noteUnchecked(question string, err error) {
-	why := "they can't be read"
-	if apierrors.IsForbidden(err) {
-		why = "you may not list them"
-	}
-	if text := "not checked: " + question + ", because " + why; !slices.Contains(c.plan.Notes, text) {
-		c.plan.Notes = append(c.plan.Notes, text)
-	}
-}
+// isCustom reports whether an operator may create other objects for an object.
+func isCustom(ref object.Ref) bool { return !kinds.IsBuiltIn(ref.Group) }
 
 // maxNames limits the names in one message.
 const maxNames = 3

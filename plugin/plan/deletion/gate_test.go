@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -35,6 +36,7 @@ type world struct {
 	t         *testing.T
 	objects   []*unstructured.Unstructured
 	forbidden string
+	failing   string
 	mu        sync.Mutex
 	requests  int
 }
@@ -49,7 +51,14 @@ func (w *world) List(_ context.Context, m cluster.Mapping, _ cluster.ListOptions
 	if w.requests++; m.GVK.Kind == w.forbidden {
 		return nil, apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("no"))
 	}
+	if m.GVK.Kind == w.failing {
+		return nil, apierrors.NewInternalError(errors.New("broken"))
+	}
 	return slices.DeleteFunc(slices.Clone(w.objects), func(u *unstructured.Unstructured) bool { return u.GetKind() != m.GVK.Kind }), nil
+}
+
+func (w *world) RefreshNamespacedKinds(context.Context) ([]cluster.Mapping, []error) {
+	return []cluster.Mapping{{GVK: schema.GroupVersionKind{Kind: "ConfigMap"}}, {GVK: schema.GroupVersionKind{Kind: "Secret"}}}, nil
 }
 
 // add creates an object in namespace x from "Kind/name", its owners and more YAML fields. Its uid is
@@ -69,7 +78,10 @@ func (w *world) add(kindName, more string, owners ...string) *plan.Object {
 }
 
 func apiVersion(kind string) string {
-	return cmp.Or(map[string]string{"StatefulSet": "apps/v1", "Deployment": "apps/v1", "ReplicaSet": "apps/v1", "Database": "db.example/v1"}[kind], "v1")
+	return cmp.Or(map[string]string{
+		"StatefulSet": "apps/v1", "Deployment": "apps/v1", "ReplicaSet": "apps/v1", "Database": "db.example/v1",
+		"CustomResourceDefinition": "apiextensions.k8s.io/v1", "Application": "deckhouse.io/v1alpha1",
+	}[kind], "v1")
 }
 
 func (w *world) check(policy Policy, p *plan.Plan, desired ...object.Object) {
@@ -105,8 +117,8 @@ func TestClaimsThatGoWithTheirOwner(t *testing.T) {
 		"a claim without an owner":      {deleted: "db"},
 		"a claim with a second owner":   {deleted: "db", claimOwners: []string{"StatefulSet/db", "Database/other"}},
 		"the ephemeral claim of a Pod":  {deleted: "db", claimOwners: []string{"Pod/db-0"}},
-		"claims that can't be listed":   {deleted: "db", forbidden: claimKind.Kind, reason: "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed; allow it with --prune-protected"},
-		"an operator's unlisted claims": {deleted: "top", forbidden: claimKind.Kind, note: "not checked: claims that are deleted with their owner in namespace x, because you may not list them"},
+		"claims that can't be listed":   {deleted: "db", forbidden: kinds.Claim.Kind, reason: "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed; allow it with --prune-protected"},
+		"an operator's unlisted claims": {deleted: "top", forbidden: kinds.Claim.Kind, note: "not checked: claims that are deleted with their owner in namespace x, because you may not list them"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := &world{t: t, forbidden: test.forbidden}
@@ -154,7 +166,7 @@ func TestObjectsInUseStay(t *testing.T) {
 			w.add("Pod/web-0", mounts+test.pod, "ReplicaSet/web-1")
 			test.plan(web)
 			p := &plan.Plan{Objects: []*plan.Object{web, old}}
-			assert.Equal(t, test.recheck, Recheck(w, p, time.Now)(t.Context(), old))
+			assert.Equal(t, test.recheck, cmp.Or(Recheck(w, p, Policy{}, time.Now)(t.Context(), old), &prune.Kept{}).Reason)
 			w.check(Policy{KeepUsed: true}, p)
 			assert.Equal(t, test.reason == "", slices.Contains(p.Objects, old))
 			if test.reason != "" {
@@ -216,7 +228,6 @@ func TestCascadesIntoObjectsThatMustStay(t *testing.T) {
 		"deleting it also deletes Database.db.example x/theirs of manifest shop" + flag: func(w *world) (*plan.Object, []*plan.Object) {
 			w.add("Database/theirs", "")
 			o := w.add("CustomResourceDefinition/databases", definition)
-			o.Ref.Group = kinds.CustomResourceDefinition.Group
 			return o, nil
 		},
 	} {
@@ -232,13 +243,12 @@ func TestCascadesIntoObjectsThatMustStay(t *testing.T) {
 }
 
 func TestObjectsOfTheClusterAreNotUntracked(t *testing.T) {
-	w := &world{t: t}
+	w := &world{t: t, forbidden: "Secret"}
 	w.add("ConfigMap/stray", "")
 	w.add("ConfigMap/kube-root-ca.crt", "")
 	w.add("ConfigMap/made", "", "Database/a")
-	c := &check{Gate: Gate{FindHolder: func(context.Context, object.Ref) (string, error) { return "", nil }}, plan: &plan.Plan{}}
-	var inside contents
-	c.sort(t.Context(), &inside, schema.GroupKind{Kind: "ConfigMap"}, w.objects)
-	assert.Equal(t, "deleting it also deletes at least 1 untracked object", describeUntracked(inside.untracked, false))
-	assert.Len(t, inside.dependents, 1)
+	o := w.add("Namespace/x", "")
+	w.check(Policy{}, &plan.Plan{Objects: []*plan.Object{o}})
+	assert.Equal(t, []string{"deleting it also deletes at least 1 untracked object"}, o.Notes)
+	assert.Len(t, o.Dependents, 1)
 }

@@ -1,6 +1,7 @@
 package deletion
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -17,7 +18,7 @@ import (
 )
 
 var (
-	claimKind       = schema.GroupKind{Kind: "PersistentVolumeClaim"}
+	secretKind      = schema.GroupKind{Kind: "Secret"}
 	namespaceKind   = schema.GroupKind{Kind: "Namespace"}
 	statefulSetKind = schema.GroupKind{Group: "apps", Kind: "StatefulSet"}
 )
@@ -49,6 +50,23 @@ func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Ob
 	return a
 }
 
+// newAncestry ends the chains at the objects that the run deletes, also through their definitions.
+func (c *check) newAncestry() ancestry {
+	a := newAncestry(c.Pods, c.plan, findCascading(c.plan))
+	for _, o := range c.plan.Objects {
+		if !kinds.IsDefinition(o.Ref) || !isCascading(o) {
+			continue
+		}
+		for _, m := range c.cascades[o].members {
+			a.planned[m.GetUID()] = cmp.Or(a.planned[m.GetUID()], o)
+			if kinds.IsApplication(m.ref) {
+				a.applications[m.ref] = a.planned[m.GetUID()]
+			}
+		}
+	}
+	return a
+}
+
 // findRoots returns the planned objects at which the chains of an object's owners end. gone is false
 // if the object has no owner, or if a chain ends elsewhere. An owner that no longer exists counts as
 // gone, because the cluster then deletes its dependents.
@@ -57,7 +75,7 @@ func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, d
 	if app, found := prune.FindDeletingApplication(u.Object); found && len(refs) == 0 && a.applications[app] != nil {
 		return []*plan.Object{a.applications[app]}, true, nil
 	}
-	if len(refs) == 0 || depth == pods.MaxOwners {
+	if len(refs) == 0 {
 		return nil, false, nil
 	}
 	for _, ref := range refs {
@@ -65,12 +83,15 @@ func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, d
 			roots = append(roots, o)
 			continue
 		}
-		if a.stays[ref.UID] {
+		if a.stays[ref.UID] || depth == pods.MaxOwners {
 			return nil, false, nil
 		}
 		owner, err := a.live.FindOwner(ctx, u.GetNamespace(), ref)
-		if err != nil {
+		if cluster.JudgeRead(err) != cluster.ReadAnswered {
 			return nil, false, err
+		}
+		if err != nil { // the cluster keeps the dependents of a kind that it doesn't know
+			return nil, false, nil //nolint:nilerr // this error is an answer
 		}
 		if owner == nil {
 			continue

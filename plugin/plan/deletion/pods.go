@@ -8,11 +8,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
 // maxPodListAge is how long Recheck reuses a list of Pods.
@@ -26,7 +28,9 @@ func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []o
 	for _, pod := range slices.Compact(slices.Clone(index[used])) {
 		switch _, gone, err := a.findRoots(ctx, pod, 0); {
 		case err != nil:
-			unread = err
+			if !cluster.IsFailedRead(unread) {
+				unread = err
+			}
 		case !gone:
 			users = append(users, object.RefOf(pod.Object))
 		}
@@ -50,26 +54,33 @@ func (a ancestry) indexUsers(ctx context.Context, namespace string) (usersByObje
 }
 
 // Recheck returns a function that looks at the Pods just before a deletion. It returns the reason to
-// keep the object, or "". Unlike the plan, it counts the Pods of rolled workloads, since the run may
+// keep the object, or nil. Unlike the plan, it counts the Pods of rolled workloads, since the run may
 // not have waited for their end. It is safe for concurrent use.
-func Recheck(c pods.Client, p *plan.Plan, now func() time.Time) func(context.Context, *plan.Object) string {
-	mayBeUsed := newUsageTest(p)
+func Recheck(c pods.Client, p *plan.Plan, policy Policy, now func() time.Time) func(context.Context, *plan.Object) *prune.Kept {
+	listNeedable := newNeedableLister(p, policy)
 	var mu sync.Mutex
 	var owners ancestry
 	var read time.Time
-	return func(ctx context.Context, o *plan.Object) string {
-		if !mayBeUsed(o) {
-			return ""
+	return func(ctx context.Context, o *plan.Object) *prune.Kept {
+		needable := listNeedable(o)
+		if len(needable) == 0 || kinds.IsDefinition(o.Ref) { // the Pods of a definition's objects would look like those of others
+			return nil
 		}
 		mu.Lock()
 		defer mu.Unlock()
 		if owners.live == nil || now().Sub(read) > maxPodListAge {
-			owners, read = newAncestry(pods.NewReader(c), p, findCascading(p)), now()
+			owners = newAncestry(pods.NewReader(c), p, findCascading(p))
+			read = now()
 		}
-		users, _ := owners.findUsingPods(ctx, o.Ref) // the plan has reported what it can't check
-		if len(users) == 0 {
-			return ""
+		for _, ref := range needable {
+			switch users, err := owners.findUsingPods(ctx, ref); {
+			case len(users) > 0:
+				return &prune.Kept{Filter: "in-use", Reason: describeUsage(o, ref, users)}
+			case cluster.IsFailedRead(err): // the plan has reported a missing right
+				read = now() // the other deletions needn't wait for the same failure
+				return &prune.Kept{Filter: "in-use", Reason: describeFailure(err) + ". " + plan.HeldAdvice, Unread: err}
+			}
 		}
-		return describeUsers(users)
+		return nil
 	}
 }

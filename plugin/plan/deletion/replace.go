@@ -33,12 +33,12 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 		}
 		pods, err := c.Pods.List(ctx, o.Ref.Namespace, "")
 		if err != nil { // its Pods would block the new ones, so the cluster deletes them
-			c.noteUnchecked("the Pods of "+o.Ref.String(), err)
+			c.reportUnknown(o, "the Pods of "+o.Ref.String(), err)
 			continue
 		}
-		for _, pod := range pods {
+		for _, pod := range newMembers(kinds.Pod, pods) {
 			if owner := metav1.GetControllerOf(pod); owner != nil && owner.UID == o.UID {
-				o.Dependents = append(o.Dependents, newDependent(pod, kinds.Pod))
+				o.Dependents = append(o.Dependents, newDependent(pod))
 			}
 		}
 		o.Strategy.Propagation = metav1.DeletePropagationOrphan

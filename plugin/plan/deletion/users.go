@@ -2,72 +2,114 @@ package deletion
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
+	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// keepUsed turns deletions into leftovers if an object that stays, or a running Pod, needs their object.
+// keepUsed turns deletions into leftovers if an object that stays, or a running Pod, needs their object. Each
+// round keeps at least one more object, which may need others.
 func keepUsed(ctx context.Context, c *check) {
-	mayBeUsed := newUsageTest(c.plan)
-	candidates := slices.DeleteFunc(slices.Clone(c.plan.Objects), func(o *plan.Object) bool { return !mayBeUsed(o) })
-	if !c.Policy.KeepUsed || len(candidates) == 0 {
-		return
+	for again := c.Policy.KeepUsed; again; {
+		again = settle(c, findUsage(ctx, c))
 	}
-	ending := findCascading(c.plan)
-	for _, o := range c.plan.Objects {
-		if rollsAllPods(o) {
-			ending[o.UID] = o
-		}
-	}
-	owners, planned := newAncestry(c.Pods, c.plan, ending), c.findPlannedUsers()
-	outside, reasons := c.findOutsideUsers(ctx, owners, candidates, planned), map[*plan.Object]string{}
-	// A ServiceAccount that stays keeps its pull secrets, so the objects with links come first.
-	slices.SortStableFunc(candidates, func(a, b *plan.Object) int { return len(links.Find(b.Ref, b.Live)) - len(links.Find(a.Ref, a.Live)) })
-	for _, o := range candidates {
-		found := planned[o.Ref]
-		if len(found) == 0 {
-			var err error
-			if found, err = owners.findUsingPods(ctx, o.Ref); err != nil && o.Ref.Namespace != "" {
-				c.noteUnchecked("whether Pods in namespace "+o.Ref.Namespace+" use the deleted objects", err)
-			} else if err != nil {
-				c.noteUnchecked("whether Pods use the deleted classes", err)
-			}
-		}
-		if len(found) == 0 {
-			found = outside[o.Ref]
-		}
-		if len(found) > 0 {
-			reasons[o] = describeUsers(found)
-			planned.add(o.Ref, o.Live)
-		}
-	}
-	c.leaveOver(reasons)
 }
 
-func (c *check) leaveOver(reasons map[*plan.Object]string) {
-	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(o *plan.Object) bool {
-		if reasons[o] != "" {
-			stays := plan.NewLeftover(o.Manifest, o.Key)
-			stays.Reason, stays.InUse = reasons[o], true
-			c.plan.Leftover = append(c.plan.Leftover, stays)
+// findUsage returns the reason for each deletion that would remove a needed object.
+func findUsage(ctx context.Context, c *check) map[*plan.Object]string {
+	listNeedable := newNeedableLister(c.plan, c.Policy)
+	search := sync.OnceValue(func() *userSearch { return newUserSearch(c) })
+	usage := map[*plan.Object]string{}
+	for _, o := range c.plan.Objects {
+		for _, ref := range listNeedable(o) {
+			if users := search().find(ctx, o, ref); len(users) > 0 {
+				usage[o] = describeUsage(o, ref, users)
+				break
+			}
 		}
-		return reasons[o] != ""
+	}
+	return usage
+}
+
+// userSearch finds the users of objects, for one state of the plan.
+type userSearch struct {
+	*check
+	owners  ancestry
+	planned userIndex
+	written sets.Set[object.Ref]
+	// outside is by the kind and the namespace of the used objects.
+	outside map[links.Scope]outsideUsers
+}
+
+type outsideUsers struct {
+	index  userIndex
+	live   map[object.Ref]*unstructured.Unstructured
+	unread []error
+}
+
+func newUserSearch(c *check) *userSearch {
+	s := &userSearch{check: c, owners: c.newAncestry(), planned: c.findPlannedUsers(), written: sets.New[object.Ref](), outside: map[links.Scope]outsideUsers{}}
+	for _, o := range c.plan.Objects {
+		if rollsAllPods(o) {
+			s.owners.planned[o.UID] = o
+		}
+		if o.Op.Writes() {
+			s.written.Insert(o.Ref)
+		}
+	}
+	return s
+}
+
+// find asks the plan, then the Pods, and then the other objects in the cluster. used is o or goes with it.
+func (s *userSearch) find(ctx context.Context, o *plan.Object, used object.Ref) []object.Ref {
+	if users := s.planned[used]; len(users) > 0 {
+		return users
+	}
+	users, err := s.owners.findUsingPods(ctx, used)
+	if used.Namespace == "" {
+		s.reportUnknown(o, "whether Pods use the deleted classes", err)
+	} else {
+		s.reportUnknown(o, "whether Pods in namespace "+used.Namespace+" use the deleted objects", err)
+	}
+	if len(users) > 0 {
+		return users
+	}
+	outside := s.listOutside(ctx, links.Scope{Kind: used.GroupKind(), Namespace: used.Namespace})
+	s.reportUnknown(o, "", outside.unread...) // the effect broken-link needs the same lists
+	return slices.DeleteFunc(slices.Clone(outside.index[used]), func(user object.Ref) bool {
+		_, isGone, err := s.owners.findRoots(ctx, outside.live[user], 0)
+		s.reportUnknown(o, "", err)
+		mayHaveSameOwner := err != nil && used != o.Ref
+		return isGone || mayHaveSameOwner || cluster.IsFailedRead(err)
 	})
 }
 
-// newUsageTest returns a function that reports whether the run deletes an object of a kind that a link can
-// keep. If it deletes the Namespace too, the object can't stay.
-func newUsageTest(p *plan.Plan) func(*plan.Object) bool {
+// newNeedableLister returns a function that lists the objects that a deletion removes, and that a link can keep.
+// If the run deletes their Namespace too, they can't stay.
+func newNeedableLister(p *plan.Plan, policy Policy) func(*plan.Object) []object.Ref {
 	isDeleted := findDeletedNamespaces(p)
-	return func(o *plan.Object) bool {
-		return o.Op == plan.OpDelete && !isDeleted[o.Ref.Namespace] && len(listKeepingRows(o.Ref.GroupKind())) > 0
+	return func(o *plan.Object) []object.Ref {
+		if o.Op != plan.OpDelete {
+			return nil
+		}
+		refs := []object.Ref{o.Ref}
+		if !policy.PruneDependents {
+			refs = append(refs, o.Owned...)
+		}
+		return slices.DeleteFunc(refs, func(ref object.Ref) bool {
+			return isDeleted[ref.Namespace] || len(listKeepingRows(ref.GroupKind())) == 0
+		})
 	}
 }
 
@@ -83,6 +125,15 @@ func findDeletedNamespaces(p *plan.Plan) map[string]bool {
 		}
 	}
 	return isDeleted
+}
+
+const dependentsAdvice = "; allow it with --prune-dependents"
+
+func describeUsage(o *plan.Object, used object.Ref, users []object.Ref) string {
+	if used == o.Ref {
+		return describeUsers(users)
+	}
+	return fmt.Sprintf("it owns %s, which %s", used, strings.TrimPrefix(describeUsers(users), "it ")) + dependentsAdvice
 }
 
 func describeUsers(users []object.Ref) string {
@@ -104,7 +155,7 @@ func (c *check) findPlannedUsers() userIndex {
 	for _, o := range c.Desired {
 		index.add(o.Ref(), o.Body)
 	}
-	for _, o := range c.plan.Omitted {
+	for _, o := range slices.Concat(c.plan.Omitted, c.leftOver) {
 		index.add(o.Ref, o.Live)
 	}
 	for _, o := range c.plan.Objects {
@@ -115,36 +166,25 @@ func (c *check) findPlannedUsers() userIndex {
 	return index
 }
 
-// findOutsideUsers lists the kinds that may use a candidate which the plan doesn't use.
-func (c *check) findOutsideUsers(ctx context.Context, owners ancestry, candidates []*plan.Object, planned userIndex) userIndex {
-	scopes, seen := sets.New[links.Scope](), sets.New[links.Scope]()
-	for _, o := range candidates {
-		if place := (links.Scope{Kind: o.Ref.GroupKind(), Namespace: o.Ref.Namespace}); len(planned[o.Ref]) == 0 && !seen.Has(place) {
-			seen.Insert(place)
-			for _, row := range listKeepingRows(place.Kind) {
-				scopes.Insert(row.ListScopes(place.Namespace)...)
-			}
+// listOutside lists the kinds that may use the objects of one kind and namespace.
+func (s *userSearch) listOutside(ctx context.Context, place links.Scope) outsideUsers {
+	found, isKnown := s.outside[place]
+	if isKnown {
+		return found
+	}
+	scopes := sets.New[links.Scope]()
+	for _, row := range listKeepingRows(place.Kind) {
+		scopes.Insert(row.ListScopes(place.Namespace)...)
+	}
+	found.index = userIndex{}
+	found.live, found.unread = s.Pods.ListSources(ctx, scopes)
+	for ref, u := range found.live {
+		if !s.written.Has(ref) && !s.owners.deletedNamespaces[ref.Namespace] {
+			found.index.add(ref, u.Object)
 		}
 	}
-	sources, _ := c.Pods.ListSources(ctx, scopes) // the effect broken-link needs the same lists, and reports their errors
-	for _, o := range c.plan.Objects {
-		if o.Op.Writes() {
-			delete(sources, o.Ref)
-		}
-	}
-	index := userIndex{}
-	for ref, u := range sources {
-		if !owners.deletedNamespaces[ref.Namespace] {
-			index.add(ref, u.Object)
-		}
-	}
-	for _, o := range candidates {
-		index[o.Ref] = slices.DeleteFunc(index[o.Ref], func(user object.Ref) bool {
-			_, gone, err := owners.findRoots(ctx, sources[user], 0)
-			return gone && err == nil
-		})
-	}
-	return index
+	s.outside[place] = found
+	return found
 }
 
 // rollsAllPods reports whether writing a workload replaces all of its Pods.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -154,7 +155,7 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 		return pair.isEdited && len(exact) > 0 && (s.mayOperatorLabel(l.Namespaces[0], exact, old) || s.comparesFiles && addsUnknownLabels(exact, old))
 	}
 	switch o := s.planned[l.Target]; {
-	case isBuiltIn(l.Target) || s.hooks[l.Target] != nil || o != nil && o.Op == plan.OpExists || s.creators.isDeclared(l.Target):
+	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || o != nil && o.Op == plan.OpExists || s.creators.isDeclared(l.Target):
 		return true
 	case o != nil:
 		return false

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
@@ -151,7 +152,9 @@ func TestChangesWaitForARefusedEnd(t *testing.T) {
 		p := planner.Against(parse(t, strings.NewReplacer(c.edits...).Replace(files)), parse(t, files), nil, nil)
 		p.Objects[slices.IndexFunc(p.Objects, func(o *plan.Object) bool { return o.Ref.Kind == c.refused })].SetOp(plan.OpBlocked, "")
 		stub, held := &stubCluster{objects: parse(t, files+c.others)}, []string{}
-		for o, hold := range (Finder{Cluster: stub, Pods: pods.NewReader(stub)}).FindHeldBack(t.Context(), p) {
+		holds, err := Finder{Cluster: stub, Pods: pods.NewReader(stub)}.FindHeldBack(t.Context(), p)
+		require.NoError(t, err)
+		for o, hold := range holds {
 			held = append(held, o.Ref.Kind)
 			assert.Contains(t, hold.Reason, "held back until "+c.refused, name)
 		}

@@ -26,10 +26,11 @@ func findDataLoss(ctx context.Context, w *world) []finding {
 		if kinds.IsWorkload(c.Ref) && c.after != nil {
 			out = append(out, w.checkStorage(ctx, c, left)...)
 		}
-		if kinds.IsDowngrade(c.Live, c.after) {
-			out = append(out, w.checkDowngrade(ctx, c)...)
+		if kinds.IsApplication(c.Ref) && c.Op == plan.OpUpdate {
+			out = append(out, w.checkApplication(ctx, c)...)
+			continue
 		}
-		for _, claim := range listDeletedClaims(c) {
+		for _, claim := range c.ListLostClaims() {
 			out = append(out, w.checkDeletedClaim(ctx, claim, c)...)
 		}
 	}
@@ -49,17 +50,6 @@ func listClaimTemplates(body map[string]any) []map[string]any {
 	return fields.MapsAt(fields.MapAt(body, "spec"), "volumeClaimTemplates")
 }
 
-// maxOrdinals limits the work for a StatefulSet with an absurd number of replicas.
-const maxOrdinals = 1000
-
-func listOrdinals(statefulSet map[string]any) []int {
-	var out []int
-	for i := range min(readInt(statefulSet, 1, "spec", "replicas"), maxOrdinals) {
-		out = append(out, readInt(statefulSet, 0, "spec", "ordinals", "start")+i)
-	}
-	return out
-}
-
 func listStorage(ref object.Ref, body map[string]any) []storage {
 	var all []storage
 	pod := kinds.PodSpec(ref, body)
@@ -74,7 +64,7 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 	}
 	for _, template := range listClaimTemplates(body) {
 		s := storage{name: fields.TextAt(template, "metadata", "name"), template: template}
-		for _, ordinal := range listOrdinals(body) {
+		for _, ordinal := range kinds.ListOrdinals(body) {
 			s.claims = append(s.claims, fmt.Sprintf("%s-%s-%d", s.name, ref.Name, ordinal))
 		}
 		add(s)
@@ -200,31 +190,6 @@ func describeClaims(adjectives string, names []string) string {
 	return "the " + adjectives + "claims " + wording.List(names, maxNames)
 }
 
-// listDeletedClaims returns the claims that a change deletes, also through their owner or namespace.
-func listDeletedClaims(c *change) []object.Ref {
-	var refs []object.Ref
-	if c.is(claimKind) && (c.Op == plan.OpDelete || c.Op == plan.OpReplace) {
-		refs = append(refs, c.Ref)
-	}
-	for _, d := range c.Dependents {
-		if d.Ref().GroupKind() == claimKind {
-			refs = append(refs, d.Ref())
-		}
-	}
-	if !c.is(statefulSetKind) || fields.TextAt(c.after, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled") != "Delete" {
-		return refs
-	}
-	kept := listOrdinals(c.after)
-	for _, template := range listClaimTemplates(c.before) {
-		for _, ordinal := range listOrdinals(c.before) {
-			if !slices.Contains(kept, ordinal) {
-				refs = append(refs, newRef(claimKind, c.Ref.Namespace, fmt.Sprintf("%s-%s-%d", fields.TextAt(template, "metadata", "name"), c.Ref.Name, ordinal)))
-			}
-		}
-	}
-	return refs
-}
-
 func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *change) []finding {
 	claim, err := w.findBefore(ctx, ref)
 	var volume map[string]any
@@ -238,6 +203,20 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 		return nil
 	}
 	return []finding{warn(ref, "is deleted, and its volume (%s) is destroyed: the reclaim policy isn't Retain", readSize(claim)).causedBy(cause)}
+}
+
+// checkApplication reports the answer of the packages controller. Without one, it judges by the version.
+func (w *world) checkApplication(ctx context.Context, c *change) (out []finding) {
+	if names := c.NameLostClaims(); len(names) > 0 {
+		out = append(out, warn(c.Ref, "deletes %s with this version and these settings", describeClaims("", names)))
+	}
+	if c.Preview.Err != nil {
+		out = append(out, notChecked(c.Ref, "lost claims", c.Preview.Err))
+	}
+	if !c.Preview.IsAnswered && kinds.IsDowngrade(c.Live, c.after) {
+		out = append(out, w.checkDowngrade(ctx, c)...)
+	}
+	return out
 }
 
 // checkDowngrade names the bound claims that the lower version of an Application may lack.

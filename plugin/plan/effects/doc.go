@@ -8,7 +8,8 @@
 //   - A check judges live objects, or older files in their place. If it can't know that something
 //     breaks, it reports nothing.
 //   - A question without an answer is reported as "not checked", unless the Finder has no cluster.
-//     A check that joins a released type never does that, since --fail-on TYPE would then need more rights.
+//     A check that joins a released type doesn't report a missing right, since --fail-on TYPE would then need
+//     more rights. runCheck reports a failed list for every check.
 //   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
 //     each changed Pod template gets one dry run.
 //   - No check searches the plan or the Pods for each object. It uses an index of the world.

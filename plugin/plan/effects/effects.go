@@ -42,13 +42,13 @@ func allChecks() []effectType {
 		{"endpoints", findLostEndpoints},
 		{"missing-reference", findMissingReferences},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces)},
-		{"broken-link", findBrokenLinks},
+		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
 		{"no-node", findUnplacedPods},
 		{"address", findLostAddresses},
 		{"no-eviction", findBlockedEvictions},
 		{"stored-objects", findDroppedFields},
 		{"rights", findGainedRights},
-		{"stale-config", findStaleConfig},
+		{plan.StaleConfigEffect, findStaleConfig},
 		{plan.RestartEffect, findRestarts},
 	}
 }
@@ -79,18 +79,20 @@ type Finder struct {
 	ComparesFiles bool
 	// Hooks are the objects that the hooks of charts create during the run.
 	Hooks map[object.Ref]map[string]any
+	// Unselected are the objects of the other manifests in the files.
+	Unselected []object.Object
 }
 
 // Find returns the effects of a plan, warnings first. The result is incomplete if ctx has ended.
 func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
-	if !slices.ContainsFunc(p.Objects, isChange) {
+	if !slices.ContainsFunc(p.Objects, isChange) && len(p.HookDeletions) == 0 {
 		return nil
 	}
 	w, checks := newWorld(f, p), allChecks()
 	results := make([][]finding, len(checks))
 	var running sync.WaitGroup
 	for i, c := range checks {
-		running.Go(func() { results[i] = c.find(ctx, w) })
+		running.Go(func() { results[i] = runCheck(ctx, w, c.find) })
 	}
 	running.Wait()
 	var out []plan.Effect
@@ -126,8 +128,9 @@ type finding struct {
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
 	stopsPods, mayRepeat bool
-	// err is the reason for SeverityNotChecked.
-	err error
+	// err is the reason for SeverityNotChecked, and hasFailed is that of plan.Effect.
+	err       error
+	hasFailed bool
 }
 
 func warn(ref object.Ref, format string, args ...any) finding {
@@ -152,6 +155,8 @@ func notChecked(ref object.Ref, risk string, all ...error) finding {
 		if request := (*cluster.Error)(nil); errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
 			verb = request.Verb
 			denied.Insert(strings.NewReplacer("sss", "sses", "cys", "cies").Replace(request.GroupKind.Kind + "s"))
+		} else if request != nil && request.Verb == "list" {
+			reasons.Insert("list " + request.GroupKind.String() + ": " + apierror.Shorten(apierror.Message(request.Err)))
 		} else {
 			reasons.Insert(apierror.Shorten(apierror.Message(err)))
 		}
@@ -160,7 +165,8 @@ func notChecked(ref object.Ref, risk string, all ...error) finding {
 		reasons.Insert("you may not " + verb + " " + wording.List(sets.List(denied), maxNames))
 	}
 	why := strings.Join(wording.Shorten(sets.List(reasons), maxNames), "; ")
-	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk + ": " + why, err: all[0]}
+	hasFailed := slices.ContainsFunc(all, cluster.IsFailedRead)
+	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk + ": " + why, err: all[0], hasFailed: hasFailed}
 }
 
 // noteIf turns a warning into a note.
@@ -178,7 +184,7 @@ func (f finding) causedBy(causes ...*change) finding {
 
 // newEffect applies the annotations of the object and of the causes.
 func (w *world) newEffect(name string, f finding) plan.Effect {
-	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity}
+	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
 	e.Message, e.Accepted = e.Object.String()+" "+f.text, len(f.causes) > 0
 	for _, c := range f.causes {
 		e.Sources = append(e.Sources, c.Object)

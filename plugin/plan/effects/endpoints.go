@@ -129,7 +129,7 @@ func listNewBackends(c *change) []backend {
 		return slices.Repeat([]backend{b}, min(c.countPodsAfter(), 1))
 	}
 	var out []backend
-	for _, ordinal := range listOrdinals(c.after) {
+	for _, ordinal := range kinds.ListOrdinals(c.after) {
 		b.labels = labels.Merge(b.labels, labels.Set{
 			"statefulset.kubernetes.io/pod-name": c.Ref.Name + "-" + strconv.Itoa(ordinal), "apps.kubernetes.io/pod-index": strconv.Itoa(ordinal),
 		})

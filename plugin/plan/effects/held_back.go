@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,9 +15,9 @@ import (
 
 // FindHeldBack returns the changes that would break a link only because its other end is refused, each
 // with the reason. A plan without refusals causes no request.
-func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object]plan.Hold {
+func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Object]plan.Hold, error) {
 	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, isChange) {
-		return nil
+		return nil, nil
 	}
 	actual, intended := newLinkSearch(newWorld(f, p)), newLinkSearch(newWorld(f, withoutRefusals(p)))
 	actual.onlyPlanned, intended.onlyPlanned = true, true
@@ -46,7 +47,10 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object
 			holds[c.Object] = plan.Hold{By: ends[i], Reason: reason}
 		}
 	}
-	return holds
+	if failure := cmp.Or(actual.failure.Load(), intended.failure.Load()); failure != nil {
+		return nil, fmt.Errorf("find the changes that need a refused object: %w", *failure)
+	}
+	return holds, nil
 }
 
 func isRefusedWrite(o *plan.Object) bool {

@@ -97,7 +97,7 @@ func (n need) String() string {
 // describeMissing returns "" if a need is met after the plan, or may be. isExpected gets the object
 // that lacks the key, or nil.
 func (w *world) describeMissing(ctx context.Context, n need, isExpected func(holder map[string]any) bool) (string, error) {
-	if isBuiltIn(n.ref) || w.hooks[n.ref] != nil {
+	if kinds.IsInjected(n.ref) || w.hooks[n.ref] != nil {
 		return "", nil
 	}
 	o, c := w.planned[n.ref], w.changed[n.ref]
@@ -122,12 +122,6 @@ func (w *world) describeMissing(ctx context.Context, n need, isExpected func(hol
 		return need{ref: n.ref}.String(), err
 	}
 	return n.String(), err
-}
-
-// isBuiltIn reports whether the cluster, OpenShift or Istio puts an object into every namespace.
-func isBuiltIn(ref object.Ref) bool {
-	return ref.GroupKind() == accountKind && ref.Name == "default" ||
-		ref.GroupKind() == configMapKind && slices.Contains([]string{"kube-root-ca.crt", "openshift-service-ca.crt", "istio-ca-root-cert"}, ref.Name)
 }
 
 // checkRemovedKeys finds the unchanged workloads and the Pods of others that need a removed key.

@@ -70,7 +70,7 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 	judge, isStale := w.findJudge(c, text)
 	switch account := fields.TextAt(kinds.PodSpec(c.Ref, c.after), "serviceAccountName"); {
 	case isStale:
-		return []finding{notChecked(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
+		return []finding{cannotJudge(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
 	case judge != "", apierrors.IsInvalid(err):
 		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
@@ -79,8 +79,10 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		err = errors.New("its ServiceAccount doesn't exist yet")
 	case strings.Contains(text, "error looking up service account") && w.hooks[newRef(accountKind, c.Ref.Namespace, account)] == nil:
 		return nil // a missing reference
+	case !apierrors.IsBadRequest(err) && !apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err):
+		return []finding{notChecked(c.Ref, refusedPods, err)}
 	}
-	return []finding{notChecked(c.Ref, refusedPods, err)}
+	return []finding{cannotJudge(c.Ref, refusedPods, err)}
 }
 
 // findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes

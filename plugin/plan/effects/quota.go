@@ -119,7 +119,7 @@ func (b budget) measurePeak(c *change, withSurge bool) float64 {
 	if withSurge && surge > 0 {
 		total = wanted + surge
 	}
-	for started := 1; started <= min(wanted, maxOrdinals); started++ {
+	for started := 1; started <= min(wanted, kinds.MaxOrdinals); started++ {
 		remaining := min(max(total-started, 0), old)
 		peak = max(peak, b.used+float64(remaining-old)*before+float64(started)*after)
 	}

@@ -43,7 +43,7 @@ func readLevel(namespace map[string]any) podsecurity.LevelVersion {
 func (w *world) checkLevel(ctx context.Context, namespace *change) (out []finding) {
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
-		return []finding{notChecked(namespace.Ref, refusedPods, err)}
+		return []finding{cannotJudge(namespace.Ref, refusedPods, err)}
 	}
 	residents, _ := w.listResidents(ctx, namespace.Ref.Name)
 	level := readLevel(namespace.after)

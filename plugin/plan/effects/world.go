@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
@@ -24,7 +24,7 @@ var (
 	secretKind      = schema.GroupKind{Kind: "Secret"}
 	configMapKind   = schema.GroupKind{Kind: "ConfigMap"}
 	accountKind     = schema.GroupKind{Kind: "ServiceAccount"}
-	claimKind       = schema.GroupKind{Kind: "PersistentVolumeClaim"}
+	claimKind       = kinds.Claim
 	namespaceKind   = schema.GroupKind{Kind: "Namespace"}
 	deploymentKind  = schema.GroupKind{Group: "apps", Kind: "Deployment"}
 	statefulSetKind = schema.GroupKind{Group: "apps", Kind: "StatefulSet"}
@@ -70,39 +70,12 @@ func isMoved(o *plan.Object) bool {
 }
 
 func newChange(o *plan.Object) *change {
-	c := &change{Object: o, before: object.FoldStringData(o.Live)}
+	c := &change{Object: o, before: object.FoldStringData(o.Live), after: o.PredictResult()}
 	c.widensRole = sync.OnceValue(func() bool { return len(indexRules(readRules(c.before)).findUncovered(readRules(c.after))) > 0 })
 	if kinds.IsWorkload(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
 		c.before = nil
 	}
-	switch {
-	case o.Op == plan.OpDelete:
-	case o.Send == nil: // files are compared with files
-		c.after = o.Diff.After
-	case o.Op != plan.OpUpdate:
-		c.after = o.Send
-	case o.Diff.FullAfter != nil:
-		c.after = o.Diff.FullAfter
-	default:
-		c.after = predictUpdate(o)
-	}
 	return c
-}
-
-// predictUpdate returns the result of an update that had no dry run. A list with a difference
-// becomes the desired list.
-func predictUpdate(o *plan.Object) map[string]any {
-	var edits []fields.Edit
-	for _, d := range o.Differences {
-		at := d.At
-		if i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.FieldName == nil }); i >= 0 {
-			at = at[:i]
-		}
-		if d.Verdict != plan.VerdictRelease {
-			edits = append(edits, fields.Edit{Path: at, To: fields.Lookup(o.Send, at)})
-		}
-	}
-	return fields.Apply(o.Live, edits)
 }
 
 // bodies are objects by their identity.
@@ -114,10 +87,11 @@ func sortRefs[T any](all map[object.Ref]T) []object.Ref {
 
 // world is the cluster before and after a plan. It is safe for concurrent use.
 type world struct {
-	cluster Cluster
-	pods    *pods.Reader
-	plan    *plan.Plan
-	hooks   bodies
+	cluster    Cluster
+	pods       *pods.Reader
+	plan       *plan.Plan
+	hooks      bodies
+	unselected []object.Object
 	// comparesFiles is Finder.ComparesFiles.
 	comparesFiles bool
 	// changes are in the order of the plan.
@@ -142,7 +116,14 @@ type world struct {
 	reservedClaims map[object.Ref]bool
 	changesPolicy  bool
 	creators       *creators
-	lists          cluster.Cache[listKey, bodies]
+	*caches
+	// failure is the first failed list of one check.
+	failure *atomic.Pointer[error]
+}
+
+// caches are shared by all checks.
+type caches struct {
+	lists cluster.Cache[listKey, bodies]
 	// readers, users and budgets are by namespace.
 	readers cluster.Cache[string, map[object.Ref][]reader]
 	users   cluster.Cache[string, map[object.Ref]map[object.Ref][]need]
@@ -161,8 +142,9 @@ func newWorld(f Finder, p *plan.Plan) *world {
 	w := &world{
 		cluster: f.Cluster, pods: f.Pods, plan: p, hooks: f.Hooks, comparesFiles: f.ComparesFiles, changed: map[object.Ref]*change{},
 		planned: map[object.Ref]*plan.Object{}, known: bodies{}, omitted: map[*plan.Object]bool{}, reservedClaims: map[object.Ref]bool{},
+		unselected: f.Unselected, caches: &caches{}, failure: &atomic.Pointer[error]{},
 	}
-	for _, o := range slices.Concat(p.Omitted, p.Objects) {
+	for _, o := range slices.Concat(p.HookDeletions, p.Omitted, p.Objects) {
 		w.planned[o.Ref] = o
 		switch hasOnlyMetadata := len(o.Live) <= identityFields; {
 		case o.Live == nil:
@@ -172,7 +154,7 @@ func newWorld(f Finder, p *plan.Plan) *world {
 			w.known[o.Ref] = o.Live
 		}
 	}
-	for _, o := range p.Objects {
+	for _, o := range slices.Concat(p.HookDeletions, p.Objects) {
 		if isChange(o) {
 			w.changed[o.Ref] = newChange(o)
 			w.changes = append(w.changes, w.changed[o.Ref])
@@ -216,7 +198,7 @@ func (w *world) listBefore(ctx context.Context, kind schema.GroupKind, namespace
 }
 
 func (w *world) listVersion(ctx context.Context, key listKey) (bodies, error) {
-	return w.lists.Get(key, func() (bodies, error) {
+	found, err := w.lists.Get(key, func() (bodies, error) {
 		found, err := w.request(ctx, key)
 		if err != nil {
 			found = bodies{}
@@ -226,6 +208,8 @@ func (w *world) listVersion(ctx context.Context, key listKey) (bodies, error) {
 		}
 		return found, err
 	})
+	w.noteFailure(err)
+	return found, err
 }
 
 func (w *world) request(ctx context.Context, key listKey) (bodies, error) {

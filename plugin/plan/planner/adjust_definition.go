@@ -26,6 +26,8 @@ func skipOlderDefinition(ctx context.Context, t *target) error {
 		return nil
 	}
 	switch loss, err := findDefinitionLoss(ctx, t); {
+	case cluster.IsFailedRead(err):
+		return fmt.Errorf("check its stored objects: %w", err)
 	case err != nil:
 		t.note("not checked: whether stored objects use fields that this definition drops, because they can't be listed")
 	case loss != "":

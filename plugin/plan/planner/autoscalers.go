@@ -2,9 +2,9 @@ package planner
 
 import (
 	"context"
+	"fmt"
 	"sync"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -45,18 +45,18 @@ type liveAutoscalers struct {
 
 // findAutoscaler reports whether the cluster has an autoscaler for the object. It lists each namespace
 // once for a plan. If the list fails, the plan reports that.
-func findAutoscaler(ctx context.Context, t *target) (exists, isKnown bool) {
+func findAutoscaler(ctx context.Context, t *target) (exists, isKnown bool, err error) {
 	stored, _ := t.run.autoscalers.LoadOrStore(t.Ref.Namespace, &liveAutoscalers{})
 	found, _ := stored.(*liveAutoscalers)
 	found.once.Do(func() { found.scaled, found.err = listScaled(ctx, t.planner.Cluster, t.Ref.Namespace) })
-	if found.err != nil {
-		why := "they can't be listed: " + t.Scrub(found.err.Error())
-		if apierrors.IsForbidden(found.err) {
-			why = "you may not list them"
-		}
-		t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because " + why
+	switch cluster.JudgeRead(found.err) {
+	case cluster.ReadFailed:
+		return false, false, fmt.Errorf("find its autoscaler: %w", found.err)
+	case cluster.ReadDenied:
+		t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because you may not list them"
+		return false, false, nil
 	}
-	return found.scaled[t.Ref], found.err == nil
+	return found.scaled[t.Ref], true, nil
 }
 
 func listScaled(ctx context.Context, c Reader, namespace string) (map[object.Ref]bool, error) {

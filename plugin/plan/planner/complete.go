@@ -38,7 +38,9 @@ func complete(ctx context.Context, d *draft) error {
 	dropForeignEntries(d)
 	cmp.Or(d.planner.Settings, &plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
 	checkDeletions(ctx, d)
-	holdBack(ctx, d)
+	if err := holdBack(ctx, d); err != nil {
+		return err
+	}
 	describeLeftovers(d)
 	planRepairs(d)
 	warnAboutMistypedManifests(d)

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/added"
@@ -73,7 +74,9 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			}
 		default:
 			stays := plan.NewLeftover(e.manifest, e.entry.Key)
-			stays.Reason, stays.Unchecked = kept.Reason, kept.Unchecked && d.planner.Policy.Prune
+			stays.Reason = kept.Reason
+			stays.Unchecked = kept.Unread != nil && d.planner.Policy.Prune
+			stays.IsHeld = stays.Unchecked && cluster.IsFailedRead(kept.Unread)
 			d.plan.Leftover = append(d.plan.Leftover, stays)
 		}
 	}

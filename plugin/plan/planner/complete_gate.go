@@ -3,16 +3,22 @@ package planner
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 )
 
 // checkDeletions passes all deletions and replacements through the gate of package deletion.
 func checkDeletions(ctx context.Context, d *draft) {
-	p := d.planner
-	gate := deletion.Gate{Cluster: p.Cluster, Pods: d.pods, Policy: p.Policy.Policy, FieldManager: p.Policy.FieldManager}
-	for _, in := range d.inputs {
-		gate.Desired, gate.Implicit = append(gate.Desired, in.Objects...), append(gate.Implicit, in.Implicit...)
+	d.planner.NewGate(d.pods, d.inputs).Check(ctx, d.plan)
+}
+
+// NewGate returns the gate for the deletions of a run.
+func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
+	gate := deletion.Gate{Cluster: p.Cluster, Pods: live, Policy: p.Policy.Policy, FieldManager: p.FieldManager, PreviewClaims: p.PreviewClaims}
+	for _, in := range inputs {
+		gate.Desired = append(gate.Desired, in.Objects...)
+		gate.Created = append(gate.Created, in.ListCreatedNamespaces()...)
 	}
 	gate.FindHolder = func(ctx context.Context, ref object.Ref) (string, error) {
 		if p.Claims == nil {
@@ -21,5 +27,5 @@ func checkDeletions(ctx context.Context, d *draft) {
 		claim, err := p.Claims.FindOutside(ctx, ref)
 		return claim.Manifest, err
 	}
-	gate.Check(ctx, d.plan)
+	return gate
 }

@@ -36,12 +36,16 @@ func (p Policy) checkAdoption(_ context.Context, _ *plan.Plan, o *plan.Object) (
 
 // holdBack refuses the changes that would break a link to a refused object. Each round refuses at least one
 // more change, which may hold back others.
-func holdBack(ctx context.Context, d *draft) {
+func holdBack(ctx context.Context, d *draft) error {
 	for again := d.planner.FindHeldBack != nil; again; {
-		holds := d.planner.FindHeldBack(ctx, d.plan, d.pods)
+		holds, err := d.planner.FindHeldBack(ctx, d.plan, d.pods)
+		if err != nil {
+			return err
+		}
 		for o, hold := range holds {
 			o.HoldBack(hold)
 		}
 		again = len(holds) > 0
 	}
+	return nil
 }

@@ -40,7 +40,7 @@ type Input struct {
 	OnlyNamespace string
 	// Hidden selects secret values of Objects that neither the rules nor the record may know.
 	Hidden map[object.Ref][]mask.Rule
-	// Implicit has the Namespaces that only exist for the objects of the charts.
+	// Implicit has the created Namespaces that the record of an older version doesn't mark.
 	Implicit []object.Ref
 	// WaitTimeout is that of objects without their own, or 0.
 	WaitTimeout time.Duration
@@ -112,4 +112,17 @@ func (in Input) findEntry(ref object.Ref) (state.Entry, bool) {
 		return state.Entry{}, false
 	}
 	return in.Record.Find(ref)
+}
+
+// ListCreatedNamespaces returns the Namespaces that only exist for the other objects of the record.
+func (in Input) ListCreatedNamespaces() (all []state.CreatedNamespace) {
+	if in.Record != nil {
+		all = slices.Clone(in.Record.CreatedNamespaces)
+	}
+	for _, ref := range in.Implicit {
+		if !slices.ContainsFunc(all, func(n state.CreatedNamespace) bool { return n.Name == ref.Name }) {
+			all = append(all, state.CreatedNamespace{Name: ref.Name})
+		}
+	}
+	return all
 }

@@ -71,6 +71,10 @@ func (b *busyCluster) Update(context.Context, cluster.Mapping, map[string]any, c
 	return nil, errors.New("not expected")
 }
 
+func (b *busyCluster) RefreshNamespacedKinds(context.Context) ([]cluster.Mapping, []error) {
+	return nil, nil
+}
+
 func (b *busyCluster) SupportsDryRun(context.Context, schema.GroupVersionKind) (bool, error) {
 	return false, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 )
 
 // Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
@@ -30,6 +31,7 @@ type Reader interface {
 	Update(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
 	SupportsDryRun(ctx context.Context, gvk schema.GroupVersionKind) (bool, error)
 	Context() cluster.ContextInfo
+	deletion.KindLister
 }
 
 // Planner makes plans. It never writes.
@@ -55,7 +57,9 @@ type Planner struct {
 	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.
 	CheckGeneratedSecrets, CheckNeededSecrets Check
 	// FindHeldBack returns the changes that must wait for a refused object, with their reasons. It may be nil.
-	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) map[*plan.Object]plan.Hold
+	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) (map[*plan.Object]plan.Hold, error)
+	// PreviewClaims is that of deletion.Gate.
+	PreviewClaims deletion.PreviewClaims
 }
 
 // Plan compares the inputs with their records and the cluster.

@@ -21,8 +21,13 @@ func leaveReplicas(ctx context.Context, t *target) error {
 	switch {
 	case t.Strategy.ReplicasOnCreation != nil:
 		c.left = append(c.left, p)
+	case !desired.OK && !live.OK:
 	case !desired.OK:
-		if live.OK && mustKeepCount(ctx, t, live.V) {
+		keeps, err := mustKeepCount(ctx, t, live.V)
+		if err != nil {
+			return err
+		}
+		if keeps {
 			t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, p)
 			edits := []fields.Edit{{Path: p, To: live}}
 			t.edit(edits, edits)
@@ -32,7 +37,10 @@ func leaveReplicas(ctx context.Context, t *target) error {
 		t.note(leftToAutoscaler)
 		c.left = append(c.left, p)
 	default:
-		exists, isKnown := findAutoscaler(ctx, t)
+		exists, isKnown, err := findAutoscaler(ctx, t)
+		if err != nil {
+			return err
+		}
 		if c.autoscalerDeparted = isKnown && !exists; !c.autoscalerDeparted {
 			t.note(leftToAutoscaler)
 			c.leave(p, "left to the autoscaler")
@@ -43,22 +51,22 @@ func leaveReplicas(ctx context.Context, t *target) error {
 
 // mustKeepCount reports whether an update must send the live count although the files have none. Until
 // an autoscaler first scales the workload, this tool owns the count, and omitting it would reset it to 1.
-func mustKeepCount(ctx context.Context, t *target, live any) bool {
+func mustKeepCount(ctx context.Context, t *target, live any) (keeps bool, err error) {
 	c, count := t.comparison, compare.Finding{Path: replicasPath()}
 	if c.applied != nil && !fields.Lookup(c.applied, count.Path).OK {
-		return compare.Holds(c.ownership.Owned(), count.Path) // an earlier run kept it
+		return compare.Holds(c.ownership.Owned(), count.Path), nil // an earlier run kept it
 	}
 	if len(c.ownership.Others(count)) > 0 || !compare.Holds(c.ownership.OwnedOrAdopted(), count.Path) {
-		return false
+		return false, nil
 	}
 	exists := t.scaled
 	if !exists && !object.Equal(live, int64(1)) {
-		exists, _ = findAutoscaler(ctx, t)
+		exists, _, err = findAutoscaler(ctx, t)
 	}
 	if exists {
 		t.note(leftToAutoscaler)
 	}
-	return exists
+	return exists, err
 }
 
 func isOwnedByAutoscaler(own compare.Ownership) bool {

@@ -56,9 +56,9 @@ type Kept struct {
 	// Refused means that a requested deletion needs the user's permission. The run is then
 	// incomplete.
 	Refused bool
-	// Unchecked means that the filter couldn't read what it needs. A run that should delete the
+	// Unread is set if the filter couldn't read what it needs. A run that should delete the
 	// object has then failed.
-	Unchecked bool
+	Unread error
 }
 
 // Filter is one reason to keep objects.

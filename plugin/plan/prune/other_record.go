@@ -24,7 +24,7 @@ func (f OtherRecord) Keep(c Candidate) *Kept {
 	manifest, err := f.ClaimedBy(c)
 	switch {
 	case err != nil:
-		return &Kept{Reason: "the check for other records that list it failed: " + err.Error(), Unchecked: true}
+		return &Kept{Reason: "the check for other records that list it failed: " + err.Error(), Unread: err}
 	case manifest != "":
 		return &Kept{Reason: fmt.Sprintf("it is in the record of manifest %s too: it is kept and dropped from the record of %s", manifest, c.Entry.Manifest), Forget: true}
 	default:

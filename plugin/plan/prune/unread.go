@@ -11,5 +11,5 @@ func (Unread) Keep(c Candidate) *Kept {
 	if c.Entry.Unread == nil {
 		return nil
 	}
-	return &Kept{Reason: "it can't be compared: " + c.Entry.Unread.Error(), Unchecked: true}
+	return &Kept{Reason: "it can't be compared: " + c.Entry.Unread.Error(), Unread: c.Entry.Unread}
 }

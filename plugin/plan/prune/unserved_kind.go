@@ -23,6 +23,6 @@ func (f UnservedKind) Keep(c Candidate) *Kept {
 	case f.Asked && errors.As(c.Entry.Unserved, &none) && len(none.Served) == 0:
 		return &Kept{Reason: "its kind is no longer served, so there is nothing to delete: it is dropped from the record", Forget: true}
 	default:
-		return &Kept{Reason: "its kind can't be looked up: " + c.Entry.Unserved.Error(), Unchecked: true}
+		return &Kept{Reason: "its kind can't be looked up: " + c.Entry.Unserved.Error(), Unread: c.Entry.Unserved}
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestUnservedKind(t *testing.T) {
 	assert.Nil(t, UnservedKind{}.Keep(Candidate{}))
 	got := First([]Filter{UnservedKind{}}, Candidate{Entry: Entry{Unserved: errors.New("the API group is unavailable")}})
-	assert.Equal(t, &Kept{Filter: "unserved-kind", Reason: "its kind can't be looked up: the API group is unavailable", Unchecked: true}, got, "the entry stays in the record")
+	assert.Equal(t, &Kept{Filter: "unserved-kind", Reason: "its kind can't be looked up: the API group is unavailable", Unread: errors.New("the API group is unavailable")}, got, "the entry stays in the record")
 }
 
 func TestUnservedKindIsDroppedOnRequest(t *testing.T) {

@@ -101,6 +101,7 @@ func (b builder) object(o *plan.Object) Object {
 		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		APIVersion: o.Key.APIVersion(), Op: o.Op, Created: creationTime(o),
 		Missing: o.Missing, Untracked: o.Untracked, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
+		LostClaims: o.NameLostClaims(),
 	}
 	labelled := o.Live
 	if o.Desired.Body != nil {

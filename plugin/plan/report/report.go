@@ -66,6 +66,8 @@ type Object struct {
 	Hidden []plan.Difference `json:"hidden,omitempty"`
 	// Dependents are claims and other users' objects that are deleted with the object.
 	Dependents []plan.Dependent `json:"dependents,omitempty"`
+	// LostClaims are the names of the claims that the operation deletes.
+	LostClaims []string `json:"lostClaims,omitempty"`
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool `json:"missing,omitempty"`
 	// Untracked is set for a live object that no record lists yet.
@@ -136,7 +138,7 @@ func (r *Plan) Compared() (rest *Plan, unread int) {
 		return o.Op == plan.OpError && o.Unverified != "" && o.Kind == "Secret" && o.APIVersion == "v1"
 	})
 	out.Leftover = slices.DeleteFunc(slices.Clone(r.Leftover), func(l plan.Leftover) bool {
-		return l.Unchecked && l.Kind == "Secret" && l.APIVersion == "v1"
+		return l.Unchecked && !l.IsHeld && l.Kind == "Secret" && l.APIVersion == "v1"
 	})
 	if unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover); unread == 0 {
 		return r, 0

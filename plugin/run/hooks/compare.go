@@ -23,11 +23,7 @@ const HiddenAnnotation = "tazuna.pepabo.com/hook-hidden"
 // If that object is missing or unreadable, or its secret values are unknown, it returns all of the content.
 func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook) *plan.Object {
 	h := &hook{Runner: r, Hook: desired, release: release}
-	gvk := h.Object.GVK()
-	var err error
-	if h.mapping, err = h.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version); err == nil {
-		h.place()
-	}
+	_ = h.locate(ctx) // without a mapping, all of the content is shown
 	shown := h.Object.DeepCopy()
 	shown.Unstructured().SetNamespace(cmp.Or(h.namespace, shown.Namespace()))
 	o := planner.Against([]object.Object{shown}, nil, nil, nil).Objects[0]

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -66,6 +67,9 @@ func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report, Masker: h.Masker,
 		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Lock}},
 	}
+	if h.ref().GroupKind() == kinds.Claim { // a Pod may have started since the plan
+		executor.FindUsers = deletion.Recheck(h.Cluster, p, deletion.Policy{}, h.Clock.Now)
+	}
 	result, err := executor.Run(ctx, p, graph)
 	if err != nil {
 		return err
@@ -89,7 +93,7 @@ func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 	switch {
 	case ctx.Err() != nil:
 		return errors.Join(context.Cause(ctx), errors.New(o.Reason))
-	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted:
+	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted, o.Outcome == apply.OutcomeKept:
 		return nil
 	default:
 		return &host.RepeatError{Err: errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")), Brief: string(o.Outcome), IsCause: true}

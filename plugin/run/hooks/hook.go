@@ -1,11 +1,13 @@
 package hooks
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -34,12 +36,9 @@ type hook struct {
 // run creates the object and waits until it is done. An object of an earlier run is deleted
 // before, or updated if the delete policy keeps it.
 func (h *hook) run(ctx context.Context) error {
-	gvk := h.Object.GVK()
-	var err error
-	if h.mapping, err = h.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version); err != nil {
+	if err := h.locate(ctx); err != nil {
 		return err
 	}
-	h.place()
 	old, err := h.find(ctx)
 	if err != nil {
 		return err
@@ -47,7 +46,7 @@ func (h *hook) run(ctx context.Context) error {
 	if old != nil && !h.belongsToRelease(old) {
 		return errors.New("an object of this name already exists and is kept, because it is neither a hook nor part of the release")
 	}
-	if h.replaces = old != nil && h.Deletes(helm.BeforeCreation); h.replaces {
+	if h.replaces = old != nil && h.mayDelete(helm.BeforeCreation); h.replaces {
 		if err := h.delete(ctx, old); err != nil {
 			return fmt.Errorf("delete the object of an earlier run: %w", err)
 		}
@@ -57,17 +56,19 @@ func (h *hook) run(ctx context.Context) error {
 	return err
 }
 
-// place finds the namespace of the hook.
-func (h *hook) place() {
-	if !h.mapping.Namespaced {
-		return
+// locate finds the resource and the namespace of the hook.
+func (h *hook) locate(ctx context.Context) (err error) {
+	gvk := h.Object.GVK()
+	h.mapping, err = h.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
+	if h.mapping.Namespaced {
+		h.namespace = cmp.Or(h.Object.Namespace(), h.Object.Home, h.Namespace, "default")
 	}
-	for _, namespace := range []string{h.Object.Namespace(), h.Object.Home, h.Namespace, "default"} {
-		if namespace != "" {
-			h.namespace = namespace
-			return
-		}
-	}
+	return err
+}
+
+// mayDelete reports whether a policy deletes the hook, and the gate has no objection.
+func (h *hook) mayDelete(policy helm.DeletePolicy) bool {
+	return h.Deletes(policy) && !slices.Contains(h.Spared, h.ref())
 }
 
 func (h *hook) ref() object.Ref {
@@ -134,7 +135,7 @@ func withAnnotations(o object.Object, mark, hidden string) object.Object {
 // discard deletes the object if its delete policy requires it. A run that was stopped writes
 // nothing more.
 func (h *hook) discard(ctx context.Context, policy helm.DeletePolicy) error {
-	if !h.Deletes(policy) || ctx.Err() != nil {
+	if !h.mayDelete(policy) || ctx.Err() != nil {
 		return nil
 	}
 	live, err := h.find(ctx)
@@ -160,9 +161,12 @@ func (h *hook) explain(err error) error {
 
 // delete deletes a live object and waits for the end of the deletion.
 func (h *hook) delete(ctx context.Context, live *unstructured.Unstructured) error {
-	o := &plan.Object{
+	return h.runPlan(ctx, &plan.Plan{Objects: []*plan.Object{h.newDeletion(live)}})
+}
+
+func (h *hook) newDeletion(live *unstructured.Unstructured) *plan.Object {
+	return &plan.Object{
 		Manifest: h.Manifest, Ref: h.ref(), Mapping: h.mapping, MappingKnown: true, Op: plan.OpDelete,
 		Live: live.Object, UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(),
 	}
-	return h.runPlan(ctx, &plan.Plan{Objects: []*plan.Object{o}})
 }

@@ -36,6 +36,8 @@ type Runner struct {
 	Record *state.Record
 	// Namespace is the default namespace of hooks.
 	Namespace string
+	// Spared is plan.Plan.SparedHooks.
+	Spared []object.Ref
 	// Policy is the run's policy. Its ObjectTimeout limits the wait for each hook.
 	Policy apply.Policy
 	// Logs reads logs of failed Pods; may be nil.

@@ -2,12 +2,12 @@ package releases
 
 import (
 	"context"
+	"fmt"
 	"path/filepath"
 	"slices"
 
-	"k8s.io/klog/v2"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
@@ -53,25 +53,29 @@ func (h history) Revision(r build.Release) (revision int, known bool) {
 }
 
 // Exists implements build.History. A release that Helm has installed exists too.
-func (h history) Exists(ctx context.Context, r build.Release) bool {
+func (h history) Exists(ctx context.Context, r build.Release) (bool, error) {
 	if s, ok := h.findSaved(r); ok {
-		return s.Exists
+		return s.Exists, nil
+	}
+	if isInstalled(h.set.Records[h.manifest], r) {
+		return true, nil
 	}
 	key := h.key(r)
-	return isInstalled(h.set.Records[h.manifest], r) || h.set.findListedIn(ctx, key.Namespace, key.Name)[key] > 0
+	listed, err := h.set.findListedIn(ctx, key.Namespace, key.Name)
+	return listed[key] > 0, err
 }
 
-// HelmRevision implements build.History. It is 0 if the user can't read Helm's releases.
-func (h history) HelmRevision(ctx context.Context, r build.Release) int {
+// HelmRevision implements build.History. It is 0 if the user may not read Helm's releases.
+func (h history) HelmRevision(ctx context.Context, r build.Release) (int, error) {
 	last, recorded := findRendering(h.set.Records[h.manifest], r)
 	if _, isSaved := h.findSaved(r); isSaved || recorded && last.Inputs == r.Inputs {
-		return 0
+		return 0, nil
 	}
 	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.key(r))
-	if err != nil {
-		klog.V(2).InfoS("Helm's revisions can't be read", "release", r.Name, "error", err)
+	if cluster.IsFailedRead(err) {
+		return 0, fmt.Errorf("read Helm's revisions: %w", err)
 	}
-	return revision
+	return revision, nil
 }
 
 // findRendering returns the last rendering of a release. rec may be nil.

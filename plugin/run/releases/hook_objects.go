@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -23,4 +24,25 @@ func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
 		}
 	}
 	return out
+}
+
+// VisitHooks calls a function once for each hook that runs around a plan, until it fails.
+func (s Set) VisitHooks(current *plan.Plan, destroys bool, visit func(manifest, release string, h helm.Hook) error) error {
+	hooked := s.ToHook(current)
+	for _, built := range s.Results {
+		if destroys {
+			hooked = append(hooked, s.ToDestroy(current, built.Manifest)...)
+		}
+	}
+	for _, r := range hooked {
+		for _, h := range r.Hooks {
+			if !h.On(r.before) && !h.On(r.after) {
+				continue
+			}
+			if err := visit(r.manifest, r.Name, h); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

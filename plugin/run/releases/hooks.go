@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -224,9 +225,14 @@ func HooksAround(manifest string, releases []Hooked) (before, after []EventHooks
 	return before, after
 }
 
-// HooksToSave returns the hooks of the selected charts for a saved plan.
-func (s Set) HooksToSave() []saved.Hook {
+// HooksToSave returns the hooks of the selected charts for a saved plan, and the data that they delete.
+func (s Set) HooksToSave(current *plan.Plan) []saved.Hook {
 	var out []saved.Hook
+	for _, o := range current.HookDeletions {
+		if deletion.LosesData(o) {
+			out = append(out, saved.Hook{When: "deletes " + string(o.UID), Object: object.Object{Body: map[string]any{}}})
+		}
+	}
 	for _, r := range s.listApplied() {
 		for _, h := range r.Hooks {
 			out = append(out, saved.Hook{When: fmt.Sprint(r.manifest, " ", r.Name, " ", h.Events, " ", h.Weight, " ", h.DeletePolicies), Object: h.Object})

@@ -3,10 +3,9 @@ package releases
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
-
-	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -51,7 +50,7 @@ func (s Set) findResult(manifest string) (build.Result, bool) {
 
 // FindListed finds the releases of the selected manifests that Helm has installed and still lists.
 // It sends up to two requests for each namespace.
-func (s Set) FindListed(ctx context.Context) map[helm.Key]int {
+func (s Set) FindListed(ctx context.Context) (map[helm.Key]int, error) {
 	names := map[string][]string{}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
@@ -62,18 +61,22 @@ func (s Set) FindListed(ctx context.Context) map[helm.Key]int {
 	}
 	all := map[helm.Key]int{}
 	for namespace, list := range names {
-		maps.Copy(all, s.findListedIn(ctx, namespace, list...))
+		listed, err := s.findListedIn(ctx, namespace, list...)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(all, listed)
 	}
-	return all
+	return all, nil
 }
 
-// findListedIn finds nothing if the user can't read Helm's releases.
-func (s Set) findListedIn(ctx context.Context, namespace string, names ...string) map[helm.Key]int {
+// findListedIn finds nothing if the user may not read Helm's releases.
+func (s Set) findListedIn(ctx context.Context, namespace string, names ...string) (map[helm.Key]int, error) {
 	listed, err := storage.FindListed(ctx, s.Client, namespace, names...)
-	if err != nil {
-		klog.V(2).InfoS("Helm's releases can't be read", "namespace", namespace, "error", err)
+	if cluster.IsFailedRead(err) {
+		return nil, fmt.Errorf("find Helm's releases: %w", err)
 	}
-	return listed
+	return listed, nil
 }
 
 // Keys returns the releases of a built manifest.

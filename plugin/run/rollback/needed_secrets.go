@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
@@ -36,6 +37,8 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 				known[ref] = read(ref)
 			}
 			switch lack := describeLack(ref, use, known[ref]); {
+			case cluster.IsFailedRead(known[ref].Err):
+				return "", fmt.Errorf("check the Secrets of %s: %w", o.Ref, known[ref].Err)
 			case known[ref].Err != nil:
 				p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists", ref, o.Ref))
 			case lack == "":

@@ -79,7 +79,7 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 		case err != nil:
 			return nil, err
 		case !isUp(pod):
-			return nil, newAbsentError(Exec, nil, fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase))
+			return nil, &AbsentError{Way: Exec, IsDown: true, Why: fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase)}
 		}
 		c := containerOf(pod, "")
 		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name)}, nil

@@ -50,6 +50,8 @@ type AbsentError struct {
 	Why string
 	// Advice is a sentence about what to do, without a final period. It may be empty.
 	Advice string
+	// IsDown is set if the controller exists, but doesn't run at the moment.
+	IsDown bool
 	// Err is the cause. It may be nil.
 	Err error
 }

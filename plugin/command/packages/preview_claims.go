@@ -1,0 +1,26 @@
+package packages
+
+import (
+	"context"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+)
+
+// maxPreviewTime limits the wait of a plan for the controller.
+const maxPreviewTime = 90 * time.Second
+
+// NewClaimsPreview lets the plan of a manifest ask the controller of its cluster, as "packages diff" does.
+func NewClaimsPreview(env *cli.Env) deletion.PreviewClaims {
+	return func(ctx context.Context, live, desired map[string]any) ([]string, error) {
+		ctx, cancel := context.WithTimeout(ctx, maxPreviewTime)
+		defer cancel()
+		transport, err := (&askOptions{}).transport(ctx, env)
+		if err != nil {
+			return nil, remote.ExplainNoPreview(err)
+		}
+		return remote.PreviewClaims(ctx, transport, live, desired)
+	}
+}

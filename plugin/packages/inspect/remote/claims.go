@@ -1,0 +1,85 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// PreviewClaims returns the names of the claims that the controller would delete for a change of an Application.
+func PreviewClaims(ctx context.Context, t debug.Transport, live, desired map[string]any) ([]string, error) {
+	differs := func(key string) bool { return fields.TextAt(live, "spec", key) != fields.TextAt(desired, "spec", key) }
+	if _, isDeckhouse := t.(Platform); isDeckhouse {
+		return nil, fmt.Errorf("%w: Deckhouse has no preview", deletion.ErrNoPreview)
+	}
+	if differs("packageName") || differs("packageRepositoryName") {
+		return nil, fmt.Errorf("%w about another package or repository", deletion.ErrNoPreview)
+	}
+	wanted := debug.Wanted{Version: kinds.ReadPackageVersion(desired), Settings: map[string]any{}}
+	maps.Copy(wanted.Settings, fields.MapAt(desired, "spec", "settings"))
+	if installed := kinds.ReadInstalledVersion(live); kinds.UpdatesItself(desired) && !kinds.IsHigherVersion(wanted.Version, installed) {
+		wanted.Version = installed
+	}
+	app := object.RefOf(live)
+	preview, err := debug.Client{Transport: t}.Diff(ctx, api.InstanceName(app.Namespace, app.Name), wanted, false)
+	if err != nil {
+		return nil, ExplainNoPreview(err)
+	}
+	return listLostClaims(preview)
+}
+
+func listLostClaims(preview *planreport.Plan) ([]string, error) {
+	if len(preview.Leftover) > 0 || slices.ContainsFunc(preview.Objects, func(o planreport.Object) bool { return o.Op == plan.OpError }) {
+		return nil, errors.New(`the packages controller can't compare all objects: see "packages diff"`)
+	}
+	names := sets.New[string]()
+	for _, o := range preview.Objects {
+		names.Insert(o.LostClaims...)
+	}
+	for _, e := range preview.Effects { // an older controller only has these
+		if e.Type == "data" && e.Object.Kind == kinds.Claim.Kind {
+			names.Insert(e.Object.Name)
+		}
+	}
+	return sets.List(names), nil
+}
+
+// ExplainNoPreview wraps deletion.ErrNoPreview unless a later attempt may reach the controller.
+func ExplainNoPreview(err error) error {
+	var none *NoControllerError
+	var notHeld *debug.NotHeldError
+	isDenied := cluster.JudgeRead(err) == cluster.ReadDenied
+	if errors.As(err, &none) {
+		for _, absent := range none.Absent {
+			var request *cluster.Error
+			if absent.IsDown || errors.As(absent, &request) && cluster.IsFailedRead(request) {
+				return fmt.Errorf("ask the packages controller: %w", absent)
+			}
+			isDenied = isDenied || cluster.JudgeRead(absent) == cluster.ReadDenied
+		}
+	}
+	switch {
+	case isDenied:
+		return fmt.Errorf("%w with your rights", deletion.ErrNoPreview)
+	case none != nil:
+		return fmt.Errorf("%w: none runs in namespace %s", deletion.ErrNoPreview, controller.DefaultSystemNamespace)
+	case errors.As(err, &notHeld):
+		return fmt.Errorf("%w: it hasn't loaded the Application", deletion.ErrNoPreview)
+	}
+	return fmt.Errorf("ask the packages controller: %w", err)
+}

@@ -1,0 +1,62 @@
+package release
+
+import (
+	"context"
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// retainScaledClaims changes whenScaled to Retain in the StatefulSets that an unattended update scales down. It
+// stays so while their kept claims exist, since the old Pods may still be there. The function reports whether it
+// has changed a part.
+func (u *upgrade) retainScaledClaims(ctx context.Context, st *stage, parts []part) (hasChanged bool) {
+	for _, o := range st.plan.Objects {
+		if !kinds.DeletesClaims(o.Desired.Body, "whenScaled") {
+			continue
+		}
+		claims := sets.New(u.listFormerlyKept(ctx, o.Desired.Body)...)
+		if u.IsUnattended && o.Op == plan.OpUpdate {
+			claims.Insert(listLostData(o)...)
+		}
+		if len(claims) == 0 {
+			continue
+		}
+		hasChanged = true
+		u.keptClaims = append(u.keptClaims, sets.List(claims)...)
+		i := slices.IndexFunc(parts, func(p part) bool { return p.object.Ref() == o.Ref })
+		parts[i].object = withRetainedClaims(parts[i].object)
+		u.Objects = slices.Clone(u.Objects)
+		for i, recorded := range u.Objects { // otherwise the field would be drift
+			if recorded.Name() == o.Ref.Name && recorded.Ref().GroupKind() == o.Ref.GroupKind() {
+				u.Objects[i] = withRetainedClaims(recorded)
+			}
+		}
+	}
+	return hasChanged
+}
+
+// listFormerlyKept returns the claims of a StatefulSet that the last revision kept, and that none of its Pods gets.
+func (u *upgrade) listFormerlyKept(ctx context.Context, statefulSet map[string]any) []string {
+	if u.last() == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(u.last().rendering.KeptClaims), func(claim string) bool {
+		prefix := kinds.TrimOrdinal(claim)
+		isUsed := slices.ContainsFunc(kinds.ListOrdinals(statefulSet), func(ordinal int) bool { return claim == prefix+strconv.Itoa(ordinal) })
+		return isUsed || !slices.Contains(kinds.ListClaimPrefixes(statefulSet), prefix) || u.isDeleted(ctx, claim)
+	})
+}
+
+func withRetainedClaims(statefulSet object.Object) object.Object {
+	statefulSet = statefulSet.DeepCopy()
+	if policy, isSet := object.Field(statefulSet.Body, "spec", "persistentVolumeClaimRetentionPolicy").(map[string]any); isSet {
+		policy["whenScaled"] = "Retain"
+	}
+	return statefulSet
+}

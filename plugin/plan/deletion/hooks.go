@@ -1,0 +1,89 @@
+package deletion
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+)
+
+// MayHoldData reports whether the deletion of a hook must pass CheckHook. Other hooks are deleted as in Helm.
+func MayHoldData(ref object.Ref) bool {
+	return isProtected(ref) || ref.GroupKind() == statefulSetKind || isCustom(ref)
+}
+
+// LosesData reports whether a deletion that has passed CheckHook removes a claim, a volume or a Namespace.
+func LosesData(o *plan.Object) bool { return isProtected(o.Ref) || len(o.ListLostClaims()) > 0 }
+
+func isProtected(ref object.Ref) bool {
+	return slices.Contains(prune.DefaultProtectedKinds(), ref.GroupKind())
+}
+
+// CheckHook returns why the delete policy of a hook must spare its live object, or "". o is that deletion or
+// replacement, and gets its dependents. run is the plan around the hook, and gets the notes. A failed read is an error,
+// since no later run would repeat the hook.
+func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (reason string, err error) {
+	switch isMarked := prune.HasKeepMark(o.Live) || prune.HasKeepMark(o.Send); {
+	case !isProtected(o.Ref):
+	case isMarked:
+		return "it has a keep mark", nil
+	case !g.Policy.PruneProtected:
+		return "deleting it needs --prune-protected", nil
+	case o.Ref.Kind == "PersistentVolume" && fields.TextAt(o.Live, "status", "phase") == "Bound":
+		return "a claim is bound to it", nil
+	}
+	// The hook may run before any other change, so all other objects count as they are.
+	alone := *o
+	alone.Desired = object.Object{}
+	alone.SetOp(plan.OpDelete, "")
+	g.Created = nil
+	g.Policy.KeepUsed = false // its Secrets and ConfigMaps are made again
+	g.Policy.PruneDependents = false
+	c := newCheck(ctx, g, &plan.Plan{Manifests: run.Manifests, Objects: []*plan.Object{&alone}, Notes: run.Notes})
+	walk(ctx, c)
+	describeCascades(ctx, c)
+	checkClaims(ctx, c)
+	protected := c.censuses[&alone].describeProtected(false)
+	usage := strings.TrimSuffix(findUsage(ctx, c)[&alone], dependentsAdvice)
+	run.Notes = c.plan.Notes
+	o.Dependents = alone.Dependents
+	return cmp.Or(alone.Reason, protected, usage, c.explainUsedNamespace(&alone)), c.failures[&alone]
+}
+
+// explainUsedNamespace returns why a hook's Namespace is in use, or "".
+func (c *check) explainUsedNamespace(o *plan.Object) string {
+	inside := c.cascades[o]
+	if inside.isPartial {
+		return "not all kinds of objects in it can be listed"
+	}
+	ofHooks := c.spreadToOwned(inside, func(m member) bool {
+		return m.ref.Kind == "Job" && m.GetAnnotations()[helm.HookAnnotation] != ""
+	})
+	for _, m := range inside.members {
+		if c.isRecorded(m.ref) || kinds.IsWorkload(m.ref) && !ofHooks.Has(m.GetUID()) {
+			return "it contains " + m.ref.String()
+		}
+	}
+	return ""
+}
+
+// NoteRegeneratedSecret adds a note to a plan if a hook gives new values to a Secret that Pods use.
+func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan.Object) {
+	if o.Op != plan.OpReplace || object.Equal(o.Live["data"], object.FoldStringData(o.Send)["data"]) {
+		return
+	}
+	users, err := newAncestry(g.Pods, &plan.Plan{}, nil).findUsingPods(ctx, o.Ref)
+	if len(users) > 0 {
+		run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: a hook regenerates %s with other values, and %s", o.Manifest, o.Ref, describeUsers(users)))
+	} else if err != nil {
+		run.Notes = append(run.Notes, fmt.Sprintf("not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref))
+	}
+}

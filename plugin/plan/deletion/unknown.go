@@ -1,0 +1,108 @@
+package deletion
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// reportUnknown handles the errors of the reads that a question about an object needs. An empty question
+// means that another line of the plan reports a missing right.
+func (c *check) reportUnknown(o *plan.Object, question string, unread ...error) {
+	for _, err := range unread {
+		switch cluster.JudgeRead(err) {
+		case cluster.ReadAnswered:
+		case cluster.ReadDenied:
+			if question != "" {
+				c.noteOnce("not checked: " + question + ", because you may not list them")
+			}
+		case cluster.ReadFailed:
+			c.hold(o, err)
+		}
+	}
+}
+
+func (c *check) noteOnce(text string) {
+	if !slices.Contains(c.plan.Notes, text) {
+		c.plan.Notes = append(c.plan.Notes, text)
+	}
+}
+
+// hold leaves an operation to a later run. The first failure counts.
+func (c *check) hold(o *plan.Object, failure error) {
+	if c.failures[o] == nil {
+		c.failures[o] = failure
+	}
+}
+
+func describeFailure(failure error) string {
+	return "a check before its deletion failed: " + failure.Error()
+}
+
+// spreadHolds holds the deletions that would take a held object along, or might remove a controller that the
+// next run needs for it.
+func spreadHolds(c *check) {
+	if len(c.failures) == 0 {
+		return
+	}
+	held := map[types.UID]error{}
+	var forAll error
+	for _, o := range slices.Concat(c.leftOver, c.plan.Objects) {
+		if failure := c.failures[o]; failure != nil && o.Op == plan.OpDelete {
+			held[o.UID] = failure
+			if forAll == nil && needsController(o) {
+				forAll = failure
+			}
+		}
+	}
+	for _, o := range c.plan.Objects {
+		if o.Op == plan.OpDelete {
+			c.reportUnknown(o, "", forAll)
+		}
+		for _, m := range c.cascades[o].members {
+			c.reportUnknown(o, "", held[m.GetUID()])
+		}
+	}
+}
+
+// needsController reports whether the deletion of an object hangs without its operator.
+func needsController(o *plan.Object) bool {
+	if kinds.IsDefinition(o.Ref) {
+		return fields.TextAt(o.Live, "spec", "conversion", "strategy") == "Webhook"
+	}
+	return isCustom(o.Ref) && object.Field(o.Live, "metadata", "finalizers") != nil
+}
+
+// settle takes the used and the held objects out of the run. It reports whether there were any.
+func settle(c *check, usage map[*plan.Object]string) (hasChanged bool) {
+	spreadHolds(c)
+	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(o *plan.Object) bool {
+		failure := c.failures[o]
+		if !o.Op.Writes() || failure == nil && usage[o] == "" {
+			return false
+		}
+		hasChanged = true
+		if o.Op != plan.OpDelete {
+			o.Fail(fmt.Errorf("it may delete other objects, and the check for them failed: %w", failure))
+			return false
+		}
+		stays := plan.NewLeftover(o.Manifest, o.Key)
+		stays.Reason = usage[o]
+		if stays.InUse = stays.Reason != ""; !stays.InUse {
+			stays.Reason = describeFailure(failure)
+			stays.Unchecked = true
+			stays.IsHeld = true
+		}
+		c.plan.Leftover = append(c.plan.Leftover, stays)
+		c.leftOver = append(c.leftOver, o)
+		return true
+	})
+	return hasChanged
+}

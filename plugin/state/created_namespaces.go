@@ -1,0 +1,34 @@
+package state
+
+import "encoding/json"
+
+// CreatedNamespace is a Namespace that the plugin has created only for the other objects of a record.
+type CreatedNamespace struct {
+	Name string `json:"name"`
+	// Remnants are only set by a run that deletes the Namespace. If it doesn't finish, the next one still knows them.
+	Remnants []Remnant `json:"remnants,omitempty"`
+}
+
+// Remnant describes objects that outlive the recorded object for which a controller has made them.
+type Remnant struct {
+	Kind string `json:"kind"`
+	// Name lacks the ordinal for the claims of a StatefulSet.
+	Name     string `json:"name"`
+	Selector string `json:"selector,omitempty"`
+}
+
+// decodeCreatedNamespaces reads AnnotationCreatedNamespaces. A damaged one counts as missing.
+func decodeCreatedNamespaces(text string) (all []CreatedNamespace) {
+	if json.Unmarshal([]byte(text), &all) != nil {
+		return nil
+	}
+	return all
+}
+
+func encodeCreatedNamespaces(all []CreatedNamespace) string {
+	if len(all) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(all) // strings always encode
+	return string(text)
+}
