@@ -3,6 +3,7 @@ package chart
 import (
 	"cmp"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -48,6 +49,9 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 // aren't templates.
 func (r *Result) readCRDs(c *helmchart.Chart) error {
 	files := c.CRDObjects()
+	for i := range files { // Helm joins these names with the separator of the system
+		files[i].Filename = filepath.ToSlash(files[i].Filename)
+	}
 	slices.SortFunc(files, func(a, b helmchart.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
 	var all []document
 	for _, f := range files {
