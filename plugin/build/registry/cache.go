@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"time"
 
 	"github.com/opencontainers/go-digest"
@@ -151,12 +152,25 @@ func writeWhole(path string, data []byte) error {
 	_, err = out.Write(data)
 	err = errors.Join(err, out.Close())
 	if err == nil {
-		err = os.Rename(out.Name(), path)
+		err = replaceFile(out.Name(), path)
 	}
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, errors.Join(err, os.Remove(out.Name())))
 	}
 	return nil
+}
+
+// replaceFile renames a file. Windows refuses that while another run has the target open, so it is
+// repeated there for a second.
+func replaceFile(from, to string) error {
+	const maxAttempts = 50
+	for attempt := 1; ; attempt++ {
+		err := os.Rename(from, to)
+		if err == nil || runtime.GOOS != "windows" || attempt == maxAttempts {
+			return err
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
 }
 
 // prune removes entries that weren't used after since, and files left by interrupted
