@@ -2,6 +2,7 @@ package build
 
 import (
 	"context"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -45,7 +46,7 @@ func TestErrorsOfChartsShowNoSecrets(t *testing.T) {
 			require.Error(t, err)
 			assert.NotContains(t, err.Error(), "t0psecret")
 			assert.NotContains(t, err.Error(), "dDBwc2VjcmV0")
-			assert.Contains(t, err.Error(), "hf/helmfile.yaml:1: release a: ", "where it is can be told")
+			assert.Contains(t, err.Error(), filepath.FromSlash("hf/helmfile.yaml:1: release a: "), "where it is can be told")
 		})
 	}
 }

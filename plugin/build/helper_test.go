@@ -65,7 +65,7 @@ func origins(t *testing.T, dir string, objects []object.Object) []string {
 		var err error
 		at.File, err = filepath.Rel(dir, at.File)
 		require.NoError(t, err)
-		all = append(all, at.String())
+		all = append(all, filepath.ToSlash(at.String()))
 	}
 	return all
 }

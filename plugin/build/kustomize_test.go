@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const overlay = `
@@ -143,8 +145,8 @@ func TestKustomizeWorksFromARelativePath(t *testing.T) {
 	dir := files(t, overlay)
 	t.Chdir(dir)
 	r := build(t, kustomizeAt("prod"))
-	assert.Equal(t, "base/deployment.yaml: document 1, line 2", r.Objects[0].Origin.String())
-	assert.Equal(t, "prod/kustomization.yaml", r.Objects[4].Origin.String())
+	assert.Equal(t, "base/deployment.yaml: document 1, line 2", filepath.ToSlash(r.Objects[0].Origin.String()))
+	assert.Equal(t, "prod/kustomization.yaml", filepath.ToSlash(r.Objects[4].Origin.String()))
 }
 
 func TestKustomizeKeepsValuesAsWritten(t *testing.T) {
@@ -274,6 +276,9 @@ func TestKustomizeRefuses(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
+			if strings.Contains(test.archive, "/dev/zero") {
+				fixture.SkipOnWindows(t, "/dev/zero doesn't exist")
+			}
 			dir := files(t, test.archive)
 			if _, err := os.Stat(filepath.Join(dir, "prod")); err == nil {
 				dir = filepath.Join(dir, "prod")

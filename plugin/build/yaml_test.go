@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const tree = `
@@ -110,8 +111,8 @@ metadata: {name: a}
 
 	t.Run("every fault of every file in one error", func(t *testing.T) {
 		text := refused(t, at("broken"))
-		assert.Contains(t, text, "broken/a.yaml")
-		assert.Contains(t, text, "broken/b.yaml")
+		assert.Contains(t, text, filepath.FromSlash("broken/a.yaml"))
+		assert.Contains(t, text, filepath.FromSlash("broken/b.yaml"))
 		assert.NotContains(t, text, "fine.yaml")
 		assert.Contains(t, text, "build manifest set (")
 	})
@@ -158,9 +159,7 @@ kind: ConfigMap
 metadata: {name: b}
 `)
 	link := func(target, name string) {
-		if err := os.Symlink(target, filepath.Join(dir, "set", name)); err != nil {
-			t.Skip("can't create links:", err)
-		}
+		fixture.Symlink(t, target, filepath.Join(dir, "set", name))
 	}
 	link("../elsewhere", "linked")
 	link("..", "loop")
@@ -178,6 +177,7 @@ metadata: {name: b}
 // Pipes, sockets and devices cause an error, because reading them could block or never
 // end.
 func TestYAMLReadsFilesOnly(t *testing.T) {
+	fixture.SkipOnWindows(t, "not every version has Unix sockets")
 	dir := files(t, "-- a.yaml --\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n")
 	socket := filepath.Join(dir, "b.yaml")
 	t.Chdir(dir) // the absolute path may be too long for a socket
@@ -191,6 +191,7 @@ func TestYAMLReadsFilesOnly(t *testing.T) {
 }
 
 func TestYAMLUnreadableFile(t *testing.T) {
+	fixture.SkipOnWindows(t, "a mode can't make a file unreadable")
 	if os.Geteuid() == 0 {
 		t.Skip("root reads everything")
 	}

@@ -211,12 +211,12 @@ func TestDiscoveryThatFails(t *testing.T) {
 		c := connectAt(t, server.URL, share, withClock(clk))
 		m := mustMap(t, c, "apps", "Deployment", "v1")
 		_, err := c.List(t.Context(), m, ListOptions{})
-		require.ErrorContains(t, err, "connection refused")
+		require.Regexp(t, refusedPattern, err)
 		assert.Zero(t, clk.waited(), "cached discovery doesn't count as an answer of the server")
 	})
 	t.Run("connection refused", func(t *testing.T) {
 		_, err := connectAt(t, "http://127.0.0.1:1", withClock(newHurry())).Mapping(t.Context(), groupKind("apps", "Deployment"), "v1")
-		require.ErrorContains(t, err, "connection refused")
+		require.Regexp(t, refusedPattern, err)
 		var miss *ErrNoKind
 		assert.NotErrorAs(t, err, &miss)
 	})

@@ -26,6 +26,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// refusedPattern matches the error for a closed port on Unix and on Windows.
+const refusedPattern = `connection refused|connectex: .*refused`
+
 // These are errors in the form in which the retry policy receives them.
 var (
 	anyResource = schema.GroupResource{Group: "apps", Resource: "deployments"}
@@ -191,7 +194,7 @@ func TestRetriesEnd(t *testing.T) {
 		clk := newHurry()
 		c := connectAt(t, "http://127.0.0.1:1", withClock(clk))
 		_, err := c.Get(t.Context(), configMaps, "default", "a")
-		require.ErrorContains(t, err, "connection refused")
+		require.Regexp(t, refusedPattern, err)
 		assert.Zero(t, clk.waited(), "a wrong address fails immediately")
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const completionFile = `
@@ -139,6 +140,7 @@ func TestCompletionForPowerShell(t *testing.T) {
 func TestCompletionForKubectl(t *testing.T) {
 	assert.Equal(t, completionScript, output(t, "completion", "kubectl"))
 
+	fixture.SkipOnWindows(t, "--install isn't supported")
 	elsewhere, dir := t.TempDir(), t.TempDir()
 	program := filepath.Join(elsewhere, pluginName)
 	require.NoError(t, os.WriteFile(program, nil, 0o600))

@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const credentialProgram = `#!/bin/sh
@@ -62,9 +63,12 @@ func TestCredentialPlugins(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
+			if test.started || name == "others" {
+				fixture.SkipOnWindows(t, "the credential plugin can't be a shell script")
+			}
 			dir := t.TempDir() // a new directory, because the output of a plugin is cached for the process
 			started, program := filepath.Join(dir, "started"), filepath.Join(dir, "credentials")
-			fill := strings.NewReplacer("SERVER", server.URL, "PROGRAM", program, "STARTED", started)
+			fill := strings.NewReplacer("SERVER", server.URL, "PROGRAM", filepath.ToSlash(program), "STARTED", started)
 			write := func(name, text string, mode os.FileMode) string {
 				file := filepath.Join(dir, name)
 				require.NoError(t, os.WriteFile(file, []byte(fill.Replace(text)), mode))

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestFix(t *testing.T) {
@@ -76,6 +78,6 @@ func TestWriteFixed(t *testing.T) {
 	assert.Equal(t, "new", string(data))
 	info, err := os.Stat(path)
 	require.NoError(t, err)
-	assert.Equal(t, os.FileMode(0o600), info.Mode().Perm(), "the file mode doesn't change")
+	assert.Equal(t, fixture.Mode(0o600), info.Mode().Perm(), "the file mode doesn't change")
 	require.Error(t, WriteFixed(Fixed{Path: filepath.Join(filepath.Dir(path), "none", "tazuna.yaml")}))
 }

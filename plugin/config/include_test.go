@@ -2,6 +2,7 @@ package config
 
 import (
 	"io/fs"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -12,7 +13,7 @@ import (
 func disk(files map[string]string, paths ...string) LoadOptions {
 	o := withTypes()
 	o.ReadFile = func(path string) ([]byte, error) {
-		text, ok := files[path]
+		text, ok := files[filepath.ToSlash(path)]
 		if !ok {
 			return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrNotExist}
 		}
@@ -20,7 +21,7 @@ func disk(files map[string]string, paths ...string) LoadOptions {
 	}
 	o.Exists = func(path string) bool {
 		for _, p := range paths {
-			if p == path {
+			if p == filepath.ToSlash(path) {
 				return true
 			}
 		}
@@ -56,7 +57,7 @@ func TestIncludes(t *testing.T) {
 	require.NoError(t, err)
 	var paths []string
 	for _, m := range f.Tazuna.Spec.Manifests {
-		paths = append(paths, m.Name+" "+m.Path+" "+m.File)
+		paths = append(paths, filepath.ToSlash(m.Name+" "+m.Path+" "+m.File))
 	}
 	assert.Equal(t, []string{
 		"first cluster/first cluster/tazuna.yaml",
@@ -65,12 +66,12 @@ func TestIncludes(t *testing.T) {
 		"last cluster/last cluster/tazuna.yaml",
 	}, paths, "in the place of the entry, with paths relative to the including file")
 	assert.Equal(t, []Provider{
-		{Name: "a", Type: ProviderEnvFile, Path: "cluster/a.env"}, {Name: "b", Type: ProviderEnvFile, Path: "cluster/net/b.env"},
+		{Name: "a", Type: ProviderEnvFile, Path: filepath.FromSlash("cluster/a.env")}, {Name: "b", Type: ProviderEnvFile, Path: filepath.FromSlash("cluster/net/b.env")},
 	}, f.Tazuna.Spec.Providers, "the providers of the included file are added")
 	assert.Len(t, f.Tazuna.Spec.Tests, 1, "the tests of the included file are added")
 	require.NoError(t, f.CheckContext("prod-eu"))
 	require.Error(t, f.CheckContext("prod-us"))
-	require.ErrorContains(t, f.CheckContext("dev-eu"), "cluster/net/tazuna.yaml:3", "the context_matches of the included file apply")
+	require.ErrorContains(t, f.CheckContext("dev-eu"), filepath.FromSlash("cluster/net/tazuna.yaml:3"), "the context_matches of the included file apply")
 }
 
 func TestInvalidIncludesAreRefused(t *testing.T) {
@@ -126,13 +127,13 @@ func TestIncludesAcceptOldRelativePaths(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f, err := Load("tazuna.yaml", disk(files, test.there...))
 			require.NoError(t, err)
-			assert.Equal(t, test.path, f.Tazuna.Spec.Manifests[0].Path)
+			assert.Equal(t, filepath.FromSlash(test.path), f.Tazuna.Spec.Manifests[0].Path)
 			if test.warning == "" {
 				assert.Empty(t, f.Warnings)
 				return
 			}
 			require.Len(t, f.Warnings, 1)
-			assert.Equal(t, test.warning, f.Warnings[0].String())
+			assert.Equal(t, filepath.FromSlash(test.warning), f.Warnings[0].String())
 		})
 	}
 }

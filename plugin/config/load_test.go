@@ -42,7 +42,9 @@ spec:
 
 func TestParse(t *testing.T) {
 	t.Run("every field", func(t *testing.T) {
-		f, err := Parse([]byte(complete), "cluster/tazuna.yaml", ofVersion("1.2.0"))
+		absolute := t.TempDir()
+		text := strings.Replace(complete, "/srv/apps", absolute, 1)
+		f, err := Parse([]byte(text), "cluster/tazuna.yaml", ofVersion("1.2.0"))
 		require.NoError(t, err)
 		assert.Equal(t, "cluster/tazuna.yaml", f.Path)
 		assert.Equal(t, Tazuna{
@@ -55,11 +57,11 @@ func TestParse(t *testing.T) {
 				Manifests: []Manifest{
 					{
 						Name: "ingress", Description: "the way in", Type: "kustomize",
-						Path: "cluster/ingress/overlays/staging", Tags: []string{"network", "base"},
+						Path: filepath.FromSlash("cluster/ingress/overlays/staging"), Tags: []string{"network", "base"},
 						DefaultNamespace: "ingress", File: "cluster/tazuna.yaml", Line: 11,
 					},
 					{
-						Name: "apps", Type: "yaml", Path: "/srv/apps", Tags: []string{"base"},
+						Name: "apps", Type: "yaml", Path: absolute, Tags: []string{"base"},
 						DefaultNamespace: "apps", Recursive: true, File: "cluster/tazuna.yaml", Line: 18,
 					},
 				},
@@ -229,7 +231,7 @@ func TestPathsAreJoinedWithTheDirectoryOfTheFile(t *testing.T) {
 	} {
 		f, err := Parse([]byte("spec: {manifests: [{name: a, type: yaml, path: ./objects}]}"), file, withTypes())
 		require.NoError(t, err)
-		assert.Equal(t, want, f.Tazuna.Spec.Manifests[0].Path, file)
+		assert.Equal(t, filepath.FromSlash(want), f.Tazuna.Spec.Manifests[0].Path, file)
 	}
 	f, err := Parse([]byte("spec: {manifests: [{name: a, type: yaml, path: 'https://x/y'}]}"), "a/tazuna.yaml", withTypes())
 	require.NoError(t, err)

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"io/fs"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -16,7 +17,7 @@ func TestNamedRules(t *testing.T) {
 		"dir/wrong.yaml": "apiVersion: kapp.k14s.io/v1alpha1\nkind: Config\nrebaseRulez: []\n",
 	}
 	read := func(path string) ([]byte, error) {
-		text, ok := files[path]
+		text, ok := files[filepath.ToSlash(path)]
 		if !ok {
 			return nil, &fs.PathError{Op: "open", Path: path, Err: errors.New("no such file")}
 		}
@@ -28,6 +29,8 @@ func TestNamedRules(t *testing.T) {
 	assert.Equal(t, map[string]string{"team": "blue", "cost": "1"}, f.Tazuna.Spec.Rules.AdditionalLabels)
 
 	_, err = Parse([]byte("spec:\n  rules:\n  - wrong.yaml\n  - missing.yaml\n  manifests: []\n"), "dir/tazuna.yaml", o)
-	require.ErrorContains(t, err, "dir/tazuna.yaml:4: spec.rules[1]: dir/missing.yaml can't be read: no such file")
-	require.ErrorContains(t, err, "dir/wrong.yaml:3: unknown field \"rebaseRulez\"")
+	require.Error(t, err)
+	text := filepath.ToSlash(err.Error())
+	require.Contains(t, text, "dir/tazuna.yaml:4: spec.rules[1]: dir/missing.yaml can't be read: no such file")
+	require.Contains(t, text, "dir/wrong.yaml:3: unknown field \"rebaseRulez\"")
 }

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -54,7 +55,7 @@ func TestFileIsExpandedAsTemplate(t *testing.T) {
 	require.NoError(t, err)
 	m := f.Tazuna.Spec.Manifests
 	require.Len(t, m, 2)
-	assert.Equal(t, "overlays/prod", m[0].Path)
+	assert.Equal(t, "overlays/prod", filepath.ToSlash(m[0].Path))
 	assert.Equal(t, 5, m[0].Line)
 	assert.Equal(t, 9, m[1].Line)
 }

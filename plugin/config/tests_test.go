@@ -1,6 +1,7 @@
 package config
 
 import (
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -69,7 +70,7 @@ func TestProviders(t *testing.T) {
 	assert.Equal(t, []Provider{
 		{Name: "op", Type: ProviderOnePassword},
 		{Name: "plain", Type: ProviderOnePassword},
-		{Name: "env", Type: ProviderEnvFile, Path: "a/secrets/.env"},
+		{Name: "env", Type: ProviderEnvFile, Path: filepath.FromSlash("a/secrets/.env")},
 	}, f.Tazuna.Spec.Providers)
 
 	for provider, want := range map[string]string{

@@ -14,6 +14,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // subCharts has a sub-chart with a condition, one with a tag, one that is used twice
@@ -237,7 +239,7 @@ func archiveOf(t *testing.T, files map[string]string) []byte {
 func TestLoadStopsAtLinkCycles(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "Chart.yaml"), []byte("{apiVersion: v2, name: demo, version: 0.1.0}"), 0o600))
-	require.NoError(t, os.Symlink(".", filepath.Join(dir, "again")))
+	fixture.Symlink(t, ".", filepath.Join(dir, "again"))
 	_, err := Load(os.DirFS(dir))
 	assert.ErrorContains(t, err, "read chart: ")
 
@@ -245,7 +247,7 @@ func TestLoadStopsAtLinkCycles(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, root.Close()) })
 	require.NoError(t, os.Remove(filepath.Join(dir, "again")))
-	require.NoError(t, os.Symlink("/etc/hostname", filepath.Join(dir, "outside")))
+	fixture.Symlink(t, "/etc/hostname", filepath.Join(dir, "outside"))
 	_, err = Load(root.FS())
 	assert.ErrorContains(t, err, "outside", "the file system decides what a link may reach")
 }

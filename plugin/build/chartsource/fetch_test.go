@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // archive returns a chart archive as `helm package` creates it.
@@ -230,21 +231,27 @@ func TestLocalCharts(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, where, "Chart.yaml"), []byte("apiVersion: v2\nname: web\nversion: 1.0.0\n"), 0o600))
 	}
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "web.tgz"), archive(t, "web", "1.0.0"), 0o600))
-	require.NoError(t, os.Symlink(filepath.Join(dir, "out"), filepath.Join(dir, "in", "link")))
 
-	for _, path := range []string{"in/web", "out", "web.tgz", "in/link"} {
+	for _, path := range []string{"in/web", "out", "web.tgz"} {
 		_, err := Fetcher{}.Fetch(t.Context(), Source{Path: filepath.Join(dir, path)})
 		require.NoError(t, err, path)
 	}
 	within := filepath.Join(dir, "in")
 	_, err := Fetcher{}.Fetch(t.Context(), Source{Path: filepath.Join(within, "web"), Within: within})
 	require.NoError(t, err)
-	for _, path := range []string{"../out", "link", "../web.tgz"} {
+	for _, path := range []string{"../out", "../web.tgz"} {
 		_, err := Fetcher{}.Fetch(t.Context(), Source{Path: filepath.Join(within, path), Within: within})
 		require.ErrorContains(t, err, "is outside the artifact", path)
 	}
 	_, err = Fetcher{}.Fetch(t.Context(), Source{Path: filepath.Join(dir, "none")})
 	require.ErrorIs(t, err, os.ErrNotExist)
+
+	link := filepath.Join(within, "link")
+	fixture.Symlink(t, filepath.Join(dir, "out"), link)
+	_, err = Fetcher{}.Fetch(t.Context(), Source{Path: link})
+	require.NoError(t, err)
+	_, err = Fetcher{}.Fetch(t.Context(), Source{Path: link, Within: within})
+	require.ErrorContains(t, err, "is outside the artifact")
 }
 
 func TestCheckSource(t *testing.T) {

@@ -2,6 +2,7 @@ package helmfile
 
 import (
 	"errors"
+	"path/filepath"
 	"regexp"
 	"testing"
 
@@ -62,7 +63,7 @@ func TestParse(t *testing.T) {
 
 	values := map[string]any{"env": "old", "kept": true}
 	read := func(path string) ([]byte, error) {
-		assert.Equal(t, "hf/values.yaml", path)
+		assert.Equal(t, "hf/values.yaml", filepath.ToSlash(path))
 		return []byte("env: file\nlist: [1]\n"), nil
 	}
 	for _, v := range r.Values {
@@ -128,15 +129,16 @@ func TestMissingVariablesAreEmpty(t *testing.T) {
 }
 
 func TestSource(t *testing.T) {
+	absolute := t.TempDir()
 	f := &File{Path: "hf/helmfile.yaml", Repositories: []Repository{
 		{Name: "web", URL: "https://charts.example.com", Username: "me", Password: "p"},
 		{Name: "reg", URL: "oci://registry.example.com/charts/", OCI: true},
 		{Name: "odd", URL: "ftp://x"},
 	}}
 	for chart, want := range map[string]chartsource.Source{
-		"./local":         {Path: "hf/local"},
+		"./local":         {Path: filepath.FromSlash("hf/local")},
 		"../up":           {Path: "up"},
-		"/abs":            {Path: "/abs"},
+		absolute:          {Path: absolute},
 		"unknown/chart":   {Name: "unknown/chart", Version: "1"},
 		"web/app":         {Name: "app", Version: "1", Repository: "https://charts.example.com", Username: "me", Password: "p"},
 		"reg/app":         {Name: "oci://registry.example.com/charts/app", Version: "1"},

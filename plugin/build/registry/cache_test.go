@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // cached is a server with a sample image, and a cache for several clients.
@@ -57,7 +59,7 @@ func TestTheCacheSavesTransfers(t *testing.T) {
 	assert.Equal(t, int64(4), c.transfers.Load(), "nothing is transferred twice")
 	info, err := os.Stat(c.dir)
 	require.NoError(t, err)
-	assert.Equal(t, os.FileMode(0o700), info.Mode().Perm(), "packages may be private")
+	assert.Equal(t, fixture.Mode(os.ModeDir|0o700), info.Mode().Perm(), "packages may be private")
 }
 
 func TestOffline(t *testing.T) {

@@ -1,6 +1,8 @@
 package registry
 
 import (
+	"path/filepath"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -8,6 +10,13 @@ import (
 )
 
 func TestFromEnvironment(t *testing.T) {
+	helm := "/home/me/.config/helm"
+	switch runtime.GOOS {
+	case "darwin":
+		helm = "/home/me/Library/Preferences/helm"
+	case "windows":
+		helm = "/data/helm"
+	}
 	for name, tt := range map[string]struct {
 		env   map[string]string
 		cache string
@@ -15,7 +24,8 @@ func TestFromEnvironment(t *testing.T) {
 		err   string
 	}{
 		"nothing": {
-			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/home/me/.config/containers/auth.json", "/home/me/.config/helm/registry/config.json"}, HelmRepositories: "/home/me/.config/helm/repositories.yaml"},
+			env:  map[string]string{"APPDATA": "/data"}, // Windows always sets it
+			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/home/me/.config/containers/auth.json", helm + "/registry/config.json"}, HelmRepositories: helm + "/repositories.yaml"},
 		},
 		"everything": {
 			env: map[string]string{
@@ -48,6 +58,11 @@ func TestFromEnvironment(t *testing.T) {
 				return
 			}
 			require.NoError(t, err)
+			for i, file := range got.CredentialFiles {
+				got.CredentialFiles[i] = filepath.ToSlash(file)
+			}
+			got.HelmRepositories = filepath.ToSlash(got.HelmRepositories)
+			got.CacheDir = filepath.ToSlash(got.CacheDir)
 			assert.Equal(t, tt.want, got)
 		})
 	}

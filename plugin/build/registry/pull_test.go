@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestPullEnforcesTheLimits(t *testing.T) {
@@ -133,7 +134,7 @@ func TestLayoutFaults(t *testing.T) {
 	blob := describe(Blob{MediaType: ocispec.MediaTypeImageManifest, Data: []byte("{}")})
 	odd := filepath.Join(dir, "odd")
 	writeLayout(t, odd, nil, blob)
-	require.NoError(t, os.Symlink(secret, filepath.Join(odd, "blobs", "sha256", blob.Digest.Encoded())))
+	fixture.Symlink(t, secret, filepath.Join(odd, "blobs", "sha256", blob.Digest.Encoded()))
 	_, err = c.Pull(t.Context(), Reference{Layout: odd})
 	assert.ErrorContains(t, err, "escapes")
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const item = `{"id": "x", "fields": [
@@ -207,6 +208,7 @@ func FuzzParse(f *testing.F) {
 }
 
 func TestRunCommand(t *testing.T) {
+	fixture.SkipWithoutProgram(t, "sh")
 	out, err := RunCommand(t.Context(), "sh", "-c", "echo answer")
 	require.NoError(t, err)
 	assert.Equal(t, "answer\n", string(out))

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"runtime"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,10 @@ func TestSuggestedCommandsKeepTheConnection(t *testing.T) {
 	env, root := &Env{}, &cobra.Command{}
 	env.AddFlags(root)
 	require.NoError(t, root.ParseFlags([]string{"--as", "it's me", "--as-group", "a", "--as-group", "b", "--user", "u", "--token", "hunter-two", "--insecure-skip-tls-verify"}))
-	assert.Equal(t, ` --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as 'it'\''s me' --as-group a --as-group b`,
+	quoted := `'it'\''s me'`
+	if runtime.GOOS == "windows" {
+		quoted = `"it's me"`
+	}
+	assert.Equal(t, ` --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as `+quoted+` --as-group a --as-group b`,
 		env.clusterFlags(host.Defaults{Context: "prod"}))
 }

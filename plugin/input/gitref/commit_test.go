@@ -8,9 +8,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestCommitMarksUncommittedFiles(t *testing.T) {
+	fixture.SkipWithoutProgram(t, "git")
 	for name, tt := range map[string]struct {
 		writes, input string
 		want          bool

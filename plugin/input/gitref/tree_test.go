@@ -11,13 +11,16 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // newRepository runs a shell script in a new repository.
 func newRepository(t *testing.T, script string) string {
 	t.Helper()
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip("needs a shell")
+	fixture.SkipWithoutProgram(t, "sh")
+	if strings.Contains(script, "ln -s") {
+		fixture.SkipWithoutSymlinks(t)
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	for _, role := range []string{"AUTHOR", "COMMITTER"} {

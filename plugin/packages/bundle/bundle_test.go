@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // definition is a valid package.yaml without findings.
@@ -224,7 +225,7 @@ func TestLinksOutsideThePackageAreNotFollowed(t *testing.T) {
 				target += "/secret"
 			}
 			require.NoError(t, os.RemoveAll(dir+"/"+c.link))
-			require.NoError(t, os.Symlink(target, dir+"/"+c.link))
+			fixture.Symlink(t, target, dir+"/"+c.link)
 			root, err := os.OpenRoot(dir)
 			require.NoError(t, err)
 			defer func() { assert.NoError(t, root.Close()) }()

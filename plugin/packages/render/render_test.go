@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const roots = `
@@ -354,7 +355,7 @@ func leaksNothing(t *testing.T, b *bundle.Bundle) {
 func TestRenderNamesALinkOutOfThePackage(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("../../../test/testdata/packages/web")))
-	require.NoError(t, os.Symlink("/etc/hosts", filepath.Join(dir, "templates", "hosts")))
+	fixture.Symlink(t, "/etc/hosts", filepath.Join(dir, "templates", "hosts"))
 	root, err := os.OpenRoot(dir)
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, root.Close()) }()
@@ -370,7 +371,7 @@ func TestRenderNamesALinkOutOfThePackage(t *testing.T) {
 func openFiles(t *testing.T) int {
 	t.Helper()
 	entries, err := os.ReadDir("/proc/self/fd")
-	if err != nil {
+	if err != nil || runtime.GOOS != "linux" { // under wine, it lists the files of wine itself
 		return 0
 	}
 	return len(entries)

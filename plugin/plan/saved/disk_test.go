@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestWriteAndRead(t *testing.T) {
@@ -20,7 +22,7 @@ func TestWriteAndRead(t *testing.T) {
 	require.NoError(t, Write(path, f))
 	info, err := os.Stat(path)
 	require.NoError(t, err)
-	assert.Equal(t, os.FileMode(0o600), info.Mode().Perm())
+	assert.Equal(t, fixture.Mode(0o600), info.Mode().Perm())
 
 	back, err := Read(path)
 	require.NoError(t, err)
@@ -35,7 +37,7 @@ func TestWriteReplacesASymlinkInsteadOfItsTarget(t *testing.T) {
 	dir := t.TempDir()
 	target, link := filepath.Join(dir, "target"), filepath.Join(dir, "plan.json")
 	require.NoError(t, os.WriteFile(target, []byte("mine"), 0o644))
-	require.NoError(t, os.Symlink(target, link))
+	fixture.Symlink(t, target, link)
 	require.NoError(t, Write(link, made(t, planned(t, []string{settings}, nil), nil)))
 	data, err := os.ReadFile(target)
 	require.NoError(t, err)

@@ -14,7 +14,22 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
+
+// skipUnsupported skips a test with entries that this system can't create.
+func skipUnsupported(t *testing.T, items []item) {
+	t.Helper()
+	for _, entry := range items {
+		if entry.kind == tar.TypeSymlink {
+			fixture.SkipWithoutSymlinks(t)
+		}
+		if entry.mode&0o111 != 0 {
+			fixture.SkipOnWindows(t, "files have no executable bit")
+		}
+	}
+}
 
 func TestUnpack(t *testing.T) {
 	for name, tt := range map[string]struct {
@@ -80,6 +95,7 @@ func TestUnpack(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var layers [][]byte
 			for _, l := range tt.layers {
+				skipUnsupported(t, l)
 				layers = append(layers, tarOf(t, l...))
 			}
 			dir, err := unpack(t, DefaultLimits(), layers...)
@@ -132,6 +148,7 @@ func TestNothingIsWrittenOutside(t *testing.T) {
 		"whiteout of nothing":            {{name: ".wh."}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			skipUnsupported(t, items)
 			outside := t.TempDir()
 			require.NoError(t, os.WriteFile(filepath.Join(outside, "secret"), []byte("s"), 0o600))
 			dir := filepath.Join(outside, "in")

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // FuzzTar searches for an archive that writes outside of its directory, or that leaves
@@ -109,7 +111,7 @@ func checkTree(t *testing.T, dir string, limits Limits) {
 		switch {
 		case info.Mode().IsRegular():
 			total += info.Size()
-			require.Contains(t, []fs.FileMode{0o644, 0o755}, info.Mode())
+			require.Contains(t, []fs.FileMode{fixture.Mode(0o644), fixture.Mode(0o755)}, info.Mode())
 		case info.Mode()&fs.ModeSymlink == 0:
 			require.True(t, info.IsDir())
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // Files of a package without findings.
@@ -237,7 +238,7 @@ func TestInspectReportsLinksOutOfThePackage(t *testing.T) {
 			for _, link := range c.links {
 				require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, link)), 0o755))
 				require.NoError(t, os.RemoveAll(filepath.Join(dir, link)))
-				require.NoError(t, os.Symlink(filepath.Join(outside, "secret"), filepath.Join(dir, link)))
+				fixture.Symlink(t, filepath.Join(outside, "secret"), filepath.Join(dir, link))
 			}
 			found, err := inspect(t.Context(), t, dir)
 			require.NoError(t, err)

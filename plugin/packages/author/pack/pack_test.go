@@ -24,6 +24,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const definition = `# A package.
@@ -206,18 +207,18 @@ func TestBuildRefuses(t *testing.T) {
 	require.ErrorAs(t, err, &wrong)
 	assert.NotEmpty(t, findings)
 
+	_, _, err = Build(sources(), Options{Version: "v1.0.0", MaxBytes: 100})
+	assert.ErrorContains(t, err, "this file makes the package too large")
+	assert.ErrorContains(t, err, "build package web v1.0.0: ")
+
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, sources()))
-	require.NoError(t, os.Symlink("/etc/hosts", filepath.Join(dir, "docs/hosts")))
+	fixture.Symlink(t, "/etc/hosts", filepath.Join(dir, "docs/hosts"))
 	root, err := os.OpenRoot(dir)
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, root.Close()) }()
 	_, _, err = Build(root.FS(), Options{Version: "v1.0.0"})
 	require.EqualError(t, err, "build package web v1.0.0: docs/hosts: is a link that points outside the package")
-
-	_, _, err = Build(sources(), Options{Version: "v1.0.0", MaxBytes: 100})
-	assert.ErrorContains(t, err, "this file makes the package too large")
-	assert.ErrorContains(t, err, "build package web v1.0.0: ")
 }
 
 // TestLinksOfASource checks that a link within the package is packed as a copy of its target,
@@ -225,7 +226,7 @@ func TestBuildRefuses(t *testing.T) {
 func TestLinksOfASource(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	require.NoError(t, os.CopyFS(dir, sources()))
-	require.NoError(t, os.Symlink("a.yaml", filepath.Join(dir, "templates", "b.yaml")))
+	fixture.Symlink(t, "a.yaml", filepath.Join(dir, "templates", "b.yaml"))
 	root, err := os.OpenRoot(dir)
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, root.Close()) }()
@@ -237,11 +238,11 @@ func TestLinksOfASource(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(filepath.Join(outside, "secret"), []byte("s"), 0o600))
 	link := filepath.Join(dir, "templates", "c.yaml")
-	require.NoError(t, os.Symlink(filepath.Join(outside, "secret"), link))
+	fixture.Symlink(t, filepath.Join(outside, "secret"), link)
 	_, _, err = Build(root.FS(), Options{Version: "v1.0.0"})
 	assert.ErrorContains(t, err, "templates/c.yaml")
 	require.NoError(t, os.Remove(link))
-	require.NoError(t, os.Symlink("_lib", filepath.Join(dir, "templates", "lib")))
+	fixture.Symlink(t, "_lib", filepath.Join(dir, "templates", "lib"))
 	_, _, err = Build(root.FS(), Options{Version: "v1.0.0"})
 	assert.ErrorContains(t, err, "templates/lib: wanted a file, found a link to a directory")
 }

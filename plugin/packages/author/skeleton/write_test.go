@@ -3,12 +3,15 @@ package skeleton
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestWrite(t *testing.T) {
@@ -27,7 +30,8 @@ func TestWrite(t *testing.T) {
 		assert.NotContains(t, string(content), placeholder, file)
 		info, err := os.Stat(path)
 		require.NoError(t, err)
-		assert.Equal(t, strings.HasPrefix(file, "hooks/"), info.Mode().Perm()&0o100 != 0, "%s: only hooks can be executed", file)
+		isExecutable := fixture.HasUnixModes && strings.HasPrefix(file, "hooks/")
+		assert.Equal(t, isExecutable, info.Mode().Perm()&0o100 != 0, "%s: only hooks can be executed", file)
 	}
 	definition, err := os.ReadFile(filepath.Join(dir, "package.yaml"))
 	require.NoError(t, err)
@@ -42,7 +46,11 @@ func TestWriteTouchesNothing(t *testing.T) {
 	_, err := Write(dir, files)
 	require.EqualError(t, err, "directory of the package: wanted a new or empty one, found mine in "+dir)
 	_, err = Write(mine, files)
-	require.ErrorContains(t, err, "directory of the package: ")
+	want := "directory of the package: "
+	if runtime.GOOS == "windows" { // it reports a file as a missing directory
+		want = "write the package: "
+	}
+	require.ErrorContains(t, err, want)
 	entries, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	assert.Len(t, entries, 1)

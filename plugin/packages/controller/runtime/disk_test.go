@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // fetched returns an unpacked package, as after a download from a registry.
@@ -36,6 +37,7 @@ func fetched(t *testing.T, d *disk, content string) *source.Package {
 }
 
 func TestDisk(t *testing.T) {
+	fixture.SkipOnWindows(t, "the controller doesn't run")
 	d, err := openDisk(t.TempDir(), nil)
 	require.NoError(t, err)
 	a := Desired{Namespace: "demo", Name: "a", Repository: "main", Package: "store", Version: "v1.0.0"}
@@ -96,6 +98,7 @@ func must(text string, err error) string {
 
 // TestUserDirectoryIsNeverDeleted: the sources are used in place and never deleted.
 func TestUserDirectoryIsNeverDeleted(t *testing.T) {
+	fixture.SkipOnWindows(t, "the controller doesn't run")
 	d, err := openDisk(t.TempDir(), nil)
 	require.NoError(t, err)
 	dir := t.TempDir()
