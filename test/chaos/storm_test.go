@@ -14,6 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // storm is one kind of fault that the server causes during a run.
@@ -247,7 +249,7 @@ func brokenAPI(t *testing.T, w *world) {
 	w.create(t, services, `{"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","metadata":{"name":"v1.away.chaos.example"},
 		"spec":{"group":"away.chaos.example","version":"v1","groupPriorityMinimum":100,"versionPriority":100,"insecureSkipTLSVerify":true,
 		"service":{"name":"not-there","namespace":"default"}}}`)
-	t.Cleanup(func() { _ = os.RemoveAll(filepath.Join(w.home, ".cache")) })
+	t.Cleanup(func() { _ = os.RemoveAll(filepath.Join(w.home, fixture.CacheDir())) })
 	one, two := w.write(t, "one.yaml", before()), w.write(t, "two.yaml", after())
 	w.must(t, w.apply(one)...)
 	w.must(t, w.apply(two)...)

@@ -18,6 +18,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // maskingTime is how long new rounds with other secrets are started. TAZUNA_TEST_MASKING (a
@@ -427,7 +429,7 @@ func (w *masking) files(t *testing.T) {
 // received.
 func (w *masking) walk(t *testing.T, visit func(path, text string)) {
 	t.Helper()
-	for _, dir := range []string{".cache", ".kube", "tmp", "diffs"} {
+	for _, dir := range []string{fixture.CacheDir(), ".kube", "tmp", "diffs"} {
 		_ = filepath.WalkDir(filepath.Join(w.home, dir), func(path string, entry os.DirEntry, err error) error {
 			if err != nil || !entry.Type().IsRegular() {
 				return nil // a directory that doesn't exist

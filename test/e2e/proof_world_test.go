@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // The resources that the tests change.
@@ -121,7 +123,7 @@ func (p *proofs) get(t *testing.T, gvr schema.GroupVersionResource, name string)
 // memos returns the files of the local cache.
 func (p *proofs) memos(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(p.home, ".cache", "kubectl-tazuna", "memo", "*.json"))
+	files, err := filepath.Glob(filepath.Join(p.home, fixture.CacheDir(), "kubectl-tazuna", "memo", "*.json"))
 	require.NoError(t, err)
 	require.NotEmpty(t, files, "the local cache is empty")
 	return files
