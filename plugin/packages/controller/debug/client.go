@@ -52,7 +52,7 @@ func (s Socket) Get(ctx context.Context, path string, query url.Values) (int, []
 	r.URL.Path, r.URL.RawPath = unescapePath(path), path
 	resp, err := (&http.Client{Transport: transport}).Do(r)
 	if err != nil {
-		return 0, nil, s.explain(err)
+		return 0, nil, s.explain(errors.Unwrap(err)) // without the URL, which may have secret settings
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, MaxAnswerBytes+1))
