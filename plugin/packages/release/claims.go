@@ -59,7 +59,7 @@ func (u *upgrade) spareData(st *stage) {
 	}
 	st.plan.Objects = slices.DeleteFunc(st.plan.Objects, func(o *plan.Object) bool {
 		switch claims := listLostData(o); {
-		case hooks[o.Ref]:
+		case hooks[o.Ref] && (o.Op != plan.OpReplace || len(claims) == 0):
 			return false
 		case o.Op == plan.OpDelete && apis != "":
 			u.warn([]string{fmt.Sprintf("%s is kept, because the templates check for %s, which doesn't answer", o.Ref.Brief(), apis)})

@@ -18,7 +18,7 @@ import (
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
 // nothing. A problem that would make Upgrade fail is shown as the operation of its object
 // (blocked, refuse, error) or in Plan.OrderErr. Notes say whether an upgrade is necessary
-// and which hooks would run. Hooks aren't listed as objects.
+// and which hooks would run. Hooks are only listed as objects if they lose claims.
 func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
 	if err := r.check(); err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 		}
 	}
 	for _, o := range st.plan.Objects {
-		if hooks[o.Ref] {
+		if hooks[o.Ref] && (!due || len(listLostData(o)) == 0) {
 			continue
 		}
 		if !due && o.Op == plan.OpReplace && len(o.Differences) == 0 && st.rules[o.Ref].Deletes(nelm.BeforeCreation) {
