@@ -32,7 +32,7 @@ type Plan struct {
 	// Hooks are the changed hooks of charts. They are only shown: package hooks writes them.
 	Hooks []*Object
 	// HookDeletions are the workloads and the holders of data that the delete policies of hooks remove or replace.
-	// They only have effects. SparedHooks are the hooks that these policies must not delete.
+	// They only have effects. SparedHooks are the hooks that these policies must not delete, as their charts name them.
 	HookDeletions []*Object
 	SparedHooks   []object.Ref
 	Leftover      []Leftover

@@ -24,6 +24,7 @@ import (
 func differencesFromHelm() []string {
 	return []string{
 		"An unchanged release isn't upgraded, so its hooks don't run.",
+		"A delete policy spares existing claims, volumes and Namespaces.",
 		"Objects that left the chart are deleted only with `--prune`, and after the `post-upgrade` hooks.",
 		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",
 		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.",

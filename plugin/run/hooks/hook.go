@@ -68,7 +68,7 @@ func (h *hook) locate(ctx context.Context) (err error) {
 
 // mayDelete reports whether a policy deletes the hook, and the gate has no objection.
 func (h *hook) mayDelete(policy helm.DeletePolicy) bool {
-	return h.Deletes(policy) && !slices.Contains(h.Spared, h.ref())
+	return h.Deletes(policy) && !slices.Contains(h.Spared, h.Object.Ref())
 }
 
 func (h *hook) ref() object.Ref {

@@ -24,11 +24,11 @@ func (r Runner) PlanDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 	}
 	h := &hook{Runner: r, Hook: desired, release: release}
 	o, err := h.readDeletion(ctx)
-	if cluster.IsFailedRead(err) {
+	if cluster.IsFailedRead(err) && kinds.IsBuiltIn(ref.Group) { // otherwise this run may repair the API of the kind
 		return fmt.Errorf("check the hook %s of release %s: %w", ref, release, err)
 	}
-	if cluster.JudgeRead(err) == cluster.ReadDenied && deletion.MayHoldData(ref) {
-		h.spare(run, "you may not read it")
+	if cluster.JudgeRead(err) != cluster.ReadAnswered && deletion.MayHoldData(ref) {
+		h.spare(run, "it can't be read: "+err.Error())
 	}
 	if o == nil {
 		return nil
@@ -86,6 +86,6 @@ func (h *hook) judgeDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 }
 
 func (h *hook) spare(run *plan.Plan, reason string) {
-	run.SparedHooks = append(run.SparedHooks, h.ref())
+	run.SparedHooks = append(run.SparedHooks, h.Object.Ref())
 	run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: the hook %s is updated in place and not deleted: %s", h.Manifest, h.ref(), reason))
 }

@@ -1,0 +1,43 @@
+package effects
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+)
+
+// brokenCluster answers each list with one error.
+type brokenCluster struct {
+	*stubCluster
+	err error
+}
+
+func (b brokenCluster) List(context.Context, cluster.Mapping, cluster.ListOptions) ([]*unstructured.Unstructured, error) {
+	return nil, b.err
+}
+
+// The check of a stricter Namespace goes on without its list of Pods.
+func TestAFailedListIsReportedEvenIfTheCheckIgnoresIt(t *testing.T) {
+	p := planner.Against(parse(t, "Namespace shop meta: {labels: {pod-security.kubernetes.io/enforce: restricted}}"), parse(t, "Namespace shop"), nil, nil)
+	for failure, stops := range map[error]bool{
+		apierrors.NewInternalError(errors.New("broken")):                     true,
+		apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("no")): false,
+	} {
+		broken := brokenCluster{&stubCluster{}, failure}
+		found := Finder{Cluster: broken, Pods: pods.NewReader(broken)}.Find(t.Context(), p)
+		for _, failOn := range []string{plan.FailOnWarning, "pods-refused"} {
+			assert.Equal(t, stops, plan.CheckFindings([]string{failOn}, 0, nil, found) != nil, "%s: %v", failOn, failure)
+		}
+		assert.NoError(t, plan.CheckFindings([]string{"rights"}, 0, nil, found))
+	}
+}
