@@ -218,6 +218,6 @@ func (l *life) destroy() error {
 	if l.w.peers != allPeers { // kubectl deletes five objects a second
 		l.others = slices.DeleteFunc(l.others, func(o *rival) bool { return o.name == "kubectl" })
 	}
-	r.requestsOfDeletion(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests + linkLists)
+	r.requestsOfDeletion(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests + linkLists + ownedLists)
 	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.remove }, 2, 2, 1)
 }

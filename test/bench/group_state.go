@@ -165,7 +165,7 @@ func (s *recorded) destroys() error {
 	if err != nil {
 		return err
 	}
-	r.requestsOfDeletion(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts() + revisionRequests + linkLists)
+	r.requestsOfDeletion(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts() + revisionRequests + linkLists + ownedLists)
 	s.finish(r, 30, 400)
 	return nil
 }

@@ -63,6 +63,9 @@ const recheckRequests = 2
 // linkLists are the kinds that can point to the deleted objects. Each is listed once.
 const linkLists = 16
 
+// ownedLists are the Secrets, ConfigMaps and ServiceAccounts that deleted objects may own.
+const ownedLists = 3
+
 // requestsOfDeletion is requests for a run that deletes. Its budget doesn't depend on the speed of the machine.
 func (r *row) requestsOfDeletion(most int) {
 	r.note(r.ours().requests <= most+recheckRequests*int(r.ours().seconds), true, "≤ %d requests and %d a second", most, recheckRequests)
