@@ -137,11 +137,19 @@ func (r *Run) restoreMetadata(held locks, result string) map[string]state.Metada
 	out := map[string]state.Metadata{}
 	for name, session := range held {
 		before := r.planned.records[name]
-		session.Describe(state.RunInfo{
-			Result: result, DefaultNamespace: before.DefaultNamespace, FieldManager: before.FieldManager,
-			DeleteHooks: append([]state.ReleaseHooks{}, before.DeleteHooks...),
-			Renderings:  append([]state.Rendering{}, state.KeepCommonHooks(before.Renderings, r.planned.releases().Renderings(name))...),
-		})
+		target := r.planned.targets[name]
+		info := state.RunInfo{
+			Result:           result,
+			DefaultNamespace: before.DefaultNamespace,
+			FieldManager:     before.FieldManager,
+			IsInstallation:   &target.IsInstallation,
+			DeleteHooks:      append([]state.ReleaseHooks{}, before.DeleteHooks...),
+			Renderings:       append([]state.Rendering{}, state.KeepCommonHooks(before.Renderings, r.planned.releases().Renderings(name))...),
+		}
+		if !before.Exists { // the next run must find a record that keeps some objects
+			info.DefaultNamespace = r.planned.findInput(name).DefaultNamespace
+		}
+		session.Describe(info)
 		out[name] = before.Metadata
 	}
 	return out

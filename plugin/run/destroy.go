@@ -154,7 +154,7 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 		case err != nil:
 			return err
 		default:
-			r.result.RemovedRecords = append(r.result.RemovedRecords, name)
+			r.result.RemovedRecords = append(r.result.RemovedRecords, r.planned.targets[name].Name)
 		}
 	}
 	if leftover := r.planned.Plan.Leftover; plan.CountHeld(leftover) > 0 {
@@ -187,8 +187,8 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context) error {
 	for _, r := range built.Results {
 		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
 		for _, o := range r.Objects {
-			if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == r.Manifest }); o.IfMissing && i >= 0 {
-				p.inputs[i].Implicit = append(p.inputs[i].Implicit, o.Ref())
+			if in := p.findInput(r.Manifest); o.IfMissing {
+				in.Implicit = append(in.Implicit, o.Ref())
 			}
 		}
 	}

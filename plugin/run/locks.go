@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -148,9 +147,7 @@ func (r *Run) describeRecords(held locks) {
 			Project: p.loaded.Project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
 		}
 		info.IsInstallation = new(p.targets[m.Name].IsInstallation)
-		if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == m.Name }); i >= 0 {
-			info.CreatedNamespaces = listNamespacesToRecord(p.inputs[i], p.result.Planner.Policy)
-		}
+		info.CreatedNamespaces = listNamespacesToRecord(*p.findInput(m.Name), p.result.Planner.Policy)
 		if len(p.recordOnly) == 0 {
 			info.Source = p.loaded.IdentifySource(m.Name)
 		}

@@ -157,3 +157,13 @@ func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
 	p.recordOnly = append(p.recordOnly, in.Manifest)
 	p.inputs = append(p.inputs, in)
 }
+
+// findInput returns the input of a manifest, or an empty one.
+func (p *Prepared) findInput(manifest string) *planner.Input {
+	for i := range p.inputs {
+		if p.inputs[i].Manifest == manifest {
+			return &p.inputs[i]
+		}
+	}
+	return &planner.Input{}
+}

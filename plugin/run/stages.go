@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -177,10 +176,7 @@ func (p *Prepared) listTexts() (all []ManifestText) {
 }
 
 func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
-	namespace := p.targets[manifest].Namespace
-	if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == manifest }); i >= 0 {
-		namespace = cmp.Or(p.inputs[i].DefaultNamespace, namespace)
-	}
+	namespace := cmp.Or(p.findInput(manifest).DefaultNamespace, p.targets[manifest].Namespace)
 	policy.WaitRules = p.rules.WaitRules
 	return hooks.Runner{
 		Cluster: p.client, Clock: p.host.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,

@@ -46,13 +46,22 @@ type Rollback struct {
 	Unready []object.Ref
 	// allowed has the objects that the rollback may write.
 	allowed map[object.Ref]bool
+	// unwritten has the objects that the run has only added to a record. They leave it again if they are missing,
+	// or if another record lists them.
+	unwritten map[object.Ref]bool
 }
 
 // Rollback plans the rollback of each object that the run has written.
 func (r Run) Rollback() Rollback {
-	out := Rollback{Restoration: newRestoration(Target{HashKey: r.Hasher.Key}, "the record from before the run"), ByManifest: map[string][]object.Object{}, allowed: map[object.Ref]bool{}}
+	out := Rollback{
+		Restoration: newRestoration(Target{HashKey: r.Hasher.Key}, "the record from before the run"),
+		ByManifest:  map[string][]object.Object{},
+		allowed:     map[object.Ref]bool{},
+		unwritten:   map[object.Ref]bool{},
+	}
 	for _, o := range r.Plan.Objects {
 		if !r.Written[o.Ref] {
+			out.unwritten[o.Ref] = o.Op == plan.OpCreate && !o.Missing || o.IsNewToRecord
 			continue
 		}
 		entry, manifest := r.findEntryBefore(o)
@@ -137,8 +146,11 @@ func (b *Rollback) Restrict(p *plan.Plan) {
 	}
 	for i := range p.Manifests {
 		m := &p.Manifests[i]
-		m.Gone = slices.DeleteFunc(m.Gone, func(k state.Key) bool { return !b.allowed[k.Ref()] })
+		m.Gone = slices.DeleteFunc(m.Gone, func(k state.Key) bool { return !b.allowed[k.Ref()] && !b.unwritten[k.Ref()] })
 		for _, k := range m.Gone {
+			if b.unwritten[k.Ref()] {
+				continue
+			}
 			name := k.Ref().String() + " "
 			_, isRestored := b.hidden[k.Ref()]
 			if i := slices.IndexFunc(p.Warnings, func(text string) bool { return strings.HasPrefix(text, name) }); i >= 0 && !isRestored { // a guard keeps it
