@@ -44,6 +44,8 @@ type Executor struct {
 	Holders Holders
 	// FindUsers returns the reason to keep an object just before its deletion, or nil. It may be nil.
 	FindUsers func(ctx context.Context, o *plan.Object) *prune.Kept
+	// WaitAdvice has a warning for each manifest. It is sent once, if an object of the manifest isn't ready in a minute.
+	WaitAdvice map[string]string
 	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
 	// planner.Result.Proof. It may be nil.
 	Proof func(o *plan.Object, live map[string]any) string

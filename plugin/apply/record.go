@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -170,9 +171,11 @@ func (r *run) metadata(manifest string) (state.Metadata, bool) {
 
 // hasSucceeded reports whether every object and gate of a manifest succeeded.
 func (r *run) hasSucceeded(manifest string) bool {
-	if slices.ContainsFunc(r.failedGates, func(f GateError) bool {
-		return f.Name == order.GateBefore(manifest) || f.Name == order.GateBehind(manifest) || f.Name == order.GateTests || f.Name == order.GateLastTests
-	}) || slices.Contains(r.skippedGates, order.GateBefore(manifest)) || slices.Contains(r.skippedGates, order.GateBehind(manifest)) {
+	isOwn := sets.New(order.GateBefore(manifest), order.GateWritten(manifest), order.GateBehind(manifest)).Has
+	affects := func(f GateError) bool {
+		return isOwn(f.Name) || f.Name == order.GateTests || f.Name == order.GateLastTests
+	}
+	if slices.ContainsFunc(r.failedGates, affects) || slices.ContainsFunc(r.skippedGates, isOwn) {
 		return false
 	}
 	return !slices.ContainsFunc(r.nodes, func(n *node) bool {

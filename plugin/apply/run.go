@@ -57,6 +57,8 @@ type run struct {
 	lastEvent    time.Time // time of the last event
 	// hasWarnedUnchecked is set by warnUnchecked.
 	hasWarnedUnchecked bool
+	// advised has the manifests whose Executor.WaitAdvice was sent.
+	advised map[string]bool
 
 	// Shared with attempts and watches, and not changed while they run.
 	inbox       chan func()
@@ -82,6 +84,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 		definitions: map[schema.GroupKind]*plan.Object{},
 		namespaces:  map[string]bool{},
 		records:     map[string]*state.Record{},
+		advised:     map[string]bool{},
 		shared:      map[string][]plan.Shared{},
 	}
 	if r.clock == nil {

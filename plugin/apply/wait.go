@@ -98,6 +98,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 		}
 	})
 	r.readBeforeLimit(n, limit)
+	r.scheduleAdvice(n, limit)
 	r.watchIdle(n)
 	r.tracker.add(n)
 	r.pods.add(n)

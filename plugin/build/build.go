@@ -43,8 +43,6 @@ type content struct {
 	emptyFiles []string
 	// otherContexts has the meaning of the field in Result.
 	otherContexts []Release
-	// omitsCRDs is set for one release whose crds/ are left out.
-	omitsCRDs bool
 }
 
 // add appends the content of another source.

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // release is one chart to render, for a manifest of any type.
@@ -50,12 +51,12 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		Release:      chart.Release{Name: r.name, Namespace: b.releaseNamespace(r)},
 		Values:       r.values,
 		Capabilities: capabilities,
-		SkipCRDs:     !r.includeCRDs,
+		SkipCRDs:     !r.includeCRDs || b.SkipCRDs,
 		SkipSchema:   r.skipSchema || b.hasUnreadFiles(),
 	}
 	var answers chart.Answers
 	if b.Cluster != nil {
-		request.Lookup = answers.Record(b.Cluster.Lookup)
+		request.Lookup = answers.Record(b.newLookup(r))
 	}
 	all, err := modes{Builder: b, release: r, chart: c, request: request}.render(ctx)
 	if err != nil {
@@ -63,6 +64,10 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	of := &all.releases[0]
 	of.Chart = c.Metadata()
+	of.Values = chart.MergeValues(map[string]any{}, r.values)
+	for _, text := range b.fetcher().FindStaleDependencies(ctx, r.source, c) {
+		all.Warnings = append(all.Warnings, object.Warning{Text: "release " + r.name + ": " + text})
+	}
 	rendered := slices.Clone(all.Objects)
 	for _, hook := range of.Hooks {
 		rendered = append(rendered, hook.Object)
@@ -101,7 +106,7 @@ func (b Builder) toContent(r release, result *chart.Result) content {
 	for i := range all.Objects {
 		all.Objects[i].Home = r.namespace
 	}
-	all.Warnings, all.omitsCRDs = result.Warnings, result.OmitsCRDs
+	all.Warnings = result.Warnings
 	if b.Cluster == nil && len(result.Lookups) > 0 {
 		all.Warnings = append(all.Warnings, object.Warning{Text: fmt.Sprintf(
 			"release %s: the chart looks up objects in the cluster (%s). Without a cluster it finds none, so its output may differ",
@@ -111,7 +116,12 @@ func (b Builder) toContent(r release, result *chart.Result) content {
 	for i := range hooks {
 		hooks[i].Object.Home = r.namespace
 	}
-	of := Release{Name: r.name, Namespace: r.namespace, Hooks: hooks, Notes: result.Notes}
+	of := Release{Name: r.name, Namespace: r.namespace, Hooks: hooks, Notes: result.Notes, SkipsCRDs: result.OmitsCRDs}
+	for _, o := range result.CRDs {
+		if kinds.IsDefinition(o.Ref()) {
+			of.Definitions = append(of.Definitions, o.Name())
+		}
+	}
 	for _, o := range all.Objects {
 		ref := o.Ref()
 		if ref.Namespace == "" {

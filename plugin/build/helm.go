@@ -124,10 +124,15 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 type ChartFlags struct {
 	// Name is a directory, an archive, or a value of helm.chart.
 	Name, Version string
+	// Repository is the URL of the chart repository that has Name. It may be empty.
+	Repository string
 }
 
 // Path returns the local chart, or "".
 func (c ChartFlags) Path() string {
+	if c.Repository != "" {
+		return ""
+	}
 	if _, err := os.Stat(c.Name); err == nil || strings.HasPrefix(c.Name, ".") || filepath.IsAbs(c.Name) {
 		return filepath.Clean(c.Name)
 	}
@@ -136,15 +141,18 @@ func (c ChartFlags) Path() string {
 
 // Manifest returns the manifest that a tazuna.yaml would have for the release, without its name.
 func (c ChartFlags) Manifest() (Manifest, error) {
-	o := &helmOptions{version: c.Version}
+	o := &helmOptions{version: c.Version, repository: c.Repository}
 	m := Manifest{Type: TypeHelm, Path: c.Path(), Options: o}
 	if m.Path == "" {
 		o.chart = c.Name
 	} else if c.Version != "" {
 		return m, fmt.Errorf("--chart-version has no effect, because %s is a local chart", m.Path)
 	}
-	if o.source(m).Check() != nil {
-		return m, fmt.Errorf("--chart %s: wanted a directory, an archive or its URL, oci://HOST/REPOSITORY, or REPOSITORY/CHART after helm repo add", mask.BareURL(c.Name))
+	switch err := o.source(m).Check(); {
+	case err == nil:
+		return m, nil
+	case c.Repository != "":
+		return m, fmt.Errorf("--repo: %w", err)
 	}
-	return m, nil
+	return m, fmt.Errorf("--chart %s: wanted a directory, an archive or its URL, oci://HOST/REPOSITORY, a name with --repo URL, or REPOSITORY/CHART after helm repo add", mask.BareURL(c.Name))
 }

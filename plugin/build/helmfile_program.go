@@ -104,7 +104,7 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 	}
 	p := helmfile.Program{
 		Path: onDisk, Environment: b.Environment, Run: b.run, Read: b.reader(ctx, m),
-		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}), IncludeCRDs: o.includesCRDs(),
+		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}), IncludeCRDs: o.includesCRDs() && !b.SkipCRDs,
 	}
 	for _, file := range o.extraValueFiles {
 		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))

@@ -38,7 +38,7 @@ func (b Builder) joinReleases(o *helmfileOptions, m Manifest, file *helmfile.Fil
 		if part.HasNeeds {
 			warn(": needs " + helmfile.NeedsIgnored)
 		}
-		if part.omitsCRDs && o.includeCRDs == nil {
+		if part.releases[0].SkipsCRDs && o.includeCRDs == nil && !b.SkipCRDs {
 			warn(": the files in the chart's crds/ are left out. Set helmfile.includeCRDs in the manifest to true, or to false to hide this warning")
 		}
 		part.Objects = withoutKnownCRDs(all.Objects, part.Objects)

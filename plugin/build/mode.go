@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -21,6 +22,8 @@ type History interface {
 	// HelmRevision returns the last revision that Helm has stored, which the next one must follow. It
 	// is 0 without such a revision, or if Revision repeats an earlier rendering.
 	HelmRevision(ctx context.Context, r Release) (int, error)
+	// Owns reports whether a live object is one that Helm would have marked as part of the release.
+	Owns(release helm.Key, live map[string]any) bool
 }
 
 // InstallOnly is a part of a release that its chart renders only for an installation. Once the

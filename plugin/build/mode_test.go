@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -106,3 +107,5 @@ metadata: {name: a}
 	_, err = Builder{History: past{revision: 1}}.Build(t.Context(), m)
 	assert.ErrorContains(t, err, "give a password")
 }
+
+func (past) Owns(helm.Key, map[string]any) bool { return false }

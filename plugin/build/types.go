@@ -200,6 +200,12 @@ type Release struct {
 	// Objects identifies the other objects of the release. Namespace is empty if
 	// neither the chart nor the release sets one.
 	Objects []object.Ref
+	// Definitions has the names of the CRDs among Objects that come from crds/. SkipsCRDs is set if the chart
+	// has such files, and they are left out.
+	Definitions []string
+	SkipsCRDs   bool
+	// Values are those that the user has given. They are nil if the program helmfile has rendered the release.
+	Values map[string]any
 	// Unanswered are sentences about questions of the chart that the cluster couldn't
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.
@@ -269,6 +275,8 @@ type Builder struct {
 	Repositories *chartsource.Repositories
 	// History decides whether charts are installed or upgraded. If it is nil, all are installed.
 	History History
+	// SkipCRDs leaves out crds/ of all charts.
+	SkipCRDs bool
 	// FindGenerated sets Object.Generated for the objects and hooks of charts.
 	FindGenerated bool
 	// FindUnusedValues sets Release.UnusedValues.

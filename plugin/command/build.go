@@ -14,8 +14,8 @@ import (
 )
 
 type buildOptions struct {
-	source      input.Source
-	showSecrets bool
+	source input.Source
+	print  input.PrintOptions
 }
 
 func newBuild(env *cli.Env) *cobra.Command {
@@ -37,12 +37,13 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 	addBuildOverrideFlags(cmd, &o.source)
 	cmd.Flags().String("cluster-name", "", "Accepted for old scripts")
 	hideFlags(cmd, "cluster-name")
-	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")
+	cmd.Flags().BoolVar(&o.print.IncludeHooks, "include-hooks", false, "Also print the hooks of charts, after the other objects")
+	cmd.Flags().BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets")
 	return cmd
 }
 
 func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
-	objects, err := env.Loader().Print(ctx, o.source, o.showSecrets)
+	objects, err := env.Loader().Print(ctx, o.source, o.print)
 	if err != nil {
 		return err
 	}

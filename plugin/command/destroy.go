@@ -7,10 +7,11 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
 
 func newDestroy(env *cli.Env) *cobra.Command {
-	o := newWriteOptions("destroy")
+	o := newWriteOptions(releases.OperationDestroy)
 	var force, noHooks bool
 	cmd := &cobra.Command{
 		Use:   "destroy [-f FILE]",
@@ -22,7 +23,8 @@ pre-delete and post-delete hooks.
 
 An object isn't deleted if a Helm or kapp annotation keeps it, or if another record
 lists it. The command drops it from this record. Namespaces, CustomResourceDefinitions,
-PersistentVolumes and their claims need --prune-protected.
+PersistentVolumes and their claims need --prune-protected. Without it, a created Namespace
+and the CRDs of a chart's crds/ stay, and the command still succeeds.
 
 To destroy the objects of a tazuna.yaml, set ` + run.DestroyVariable + `=true.
 --manifest may also name manifests of the same project that the file doesn't list.
@@ -51,7 +53,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	addBuildOverrideFlags(cmd, &o.run.Source) // for the deletion hooks of charts
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
-	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
+	hideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)

@@ -29,6 +29,11 @@ func (d *display) HookDone(release string, event helm.Event, hook object.Ref) {
 	d.env.Note("hook %s of release %s: %s is done", event, release, hook)
 }
 
+// HookLogged implements run.Observer.
+func (d *display) HookLogged(line run.LogLine) { d.printLog(line) }
+
+func (d *display) printLog(line run.LogLine) { d.env.Note("log %s: %s", line.Source, line.Text) }
+
 // TestPassed implements run.Observer.
 func (d *display) TestPassed(test string) { d.env.Note("test passed: %s", test) }
 
@@ -53,7 +58,7 @@ func (d *display) Begin(isUndo bool) (receive func(apply.Event), end func(), err
 // even if their count is 0.
 func (d *display) Ended(phase run.Phase) {
 	for _, line := range phase.Logs {
-		d.env.Note("log %s: %s", line.Source, line.Text)
+		d.printLog(line)
 	}
 	c := phase.Counts
 	var parts []string

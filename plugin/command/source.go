@@ -15,9 +15,11 @@ func addSourceFlags(cmd *cobra.Command, s *input.Source) {
 	f := cmd.Flags()
 	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)")
 	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
-	f.StringVar(&s.Chart.Name, "chart", "", "A chart: a directory, an archive, oci://HOST/NAME or REPOSITORY/NAME")
+	f.StringVar(&s.Chart.Name, "chart", "", "A chart: a directory, an archive, oci://HOST/NAME, REPOSITORY/NAME, or a name in --repo")
+	f.StringVar(&s.Chart.Repository, "repo", "", "URL of the chart repository that has --chart")
 	f.StringVar(&s.Chart.Version, "chart-version", "", "Version of --chart, or a constraint (default the highest)")
 	f.BoolVar(&s.CreateNamespace, "create-namespace", false, "Create the namespace of -f, -k or --chart if it is missing")
+	f.BoolVar(&s.SkipCRDs, "skip-crds", false, "Leave out crds/ of the charts. CRDs that are already installed stay")
 	f.BoolVarP(&s.Recursive, "recursive", "R", false, "Read the directories of -f recursively")
 	f.StringSliceVar(&s.Manifests, "manifest", nil, "Name for the objects of -f, -k or --chart. With a tazuna.yaml, the manifests to select")
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags")
@@ -56,7 +58,7 @@ func addRecordFlags(cmd *cobra.Command, s *input.Source) {
 	addSourceFlags(cmd, s)
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to select"
-	hideFlags(cmd, "chart", "chart-version", "create-namespace", "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "helmfile-program", "no-cache")
+	hideFlags(cmd, "chart", "chart-version", "repo", "create-namespace", "skip-crds", "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "helmfile-program", "no-cache")
 }
 
 // hideFlags hides flags from help and completion. They are still accepted.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -31,6 +32,8 @@ type writeOptions struct {
 	failFast bool
 	dryRun   string
 	maxPrune string
+	// logs is nil for commands without that flag.
+	logs *pflag.Flag
 }
 
 func newWriteOptions(operation string) *writeOptions {
@@ -52,7 +55,8 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
 	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for the whole run; 0 is no limit")
-	f.BoolVar(&r.Apply.CollectLogs, "logs", true, "Show the last log lines of a failing Pod, whatever they contain")
+	f.BoolVar(&r.Apply.CollectLogs, "logs", true, "Show the last log lines of a failing Pod, whatever they contain. On a terminal, or if you type the flag, also follow the logs of hooks")
+	o.logs = f.Lookup("logs")
 	f.DurationVar(&r.LockTimeout, "lock-timeout", 0, "Time to wait for other runs on the same record; 0 fails if another run is active")
 }
 
@@ -145,6 +149,8 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 	if err := o.readSelection(); err != nil {
 		return err
 	}
+	isWatched := cli.IsTerminal(env.ErrOut) && o.progress.progress != progressNone // a stored log could keep a token for ever
+	o.run.FollowsHookLogs = o.logs != nil && o.run.Apply.CollectLogs && (o.logs.Changed || isWatched)
 	defer delayGC()()
 	r, err := plan(env.Loader())
 	if err != nil {

@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host/trace"
@@ -30,6 +32,8 @@ type BuildOptions struct {
 	// History returns how the releases of a manifest were rendered before. Without it, all charts
 	// are installed.
 	History func(manifest, namespace string) build.History
+	// Images has more arguments of --image for each manifest. Those of the source take precedence.
+	Images map[string]override.Images
 	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
 	isComparison, allowsUnread bool
 }
@@ -118,6 +122,7 @@ func (h *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Bui
 		b.FindUnusedValues = l.Source.FindUnusedValues && l.Selected[m.Name]
 		b.Namespace = cmp.Or(o.Namespaces[m.Name], b.Namespace)
 		b.Overrides = l.selectOverrides(m.Name)
+		b.Overrides.Images = slices.Concat(b.Overrides.Images, o.Images[m.Name])
 		if o.History != nil {
 			b.History = o.History(m.Name, b.Namespace)
 		}
@@ -192,6 +197,7 @@ func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		Files: l.Source.revision, Stdin: &standardInput{host: h}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: h.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.Source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.Source.HelmfileProgram,
 		Repositories:  h.repositories,
+		SkipCRDs:      l.Source.SkipCRDs,
 		FindGenerated: l.Source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
 	}
 	b.States = l.File.States

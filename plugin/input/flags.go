@@ -33,7 +33,7 @@ func (l *Loaded) add(name string, parts ...build.Manifest) {
 func (s Source) loadChart() (*Loaded, error) {
 	switch {
 	case s.Chart.Name == "":
-		return nil, errors.New("--chart-version needs --chart")
+		return nil, errors.New("--chart-version and --repo need --chart")
 	case len(s.Files) > 0 || s.Kustomize != "":
 		return nil, errors.New("--chart can't be used with -f or -k: for a file with values, use --values")
 	}

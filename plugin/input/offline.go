@@ -10,11 +10,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// Print builds the selected manifests and returns their objects. It masks values of Secrets unless
-// showSecrets is set.
-func (h *Loader) Print(ctx context.Context, s Source, showSecrets bool) ([]map[string]any, error) {
+// PrintOptions select what Print returns.
+type PrintOptions struct {
+	// ShowSecrets leaves secret values unmasked.
+	ShowSecrets bool
+	// IncludeHooks adds the hooks of charts. Otherwise a note counts them.
+	IncludeHooks bool
+}
+
+// Print builds the selected manifests and returns their masked objects.
+func (h *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]map[string]any, error) {
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, err
@@ -24,7 +32,7 @@ func (h *Loader) Print(ctx context.Context, s Source, showSecrets bool) ([]map[s
 	if err != nil {
 		return nil, err
 	}
-	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !showSecrets})
+	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !o.ShowSecrets})
 	if err != nil {
 		return nil, err
 	}
@@ -38,14 +46,40 @@ func (h *Loader) Print(ctx context.Context, s Source, showSecrets bool) ([]map[s
 	if err != nil {
 		return nil, err
 	}
-	masker := h.Masker(showSecrets)
+	hooks, err := finishHooks(ctx, results)
+	if err != nil {
+		return nil, err
+	}
+	if o.IncludeHooks {
+		results = append(results, hooks...)
+	} else if len(hooks) > 0 {
+		h.Note("the output leaves out %s: use --include-hooks to print the hooks of charts", wording.Count(len(hooks), "hook"))
+	}
+	masker := h.Masker(o.ShowSecrets)
 	var out []map[string]any
 	for _, r := range results {
-		for _, o := range r.Objects {
-			out = append(out, masker.WithRules(rules.MaskRulesFor(&built.Rules, o.Body)).One(o.Body))
+		for _, one := range r.Objects {
+			out = append(out, masker.WithRules(rules.MaskRulesFor(&built.Rules, one.Body)).One(one.Body))
 		}
 	}
 	return out, nil
+}
+
+// finishHooks returns a result for each hook, with its namespace. A hook may have the name of another object.
+func finishHooks(ctx context.Context, results []build.Result) (all []build.Result, err error) {
+	for _, r := range results {
+		for _, release := range r.Releases {
+			for _, hook := range release.Hooks {
+				alone := build.Result{Manifest: r.Manifest, Objects: []object.Object{hook.Object}}
+				finished, err := build.Finish(ctx, []build.Result{alone}, build.Builtin{}, r.DefaultNamespace)
+				if err != nil {
+					return nil, err
+				}
+				all = append(all, finished...)
+			}
+		}
+	}
+	return all, nil
 }
 
 // FinishOffline sets the default namespaces of objects: that of their manifest, or the given one.

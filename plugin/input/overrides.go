@@ -77,6 +77,9 @@ func (l *Loaded) checkOverrides(results []build.Result) error {
 		}
 	}
 	errs := []error{l.checkSingleChart(charts)}
+	if l.Source.SkipCRDs && len(charts) == 0 {
+		errs = append(errs, errors.New("--skip-crds matches nothing: no selected manifest has a chart"))
+	}
 	for _, item := range l.Overrides.Items() {
 		switch {
 		case slices.ContainsFunc(results, func(r build.Result) bool { return slices.Contains(r.Overrides, item) }):

@@ -55,6 +55,8 @@ type Source struct {
 	Chart build.ChartFlags
 	// CreateNamespace creates the missing namespaces of Files, Kustomize or Chart.
 	CreateNamespace bool
+	// SkipCRDs leaves out crds/ of all charts.
+	SkipCRDs bool
 	// Recursive also reads the subdirectories of Files.
 	Recursive bool
 	// Manifests and Tags select manifests of a tazuna.yaml. Plain objects have one name in

@@ -89,6 +89,10 @@ type Object struct {
 	TakenFrom []state.Address
 	// IsInOtherManifest is set if the object is refused because another manifest in the file has it.
 	IsInOtherManifest bool
+	// IsInvalidUpdate is set for OpError if the server's own validation refuses the content of an existing object.
+	IsInvalidUpdate bool
+	// OverwritesForeign is set if a chart changes the values of an object that it doesn't own.
+	OverwritesForeign bool
 	// IsNewToRecord is set for an unchanged object that its record lists for the first time.
 	IsNewToRecord bool
 	// FollowsHook is set if a hook replaces or deletes the object during the run. Apply plans the

@@ -100,6 +100,8 @@ type Leftover struct {
 	Revision int `json:"revision,omitempty"`
 	// InUse is set if the object only stays because others refer to it.
 	InUse bool `json:"-"`
+	// Outlives is set for a created Namespace or a CRD of crds/, which stays after its release.
+	Outlives bool `json:"-"`
 	// Unchecked is set if the run should prune the object and couldn't check whether it may.
 	Unchecked bool `json:"-"`
 	// IsHeld is set if the cause of Unchecked is a failed read, and not a missing right.
@@ -129,6 +131,17 @@ func (p *Plan) Empty() bool {
 		}
 	}
 	return true
+}
+
+// Hide masks further values in all views of the plan.
+func (p *Plan) Hide(secrets *mask.Secrets) {
+	if secrets == nil {
+		return
+	}
+	p.Secrets = p.Secrets.With(secrets)
+	for _, o := range slices.Concat(p.Objects, p.Omitted, p.Hooks) {
+		o.Masking.Secrets = p.Secrets
+	}
 }
 
 // Writes reports whether applying the plan would write an object.

@@ -9,10 +9,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-// Warnings reports rules, and annotations with kapp's prefix, that have no effect on these objects.
-// Most of them are misspelt.
+// Warnings reports rules and annotations that have no effect on these objects. They are misspelt, or are
+// meant for another tool.
 func Warnings(c *Config, objects []object.Object) []string {
-	return append(unusedRules(c, objects), misspelt(objects)...)
+	return slices.Concat(unusedRules(c, objects), misspelt(objects), describeIgnored(objects))
 }
 
 // unusedRules reports the user's rules that match none of the objects, for example because of a

@@ -39,6 +39,7 @@ func (r *Run) undo(ctx context.Context, held locks, failure error) error {
 	for _, l := range back.Lost {
 		r.result.AddWarning("not rolled back: %s", l)
 	}
+	r.noteOutliving(back.Outliving)
 	if err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, wasInterrupted) {
 		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", failure)}
 	}
@@ -99,7 +100,7 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Roll
 	if err := ignoreUnready(result, failure); err != nil {
 		return err
 	}
-	return r.deleteNewRecords(ctx, held)
+	return r.deleteNewRecords(ctx, held, back.Outliving)
 }
 
 // planRollback compares the recorded objects from before the run with the live ones. The plan only
@@ -135,22 +136,24 @@ func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollb
 // metadata, which the executor writes at the end.
 func (r *Run) restoreMetadata(held locks, result string) map[string]state.Metadata {
 	out := map[string]state.Metadata{}
-	for name, session := range held {
-		before := r.planned.records[name]
-		target := r.planned.targets[name]
-		info := state.RunInfo{
-			Result:           result,
-			DefaultNamespace: before.DefaultNamespace,
-			FieldManager:     before.FieldManager,
-			IsInstallation:   &target.IsInstallation,
-			DeleteHooks:      append([]state.ReleaseHooks{}, before.DeleteHooks...),
-			Renderings:       append([]state.Rendering{}, state.KeepCommonHooks(before.Renderings, r.planned.releases().Renderings(name))...),
+	for _, m := range r.planned.Plan.Manifests {
+		session := held[m.Name]
+		if session == nil {
+			continue
 		}
-		if !before.Exists { // the next run must find a record that keeps some objects
-			info.DefaultNamespace = r.planned.findInput(name).DefaultNamespace
+		before := r.planned.records[m.Name]
+		info := r.describeRecord(m) // a new record may keep some objects, and the next run must find it
+		info.Result = result
+		info.PlanDigest = ""
+		info.DeleteHooks = append([]state.ReleaseHooks{}, before.DeleteHooks...)
+		info.Renderings = append([]state.Rendering{}, state.KeepCommonHooks(before.Renderings, r.planned.releases().Renderings(m.Name))...)
+		if before.Exists {
+			info.DefaultNamespace = before.DefaultNamespace
+			info.FieldManager = before.FieldManager
+			info.Source = before.Source
 		}
 		session.Describe(info)
-		out[name] = before.Metadata
+		out[m.Name] = before.Metadata
 	}
 	return out
 }
@@ -212,12 +215,13 @@ func ignoreUnready(result apply.Result, failure error) error {
 	return unready
 }
 
-// deleteNewRecords deletes the records that the run has created, if they are empty.
-func (r *Run) deleteNewRecords(ctx context.Context, held locks) error {
+// deleteNewRecords deletes the records that the run has created, if they only have objects that outlive them.
+func (r *Run) deleteNewRecords(ctx context.Context, held locks, outliving []plan.Leftover) error {
 	for name, session := range held {
 		if r.planned.records[name].Exists {
 			continue
 		}
+		r.forgetOutliving(name, session, outliving)
 		if err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
 			return err
 		}

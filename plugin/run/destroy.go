@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"k8s.io/klog/v2"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -49,8 +47,9 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.host, l)); err != nil && !r.options.DryRun {
 		return nil, err
 	}
+	var installed installedRevisions
 	if !noHooks {
-		if err := p.renderDeletionHooks(ctx); err != nil {
+		if installed, err = renderDeletionHooks(ctx, p); err != nil {
 			return nil, err
 		}
 	}
@@ -62,6 +61,9 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 		planned, err = p.plan(ctx, r.options.Plan)
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := checkDeletionHooks(planned, installed); err != nil {
 		return nil, err
 	}
 	p.releases().AnnounceDeletionHooks(planned.Plan)
@@ -126,7 +128,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, cov
 		if err != nil {
 			return err
 		}
-		in := planner.Input{Former: claims, Implicit: findCreatedNamespaces(rec)}
+		in := planner.Input{Former: claims}
 		if !coversMixed {
 			if in.OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], rec); err != nil {
 				return err
@@ -144,7 +146,11 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 	var left []string
 	for _, m := range r.manifestsToLock() {
 		name := m.Name
-		if !r.removesRecord(m) {
+		if !r.coversRecord(m) {
+			continue
+		}
+		hasNoOthers := r.forgetOutliving(name, held[name], r.planned.Plan.Leftover)
+		if hasNoOthers && !r.removesRecord(m) {
 			continue
 		}
 		err := r.deleteRecord(ctx, name, held[name])
@@ -161,36 +167,8 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 		return plan.UncheckedError(leftover)
 	}
 	if len(left) == 0 {
+		r.noteOutliving(r.planned.Plan.Leftover)
 		return nil
 	}
 	return host.Refuse("some objects could not be deleted and remain in the records of %s: see above", strings.Join(left, ", "))
-}
-
-// renderDeletionHooks renders the charts of the destroyed manifests to get their hooks. The objects
-// to delete come from the records.
-func (p *Prepared) renderDeletionHooks(ctx context.Context) error {
-	charts := *p.loaded
-	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
-		return !slices.Contains(p.recordOnly, m.Name) || !build.HasReleases(m.Type)
-	})
-	if len(charts.Manifests) == 0 {
-		return nil
-	}
-	namespaces := map[string]string{}
-	for _, in := range p.inputs {
-		namespaces[in.Manifest] = in.DefaultNamespace
-	}
-	built, err := p.host.BuildEach(ctx, &charts, input.BuildOptions{Client: p.client, Namespaces: namespaces, History: p.releases().History})
-	if err != nil {
-		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
-	}
-	for _, r := range built.Results {
-		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
-		for _, o := range r.Objects {
-			if in := p.findInput(r.Manifest); o.IfMissing {
-				in.Implicit = append(in.Implicit, o.Ref())
-			}
-		}
-	}
-	return nil
 }

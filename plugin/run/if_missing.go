@@ -5,6 +5,7 @@ import (
 	"context"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
@@ -17,18 +18,18 @@ import (
 )
 
 // withoutExisting returns the results without IfMissing objects that others have created.
-// Objects in the record of the manifest stay.
+// Objects in the record of the manifest stay, and so do those that have outlived an earlier installation.
 func withoutExisting(ctx context.Context, client *cluster.Client, results []build.Result, records map[string]*state.Record) ([]build.Result, error) {
 	for i := range results {
 		r := &results[i]
 		var kept []object.Object
 		for _, o := range r.Objects {
 			if o.IfMissing && !isRecorded(records[r.Manifest], o.Ref()) {
-				exists, err := exists(ctx, client, o)
+				isTaken, err := isOfOthers(ctx, client, o, records[r.Manifest])
 				if err != nil {
 					return nil, err
 				}
-				if exists {
+				if isTaken {
 					continue
 				}
 			}
@@ -47,15 +48,18 @@ func isRecorded(rec *state.Record, ref object.Ref) bool {
 	return found
 }
 
-// exists reports whether the cluster has an object. A user who may not read it could not
-// create it either, so it counts as existing.
-func exists(ctx context.Context, client *cluster.Client, o object.Object) (bool, error) {
+// isOfOthers reports whether the cluster has an object that a record of this name hasn't created. A user who
+// may not read it could not create it either, so it counts as such an object. rec may be nil.
+func isOfOthers(ctx context.Context, client *cluster.Client, o object.Object, rec *state.Record) (bool, error) {
 	gvk := o.GVK()
 	found, err := client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Namespace(), o.Name())
 	if apierrors.IsForbidden(err) {
 		return true, nil
 	}
-	return len(found) > 0, err
+	live := unstructured.Unstructured{Object: found}
+	isBare := len(live.GetAnnotations()) == 0 && len(live.GetLabels()) <= 2 // the label of the record, and that with its name
+	hasOutlived := rec != nil && isBare && live.GetLabels()[state.PartOfLabel] == rec.ApplySetID()
+	return len(found) > 0 && !hasOutlived, err
 }
 
 // listNamespacesToRecord returns the created Namespaces of a manifest for its record. The result isn't nil.
@@ -86,6 +90,9 @@ func listNamespacesToRecord(in planner.Input, policy planner.Policy) []state.Cre
 // findCreatedNamespaces finds the Namespaces of createNamespace in the record of an older version: those of a
 // release that have nothing but a name.
 func findCreatedNamespaces(rec *state.Record) (found []object.Ref) {
+	if rec == nil {
+		return nil
+	}
 	for _, r := range rec.Renderings {
 		ref := object.Ref{Kind: "Namespace", Name: cmp.Or(r.Namespace, rec.DefaultNamespace)}
 		if e, _ := rec.Find(ref); len(fields.MapAt(e.LastApplied(), "metadata")) == 1 {

@@ -121,6 +121,7 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 		return changed
 	}
 	r.planned = next
+	next.releases().ApplyHolds(next.Plan)
 	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan)); {
 	case reason != nil:
 		return reason
@@ -136,34 +137,42 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 
 // describeRecords adds the known facts about the run to the locked records.
 func (r *Run) describeRecords(held locks) {
-	p := r.planned
-	for _, m := range p.Plan.Manifests {
-		session := held[m.Name]
-		if session == nil {
-			continue
+	for _, m := range r.planned.Plan.Manifests {
+		if session := held[m.Name]; session != nil {
+			session.Describe(r.describeRecord(m))
 		}
-		info := state.RunInfo{
-			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.FieldManager, PlanDigest: r.options.Saved.digest(),
-			Project: p.loaded.Project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
-		}
-		info.IsInstallation = new(p.targets[m.Name].IsInstallation)
-		info.CreatedNamespaces = listNamespacesToRecord(*p.findInput(m.Name), p.result.Planner.Policy)
-		if len(p.recordOnly) == 0 {
-			info.Source = p.loaded.IdentifySource(m.Name)
-		}
-		switch {
-		case p.Plan.Partial(m.Name):
-			info.Result = state.ResultPartial
-		case r.target != nil:
-			info.Renderings, info.DeleteHooks = r.target.Settings.Renderings, restoreDeleteHooks(*r.target, m.Record, p.Plan)
-		default:
-			info.Renderings = p.releases().Renderings(m.Name)
-		}
-		if r.target != nil && plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
-			info.Result = state.ResultPartial
-		}
-		session.Describe(info)
 	}
+}
+
+func (r *Run) describeRecord(m plan.Manifest) state.RunInfo {
+	p := r.planned
+	in := p.findInput(m.Name)
+	info := state.RunInfo{
+		DefaultNamespace:  p.namespaceToRecord(m),
+		FieldManager:      p.result.Planner.FieldManager,
+		PlanDigest:        r.options.Saved.digest(),
+		Project:           p.loaded.Project(),
+		DeleteHooks:       p.releases().HooksToRecord(p.Plan, m.Name),
+		IsInstallation:    new(p.targets[m.Name].IsInstallation),
+		CreatedNamespaces: listNamespacesToRecord(*in, p.result.Planner.Policy),
+		ChartDefinitions:  in.ChartDefinitions,
+	}
+	if len(p.recordOnly) == 0 {
+		info.Source = p.loaded.IdentifySource(m.Name)
+	}
+	switch {
+	case p.Plan.Partial(m.Name):
+		info.Result = state.ResultPartial
+	case r.target != nil:
+		info.Renderings = r.target.Settings.Renderings
+		info.DeleteHooks = restoreDeleteHooks(*r.target, m.Record, p.Plan)
+	default:
+		info.Renderings = p.releases().Renderings(m.Name)
+	}
+	if r.target != nil && plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
+		info.Result = state.ResultPartial
+	}
+	return info
 }
 
 // sessions returns the locked records for package apply.

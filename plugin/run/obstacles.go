@@ -34,12 +34,20 @@ func (r *Run) findObstacle() error {
 		return refused
 	case unwritable != nil:
 		return unwritable
+	case r.planned.areAllWritesHeld():
+		return fmt.Errorf("%w\nnothing was written", refused)
 	case isUncheckable(p):
 		return fmt.Errorf("%w\n--fail-on can't check such a plan: nothing was written", refused)
 	case p.OrderErr != nil && r.hasWork():
 		return p.OrderErr
 	}
 	return nil
+}
+
+// areAllWritesHeld reports whether known failures leave nothing of a plan's writes.
+func (p *Planned) areAllWritesHeld() bool {
+	holds := p.releases().FindHolds(p.Plan)
+	return len(holds) > 0 && !slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op.Writes() && holds[o].By == nil })
 }
 
 // isStoppedByHolds reports whether the run can't leave its held deletions to the next one. Either it must be

@@ -36,10 +36,10 @@ func (r *Run) describeOverrides(manifest string) (all []history.Override) {
 	}
 	for _, item := range r.planned.listOverrides(manifest) {
 		o := history.Override{Flag: item.Flag, Key: item.Key}
-		if item.IsValue() {
-			o.Hash = item.Hash(r.planned.hasher.Key)
-		} else {
+		if item.Flag == override.FlagImage {
 			o.Image = item.Value
+		} else {
+			o.Hash = item.Hash(r.planned.hasher.Key)
 		}
 		all = append(all, o)
 	}
@@ -52,7 +52,7 @@ func (r *Run) nameOverrides(manifest string) (names []string) {
 	for _, o := range r.describeOverrides(manifest) {
 		names = append(names, override.Item{Flag: o.Flag, Key: o.Key}.String())
 	}
-	if rec := r.planned.records[manifest]; rec != nil && r.planned.Plan.Partial(manifest) {
+	if rec := r.planned.records[manifest]; rec != nil && (r.planned.Plan.Partial(manifest) || r.options.Plan.Destroys) {
 		names = append(names, findMissingOverrides(rec.LastRun.Overrides, names)...)
 	}
 	return names[:min(len(names), maxRecordedOverrides)]
@@ -88,7 +88,8 @@ func findMissingOverrides(last, given []string) []string {
 
 // normalizeOverride removes the parts of a name that may change between two runs with the same intent.
 func normalizeOverride(name string) string {
-	flag, key, _ := strings.Cut(strings.TrimPrefix(name, "--"), " ")
+	item := override.ParseName(name)
+	flag, key := item.Flag, item.Key
 	switch {
 	case strings.HasPrefix(flag, override.FlagSet):
 		flag = override.FlagSet

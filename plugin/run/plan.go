@@ -102,6 +102,8 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	order.CheckStages(current, orderStages(p.loaded, charts.ToHook(current)))
 	p.takeovers = slices.DeleteFunc(append(p.takeovers, takeovers...), func(t releases.Takeover) bool { return current.Partial(t.Manifest) })
 	releases.AnnounceTakeovers(current, p.takeovers, policy.Prune)
+	charts.AnnounceHolds(current)
+	current.Hide(p.liveSecrets)
 
 	// Warn about likely mistakes.
 	warnAboutFreezes(current)

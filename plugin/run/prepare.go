@@ -66,6 +66,8 @@ type Prepared struct {
 	hashKey func() ([]byte, error)
 	// takeovers are the releases that the run takes over from Helm.
 	takeovers []releases.Takeover
+	// liveSecrets are masked in the plan. Unlike those of hasher, they don't change what a record stores.
+	liveSecrets *mask.Secrets
 	// restoration is set for the command rollback, and unrecorded for destroy.
 	restoration *rollback.Restoration
 	unrecorded  []*state.Record
@@ -159,7 +161,14 @@ func readAhead[T any](read func() (T, error)) func() (T, error) {
 func (p *Prepared) releases() releases.Set {
 	return releases.Set{
 		Client: p.client, Results: p.results, Records: p.records, Selected: p.loaded.Selected, RecordOnly: p.recordOnly,
-		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Remarks: &p.remarks,
+		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Remarks: &p.remarks, Hide: p.hideLiveSecrets,
+	}
+}
+
+func (p *Prepared) hideLiveSecrets(secrets *mask.Secrets) {
+	p.liveSecrets = p.liveSecrets.With(secrets)
+	if p.host.Hide != nil {
+		p.host.Hide(secrets)
 	}
 }
 

@@ -28,7 +28,7 @@ func (p *Prepared) makeInputs(ctx context.Context, started time.Time) error {
 			p.remarks.AddWarning("%s", w)
 		}
 		declared, _ := p.loaded.File.FindManifest(r.Manifest)
-		p.inputs = append(p.inputs, planner.Input{
+		p.addInput(planner.Input{
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
 			Authoritative: r.AlwaysSync, Project: p.loaded.Project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
@@ -155,6 +155,13 @@ func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
 	in.WaitTimeout = declared.Timeout
 	p.records[in.Manifest] = rec
 	p.recordOnly = append(p.recordOnly, in.Manifest)
+	p.addInput(in)
+}
+
+// addInput adds a manifest with the objects that outlive its releases.
+func (p *Prepared) addInput(in planner.Input) {
+	in.Implicit = findCreatedNamespaces(in.Record)
+	p.releases().DescribeOutliving(&in)
 	p.inputs = append(p.inputs, in)
 }
 

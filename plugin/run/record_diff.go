@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -47,7 +48,8 @@ func CompareWithRecords(ctx context.Context, h *input.Loader, s input.Source) (*
 		}
 		m := RecordChanges{Manifest: r.Manifest}
 		for _, c := range found {
-			if !p.inputs[i].Versions.Keeps(c.Key.Ref()) { // an earlier version is kept, although it isn't in the files
+			isKept := p.inputs[i].Versions.Keeps(c.Key.Ref()) || slices.Contains(p.inputs[i].Kept, c.Key.Ref())
+			if !isKept { // such as an earlier version, which isn't in the files
 				m.Changes = append(m.Changes, c)
 			}
 		}

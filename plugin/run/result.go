@@ -23,6 +23,8 @@ type Observer interface {
 	// Ended receives the outcome of such a phase.
 	Ended(Phase)
 	HookDone(release string, event helm.Event, hook object.Ref)
+	// HookLogged receives a line of a running hook, for Options.FollowsHookLogs.
+	HookLogged(LogLine)
 	TestPassed(test string)
 }
 
@@ -33,7 +35,7 @@ type Phase struct {
 	Logs   []LogLine
 }
 
-// LogLine is a masked line of a container that asks for kapp's deploy-logs.
+// LogLine is a masked line of a hook, or of a container that asks for kapp's deploy-logs.
 type LogLine struct{ Source, Text string }
 
 // Result has the facts about a run that has ended, also with an error.

@@ -39,6 +39,8 @@ type Options struct {
 	Atomic bool
 	// ShowSecrets leaves secret values unmasked in events and errors.
 	ShowSecrets bool
+	// FollowsHookLogs passes the logs of hooks to the Observer while they run.
+	FollowsHookLogs bool
 	// Saved is the only plan that the run may apply; nil allows any plan.
 	Saved *SavedPlan
 	// Message is stored with the revisions of the run.
@@ -164,6 +166,11 @@ func (r *Run) hasWork() bool {
 
 // removesRecord reports whether the run deletes the record of a manifest.
 func (r *Run) removesRecord(m plan.Manifest) bool {
+	return r.coversRecord(m) && !r.keepsPreview(m.Name, r.planned.Plan.Leftover)
+}
+
+// coversRecord reports whether the run destroys all of a manifest.
+func (r *Run) coversRecord(m plan.Manifest) bool {
 	isWhole := !r.planned.Plan.Partial(m.Name) && m.OnlyNamespace == ""
 	return r.options.Plan.Destroys && m.Record != nil && m.Record.Exists && isWhole
 }

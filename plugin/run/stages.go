@@ -53,6 +53,7 @@ func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.G
 		}
 		s := &stages[i]
 		s.Before, s.Behind = work[order.GateBefore(m.Name)] != nil, work[order.GateBehind(m.Name)] != nil
+		s.Written = work[order.GateWritten(m.Name)] != nil
 		s.Deletion, s.Namespaces = work[order.GateDeletion(m.Name)] != nil, r.hookNamespaces(m.Name)
 		maps.Copy(gates, work)
 	}
@@ -79,15 +80,40 @@ func (r *Run) gates(held locks, m config.Manifest, hooked []releases.Hooked) (ma
 			return r.runHooks(ctx, held, m.Name, before, report)
 		}
 	}
-	if len(after)+len(tests) > 0 {
+	afterReady := after
+	if len(after) > 0 && r.options.Apply.NoWait && !m.Wait { // as in Helm, since the Pods may need these hooks
+		afterReady = nil
+		out[order.GateWritten(m.Name)] = func(ctx context.Context, report func(apply.Event)) error {
+			return r.runHooks(ctx, held, m.Name, after, report)
+		}
+	}
+	if len(afterReady)+len(tests) > 0 {
 		out[order.GateBehind(m.Name)] = func(ctx context.Context, report func(apply.Event)) error {
-			if err := r.runHooks(ctx, held, m.Name, after, report); err != nil {
+			if err := r.runHooks(ctx, held, m.Name, afterReady, report); err != nil {
 				return err
 			}
 			return r.runCompiled(ctx, tests) // last, since tests are about the final state
 		}
 	}
 	return out, nil
+}
+
+// adviseOnWaits returns the advice for each installation whose Pods may wait for its post-install hooks.
+func (r *Run) adviseOnWaits() map[string]string {
+	advice := map[string]string{}
+	hooked := r.planned.releases().ToHook(r.planned.Plan)
+	for _, m := range r.planned.loaded.SelectedManifests() {
+		_, after := releases.HooksAround(m.Name, hooked)
+		i := slices.IndexFunc(after, func(h releases.EventHooks) bool { return h.Event == helm.PostInstall })
+		if i < 0 || r.options.Apply.NoWait && !m.Wait {
+			continue
+		}
+		advice[m.Name] = fmt.Sprintf("the post-install hooks of release %s wait until its objects are ready. If its Pods need these hooks, use --wait=false", after[i].Release)
+		if m.Wait {
+			advice[m.Name] += ", and remove wait from the manifest"
+		}
+	}
+	return advice
 }
 
 // deletionGates is the work around the deletion of a manifest's objects. Tests don't run.
@@ -130,6 +156,9 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	runner := r.planned.newHookRunner(manifest, r.options.Apply)
 	runner.Lock, runner.Report, runner.Done, runner.Masker = session, report, r.observer.HookDone, new(r.planned.masker(r.options.ShowSecrets))
 	runner.Spared = r.planned.Plan.SparedHooks
+	if r.options.FollowsHookLogs {
+		runner.FollowLog = r.followHookLog
+	}
 	for _, h := range list {
 		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)
 		if err := errors.Join(err, r.restoreShared(ctx, held, manifest, h, report)); err != nil {

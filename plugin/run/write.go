@@ -28,6 +28,7 @@ func (r *Run) Execute(ctx context.Context, o Observer) (*Result, error) {
 // write has all steps of a run after its confirmation.
 func (r *Run) write(ctx context.Context) error {
 	// Lock the records. If another run has changed one, lock plans again.
+	r.planned.releases().ApplyHolds(r.planned.Plan)
 	r.finishKilledMoves(ctx)
 	held, err := r.lock(ctx)
 	unlock := sync.OnceFunc(func() { held.release(ctx, &r.result.Remarks) })
@@ -57,10 +58,10 @@ func (r *Run) write(ctx context.Context) error {
 		err = explainUnsaved(r.outcome, err)
 	case failure != nil && r.options.Atomic:
 		err = r.undo(ctx, held, failure)
+	case r.options.Plan.Destroys:
+		err = r.finishDestroy(ctx, held, failure)
 	case failure != nil:
 		err = failure
-	case r.options.Plan.Destroys:
-		err = r.deleteRecords(ctx, held)
 	case r.target != nil:
 		err = r.proveRollback(ctx, held)
 	default:

@@ -27,6 +27,8 @@ const (
 	AnnotationSource = "tazuna.pepabo.com/source"
 	// AnnotationCreatedNamespaces has a list of CreatedNamespace as JSON.
 	AnnotationCreatedNamespaces = "tazuna.pepabo.com/created-namespaces"
+	// AnnotationChartDefinitions has the names of the CRDs that came from crds/ of a chart, separated by commas.
+	AnnotationChartDefinitions = "tazuna.pepabo.com/chart-definitions"
 	// AnnotationLastRun has a Run as JSON.
 	AnnotationLastRun = "tazuna.pepabo.com/last-run"
 	// AnnotationDefaultNamespace and AnnotationFieldManager have the options of the last apply.
@@ -106,8 +108,9 @@ type RunInfo struct {
 	IsInstallation *bool
 	// DeleteHooks replaces the recorded hooks; nil doesn't change them.
 	DeleteHooks []ReleaseHooks
-	// CreatedNamespaces replaces the recorded ones; nil doesn't change them.
+	// CreatedNamespaces and ChartDefinitions replace the recorded ones; nil doesn't change them.
 	CreatedNamespaces []CreatedNamespace
+	ChartDefinitions  []string
 	// Renderings replaces the recorded ones; nil doesn't change them.
 	Renderings []Rendering
 	// Project is the value of ProjectLabel; an empty one doesn't change the label.

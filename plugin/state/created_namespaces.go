@@ -1,6 +1,9 @@
 package state
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"slices"
+)
 
 // CreatedNamespace is a Namespace that the plugin has created only for the other objects of a record.
 type CreatedNamespace struct {
@@ -15,6 +18,11 @@ type Remnant struct {
 	// Name lacks the ordinal for the claims of a StatefulSet.
 	Name     string `json:"name"`
 	Selector string `json:"selector,omitempty"`
+}
+
+// HasCreated reports whether a Namespace is among CreatedNamespaces.
+func (r *Record) HasCreated(namespace string) bool {
+	return slices.ContainsFunc(r.CreatedNamespaces, func(n CreatedNamespace) bool { return n.Name == namespace })
 }
 
 // decodeCreatedNamespaces reads AnnotationCreatedNamespaces. A damaged one counts as missing.

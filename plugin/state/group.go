@@ -35,10 +35,11 @@ type facts struct {
 	IsInstallation    bool               `json:"installation,omitempty"`
 	Source            string             `json:"source,omitempty"`
 	CreatedNamespaces []CreatedNamespace `json:"createdNamespaces,omitempty"`
+	ChartDefinitions  []string           `json:"chartDefinitions,omitempty"`
 }
 
 func (r *Record) facts() facts {
-	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear, r.IsInstallation, r.Source, r.CreatedNamespaces}
+	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear, r.IsInstallation, r.Source, r.CreatedNamespaces, r.ChartDefinitions}
 }
 
 func (r *Record) setFacts(f facts) {
@@ -47,6 +48,7 @@ func (r *Record) setFacts(f facts) {
 	r.IsInstallation = f.IsInstallation
 	r.Source = f.Source
 	r.CreatedNamespaces = f.CreatedNamespaces
+	r.ChartDefinitions = f.ChartDefinitions
 }
 
 // readFacts reads AnnotationEnvironments. A damaged one counts as missing.

@@ -67,6 +67,7 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 	f.IsInstallation = stored.IsInstallation
 	f.Source = stored.Source
 	f.CreatedNamespaces = stored.CreatedNamespaces
+	f.ChartDefinitions = stored.ChartDefinitions
 	f.IsUnclear = environment == "" && max(len(g.records), known) > 1
 	last := f.LastRun.Effective()
 	if latest := whole.LastRun.Effective(); latest.Environment != last.Environment && last.Result == ResultDone {

@@ -34,7 +34,7 @@ func (s *Session) Inherit(old *Record) {
 	s.Describe(RunInfo{
 		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,
 		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings, Source: from.Source, IsInstallation: &from.IsInstallation,
-		CreatedNamespaces: from.CreatedNamespaces,
+		CreatedNamespaces: from.CreatedNamespaces, ChartDefinitions: from.ChartDefinitions,
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -141,6 +142,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	rec.FieldManager = first.annotation(AnnotationFieldManager)
 	rec.markFound(first.annotation(AnnotationFoundByLabel))
 	rec.CreatedNamespaces = decodeCreatedNamespaces(first.annotation(AnnotationCreatedNamespaces))
+	rec.ChartDefinitions = strings.FieldsFunc(first.annotation(AnnotationChartDefinitions), func(r rune) bool { return r == ',' })
 	rec.DeleteHooks = deleteHooks(first.live)
 	rec.Project = readProject(first.live)
 	rec.LastRun = lastRun(first.live)

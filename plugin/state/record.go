@@ -36,8 +36,9 @@ type Record struct {
 	// DefaultNamespace is the namespace of objects whose manifest has none. FieldManager is the
 	// field manager of the last apply. Both are empty in records of the original tool.
 	DefaultNamespace, FieldManager string
-	// CreatedNamespaces is empty in the records of older versions.
+	// CreatedNamespaces and ChartDefinitions are the values of their annotations. Older versions store neither.
 	CreatedNamespaces []CreatedNamespace
+	ChartDefinitions  []string
 	// DeleteHooks are hooks of charts that run when their release is deleted.
 	DeleteHooks []ReleaseHooks
 	// Renderings describe how the charts of releases were rendered. Records of older versions, and

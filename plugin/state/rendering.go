@@ -116,3 +116,17 @@ func KeepCommonHooks(renderings, others []Rendering) []Rendering {
 	}
 	return out
 }
+
+// EndReleases records that the releases are uninstalled, although the record still has objects. It then
+// looks like that of a manifest that was never applied completely. Save writes it with this result.
+func (s *Session) EndReleases(result string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.info.Result = result
+	s.info.Renderings = []Rendering{}
+	s.info.DeleteHooks = []ReleaseHooks{}
+	s.metadata = Metadata{}
+	s.draft.first().remove(metadataKey)
+	s.failed = true
+	s.bodiesDirty = true
+}

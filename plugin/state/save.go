@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -250,6 +251,10 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	if s.info.CreatedNamespaces != nil {
 		own.CreatedNamespaces = s.info.CreatedNamespaces
 	}
+	own.ChartDefinitions = rec.ChartDefinitions
+	if s.info.ChartDefinitions != nil {
+		own.ChartDefinitions = s.info.ChartDefinitions
+	}
 	if s.info.DeleteHooks != nil {
 		own.DeleteHooks = s.info.DeleteHooks
 	}
@@ -264,6 +269,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
 		values[annotationFreezes] = s.encodeFreezes()
 		values[AnnotationCreatedNamespaces] = encodeCreatedNamespaces(own.CreatedNamespaces)
+		values[AnnotationChartDefinitions] = strings.Join(own.ChartDefinitions, ",")
 		values[AnnotationSource] = own.Source
 		values[AnnotationInstallation] = ""
 		if own.IsInstallation && values[AnnotationEnvironments] == "" {

@@ -118,9 +118,9 @@ func (s *site) killMigrations() {
 			_, rec := s.observe("prod")
 			require.Equal(t, []any{"shop-prod", false}, []any{rec.Address().Name(), rec.OldCopy != nil})
 		}
-		s.must("staging", "destroy --yes")
+		s.must("staging", "destroy --yes --set v=3")
 		s.must("prod", "diff --prune --set v=2")
-		s.must("prod", "destroy --yes")
+		s.must("prod", "destroy --yes --set v=2")
 		require.Contains(t, w.must(t, "state", "list").text, "No records")
 	}
 }

@@ -52,7 +52,7 @@ var mayImport = map[string][]string{
 	// From files to objects: manifests, charts, sources of Secrets and registries.
 	"plugin/input/tfstate": {"plugin/object", "plugin/mask"},
 	"plugin/config":        {"plugin/object", "plugin/mask", "plugin/input/tfstate", "plugin/rules"},
-	"plugin/build":         {"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/input/tfstate"},
+	"plugin/build":         {"plugin/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/rules", "plugin/config", "plugin/input/tfstate"},
 	// Plans and their execution.
 	"plugin/plan":          {"plugin/cluster/pods", "plugin/text/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/object/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/object/fields"},
@@ -72,9 +72,9 @@ var mayImport = map[string][]string{
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records",
+		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records", "plugin/inspect/logs",
 	},
-	"plugin/run/releases":  {"plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
+	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -68,5 +69,18 @@ func (r *Result) readCRDs(c *helmchart.Chart) error {
 // ReadOutput reads the files that "helm template --output-dir" has written, by their path.
 func ReadOutput(texts map[string]string) (*Result, error) {
 	r := &Result{}
-	return r, r.read(texts, false)
+	err := r.read(texts, false)
+	isFromCRDFile := func(o object.Object) bool { return IsCRDFile(o.Origin.File) }
+	for _, o := range r.Objects {
+		if isFromCRDFile(o) {
+			r.CRDs = append(r.CRDs, o)
+		}
+	}
+	r.Objects = slices.DeleteFunc(r.Objects, isFromCRDFile)
+	return r, err
 }
+
+var crdFile = regexp.MustCompile(`^[^/]+/(charts/[^/]+/)*crds/`)
+
+// IsCRDFile reports whether a file of that output comes from crds/ of a chart or of its sub-charts.
+func IsCRDFile(path string) bool { return crdFile.MatchString(path) }

@@ -55,13 +55,11 @@ func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Char
 func sourceOf(d chart.Dependency, parent Source, c *chart.Chart) (Source, error) {
 	version, err := findLockedVersion(d, c)
 	s := Source{Name: d.Name, Version: version, CAFile: parent.CAFile, PlainHTTP: parent.PlainHTTP}
-	switch path, local := strings.CutPrefix(d.Repository, "file://"); {
+	switch {
 	case d.Repository == "" || parent.Path == "": // a downloaded chart must not name files or servers
 		return s, errors.New("run `helm dependency build` before packaging, and give each dependency a repository")
-	case local && filepath.IsAbs(path):
-		s = Source{Path: path, Within: parent.Within}
-	case local:
-		s = Source{Path: filepath.Join(parent.Path, path), Within: parent.Within}
+	case isLocal(d):
+		s = locateDirectory(d, parent)
 	case IsOCI(d.Repository):
 		s.Name = strings.TrimSuffix(d.Repository, "/") + "/" + d.Name
 	case strings.Contains(d.Repository, "://"):
@@ -70,6 +68,19 @@ func sourceOf(d chart.Dependency, parent Source, c *chart.Chart) (Source, error)
 		s.Name = strings.TrimPrefix(strings.TrimPrefix(d.Repository, "@"), "alias:") + "/" + d.Name
 	}
 	return s, err
+}
+
+const filePrefix = "file://"
+
+func isLocal(d chart.Dependency) bool { return strings.HasPrefix(d.Repository, filePrefix) }
+
+// locateDirectory returns the source of a local dependency.
+func locateDirectory(d chart.Dependency, parent Source) Source {
+	path := strings.TrimPrefix(d.Repository, filePrefix)
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(parent.Path, path)
+	}
+	return Source{Path: path, Within: parent.Within}
 }
 
 // findLockedVersion returns the version of a dependency in the lock file, or its constraint without one.

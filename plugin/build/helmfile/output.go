@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 )
 
 // Rendered is the output for one release.
@@ -20,12 +21,9 @@ type Rendered struct {
 	OmitsCRDs bool
 }
 
-// crdFile matches the output files that come from crds/ of a chart or of its sub-charts.
-var crdFile = regexp.MustCompile(`^[^/]+/(charts/[^/]+/)*crds/`)
-
 func (r *Rendered) omitCRDs() {
 	before := len(r.Files)
-	maps.DeleteFunc(r.Files, func(path, _ string) bool { return crdFile.MatchString(path) })
+	maps.DeleteFunc(r.Files, func(path, _ string) bool { return chart.IsCRDFile(path) })
 	r.OmitsCRDs = len(r.Files) < before
 }
 

@@ -31,7 +31,8 @@ var (
 	bareTag = regexp.MustCompile(`^(v?\d[\w.-]*|[0-9a-f]{7,}|latest|sha\d+:\w+)$`)
 )
 
-func parseImages(arguments []string) (Images, error) {
+// ParseImages parses the arguments of --image.
+func ParseImages(arguments []string) (Images, error) {
 	var all Images
 	for _, argument := range arguments {
 		parsed, err := parseImage(argument)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // The names of the flags.
@@ -31,12 +32,18 @@ type Item struct {
 	Flag string
 	// Key is the name of the image, the path of the file, or the key of the value.
 	Key string
-	// Value is the new image, or the value as text. It is empty for a file.
+	// Value is the new image, the value as text, or the content of the file.
 	Value string
 }
 
 // String returns the flag with the key.
 func (i Item) String() string { return "--" + i.Flag + " " + i.Key }
+
+// ParseName is the inverse of Item.String.
+func ParseName(name string) Item {
+	flag, key, _ := strings.Cut(strings.TrimPrefix(name, "--"), " ")
+	return Item{Flag: flag, Key: key}
+}
 
 // Hash returns a keyed hash of the item. It is empty without a key, since a plain hash could confirm a
 // guessed secret.
@@ -61,7 +68,7 @@ type Overrides struct {
 
 // Parse checks the flags. It uses read for the files of --values and --set-file.
 func Parse(f Flags, read func(path string) ([]byte, error)) (Overrides, error) {
-	images, imageErr := parseImages(f.Images)
+	images, imageErr := ParseImages(f.Images)
 	values, valueErr := ParseValues(f, read)
 	vars, varErr := ParseVars(f.Vars)
 	errs := []error{imageErr, valueErr, varErr}

@@ -35,7 +35,7 @@ func TestImagesAreReplaced(t *testing.T) {
 		{"web:2", "webhook:1", ""},
 		{"a.test/web:2", "a-test/web:1", ""},
 	} {
-		images, err := parseImages([]string{c.argument})
+		images, err := ParseImages([]string{c.argument})
 		require.NoError(t, err, c.argument)
 		body := pod(c.old)
 		got, matched, err := images.Apply(body)
@@ -52,7 +52,7 @@ func TestImagesAreReplaced(t *testing.T) {
 }
 
 func TestTwoImagesCanBeSwapped(t *testing.T) {
-	images, err := parseImages([]string{"a=b", "b=a"})
+	images, err := ParseImages([]string{"a=b", "b=a"})
 	require.NoError(t, err)
 	got, _, err := images.Apply(pod("a:1", "b:2"))
 	require.NoError(t, err)
@@ -66,7 +66,7 @@ func TestOnlyImagesOfContainersAndVolumesChange(t *testing.T) {
 			"volumes":        []any{map[string]any{"image": map[string]any{"reference": image}}},
 		}}}
 	}
-	images, err := parseImages([]string{"web:2"})
+	images, err := ParseImages([]string{"web:2"})
 	require.NoError(t, err)
 	for kind, want := range map[string]string{"Workflow": "web:2", "CustomResourceDefinition": "web:1"} {
 		got, _, err := images.Apply(body(kind, "web:1"))
@@ -81,7 +81,7 @@ func TestMistakesInImagesAreRefused(t *testing.T) {
 		"web=web@": "wanted NAME=", "web=/web:1": "wanted NAME=", "web=a:1,b=c:2": "wanted NAME=", "web:1=web:2": "without a tag",
 		"web=1.2.3": "looks like a tag", "web=3f9a1c2": "looks like a tag", "web=sha256:abc": "looks like a tag", "web:1 web:2": "given twice",
 	} {
-		_, err := parseImages(strings.Fields(arguments))
+		_, err := ParseImages(strings.Fields(arguments))
 		assert.ErrorContains(t, err, want, arguments)
 	}
 }

@@ -24,7 +24,7 @@ func TestKeysOfSetDecideAboutSecrets(t *testing.T) {
 }
 
 func TestImageReplacesPlaceholdersAndNamesRemains(t *testing.T) {
-	images, err := parseImages([]string{"web:2"})
+	images, err := ParseImages([]string{"web:2"})
 	require.NoError(t, err)
 	body := map[string]any{"containers": []any{map[string]any{"image": "web:${TAG}"}}, "image": "web:1", "nextImage": "web:2", "host": "web:80"}
 	changed, _, err := images.Apply(body)

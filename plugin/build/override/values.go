@@ -167,7 +167,7 @@ func (s setter) apply(values map[string]any) error {
 func (v Values) Items() []Item {
 	var all []Item
 	for _, f := range v.Files {
-		all = append(all, Item{Flag: FlagValues, Key: f.Path})
+		all = append(all, Item{Flag: FlagValues, Key: f.Path, Value: string(f.Data)})
 	}
 	for _, k := range v.Keys {
 		all = append(all, k.Item)

@@ -38,6 +38,8 @@ type Release struct {
 	// Time is zero if it is unknown.
 	Time  time.Time
 	Chart Chart
+	// Values are those that the user has given to Helm. They may be secret.
+	Values map[string]any
 }
 
 // Chart has the fields of Chart.yaml that identify a chart.
@@ -84,9 +86,10 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 
 func decode(stored map[string]any) (Release, error) {
 	var release struct {
-		Manifest    string `json:"manifest"`
-		ApplyMethod string `json:"apply_method"` // only Helm 4 has it
-		Version     int    `json:"version"`
+		Manifest    string         `json:"manifest"`
+		ApplyMethod string         `json:"apply_method"` // only Helm 4 has it
+		Version     int            `json:"version"`
+		Config      map[string]any `json:"config"`
 		Info        struct {
 			Status       string `json:"status"`
 			LastDeployed string `json:"last_deployed"`
@@ -104,7 +107,7 @@ func decode(stored map[string]any) (Release, error) {
 	}
 	deployed, _ := time.Parse(time.RFC3339, release.Info.LastDeployed) // zero if Helm left it empty
 	return Release{
-		Objects: objects, ServerSide: release.ApplyMethod == "ssa", Chart: release.Chart.Metadata,
+		Objects: objects, ServerSide: release.ApplyMethod == "ssa", Chart: release.Chart.Metadata, Values: release.Config,
 		Revision: release.Version, IsDeployed: release.Info.Status != "failed", Time: deployed.UTC().Truncate(time.Second),
 	}, nil
 }

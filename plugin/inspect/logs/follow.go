@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 )
@@ -15,6 +17,9 @@ import (
 // refreshEvery is the time after which Follow reads the records and Secrets again, and opens broken
 // streams again.
 const refreshEvery = 10 * time.Second
+
+// lastReadTimeout limits the time that FollowDuring takes after its work.
+const lastReadTimeout = 10 * time.Second
 
 type follower struct {
 	*Reader
@@ -35,6 +40,38 @@ func (r *Reader) Follow(ctx context.Context, maxStreams int) error {
 	if _, err := r.start(ctx); err != nil {
 		return err
 	}
+	return r.follow(ctx, maxStreams)
+}
+
+// FollowDuring calls work, and prints the logs of the Pods that are created meanwhile. It returns when the last
+// line that they have written so far is printed. Warn receives the errors.
+func (r *Reader) FollowDuring(ctx context.Context, maxStreams int, work func()) {
+	if _, err := r.start(ctx); err != nil {
+		r.warn(ctx, "start", fmt.Errorf("the log can't be read: %w", err))
+		work()
+		return
+	}
+	r.earlier = sets.KeySet(r.pods)
+	following, stop := context.WithCancel(ctx)
+	var followed sync.WaitGroup
+	followed.Go(func() { _ = r.follow(following, maxStreams) }) // Warn has received the reason
+	work()
+	stop()
+	followed.Wait()
+
+	ctx, cancel := context.WithTimeout(ctx, lastReadTimeout)
+	defer cancel()
+	r.owners = pods.NewReader(r.Client) // the old one has the first list
+	err := r.listPods(ctx)
+	if err == nil {
+		err = r.printRest(ctx, r.findContainers(r.selectPods(ctx), r.Log))
+	}
+	if err != nil {
+		r.warn(ctx, "end", fmt.Errorf("the end of the log can't be read: %w", err))
+	}
+}
+
+func (r *Reader) follow(ctx context.Context, maxStreams int) error {
 	f := &follower{Reader: r, maxStreams: maxStreams, events: make(chan func() error), streams: map[bool]int{}}
 	ctx, cancel := context.WithCancel(ctx)
 	defer f.workers.Wait()

@@ -98,6 +98,9 @@ func (r *Reader) update(namespace string, change cluster.Change) error {
 func (r *Reader) selectPods(ctx context.Context) []*corev1.Pod {
 	var selected []*corev1.Pod
 	for _, pod := range r.pods {
+		if r.earlier.Has(pod.UID) {
+			continue
+		}
 		chain, err := r.owners.FindChain(ctx, podRef(pod), pod, func(ref object.Ref, _ labels.Set) bool { return r.recorded[ref] })
 		if err != nil {
 			r.hasOwnerError = r.hasOwnerError || !apierrors.IsForbidden(err)

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -60,8 +61,9 @@ type Reader struct {
 	namespaces []string
 	owners     *pods.Reader
 	logs       *podlog.Reader
-	// pods has all Pods of the namespaces.
+	// pods has all Pods of the namespaces. earlier are those that FollowDuring leaves out.
 	pods       map[types.UID]*corev1.Pod
+	earlier    sets.Set[types.UID]
 	containers map[containerKey]*container
 	reported   map[string]bool
 	failed     bool
@@ -78,6 +80,17 @@ func (r *Reader) Read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.printRest(ctx, found); err != nil {
+		return err
+	}
+	if r.failed && ctx.Err() == nil {
+		return ErrIncomplete
+	}
+	return ctx.Err()
+}
+
+// printRest prints the lines of containers that haven't been printed yet.
+func (r *Reader) printRest(ctx context.Context, found []*container) error {
 	for _, c := range r.keepMasked(ctx, found) {
 		for line, err := range c.read(ctx, r.logs, false) {
 			if err != nil {
@@ -87,10 +100,7 @@ func (r *Reader) Read(ctx context.Context) error {
 			}
 		}
 	}
-	if r.failed && ctx.Err() == nil {
-		return ErrIncomplete
-	}
-	return ctx.Err()
+	return nil
 }
 
 // start reads the records and the Pods, and returns the containers that have a log.

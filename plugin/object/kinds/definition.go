@@ -13,6 +13,11 @@ var CustomResourceDefinition = schema.GroupKind{Group: "apiextensions.k8s.io", K
 // IsDefinition reports whether an object is a CustomResourceDefinition.
 func IsDefinition(ref object.Ref) bool { return ref.GroupKind() == CustomResourceDefinition }
 
+// NewDefinitionRef identifies the CustomResourceDefinition with a name.
+func NewDefinitionRef(name string) object.Ref {
+	return object.Ref{Group: CustomResourceDefinition.Group, Kind: CustomResourceDefinition.Kind, Name: name}
+}
+
 // Definition has the names and the scope of a CustomResourceDefinition. Missing fields are empty.
 type Definition struct {
 	schema.GroupKind

@@ -109,10 +109,9 @@ func (c *check) explainKeptNamespace(o *plan.Object, remnants []state.Remnant) s
 	own := c.spreadToOwned(inside, isOwn)
 	var kept, others []string
 	for _, m := range inside.members {
-		needsFlag := isLastingClaim(m) && !c.isRecorded(m.ref) && !c.Policy.PruneProtected
 		if isKept(o, m) {
 			kept = append(kept, m.ref.String())
-		} else if !own.Has(m.GetUID()) || needsFlag {
+		} else if !own.Has(m.GetUID()) {
 			others = append(others, m.ref.String())
 		}
 	}
@@ -122,7 +121,7 @@ func (c *check) explainKeptNamespace(o *plan.Object, remnants []state.Remnant) s
 		return "it still contains other objects, which an annotation keeps: " + wording.List(kept, maxNames)
 	case len(others) > 0:
 		return "it still contains other objects: " + wording.List(others, maxNames)
-	case inside.isPartial && c.Policy.PruneProtected:
+	case inside.isPartial:
 		return "not all kinds of objects in it can be listed"
 	}
 	return ""

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
@@ -17,22 +16,18 @@ import (
 
 // MayHoldData reports whether the deletion of a hook must pass CheckHook. Other hooks are deleted as in Helm.
 func MayHoldData(ref object.Ref) bool {
-	return isProtected(ref) || ref.GroupKind() == statefulSetKind || isCustom(ref)
+	return prune.IsProtected(ref) || ref.GroupKind() == statefulSetKind || isCustom(ref)
 }
 
 // LosesData reports whether a deletion that has passed CheckHook removes a claim, a volume or a Namespace.
-func LosesData(o *plan.Object) bool { return isProtected(o.Ref) || len(o.ListLostClaims()) > 0 }
-
-func isProtected(ref object.Ref) bool {
-	return slices.Contains(prune.DefaultProtectedKinds(), ref.GroupKind())
-}
+func LosesData(o *plan.Object) bool { return prune.IsProtected(o.Ref) || len(o.ListLostClaims()) > 0 }
 
 // CheckHook returns why the delete policy of a hook must spare its live object, or "". o is that deletion or
 // replacement, and gets its dependents. run is the plan around the hook, and gets the notes. A failed read is an error,
 // since no later run would repeat the hook.
 func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (reason string, err error) {
 	switch isMarked := prune.HasKeepMark(o.Live) || prune.HasKeepMark(o.Send); {
-	case !isProtected(o.Ref):
+	case !prune.IsProtected(o.Ref):
 	case isMarked:
 		return "it has a keep mark", nil
 	case !g.Policy.PruneProtected:

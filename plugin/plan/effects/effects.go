@@ -48,6 +48,7 @@ func allChecks() []effectType {
 		{"no-eviction", findBlockedEvictions},
 		{"stored-objects", findDroppedFields},
 		{"rights", findGainedRights},
+		{"takeover", findTakeovers},
 		{plan.StaleConfigEffect, findStaleConfig},
 		{plan.RestartEffect, findRestarts},
 	}

@@ -3,6 +3,8 @@ package order
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -23,6 +25,9 @@ type Stage struct {
 	// one. The groups named by GateBefore and GateBehind stand for it. Namespaces and
 	// CustomResourceDefinitions come before the work, as with Helm, since it may need them.
 	Before, Behind bool
+	// Written means that there is work that starts once the objects are written, even if they aren't ready. The
+	// group named by GateWritten stands for it. It comes before GateBehind.
+	Written bool
 	// Deletion means that there is work before the first deletion. The group named by
 	// GateDeletion stands for it. The group after the last deletion, GateDeleted, always
 	// exists.
@@ -35,6 +40,11 @@ type Stage struct {
 // GateBefore is the name of the group before a manifest's objects.
 func GateBefore(manifest string) string {
 	return "the hooks before manifest " + strconv.Quote(manifest)
+}
+
+// GateWritten is the name of the group after the writes of a manifest's objects.
+func GateWritten(manifest string) string {
+	return "the hooks after manifest " + strconv.Quote(manifest)
 }
 
 // GateBehind is the name of the group after a manifest's objects.
@@ -64,7 +74,7 @@ const (
 // this order. The error is a *CycleError.
 func (g Graph) WithStages(stages []Stage, testGates ...string) (Graph, error) {
 	s := stager{
-		graph: &g, start: map[string]int{}, before: map[string]int{}, behind: map[string]int{},
+		graph: &g, start: map[string]int{}, before: map[string]int{}, written: map[string]int{}, behind: map[string]int{},
 		deletion: map[string]int{}, deleted: map[string]int{}, ended: map[string]int{}, deletedObjects: map[string][]int{},
 	}
 	s.addGates(stages)
@@ -98,7 +108,7 @@ type stager struct {
 	graph *Graph
 	// These are the groups of each manifest: before, between and after its objects and its
 	// deletions, see deletions.
-	start, before, behind, deletion, deleted, ended map[string]int
+	start, before, written, behind, deletion, deleted, ended map[string]int
 	// deletedObjects are the deleted objects of each manifest.
 	deletedObjects map[string][]int
 }
@@ -128,6 +138,24 @@ func (s *stager) addGates(stages []Stage) {
 			}
 		}
 	}
+	for _, stage := range stages {
+		if stage.Written {
+			s.addWritten(stage.Manifest)
+		}
+	}
+}
+
+func (s *stager) addWritten(manifest string) {
+	s.written[manifest] = s.graph.addGroup(GateWritten(manifest))
+	s.linkToStart(s.written[manifest], manifest)
+	if behind, ok := s.behind[manifest]; ok {
+		s.link(behind, s.written[manifest], "the hooks of its manifest")
+	}
+}
+
+// listEnds returns the groups after the objects of all manifests.
+func (s *stager) listEnds() []int {
+	return slices.Concat(slices.Collect(maps.Values(s.written)), slices.Collect(maps.Values(s.behind)))
 }
 
 func (s *stager) addBehind(manifest string) {
@@ -135,9 +163,14 @@ func (s *stager) addBehind(manifest string) {
 		return
 	}
 	s.behind[manifest] = s.graph.addGroup(GateBehind(manifest))
+	s.linkToStart(s.behind[manifest], manifest)
+}
+
+// linkToStart makes a group wait for the groups before a manifest's objects.
+func (s *stager) linkToStart(group int, manifest string) {
 	for _, earlier := range []map[string]int{s.start, s.before} {
 		if node, ok := earlier[manifest]; ok {
-			s.link(s.behind[manifest], node, "its start")
+			s.link(group, node, "its start")
 		}
 	}
 }
@@ -169,6 +202,13 @@ func (s *stager) linkObject(i int, o *Object) {
 		} else {
 			s.link(i, before, "the hooks of its manifest")
 		}
+	}
+	if written, ok := s.written[o.Manifest]; ok {
+		edge := Edge{On: i, Need: NeedApplied, Hard: true, Origin: Asked, Why: "an object of manifest " + o.Manifest}
+		if PrecedesHooks(o.Ref) {
+			edge.Need = NeedReady
+		}
+		s.graph.Nodes[written].After = append(s.graph.Nodes[written].After, edge)
 	}
 	if behind, ok := s.behind[o.Manifest]; ok {
 		s.link(behind, i, "an object of manifest "+o.Manifest)

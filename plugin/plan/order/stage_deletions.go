@@ -78,11 +78,11 @@ func (s *stager) afterWork(namespace int, manifests []string) {
 
 // linkDeletionsLast makes deletions wait for the final group of every manifest.
 func (s *stager) linkDeletionsLast() {
-	if len(s.behind) == 0 || len(s.deleted) == 0 {
+	if len(s.listEnds()) == 0 || len(s.deleted) == 0 {
 		return
 	}
 	all := s.graph.addGroup("all manifests")
-	for _, behind := range s.behind {
+	for _, behind := range s.listEnds() {
 		s.link(all, behind, "all manifests")
 	}
 	for i, o := range s.graph.objects {
@@ -95,7 +95,7 @@ func (s *stager) linkDeletionsLast() {
 // addTests adds the group GateTests or GateLastTests.
 func (s *stager) addTests(name string) {
 	group := s.graph.addGroup(name)
-	for _, behind := range s.behind {
+	for _, behind := range s.listEnds() {
 		s.link(group, behind, "all manifests")
 	}
 	for i, o := range s.graph.objects {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -19,6 +21,18 @@ func refuseOtherRelease(ctx context.Context, t *target) error {
 	if body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live); body != nil || err != nil { // an unreadable release may exist
 		t.SetOp(plan.OpRefuse, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
 	}
+	return nil
+}
+
+// markOverwritten marks an object of others whose values a chart changes. Helm refuses such a run.
+func markOverwritten(_ context.Context, t *target) error {
+	if !t.hasCharts || !t.Untracked || t.planner.AdoptApplied || !t.changesValues() {
+		return nil
+	}
+	label := applySetLabel(t.Live)
+	hasOutlived := label == t.label || label != "" && kinds.IsDefinition(t.Ref)
+	wasHook := object.Object{Body: t.Live}.Annotation(helm.HookAnnotation) != ""
+	t.OverwritesForeign = !hasOutlived && !wasHook && !t.run.ownReleases[helm.FindRelease(t.Live)]
 	return nil
 }
 

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -38,6 +39,7 @@ func blockRejected(ctx context.Context, t *target) error {
 		}
 	default:
 		t.Fail(newUpdateError(t, err))
+		t.IsInvalidUpdate = errors.As(t.Err, new(plan.LocatedError)) || apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err)
 	}
 	return nil
 }

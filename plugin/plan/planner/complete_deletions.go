@@ -44,6 +44,13 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 	if policy.Guards != nil {
 		return append(guards, policy.Guards...)
 	}
+	if !policy.PruneProtected {
+		outliving := prune.Outlives{}
+		for _, in := range d.inputs {
+			outliving[in.Manifest] = in.listOutliving()
+		}
+		guards = append(guards, outliving)
+	}
 	return append(guards, prune.DefaultFilters(policy.PruneProtected)...)
 }
 
@@ -75,6 +82,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 		default:
 			stays := plan.NewLeftover(e.manifest, e.entry.Key)
 			stays.Reason = kept.Reason
+			stays.Outlives = kept.Filter == (prune.Outlives{}).Name()
 			stays.Unchecked = kept.Unread != nil && d.planner.Policy.Prune
 			stays.IsHeld = stays.Unchecked && cluster.IsFailedRead(kept.Unread)
 			d.plan.Leftover = append(d.plan.Leftover, stays)

@@ -5,9 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -42,6 +45,8 @@ type Input struct {
 	Hidden map[object.Ref][]mask.Rule
 	// Implicit has the created Namespaces that the record of an older version doesn't mark.
 	Implicit []object.Ref
+	// ChartDefinitions has the names of the CRDs that come from crds/ of a chart, or came from there.
+	ChartDefinitions []string
 	// WaitTimeout is that of objects without their own, or 0.
 	WaitTimeout time.Duration
 	// Releases are those of the manifest's charts.
@@ -123,6 +128,18 @@ func (in Input) ListCreatedNamespaces() (all []state.CreatedNamespace) {
 		if !slices.ContainsFunc(all, func(n state.CreatedNamespace) bool { return n.Name == ref.Name }) {
 			all = append(all, state.CreatedNamespace{Name: ref.Name})
 		}
+	}
+	return all
+}
+
+// listOutliving returns the objects that come with a release, and outlive it.
+func (in Input) listOutliving() sets.Set[object.Ref] {
+	all := sets.New[object.Ref]()
+	for _, n := range in.ListCreatedNamespaces() {
+		all.Insert(object.Ref{Kind: "Namespace", Name: n.Name})
+	}
+	for _, name := range in.ChartDefinitions {
+		all.Insert(kinds.NewDefinitionRef(name))
 	}
 	return all
 }

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -20,6 +21,11 @@ func DefaultProtectedKinds() []schema.GroupKind {
 		{Kind: "PersistentVolumeClaim"},
 		kinds.CustomResourceDefinition,
 	}
+}
+
+// IsProtected reports whether an object has one of the DefaultProtectedKinds.
+func IsProtected(ref object.Ref) bool {
+	return slices.Contains(DefaultProtectedKinds(), ref.GroupKind())
 }
 
 // Name is "protected-kind".

@@ -26,7 +26,11 @@ func (h *hook) writeAndWait(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return h.runPlan(ctx, p)
+	if h.FollowLog == nil || !kinds.IsWorkload(h.ref()) || p.Objects[0].Strategy.NoWait {
+		return h.runPlan(ctx, p)
+	}
+	h.FollowLog(ctx, p.Objects[0].Key, func() { err = h.runPlan(ctx, p) })
+	return err
 }
 
 // planWrite plans one object. live is as for planner.Planner.

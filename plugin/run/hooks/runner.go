@@ -42,6 +42,8 @@ type Runner struct {
 	Policy apply.Policy
 	// Logs reads logs of failed Pods; may be nil.
 	Logs podlog.Client
+	// FollowLog calls run, and shows the log of the hook's new Pods meanwhile. It may be nil.
+	FollowLog func(ctx context.Context, hook state.Key, run func())
 	// Lock is the lock of the manifest.
 	Lock apply.Lock
 	// Report receives the events of each hook; may be nil.

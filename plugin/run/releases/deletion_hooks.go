@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -53,7 +55,7 @@ func (s Set) HooksToRecord(current *plan.Plan, manifest string) []state.ReleaseH
 		return nil
 	}
 	out := toRecordedHooks(s.releasesWithDeletionHooks(manifest))
-	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest }
+	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest && !l.Outlives }
 	if rec := s.Records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
 		out = append(out, state.Missing(rec.DeleteHooks, out)...)
 	}
@@ -83,9 +85,14 @@ func (s Set) UpdateDeletionHooks(current *plan.Plan) {
 	}
 }
 
-// ToDestroy returns the releases of a manifest that have objects to delete. Only their
-// hooks run, because an earlier run may have deleted objects that the other hooks need.
+// ToDestroy returns the releases of a manifest whose deletion hooks run.
 func (s Set) ToDestroy(current *plan.Plan, manifest string) []Hooked {
+	return withDeletionHooks(manifest, s.listDestroyed(current, manifest))
+}
+
+// listDestroyed returns the releases of a manifest that have objects to delete. Only their
+// hooks run, because an earlier run may have deleted objects that the other hooks need.
+func (s Set) listDestroyed(current *plan.Plan, manifest string) []build.Release {
 	if current.Partial(manifest) {
 		return nil
 	}
@@ -96,11 +103,11 @@ func (s Set) ToDestroy(current *plan.Plan, manifest string) []Hooked {
 		}
 	}
 	built, _ := s.findResult(manifest)
-	return slices.DeleteFunc(s.releasesWithDeletionHooks(manifest), func(r Hooked) bool {
-		if len(r.Objects) == 0 && isInstalled(s.Records[manifest], r.Release) {
-			return false // a chart of only hooks
+	return slices.DeleteFunc(slices.Clone(built.Releases), func(r build.Release) bool {
+		if len(r.Objects) == len(r.Definitions) && isInstalled(s.Records[manifest], r) {
+			return false // a chart of only hooks and crds/
 		}
-		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r.Release, built.Releases) })
+		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r, built.Releases) })
 	})
 }
 
@@ -109,9 +116,8 @@ func (s Set) ToDestroy(current *plan.Plan, manifest string) []Hooked {
 // Objects of protected kinds, such as Namespaces, often outlive their release. So they count only
 // for a release that has no others.
 func belongsToRelease(ref object.Ref, release build.Release, all []build.Release) bool {
-	isProtected := func(ref object.Ref) bool { return slices.Contains(prune.DefaultProtectedKinds(), ref.GroupKind()) }
-	if isProtected(ref) {
-		others := slices.ContainsFunc(release.Objects, func(own object.Ref) bool { return !isProtected(own) })
+	if prune.IsProtected(ref) {
+		others := slices.ContainsFunc(release.Objects, func(own object.Ref) bool { return !prune.IsProtected(own) })
 		return !others && contains(release, ref)
 	}
 	return contains(release, ref) || !slices.ContainsFunc(all, func(r build.Release) bool { return contains(r, ref) })
@@ -131,19 +137,41 @@ func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
 	}
 }
 
-// CheckLostHooks returns an error for a destroyed manifest whose record names hooks that no chart of
-// this run has. With noHooks it only reports them.
+// CheckLostHooks returns an error for a destroyed manifest whose record names hooks of a release that this
+// run hasn't rendered. With noHooks it only reports them.
 func (s Set) CheckLostHooks(noHooks bool) error {
 	for _, name := range s.RecordOnly {
-		known := toRecordedHooks(s.releasesWithDeletionHooks(name))
+		built, _ := s.findResult(name)
+		var known []state.ReleaseHooks
+		for _, r := range built.Releases {
+			known = append(known, state.ReleaseHooks{Release: r.Name, Namespace: r.Namespace})
+		}
 		for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
 			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {
 				s.Remarks.AddNote("%s: they don't run", text)
 				continue
 			}
-			return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart, or --no-hooks to delete without them; nothing was deleted", text)
+			return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart or --chart, or --no-hooks to delete without them; nothing was deleted", text)
 		}
 	}
 	return nil
+}
+
+// ListChangedDeletionHooks names the deletion hooks of a manifest's destroyed releases that differ from those of
+// the last apply, or that only one of the two renderings has.
+func (s Set) ListChangedDeletionHooks(current *plan.Plan, manifest string) []string {
+	changed := sets.New[string]()
+	for _, release := range s.listDestroyed(current, manifest) {
+		r := Hooked{release, manifest, helm.PreDelete, helm.PostDelete}
+		hooks, _ := s.findChangedHooks(r)
+		release.Hooks = hooks
+		changed.Insert(Hooked{release, manifest, r.before, r.after}.describeHooks("%s %s")...)
+		for _, recorded := range s.Records[manifest].DeleteHooks {
+			if recorded.Release == r.Name && recorded.Namespace == r.Namespace {
+				changed.Insert(sets.List(sets.New(recorded.Hooks...).Delete(r.describeHooks("%s %s")...))...)
+			}
+		}
+	}
+	return sets.List(changed)
 }

@@ -3,13 +3,16 @@
 //	history.go          whether a chart is installed or upgraded, and its revision
 //	install_only.go     objects and values that a chart renders only for an installation
 //	hooks.go            which hooks run around the objects of a plan
+//	own_objects.go      the objects that lookup shows with Helm's marks
+//	outliving.go        the created Namespace and the CRDs of crds/
+//	known_failures.go   upgrades that must not start, and hook_rights.go for their exception
 //	hook_hashes.go      which hooks have changed since the last apply
 //	shared_objects.go   objects that are also hooks
 //	notes.go            NOTES.txt
 //	deletion_hooks.go   the same for destroy, and the hooks that a record names
 //	unstable_secrets.go generated values that the program helmfile would replace
 //	other_contexts.go   releases of a helmfile for another kubeContext
-//	takeover.go         releases that Helm has installed
+//	takeover.go         releases that Helm has installed, and takeover_values.go for their values
 //
 // A [Set] is a view of the run. Only [Set.FinishTakeovers] writes to the cluster. Package hooks runs
 // the hooks.

@@ -39,7 +39,7 @@ func (h history) Revision(r build.Release) (revision int, known bool) {
 		return s.Revision, s.Exists
 	}
 	rec := h.set.Records[h.manifest]
-	if rec == nil || rec.LastSyncedAt.IsZero() {
+	if !hasReleases(rec) {
 		return 1, false
 	}
 	last, recorded := rec.Rendering(r.Name, r.Namespace)

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -91,7 +92,7 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 	return slices.DeleteFunc(s.listApplied(), func(r Hooked) bool {
 		rec := s.Records[r.manifest]
 		due := r.before == helm.PreInstall || isUnfinished(rec) || hasNewHook(rec, r) || len(s.describeChangedHooks(r)) > 0
-		return (!due || current.Partial(r.manifest)) && !s.writesObjects(current, r)
+		return (!due || current.Partial(r.manifest)) && !s.writesObjects(current, r) || s.isHeld(current, r)
 	})
 }
 
@@ -148,7 +149,7 @@ func setRepair(current *plan.Plan, manifest, reason string) {
 // isInstalled reports whether a release was installed before: the manifest has been
 // applied completely, and the record lists an object of the release, if it has any.
 func isInstalled(rec *state.Record, release build.Release) bool {
-	if rec == nil || rec.LastSyncedAt.IsZero() {
+	if !hasReleases(rec) {
 		return false
 	}
 	if _, rendered := rec.Rendering(release.Name, release.Namespace); rendered {
@@ -160,6 +161,21 @@ func isInstalled(rec *state.Record, release build.Release) bool {
 	return slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
 		return e.ContentHash != "" && contains(release, e.Key.Ref())
 	})
+}
+
+// OperationDestroy is the name of a destroy in records and revisions.
+const OperationDestroy = "destroy"
+
+// hasReleases reports whether a manifest was applied completely, and not destroyed since. A destroy that was
+// killed, or ran with an older version, may have left its last objects without ending the releases.
+func hasReleases(rec *state.Record) bool {
+	if rec == nil || rec.LastSyncedAt.IsZero() {
+		return false
+	}
+	if rec.LastRun.Operation != OperationDestroy || rec.LastRun.Result == state.ResultPartial {
+		return true
+	}
+	return slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return !prune.IsProtected(e.Key.Ref()) })
 }
 
 // hookRef identifies the object of a hook. namespace is that of objects without one.

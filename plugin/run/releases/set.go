@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -33,6 +34,8 @@ type Set struct {
 	HashKey []byte
 	// Remarks collects the messages for the plan.
 	Remarks *plan.Remarks
+	// Hide receives secret values that only live objects have.
+	Hide func(*mask.Secrets)
 }
 
 func newKey(r build.Release) helm.Key {

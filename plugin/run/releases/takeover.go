@@ -107,7 +107,9 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 	case err != nil:
 		s.Remarks.AddWarning("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
 		return &Takeover{Key: key, Manifest: manifest, incomplete: fmt.Errorf("the release can't be read: %w", err)}, nil
-	case stored.ServerSide && !adopt:
+	}
+	s.compareValues(manifest, key, stored)
+	if stored.ServerSide && !adopt {
 		s.Remarks.AddNote("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
 	}

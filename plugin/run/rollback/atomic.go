@@ -44,6 +44,8 @@ type Rollback struct {
 	// Unready has the objects that weren't ready before the run. The rollback doesn't wait for
 	// them.
 	Unready []object.Ref
+	// Outliving has the Namespaces and CRDs that the run has created, and that stay. Restrict sets it.
+	Outliving []plan.Leftover
 	// allowed has the objects that the rollback may write.
 	allowed map[object.Ref]bool
 	// unwritten has the objects that the run has only added to a record. They leave it again if they are missing,
@@ -135,7 +137,11 @@ func (r Run) findEntryBefore(o *plan.Object) (state.Entry, string) {
 // that weren't ready before the run.
 func (b *Rollback) Restrict(p *plan.Plan) {
 	for _, l := range p.Leftover {
-		if b.allowed[l.Ref()] {
+		switch {
+		case !b.allowed[l.Ref()]:
+		case l.Outlives:
+			b.Outliving = append(b.Outliving, l)
+		default:
 			b.lose(l.Ref(), l.Reason)
 		}
 	}

@@ -86,7 +86,7 @@ type Override struct {
 	// Key is the name of the image, the path of the file, or the key of the value.
 	Key   string `json:"key"`
 	Image string `json:"image,omitempty"`
-	// Hash is a keyed hash of the value. It is empty if the run couldn't read the cluster's hash key.
+	// Hash is a keyed hash of the value or of the file. It is empty if the run couldn't read the cluster's hash key.
 	Hash string `json:"hash,omitempty"`
 }
 

@@ -21,10 +21,15 @@ kind: Service
 metadata: {name: invalid}
 spec: {ports: [{port: 70000}]}
 {{- end }}
-{{- range list "pre-install" "pre-upgrade" "pre-delete" }}
+{{- range list "pre-install" "pre-upgrade" }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: "{{ . }}", annotations: {helm.sh/hook: "{{ . }}"}}
 data: {v: "{{ $.Values.v }}"}
 {{- end }}
+---
+# It has no values, so that destroy needn't repeat them.
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: pre-delete, annotations: {helm.sh/hook: pre-delete}}

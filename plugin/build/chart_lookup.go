@@ -1,0 +1,42 @@
+package build
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+// newLookup returns the function lookup of a release. It shows the release's own objects with Helm's marks of
+// ownership. Some charts only render an object if it is missing or has these marks.
+func (b Builder) newLookup(r release) chart.LookupFunc {
+	key := helm.Key{Name: r.name, Namespace: b.releaseNamespace(r)}
+	return func(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
+		answer, err := b.Cluster.Lookup(ctx, apiVersion, kind, namespace, name)
+		if err != nil || len(answer) == 0 || b.History == nil {
+			return answer, err
+		}
+		answer = object.Copy(answer)
+		found := []map[string]any{answer}
+		if name == "" {
+			found = fields.MapsAt(answer, "items")
+		}
+		for _, live := range found {
+			if helm.FindRelease(live) == (helm.Key{}) && b.History.Owns(key, live) {
+				addHelmMarks(live, key)
+			}
+		}
+		return answer, nil
+	}
+}
+
+func addHelmMarks(live map[string]any, release helm.Key) {
+	u := unstructured.Unstructured{Object: live}
+	u.SetAnnotations(labels.Merge(u.GetAnnotations(), release.Annotations()))
+	u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{helm.ManagedByLabel: helm.ManagedBy}))
+}

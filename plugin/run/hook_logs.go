@@ -1,0 +1,43 @@
+package run
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/logs"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// maxHookLogs limits the containers of one hook that are followed at the same time.
+const maxHookLogs = 10
+
+// followHookLog implements hooks.Runner.FollowLog. A log that can't be read doesn't stop the hook.
+func (r *Run) followHookLog(ctx context.Context, hook state.Key, run func()) {
+	p := r.planned
+	var bodies []map[string]any
+	for _, o := range p.Plan.Objects {
+		bodies = append(bodies, o.Desired.Body, o.Live)
+	}
+	for _, result := range p.results {
+		for _, release := range result.Releases {
+			bodies = append(bodies, release.NotesSecrets...)
+			for _, h := range release.Hooks {
+				bodies = append(bodies, h.Object.Body)
+			}
+		}
+	}
+	reader := &logs.Reader{
+		Selection: logs.Selection{Log: cluster.LogOptions{Tail: -1}},
+		Client:    p.client,
+		Clock:     r.host.Clock,
+		Masker:    p.masker(r.options.ShowSecrets).With(bodies...),
+		Entries:   func(context.Context) ([]state.Entry, error) { return []state.Entry{{Key: hook}}, nil },
+		Print: func(line logs.Line) error {
+			r.observer.HookLogged(LogLine{line.Source, line.Text})
+			return nil
+		},
+		Note: func(string) {}, // the progress shows the state of the Pods
+		Warn: func(text string) { r.observer.HookLogged(LogLine{hook.Name, text}) },
+	}
+	reader.FollowDuring(ctx, maxHookLogs, run)
+}

@@ -1,0 +1,107 @@
+package releases
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// A run doesn't start what is known to fail half-way. Otherwise a migration would run, and the old code would stay.
+
+// FindHolds returns the other writes of a release whose workload can't follow its pre-upgrade hook, and those of
+// a manifest with an invalid update. A run without files, such as a rollback, has none.
+func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
+	holds := map[*plan.Object]plan.Hold{}
+	if len(s.RecordOnly) > 0 {
+		return holds
+	}
+	add := func(hold plan.Hold, selects func(*plan.Object) bool) {
+		for _, o := range current.Objects {
+			if o.Manifest == hold.By.Manifest && o.Op.Writes() && selects(o) {
+				holds[o] = hold
+			}
+		}
+	}
+	for _, r := range s.listApplied() {
+		if by := s.findBlockedWorkload(current, r); by != nil {
+			reason := fmt.Sprintf("apply writes nothing of release %s, because its pre-upgrade hook would run although %s can't be updated", r.Name, by.Ref.Brief())
+			add(plan.Hold{By: by, Reason: reason}, func(o *plan.Object) bool { return o.IsRemovedFromFiles() || contains(r.Release, o.Ref) })
+		}
+	}
+	for _, o := range current.Objects {
+		if isIncurable(current, o) {
+			reason := fmt.Sprintf("apply writes nothing of manifest %s, because %s is invalid", o.Manifest, o.Ref.Brief())
+			add(plan.Hold{By: o, Reason: reason}, func(other *plan.Object) bool { return holds[other].By == nil })
+		}
+	}
+	return holds
+}
+
+// AnnounceHolds warns about the result of FindHolds. The plan still shows the changes of the held objects.
+func (s Set) AnnounceHolds(current *plan.Plan) {
+	reasons := sets.New[string]()
+	for _, hold := range s.FindHolds(current) {
+		reasons.Insert(hold.Reason)
+	}
+	current.Warnings = append(current.Warnings, sets.List(reasons)...)
+}
+
+// ApplyHolds refuses the objects of FindHolds. Their records are only written for other objects.
+func (s Set) ApplyHolds(current *plan.Plan) {
+	isHeld := map[string]bool{}
+	for o, hold := range s.FindHolds(current) {
+		o.HoldBack(hold)
+		isHeld[o.Manifest] = true
+	}
+	for i, m := range current.Manifests {
+		if isHeld[m.Name] {
+			current.Manifests[i].Repair = ""
+		}
+	}
+}
+
+// isHeld reports whether a known failure keeps a release from being deployed.
+func (s Set) isHeld(current *plan.Plan, r Hooked) bool {
+	isInvalid := func(o *plan.Object) bool { return o.Manifest == r.manifest && isIncurable(current, o) }
+	return s.findBlockedWorkload(current, r) != nil || slices.ContainsFunc(current.Objects, isInvalid)
+}
+
+// findBlockedWorkload returns a refused workload of a release with pre-upgrade hooks, or nil. It doesn't count if
+// a hook may delete it, since some charts get past an immutable field in this way.
+func (s Set) findBlockedWorkload(current *plan.Plan, r Hooked) *plan.Object {
+	if r.before != helm.PreUpgrade || len(r.hooksAt(r.before)) == 0 {
+		return nil
+	}
+	for _, o := range current.Objects {
+		isBlocked := o.Manifest == r.manifest && o.Op.IsRefusal() && !o.IsRemovedFromFiles() && kinds.IsWorkload(o.Ref)
+		if isBlocked && contains(r.Release, o.Ref) && !s.mayHookDelete(r, o) {
+			return o
+		}
+	}
+	return nil
+}
+
+// isIncurable reports whether the server calls an update invalid, and its manifest doesn't change the rules by
+// which the server judges it.
+func isIncurable(current *plan.Plan, update *plan.Object) bool {
+	return update.IsInvalidUpdate && !slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
+		return o.Manifest == update.Manifest && o != update && o.Op != plan.OpNone && judges(o, update.Ref)
+	})
+}
+
+// judges reports whether an object takes part in the server's decision about another one.
+func judges(o *plan.Object, ref object.Ref) bool {
+	switch {
+	case kinds.IsDefinition(o.Ref):
+		return kinds.ReadDefinition(o.Desired.Body).GroupKind == ref.GroupKind()
+	case o.Ref.Kind == "LimitRange":
+		return o.Ref.Namespace == ref.Namespace
+	}
+	return o.Ref.Group == "admissionregistration.k8s.io"
+}

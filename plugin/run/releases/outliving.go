@@ -1,0 +1,66 @@
+package releases
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+)
+
+// The created Namespace and the CRDs of crds/ come with a release, and outlive it. prune.Outlives keeps them
+// from deletion.
+
+// DescribeOutliving adds these objects to the input of a manifest.
+func (s Set) DescribeOutliving(in *planner.Input) {
+	if in.Record == nil {
+		return
+	}
+	built, _ := s.findResult(in.Manifest)
+	in.ChartDefinitions = listChartDefinitions(*in, built.Releases)
+	if slices.Contains(s.RecordOnly, in.Manifest) {
+		return
+	}
+	keep := func(ref object.Ref) {
+		if !slices.ContainsFunc(in.Objects, func(o object.Object) bool { return o.Ref() == ref }) {
+			in.Kept = append(in.Kept, ref)
+		}
+	}
+	if slices.ContainsFunc(built.Releases, func(r build.Release) bool { return r.SkipsCRDs }) {
+		for _, name := range in.ChartDefinitions {
+			keep(kinds.NewDefinitionRef(name))
+		}
+	}
+	for _, n := range in.ListCreatedNamespaces() {
+		hasObject := slices.ContainsFunc(in.Objects, func(o object.Object) bool { return o.Namespace() == n.Name })
+		hasRelease := slices.ContainsFunc(built.Releases, func(r build.Release) bool { return newKey(r).Namespace == n.Name })
+		if hasObject || hasRelease {
+			keep(object.Ref{Kind: "Namespace", Name: n.Name})
+		}
+	}
+}
+
+// listChartDefinitions returns the names of the CRDs that come from crds/, or that came from there and are
+// still recorded. The result isn't nil.
+func listChartDefinitions(in planner.Input, releases []build.Release) []string {
+	names := sets.New[string]()
+	skipsCRDs := false
+	for _, r := range releases {
+		names.Insert(r.Definitions...)
+		skipsCRDs = skipsCRDs || r.SkipsCRDs
+	}
+	mayBeAny := skipsCRDs && len(in.Record.ChartDefinitions) == 0 // an older version may have written the record
+	for _, e := range in.Record.Entries {
+		ref := e.Key.Ref()
+		if !kinds.IsDefinition(ref) || !mayBeAny && !slices.Contains(in.Record.ChartDefinitions, ref.Name) {
+			continue
+		}
+		if !slices.ContainsFunc(releases, func(r build.Release) bool { return contains(r, ref) }) { // it may have moved to the templates
+			names.Insert(ref.Name)
+		}
+	}
+	return sets.List(names)
+}

@@ -1,0 +1,53 @@
+package releases
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// maxNamedValues limits the keys in a warning.
+const maxNamedValues = 20
+
+// compareValues warns if the run lacks values that the user gave Helm. The live objects still have them, so it
+// also hides the secret ones.
+func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release) {
+	s.Hide(mask.NewSecrets(mask.FindInFlags(stored.Values)...))
+	built, _ := s.findResult(manifest)
+	for _, r := range built.Releases {
+		if newKey(r) != key || r.Values == nil {
+			continue
+		}
+		if missing := listMissingKeys(stored.Values, r.Values); len(missing) > 0 {
+			// With a revision, Helm reads its Secret by name. That still works after the takeover.
+			s.Remarks.AddWarning("manifest %s: Helm's release %s has values that this run lacks: %s. "+
+				"To keep them, add the output of: helm get values %[2]s -n %[4]s --revision %d -o yaml",
+				manifest, key.Name, wording.List(missing, maxNamedValues), key.Namespace, stored.Revision)
+		}
+	}
+}
+
+// listMissingKeys returns the keys of the values that given lacks, as --set spells them. A list is one value.
+func listMissingKeys(values, given map[string]any) (missing []string) {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		name := strings.ReplaceAll(key, ".", `\.`)
+		inner, isMap := values[key].(map[string]any)
+		other, isGiven := given[key]
+		otherInner, isOtherMap := other.(map[string]any)
+		if !isMap && !isGiven {
+			missing = append(missing, name)
+		}
+		if isGiven && !isOtherMap { // it replaces all inner values
+			continue
+		}
+		for _, below := range listMissingKeys(inner, otherInner) {
+			missing = append(missing, name+"."+below)
+		}
+	}
+	return missing
+}
