@@ -12,7 +12,7 @@
 //
 // The oracle, TestMasking and TestCacheMatchesLiveAfterRandomEdits use random input from the seed TAZUNA_TEST_SEED.
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and
-// TAZUNA_TEST_SEQUENCES (rounds) make them run longer. TestHelmOracle compares the hooks of random
+// TAZUNA_TEST_SEQUENCES (rounds) make them run longer. TestHelmOracle compares the lives of random
 // charts with Helm's. It uses the same seed, and TAZUNA_TEST_CHARTS is its number of charts.
 //
 // Scripts run concurrently, and fifty of them share a control plane. Each has its own name $ID, which

@@ -63,6 +63,56 @@ func newRandomChart(random *rand.Rand) (files map[string]string, secondValues st
 	return files, secondValues
 }
 
+// lifeTemplates have an object that is only rendered if it is missing or Helm's marks name the release, a password
+// that lookup keeps, a hook that shows the mode, and a hook that fails on request.
+const lifeTemplates = `{{- $old := lookup "v1" "ConfigMap" .Release.Namespace "owned" }}
+{{- if or (not $old) (and (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) .Release.Name)
+  (eq (dig "metadata" "labels" "app.kubernetes.io/managed-by" "" $old) "Helm")) }}
+{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, labels: {LABEL: "true"}}}
+{{- end }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: password, labels: {LABEL: "true"}}
+data: {generated: {{ dig "data" "generated" (randAlphaNum 20 | b64enc) (lookup "v1" "Secret" .Release.Namespace "password") }}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: mode
+  labels: {LABEL: "true"}
+  annotations: {helm.sh/hook: "pre-install,pre-upgrade", CONTENT: "{{ .Release.IsInstall }}"}
+{{- with .Values.global.fail }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: fails, labels: {LABEL: "true"}, annotations: {helm.sh/hook: {{ . }}, helm.sh/hook-weight: "1"}}
+spec:
+  backoffLimit: 0
+  template:
+    metadata: {annotations: {standin.tazuna.dev/fail: "1"}}
+    spec: {restartPolicy: Never, containers: [{name: a, image: "example.com/a:1"}]}
+{{- end }}
+`
+
+// addLifeTemplates adds the parts whose behaviour depends on the earlier steps. GROUP stands for the group of the CRD.
+func addLifeTemplates(files map[string]string, changesAlways bool) {
+	text := lifeTemplates
+	if changesAlways {
+		text += `---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: random, labels: {LABEL: "true"}}, data: {generated: "{{ randAlphaNum 20 }}"}}`
+	}
+	files["templates/life.yaml"] = strings.NewReplacer("LABEL", chartLabel, "CONTENT", contentAnnotation).Replace(text)
+	files["crds/things.yaml"] = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: things.GROUP}
+spec:
+  group: GROUP
+  scope: Namespaced
+  names: {kind: Thing, plural: things}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]`
+}
+
 // newRandomDocuments returns documents with few names and weights, so that their order needs every rule.
 func newRandomDocuments(random *rand.Rand, onlyHooks bool) (all []chartDocument) {
 	for range 3 + random.IntN(4) {
@@ -107,7 +157,7 @@ func (d chartDocument) template() string {
 	case "changes":
 		content = "v{{ .Values.global.v }}"
 	case "adds":
-		condition = "eq (int .Values.global.v) 2"
+		condition = "ge (int .Values.global.v) 2"
 	case "removes":
 		condition = "eq (int .Values.global.v) 1"
 	}

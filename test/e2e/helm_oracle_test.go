@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -10,37 +9,37 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/watch"
 )
 
-// differencesFromHelm are the intended differences. The oracle avoids or ignores these cases.
+// differencesFromHelm are the rows of the manual's table that the oracle needs. Each has the way in which
+// it is allowed.
 func differencesFromHelm() []string {
 	return []string{
-		"An unchanged release isn't upgraded, so its hooks don't run.",
-		"A delete policy spares existing claims, volumes and Namespaces.",
-		"Objects that left the chart are deleted only with `--prune`, and after the `post-upgrade` hooks.",
-		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",
-		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.",
-		"`destroy` runs no hooks if the chart has ordinary objects and none of them is left to delete.",
-		"`test` and rollback hooks never run.",
+		"An unchanged release isn't upgraded, so its hooks don't run.",                                           // Helm repeats with --no-hooks
+		"Test hooks and rollback hooks never run.",                                                               // Helm rolls back with --no-hooks
+		"Objects that left the chart are deleted only with `--prune`, and after the `post-upgrade` hooks.",       // the flag is set, and readHistory omits them
+		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",         // the charts only share pre hooks
+		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.", // the same
+		"`destroy` needs the chart and the values of its deletion hooks.",                                        // it gets them
+		"A failed installation is installed again.",                                                              // only upgrades fail
 	}
 }
 
 func TestDocsListTheDifferencesFromHelm(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "guides", "charts.md"))
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "helm.md"))
 	require.NoError(t, err)
-	assert.Contains(t, string(text), "\n\n- "+strings.Join(differencesFromHelm(), "\n- ")+"\n\n")
+	for _, difference := range differencesFromHelm() {
+		assert.Contains(t, string(text), "\n| "+difference+" | ")
+	}
 }
 
-// TestHelmOracle installs, changes and uninstalls random charts with Helm and with the plugin. The API
-// server must see the same hooks in the same order, and the same objects must exist after each step.
+// TestHelmOracle plays the lives of random charts with Helm, with a tazuna.yaml and with --chart. After each step,
+// all must agree on success, on the hooks that ran and their order, and on the objects. The two forms must also
+// have equal records.
 func TestHelmOracle(t *testing.T) {
 	t.Parallel()
 	s := newSlowSite(t)
@@ -52,126 +51,137 @@ func TestHelmOracle(t *testing.T) {
 	}
 }
 
+// lifeStep is one command in the life of a release.
+type lifeStep struct {
+	// verb is the command of the plugin.
+	verb, values string
+	// isSecond selects the second namespace, which the step creates.
+	isSecond, isUnchanged, fails bool
+}
+
+// newRandomLife returns the steps for a chart. changesAlways is set if each rendering has new values.
+func newRandomLife(random *rand.Rand, secondValues string, changesAlways bool) []lifeStep {
+	failing := strings.Replace(secondValues, "v: 2", "v: 3, fail: "+choose(random, "pre-upgrade", "post-upgrade"), 1)
+	steps := []lifeStep{{verb: "apply", values: "{}"}, {verb: "apply", values: secondValues}}
+	repeated := random.IntN(len(steps))
+	steps = slices.Insert(steps, repeated+1, lifeStep{verb: "apply", values: steps[repeated].values, isUnchanged: !changesAlways})
+	steps = append(steps, lifeStep{verb: "apply", values: failing, fails: true})
+	if random.IntN(2) == 0 {
+		steps = append(steps, lifeStep{verb: "apply", values: secondValues})
+	}
+	steps = append(steps, lifeStep{verb: "rollback"}, lifeStep{verb: "destroy", values: "{}"}, lifeStep{verb: "apply", values: secondValues})
+
+	installed := 1 + random.IntN(4)
+	steps = slices.Insert(steps, installed, lifeStep{verb: "apply", values: secondValues, isSecond: true})
+	destroyed := installed + 1 + random.IntN(len(steps)-installed)
+	return slices.Insert(steps, destroyed, lifeStep{verb: "destroy", values: secondValues, isSecond: true})
+}
+
 func compareWithHelm(t *testing.T, s site, random *rand.Rand) {
 	t.Helper()
 	files, secondValues := newRandomChart(random)
-	chart := t.TempDir()
-	for name, text := range files {
-		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(chart, name)), 0o700))
-		require.NoError(t, os.WriteFile(filepath.Join(chart, name), []byte(text), 0o600))
-	}
-	theirs, ours := newChartObserver(t, s.newSandbox(t, "helm")), newChartObserver(t, s.newSandbox(t, "plugin"))
-	ours.more = []string{"TAZUNA_DESTROY_EXECUTABLE=true"}
-	for _, step := range []struct {
-		values       string
-		helm, plugin []string
-	}{
-		{"{}", []string{"install", "shop", chart}, []string{"apply", "--prune"}},
-		{secondValues, []string{"upgrade", "shop", chart}, []string{"apply", "--prune"}},
-		{secondValues, []string{"uninstall", "shop"}, []string{"destroy"}},
-	} {
-		uninstalls := step.helm[0] == "uninstall"
-		if !uninstalls {
-			step.helm = append(step.helm, "--values", theirs.file(t, "values.yaml", step.values))
+	changesAlways := random.IntN(3) == 0
+	addLifeTemplates(files, changesAlways)
+	helm := newPlayer(t, s, "helm", files)
+	withFile := newPlayer(t, s, "file", files)
+	withFlags := newPlayer(t, s, "flags", files)
+	for _, step := range newRandomLife(random, secondValues, changesAlways) {
+		t.Logf("%+v", step)
+		theirs := helm.runHelm(t, step)
+		require.Equal(t, step.fails, theirs.code != 0, theirs.stderr)
+		want := helm.observe(t, step)
+		for _, p := range []*player{withFile, withFlags} {
+			ours := p.runPlugin(t, step, p == withFile)
+			require.Equal(t, step.fails, ours.code != 0, ours.stderr)
+			require.Equal(t, want, p.observe(t, step), "%s:\n%s", p.namespace, ours.stderr)
 		}
-		helm := theirs.run(t, theirs.env(), "helm", step.helm...)
-		require.Zero(t, helm.code, "helm %s: %s", step.helm[0], helm.stderr)
-		config := ours.file(t, "tazuna.yaml", fmt.Sprintf(
-			"spec: {manifests: [{name: %s, type: helm, path: %q, helm: {release: shop, values: %s}}]}", ours.namespace, chart, step.values))
-		plugin := ours.must(t, append(step.plugin, "--yes", "-f", config)...)
-		require.Equal(t, theirs.readHistory(t, uninstalls), ours.readHistory(t, uninstalls), "%s:\n%s", step.helm[0], plugin.stderr)
-		require.Equal(t, theirs.existing, ours.existing, "the objects after %s:\n%s", step.helm[0], plugin.stderr)
-		if !uninstalls {
-			ours.must(t, "diff", "--prune", "-f", config)
-		}
+		require.Equal(t, withFile.readRecords(t), withFlags.readRecords(t))
 	}
 }
 
-// chartObserver watches the objects of a random chart in one namespace.
-type chartObserver struct {
+// player has a release of its own, in two namespaces. Its name is that of the first one.
+type player struct {
 	*sandbox
-	watches map[schema.GroupVersionResource]watch.Interface
-	// existing has the content of each object, by kind and name.
-	existing map[string]string
+	chart         string
+	first, second *chartObserver
+	hasSecond     bool
 }
 
-// observedKinds has an object of each kind that runs nothing.
-func observedKinds() map[schema.GroupVersionResource]string {
-	return map[schema.GroupVersionResource]string{
-		{Version: "v1", Resource: "configmaps"}:      `{"apiVersion": "v1", "kind": "ConfigMap"}`,
-		{Version: "v1", Resource: "secrets"}:         `{"apiVersion": "v1", "kind": "Secret"}`,
-		{Version: "v1", Resource: "serviceaccounts"}: `{"apiVersion": "v1", "kind": "ServiceAccount"}`,
-		{Group: "batch", Version: "v1", Resource: "jobs"}: `{"apiVersion": "batch/v1", "kind": "Job",
-			"spec": {"suspend": true, "template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "a", "image": "a"}]}}}}`,
-	}
-}
-
-func newChartObserver(t *testing.T, b *sandbox) *chartObserver {
+func newPlayer(t *testing.T, s site, name string, files map[string]string) *player {
 	t.Helper()
-	o := &chartObserver{sandbox: b, watches: map[schema.GroupVersionResource]watch.Interface{}, existing: map[string]string{}}
-	for gvr := range observedKinds() {
-		w, err := b.client.Resource(gvr).Namespace(b.namespace).Watch(t.Context(), metav1.ListOptions{LabelSelector: chartLabel, ResourceVersion: "0"})
-		require.NoError(t, err)
-		t.Cleanup(w.Stop)
-		o.watches[gvr] = w
+	b := s.newSandbox(t, name)
+	b.more = []string{"TAZUNA_DESTROY_EXECUTABLE=true"}
+	other := *b
+	other.namespace += "-second"
+	p := &player{sandbox: b, chart: t.TempDir(), first: newChartObserver(t, b), second: newChartObserver(t, &other)}
+	for name, text := range files {
+		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(p.chart, name)), 0o700))
+		require.NoError(t, os.WriteFile(filepath.Join(p.chart, name), []byte(strings.ReplaceAll(text, "GROUP", p.group())), 0o600))
 	}
-	return o
+	b.deleteAtEnd(t, schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}, other.namespace)
+	b.deleteAtEnd(t, schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}, "things."+p.group())
+	return p
 }
 
-// readHistory returns what has happened to hooks since the last call. Changes of ordinary objects
-// between them are one line, since their order is free.
-func (o *chartObserver) readHistory(t *testing.T, withDeletions bool) (history []string) {
-	t.Helper()
-	var events []watch.Event
-	for gvr := range o.watches {
-		events = append(events, o.readEvents(t, gvr)...)
+// group is the API group of the chart's CRD.
+func (p *player) group() string { return p.namespace + ".example.com" }
+
+func (p *player) selectNamespace(step lifeStep) string {
+	if step.isSecond {
+		p.hasSecond = true
+		return p.second.namespace
 	}
-	// The resource versions of one etcd are a sequence for all kinds.
-	version := func(e watch.Event) int {
-		n, err := strconv.Atoi(e.Object.(*unstructured.Unstructured).GetResourceVersion())
-		require.NoError(t, err)
-		return n
-	}
-	slices.SortFunc(events, func(a, b watch.Event) int { return cmp.Compare(version(a), version(b)) })
-	for _, e := range events {
-		u := e.Object.(*unstructured.Unstructured)
-		name, hook := u.GetKind()+" "+u.GetName(), u.GetAnnotations()["helm.sh/hook"]
-		before, content := o.existing[name], u.GetAnnotations()[contentAnnotation]+" "+hook
-		if o.existing[name] = content; e.Type == watch.Deleted {
-			delete(o.existing, name)
-		}
-		switch {
-		case e.Type == watch.Modified && before == content:
-		case hook != "":
-			history = append(history, fmt.Sprintf("%s %s: %s", e.Type, name, content))
-		case (e.Type != watch.Deleted || withDeletions) && (len(history) == 0 || history[len(history)-1] != "objects"):
-			history = append(history, "objects")
-		}
-	}
-	return history
+	return p.namespace
 }
 
-// readEvents returns the pending events of a kind. The event of a new object marks their end.
-func (o *chartObserver) readEvents(t *testing.T, gvr schema.GroupVersionResource) (events []watch.Event) {
+func (p *player) runHelm(t *testing.T, step lifeStep) result {
 	t.Helper()
-	end := &unstructured.Unstructured{Object: decode(observedKinds()[gvr])}
-	end.SetGenerateName("end-")
-	end.SetLabels(map[string]string{chartLabel: "end"})
-	end, err := o.client.Resource(gvr).Namespace(o.namespace).Create(t.Context(), end, metav1.CreateOptions{})
-	require.NoError(t, err)
-	for limit := time.After(time.Minute); ; {
-		select {
-		case e := <-o.watches[gvr].ResultChan():
-			u, ok := e.Object.(*unstructured.Unstructured)
-			require.True(t, ok, "the watch of %s has ended: %v", gvr.Resource, e.Object)
-			if u.GetUID() == end.GetUID() {
-				return events
-			}
-			if u.GetLabels()[chartLabel] != "end" {
-				events = append(events, e)
-			}
-		case <-limit:
-			require.FailNow(t, "no event", gvr.Resource)
-		}
+	args := map[string][]string{
+		"apply":    {"upgrade", "--install", p.namespace, p.chart, "--create-namespace", "--values", p.file(t, "values.yaml", step.values)},
+		"rollback": {"rollback", p.namespace, "1", "--no-hooks"},
+		"destroy":  {"uninstall", p.namespace},
+	}[step.verb]
+	if step.isUnchanged {
+		args = append(args, "--no-hooks")
 	}
+	return p.run(t, p.env(), "helm", append(args, "-n", p.selectNamespace(step))...)
+}
+
+func (p *player) runPlugin(t *testing.T, step lifeStep, usesFile bool) result {
+	t.Helper()
+	args := []string{step.verb, p.namespace, "--yes", "-n", p.selectNamespace(step)}
+	if step.verb != "destroy" {
+		args = append(args, "--prune")
+	}
+	switch {
+	case step.verb == "rollback":
+		args = append(args, "--to", "1")
+	case usesFile:
+		const text = "spec: {manifests: [{name: %s, type: helm, path: %q, helm: {createNamespace: true, values: %s}}]}"
+		args = append(args, "-f", p.file(t, "tazuna.yaml", fmt.Sprintf(text, p.namespace, p.chart, step.values)))
+	default:
+		args = append(args, "--chart", p.chart, "--create-namespace", "--values", p.file(t, "values.yaml", step.values))
+	}
+	return p.tazuna(t, args...)
+}
+
+// observe returns what has happened in both namespaces, and the objects that exist. The CRD and the second
+// Namespace must outlive their releases.
+func (p *player) observe(t *testing.T, step lifeStep) map[string]any {
+	t.Helper()
+	p.kubectl(t, "get", "customresourcedefinition", "things."+p.group())
+	seen := map[string]any{"first history": p.first.readHistory(t, step.verb == "destroy"), "first objects": p.first.existing}
+	if p.hasSecond {
+		seen["second history"] = p.second.readHistory(t, step.verb == "destroy")
+		seen["second objects"] = p.second.existing
+	}
+	return seen
+}
+
+// readRecords returns the recorded objects and the revisions, without the player's name.
+func (p *player) readRecords(t *testing.T) string {
+	t.Helper()
+	objects := p.tazuna(t, "status", p.namespace, "-o", "jsonpath={.manifests[*].objects[*]['kind','namespace','name']}")
+	revisions := p.tazuna(t, "history", p.namespace, "-o", "jsonpath={.revisions[*]['operation','result','counts']}")
+	return strings.ReplaceAll(objects.stdout+"\n"+revisions.stdout, p.namespace, "NAME")
 }
