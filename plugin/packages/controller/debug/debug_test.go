@@ -126,21 +126,39 @@ func (shop) Scheduler() schedule.Dump {
 	}}
 }
 
+const noController = "the controller doesn't run"
+
+func makeSocketDir(t *testing.T) string {
+	t.Helper()
+	fixture.SkipOnWindows(t, noController)
+	return fixture.SocketDir(t)
+}
+
 // serve runs the debug socket of a controller until the end of the test.
 func serve(t *testing.T, p Provider) string {
 	t.Helper()
-	path := filepath.Join(fixture.SocketDir(t), "run", "uid.sock")
-	ctx, cancel := context.WithCancel(t.Context())
-	ready, ended := make(chan struct{}), make(chan error, 1)
-	go func() { ended <- Serve(ctx, path, p, func() { close(ready) }) }()
-	<-ready
+	path := filepath.Join(makeSocketDir(t), "run", "uid.sock")
+	ended := startServing(t.Context(), t, path, p)
 	t.Cleanup(func() {
-		cancel()
 		assert.NoError(t, <-ended)
 		_, err := os.Lstat(path)
 		assert.ErrorIs(t, err, fs.ErrNotExist, "the socket is deleted")
 	})
 	return path
+}
+
+// startServing returns once the socket answers. The channel gets the result of Serve.
+func startServing(ctx context.Context, t *testing.T, path string, p Provider) <-chan error {
+	t.Helper()
+	ready := make(chan struct{})
+	ended := make(chan error, 1)
+	go func() { ended <- Serve(ctx, path, p, func() { close(ready) }) }()
+	select {
+	case <-ready:
+	case err := <-ended:
+		t.Fatalf("the socket has ended before it answered: %v", err)
+	}
+	return ended
 }
 
 func TestAllQueriesReturnMaskedResults(t *testing.T) {
@@ -276,7 +294,7 @@ func TestErrorsAreOneClearMessage(t *testing.T) {
 }
 
 func TestClientReportsMissingController(t *testing.T) {
-	dir := fixture.SocketDir(t)
+	dir := makeSocketDir(t)
 	require.NoError(t, os.Chmod(dir, 0o700))
 	path := filepath.Join(dir, "uid.sock")
 	c := Client{Transport: Socket{Path: path}}
@@ -302,7 +320,7 @@ func stale(t *testing.T, path string) {
 }
 
 func TestListenReplacesOnlyStaleSockets(t *testing.T) {
-	dir := fixture.SocketDir(t)
+	dir := makeSocketDir(t)
 	require.NoError(t, os.Chmod(dir, 0o700))
 	path := filepath.Join(dir, "uid.sock")
 	stale(t, path)
@@ -330,13 +348,10 @@ func TestPermissionDeniedIsExplained(t *testing.T) {
 
 func TestServeCleansUpOnExit(t *testing.T) {
 	before := runtime.NumGoroutine()
-	path := filepath.Join(fixture.SocketDir(t), "run", "uid.sock")
+	path := filepath.Join(makeSocketDir(t), "run", "uid.sock")
 	for range 5 {
 		ctx, cancel := context.WithCancel(t.Context())
-		ended := make(chan error, 1)
-		ready := make(chan struct{})
-		go func() { ended <- Serve(ctx, path, shop{}, func() { close(ready) }) }()
-		<-ready
+		ended := startServing(ctx, t, path, shop{})
 		_, err := Client{Transport: Socket{Path: path}}.Instances(ctx)
 		require.NoError(t, err)
 		cancel()
@@ -346,9 +361,7 @@ func TestServeCleansUpOnExit(t *testing.T) {
 }
 
 func TestSocketPath(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("the controller doesn't run on Windows")
-	}
+	fixture.SkipOnWindows(t, noController)
 	const uid = "c941420f-ac33-46c3-84ff-2fac3bf3bb1d"
 	long := "/" + strings.Repeat("x", 59)
 	own := fmt.Sprintf("/kubectl-tazuna-%d", os.Getuid())

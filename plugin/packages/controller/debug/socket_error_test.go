@@ -8,12 +8,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestTheErrorOfASocketHasNoSettings(t *testing.T) {
-	path := filepath.Join(fixture.SocketDir(t), "s")
+	path := filepath.Join(makeSocketDir(t), "s")
 	require.NoError(t, os.WriteFile(path, nil, 0o600))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
