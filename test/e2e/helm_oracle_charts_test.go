@@ -13,6 +13,9 @@ const (
 	contentAnnotation = "example.com/content"
 )
 
+// sharedMark is a comment in each hook that is also an ordinary object.
+const sharedMark = "# also an object"
+
 // chartDocument is one object or hook of a random chart.
 type chartDocument struct {
 	kind, name string
@@ -48,6 +51,9 @@ func newRandomChart(random *rand.Rand) (files map[string]string, secondValues st
 	))
 	if !onlyHooks || len(own[len(own)-1].annotations) == 0 {
 		own = append(own, chartDocument{kind: "ConfigMap", name: "stays"})
+	}
+	if slices.ContainsFunc(slices.Concat(own, sub), chartDocument.isChangedDeletionHook) {
+		own = append(own, chartDocument{kind: "ConfigMap", name: "rolled-back", change: "changes"})
 	}
 	files = map[string]string{
 		"Chart.yaml": `{apiVersion: v2, name: top, version: 1.0.0, dependencies: [
@@ -86,7 +92,7 @@ metadata:
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: {name: fails, labels: {LABEL: "true"}, annotations: {helm.sh/hook: {{ . }}, helm.sh/hook-weight: "1"}}
+metadata: {name: fails, labels: {LABEL: "true"}, annotations: {helm.sh/hook: {{ . }}, helm.sh/hook-weight: "WEIGHT"}}
 spec:
   backoffLimit: 0
   template:
@@ -102,7 +108,13 @@ func addLifeTemplates(files map[string]string, changesAlways bool) {
 		text += `---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: random, labels: {LABEL: "true"}}, data: {generated: "{{ randAlphaNum 20 }}"}}`
 	}
-	files["templates/life.yaml"] = strings.NewReplacer("LABEL", chartLabel, "CONTENT", contentAnnotation).Replace(text)
+	weight := "1"
+	for _, file := range files {
+		if strings.Contains(file, sharedMark) { // Helm would lose that object, if a later hook failed
+			weight = "-2"
+		}
+	}
+	files["templates/life.yaml"] = strings.NewReplacer("LABEL", chartLabel, "CONTENT", contentAnnotation, "WEIGHT", weight).Replace(text)
 	files["crds/things.yaml"] = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: things.GROUP}
@@ -129,7 +141,7 @@ func newRandomDocuments(random *rand.Rand, onlyHooks bool) (all []chartDocument)
 			d.annotations = choose(random, nil, []string{"helm.sh/resource-policy: keep"})
 		case role == 1: // both a hook and an ordinary object
 			all = append(all, chartDocument{kind: d.kind, name: d.name, annotations: []string{
-				"helm.sh/hook: pre-install,pre-upgrade", "helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded",
+				"helm.sh/hook: pre-install,pre-upgrade", "helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded", sharedMark,
 			}})
 			d.change = choose(random, "", "changes")
 		}
@@ -149,6 +161,11 @@ func newHookAnnotations(random *rand.Rand) []string {
 		annotations = append(annotations, "helm.sh/hook-delete-policy: "+policy)
 	}
 	return annotations
+}
+
+func (d chartDocument) isChangedDeletionHook() bool {
+	text := strings.Join(d.annotations, "\n")
+	return d.change != "" && (strings.Contains(text, "pre-delete") || strings.Contains(text, "post-delete"))
 }
 
 func (d chartDocument) template() string {

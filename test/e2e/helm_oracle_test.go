@@ -22,9 +22,11 @@ func differencesFromHelm() []string {
 		"An unchanged release isn't upgraded, so its hooks don't run.",                                           // Helm repeats with --no-hooks
 		"Test hooks and rollback hooks never run.",                                                               // Helm rolls back with --no-hooks
 		"Objects that left the chart are deleted only with `--prune`, and after the `post-upgrade` hooks.",       // the flag is set, and readHistory omits them
-		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",         // the charts only share pre hooks
+		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",         // the charts only share pre hooks, and none runs before a failure
 		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.", // the same
 		"`destroy` needs the chart and the values of its deletion hooks.",                                        // it gets them
+		"With the same chart and values, templates see the same revision and `.Release.IsInstall` as last time.", // new generated values only follow an upgrade
+		"A rollback that changes no object stores no revision, so `destroy` needs the values of the last apply.", // an object changes with each deletion hook
 		"A failed installation is installed again.",                                                              // only upgrades fail
 	}
 }
@@ -64,6 +66,9 @@ func newRandomLife(random *rand.Rand, secondValues string, changesAlways bool) [
 	failing := strings.Replace(secondValues, "v: 2", "v: 3, fail: "+choose(random, "pre-upgrade", "post-upgrade"), 1)
 	steps := []lifeStep{{verb: "apply", values: "{}"}, {verb: "apply", values: secondValues}}
 	repeated := random.IntN(len(steps))
+	if changesAlways {
+		repeated = 1
+	}
 	steps = slices.Insert(steps, repeated+1, lifeStep{verb: "apply", values: steps[repeated].values, isUnchanged: !changesAlways})
 	steps = append(steps, lifeStep{verb: "apply", values: failing, fails: true})
 	if random.IntN(2) == 0 {

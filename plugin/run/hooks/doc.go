@@ -5,7 +5,7 @@
 //
 //	helm.Hook, an event ─ Runner.Run ─→ for each hook, ordered by weight:
 //	    create it, replace it or update it → a Job or a Pod: wait until it has succeeded
-//	  └ after the last one: delete those whose policy requires it, in reverse order
+//	  └ after the last one: delete those whose policy requires it, in reverse order unless a hook has failed
 //
 // Each step is a plan of one object, which package apply executes. So a hook is
 // written, waited for and explained like any other object.

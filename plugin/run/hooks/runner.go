@@ -67,13 +67,14 @@ func (r Runner) Run(ctx context.Context, release string, hooks []helm.Hook, even
 		done = append(done, one)
 		r.Done(release, event, one.ref())
 	}
+	slices.Reverse(done) // as Helm does, but only after a success
 	return discardAll(ctx, done)
 }
 
-// discardAll deletes the hooks that succeeded, the last one first.
+// discardAll deletes the hooks that succeeded, in the given order.
 func discardAll(ctx context.Context, done []*hook) error {
 	var failed []error
-	for _, h := range slices.Backward(done) {
+	for _, h := range done {
 		failed = append(failed, h.discard(ctx, helm.OnSuccess))
 	}
 	return errors.Join(failed...)
