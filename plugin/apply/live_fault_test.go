@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,21 +12,19 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// disturb adds rules to the control plane that affect only this package's requests.
+// disturb adds rules to the control plane that affect only this world's requests. They stay, since
+// "fault --clear" would also remove the rules of concurrent tests.
 // TAZUNA_TEST_CONTROLPLANE is its directory, TAZUNA_TEST_BIN is the directory of the programs.
-func disturb(t *testing.T, rules ...[]string) {
+func (w *world) disturb(t *testing.T, rules ...[]string) {
 	t.Helper()
 	dir, bin := os.Getenv("TAZUNA_TEST_CONTROLPLANE"), os.Getenv("TAZUNA_TEST_BIN")
 	if dir == "" || bin == "" {
 		t.Skip("TAZUNA_TEST_CONTROLPLANE and TAZUNA_TEST_BIN are not set")
 	}
-	control := func(ctx context.Context, args ...string) {
-		out, err := exec.CommandContext(ctx, filepath.Join(bin, "controlplane"), append(args, "--dir", dir)...).CombinedOutput()
-		require.NoError(t, err, "%s", out)
-	}
-	t.Cleanup(func() { control(context.Background(), "fault", "--clear") })
 	for _, rule := range rules {
-		control(t.Context(), append([]string{"fault", "--match", "user-agent=kubectl-tazuna/test (apply)," + rule[0]}, rule[1:]...)...)
+		args := append([]string{"fault", "--dir", dir, "--match", "user-agent=" + formatUserAgent(w.ns) + "," + rule[0]}, rule[1:]...)
+		out, err := exec.CommandContext(t.Context(), filepath.Join(bin, "controlplane"), args...).CombinedOutput()
+		require.NoError(t, err, "%s", out)
 	}
 }
 
@@ -48,7 +45,7 @@ func TestLiveBusyServer(t *testing.T) {
 			[]string{fmt.Sprintf("writes=true,nth=%d", 6+7*i), "--cut-after"},
 			[]string{fmt.Sprintf("writes=true,nth=%d", 8+7*i), "--cut"})
 	}
-	disturb(t, rules...)
+	w.disturb(t, rules...)
 	r := w.run(t.Context(), p)
 	assert.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 41, r.Counts.Created+r.Counts.Unchanged)
@@ -63,7 +60,7 @@ func TestLiveServerStaysUnreachable(t *testing.T) {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}, data: {a: b}}", i)
 	}
 	p := w.plan(text)
-	disturb(t, []string{"resource=configmaps,namespace=" + w.ns + ",nth=20", "--cut", "--times", "10000"}, []string{"verb=patch,namespace=" + w.ns, "--cut"})
+	w.disturb(t, []string{"resource=configmaps,namespace=" + w.ns + ",nth=20", "--cut", "--times", "10000"}, []string{"verb=patch,namespace=" + w.ns, "--cut"})
 	begun := time.Now()
 	r := w.run(t.Context(), p)
 	assert.Equal(t, VerdictFailed, r.Verdict)
@@ -85,7 +82,7 @@ spec:
     metadata: {labels: {app: web}, annotations: {standin.tazuna.dev/ready-after: 6s}}
     spec: {containers: [{name: main, image: "a:1"}]}
 `
-	disturb(t, []string{"verb=watch", "--cut-in", "1s"})
+	w.disturb(t, []string{"verb=watch", "--cut-in", "1s"})
 	r := w.apply(text)
 	assert.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.True(t, of(r, "web").Ready)

@@ -43,6 +43,8 @@ type world struct {
 	events []Event
 }
 
+func formatUserAgent(namespace string) string { return "kubectl-tazuna/test (" + namespace + ")" }
+
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
@@ -52,12 +54,13 @@ func newWorld(t *testing.T) *world {
 	flags := cluster.Flags()
 	cache := t.TempDir()
 	flags.KubeConfig, flags.CacheDir = &file, &cache
+	namespace := fmt.Sprintf("apply-%x", rand.Uint32())
 	client, err := cluster.Connect(cluster.Options{
-		Getter: flags, UserAgent: "kubectl-tazuna/test (apply)", FieldManager: "tazuna", CacheDir: cache,
+		Getter: flags, UserAgent: formatUserAgent(namespace), FieldManager: "tazuna", CacheDir: cache,
 	})
 	require.NoError(t, err)
 	w := &world{
-		t: t, client: client, ns: fmt.Sprintf("apply-%x", rand.Uint32()),
+		t: t, client: client, ns: namespace,
 		store:  &state.Store{Client: client, Identity: state.Identity{User: "alice", Host: "laptop", PID: os.Getpid()}, Wait: time.Minute},
 		policy: DefaultPolicy(true), planned: planner.ManifestPolicy(),
 	}

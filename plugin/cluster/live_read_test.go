@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func fromYAML(t *testing.T, text string) map[string]any {
@@ -190,11 +191,11 @@ func TestLiveKindDisappears(t *testing.T) {
 	}, 20*time.Second, 200*time.Millisecond)
 }
 
-// The Service of an APIService doesn't exist.
+// The Service of an APIService doesn't exist. On a shared server, that would hold the deletions of other tests.
 func TestLiveBrokenAPIService(t *testing.T) {
-	t.Parallel()
+	t.Setenv("TAZUNA_TEST_KUBECONFIG", fixture.StartEmptyCluster(t))
 	c := live(t)
-	group := fmt.Sprintf("broken%x.demo.example", time.Now().UnixNano())
+	const group = "broken.demo.example"
 	services := mustMap(t, c, "apiregistration.k8s.io", "APIService", "v1")
 	_, err := c.Apply(t.Context(), services, fromYAML(t, `
 apiVersion: apiregistration.k8s.io/v1
@@ -209,7 +210,6 @@ spec:
   service: {name: not-there, namespace: default}
 `), ApplyOptions{})
 	require.NoError(t, err)
-	t.Cleanup(func() { remove(t, services, "", "v1."+group) })
 
 	var broken *ErrUnavailable
 	require.Eventually(t, func() bool {
