@@ -22,7 +22,7 @@ func newStateLock(env *cli.Env) *cobra.Command {
 		Short: "Stop deployments of a manifest until state unlock",
 		Long: `Stores a mark in the record of one environment. apply, state sync and destroy then exit
 with 3, and print who locked it, when and why. rollback still works, and keeps the mark.
-If a run is underway, the command waits for its end.
+The mark takes effect at once. A run that is underway continues, and keeps the mark.
 
 Older versions of the plugin ignore the mark.`,
 		Example: fmt.Sprintf(`  %s state lock web -e prod --message "incident 42: scaled to zero"`, env.Name),
@@ -40,7 +40,7 @@ func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message 
 	}
 	k, rec, err := o.findExisting(ctx, env, manifest)
 	if err == nil {
-		err = k.Freeze(ctx, rec.Address(), message)
+		err = k.Freeze(ctx, rec, message)
 	}
 	if err != nil {
 		return err
@@ -49,6 +49,9 @@ func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message 
 		env.Note("note: it was already %s", rec.Freeze)
 	}
 	env.Note("Locked manifest %s.", rec.Address())
+	if k.Store.IsRunning(ctx, rec.Address()) {
+		env.Note("note: a run is underway, and continues. If it only waits for a broken release, rollback --interrupt stops it")
+	}
 	return nil
 }
 
@@ -123,7 +126,7 @@ func removeFreeze(ctx context.Context, env *cli.Env, k *records.Lookup, rec *sta
 	env.Note("Manifest %s is %s", rec.Address(), rec.Freeze)
 	err := env.Confirm(ctx, yes, "Allow deployments again", k.Client.Context().Context)
 	if err == nil {
-		err = k.Freeze(ctx, rec.Address(), "")
+		err = k.Freeze(ctx, rec, "")
 	}
 	if err == nil {
 		env.Note("Unlocked manifest %s.", rec.Address())

@@ -169,7 +169,7 @@ func (h Hasher) hashJSON(value any) string {
 		data = nil // not JSON: hashing the whole body fails too
 	}
 	sum := hmac.New(sha256.New, h.Key)
-	sum.Write([]byte("json\x00"))
+	sum.Write([]byte(jsonPrefix))
 	sum.Write(data)
 	return keyedPrefix + hex.EncodeToString(sum.Sum(nil))
 }

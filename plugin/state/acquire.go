@@ -52,32 +52,47 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 		if err != nil {
 			return false, fmt.Errorf("locking manifest %q: %w", l.manifest, err)
 		}
-		if l.isOwn(u) { // the response to this run's own create was lost
+		if l.isOwn(u) && watched.asked == nil { // the response to this run's own create was lost
 			l.accept(u, sentAt)
 			return true, nil
 		}
-		switch watched.judge(u, s.clock().Now(), s.Wait) {
-		case leaseFree:
+		found := watched.judge(u, s.clock().Now(), s.Wait)
+		if found == leaseFree || l.isOwn(u) { // its holder may have handed it over
 			if taken, err := s.update(ctx, l, u); err != nil || taken {
 				return taken, err
-			} // otherwise another run was faster: read it again
-		case leaseHeld:
-			return false, &LockedError{Lock: readLock(l.address, u), ClusterFlags: s.ClusterFlags}
-		case leaseUnclear:
-			if err := s.pauseBeforeRead(ctx, readLock(l.address, u), watched); err != nil {
-				return false, err
 			}
+			continue // another run was faster
+		}
+		if err := s.awaitHolder(ctx, l, u, watched, found == leaseHeld); err != nil {
+			return false, err
 		}
 	}
 }
 
-// pauseBeforeRead pauses before the next read of a Lease. The first call reports the wait to the
-// user.
-func (s *Store) pauseBeforeRead(ctx context.Context, held Lock, watched *watchedLease) error {
+// awaitHolder pauses before the next read of a held Lease. isLate says that Store.Wait has ended, and that the holder
+// is alive. That is an error, unless the holder was asked to stop and may still do so.
+func (s *Store) awaitHolder(ctx context.Context, l *lease, u *unstructured.Unstructured, watched *watchedLease, isLate bool) error {
+	held := readLock(l.address, u)
 	if !watched.reported {
+		watched.reported = true
 		s.reportWait(ctx, held)
+		if s.MayInterrupt != nil && s.MayInterrupt() {
+			watched.asked = &interruption{}
+		}
 	}
-	watched.reported = true
+	locked := &LockedError{Lock: held, ClusterFlags: s.ClusterFlags}
+	if asked := watched.asked; asked != nil {
+		isPending, err := s.interrupt(ctx, l, u, watched, asked)
+		if err != nil {
+			return err
+		}
+		isLate = isLate && !isPending
+		locked.WasAsked = true
+		locked.Refusal = asked.refusal
+	}
+	if isLate {
+		return locked
+	}
 	if err := sleep(ctx, s.clock(), watched.pause()); err != nil {
 		return fmt.Errorf("waiting for the lock of manifest %q: %w", held.Manifest, err)
 	}
@@ -135,6 +150,8 @@ type watchedLease struct {
 	alive    bool
 	reported bool // the wait was reported to the user
 	reads    int
+	// asked is nil unless the run wants the holder to stop.
+	asked *interruption
 }
 
 // pause is the time until the next read. It is short at first, since many runs end soon.

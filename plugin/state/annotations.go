@@ -94,6 +94,8 @@ type Origin struct {
 	// Uncommitted is set if the files differed from Commit.
 	Commit      string `json:"commit,omitempty"`
 	Uncommitted bool   `json:"uncommitted,omitempty"`
+	// CommitTime orders two commits if a clone lacks one of them.
+	CommitTime time.Time `json:"commitTime,omitzero"`
 	// Overrides names flags such as "--set image.tag", without their values.
 	Overrides []string `json:"overrides,omitempty"`
 }
@@ -143,6 +145,10 @@ func (r Run) Effective() Run {
 	}
 	return r
 }
+
+// MayHideWrites reports whether objects may have writes that the record lacks. A killed run leaves such
+// writes, and only a complete run is sure to record them.
+func (r Run) MayHideWrites() bool { return r.Result != "" && r.Result != ResultDone }
 
 // keepFor returns the value of Earlier for the run that follows r.
 func (r Run) keepFor(next Origin) []Run {

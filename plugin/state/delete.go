@@ -24,6 +24,9 @@ func (s *Session) Delete(ctx context.Context) error {
 	if !s.IsEmpty() {
 		return fmt.Errorf("deleting the record of manifest %q: %w", s.draft.manifest, ErrRecordNotEmpty)
 	}
+	if s.isFrozenMeanwhile() {
+		return ErrFrozen
+	}
 	s.mu.Lock()
 	shards, isShared := s.draft.shards, s.own != nil
 	s.mu.Unlock()
@@ -81,7 +84,14 @@ func (s *Session) deleteShard(ctx context.Context, sh *shard) error {
 		if getErr != nil {
 			return err
 		}
-		return s.store.Home.movedError(s.draft.manifest, sh, u)
+		if !sh.hasOnlyOtherFreezes(u) || sh.live.GetResourceVersion() == u.GetResourceVersion() {
+			return s.store.Home.movedError(s.draft.manifest, sh, u)
+		}
+		sh.accept(u)
+		if s.isFrozenMeanwhile() {
+			return ErrFrozen
+		}
+		return s.deleteShard(ctx, sh)
 	}
 	return err
 }

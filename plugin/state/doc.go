@@ -45,6 +45,7 @@
 //   - The identity of an object has no API version. An entry with another version is about the same
 //     object, which is modified, never removed and added.
 //   - An entry stays in its ConfigMap (shard), unless a proxy refuses that ConfigMap as too large.
+//   - Only the mark of "state lock" is written without the lock. A Session keeps such a change (freeze.go).
 //   - Reading never writes. A Session writes only its Lease until WriteAhead or Save has something
 //     to write.
 //   - The default namespace is created only after a write has failed with status 404.

@@ -1,10 +1,19 @@
 package state
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"hash/fnv"
 	"maps"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
 // annotationFreezes has the Freeze of each environment in a record's first ConfigMap, as JSON. Older
@@ -24,34 +33,132 @@ func (f *Freeze) String() string {
 	return fmt.Sprintf("locked by %s%s since %s: %s", f.User, describeJob(f.JobURL), f.Time.UTC().Format(time.RFC3339), f.Message)
 }
 
+// ErrFrozen is returned by Delete if a user has set the mark during the run. The empty record stays, and keeps it.
+var ErrFrozen = errors.New("a user has locked the manifest during this run")
+
+// maxFreezeTries limits the writes of a mark while runs write the same ConfigMap.
+const maxFreezeTries = 10
+
+// freezes has the marks of the records in one ConfigMap, by environment.
+type freezes map[string]*Freeze
+
+func decodeFreezes(text string) (all freezes, isDamaged bool) {
+	if text != "" && json.Unmarshal([]byte(text), &all) != nil {
+		return freezes{}, true
+	}
+	if all == nil {
+		return freezes{}, false
+	}
+	return all, false
+}
+
+// encode returns the value of the annotation.
+func (all freezes) encode() string {
+	maps.DeleteFunc(all, func(_ string, f *Freeze) bool { return f == nil })
+	if len(all) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(all) // strings and times always encode
+	return string(text)
+}
+
 // readFreeze returns the mark of an environment, or nil. A damaged one still stops deployments.
 func readFreeze(first *shard, environment string) *Freeze {
-	var all map[string]*Freeze
-	if text := first.annotation(annotationFreezes); text != "" && json.Unmarshal([]byte(text), &all) != nil {
+	all, isDamaged := decodeFreezes(first.annotation(annotationFreezes))
+	if isDamaged {
 		return &Freeze{User: "an unknown user", Message: "the annotation " + annotationFreezes + " is damaged"}
 	}
 	return all[environment]
 }
 
-// SetFreeze sets the mark, or removes it with nil. Save writes the change.
-func (s *Session) SetFreeze(f *Freeze) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.freeze, s.touched = f, true
+// SetFreeze sets the mark of an existing record, or removes it with nil. It doesn't wait for the lock of a
+// run, since it changes nothing else, and a Session keeps the change.
+func (s *Store) SetFreeze(ctx context.Context, rec *Record, f *Freeze) (err error) {
+	for range maxFreezeTries {
+		if err = s.writeFreeze(ctx, rec, f); !apierrors.IsConflict(err) {
+			break
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("writing the mark of manifest %q: %w", rec.Address(), err)
+	}
+	return nil
 }
 
-// encodeFreezes returns the value of the annotation. The caller holds s.mu.
-func (s *Session) encodeFreezes() string {
-	all := map[string]*Freeze{}
+func (s *Store) writeFreeze(ctx context.Context, rec *Record, f *Freeze) error {
+	u, err := s.Client.Get(ctx, configMaps(), rec.Home.String(), rec.configMap)
+	if err != nil {
+		return err
+	}
+	annotations := map[string]string{}
+	maps.Copy(annotations, u.GetAnnotations())
+	all, isDamaged := decodeFreezes(annotations[annotationFreezes])
+	if isDamaged {
+		for _, environment := range rec.Neighbours() {
+			all[environment] = rec.group.records[environment].Freeze
+		}
+	}
+	all[rec.Environment] = f
+	if rec.succession != nil { // the cluster has the record under its earlier environment
+		all[rec.succession.from] = f
+	}
+	annotations[annotationFreezes] = all.encode()
+	if annotations[annotationFreezes] == "" {
+		delete(annotations, annotationFreezes)
+	}
+	u.SetAnnotations(annotations)
+	u.SetManagedFields(nil) // absent: the server keeps them
+	_, err = s.Client.Update(ctx, configMaps(), u.Object, cluster.WriteOptions{Manager: fieldManager})
+	return err
+}
+
+// encodeFreezes returns the value of the annotation for the next write. The caller holds s.mu.
+func (s *Session) encodeFreezes(first *shard) string {
+	all := freezes{}
 	for _, rec := range s.findNeighbours() {
-		all[rec.Environment] = rec.Freeze
+		all[rec.Environment] = readFreeze(first, rec.Environment)
 	}
 	if !s.isDeleted {
-		all[s.record.Environment] = s.freeze
+		all[s.record.Environment] = s.findFreeze(first)
 	}
-	if maps.DeleteFunc(all, func(_ string, f *Freeze) bool { return f == nil }); len(all) == 0 {
-		return ""
+	return all.encode()
+}
+
+// findFreeze returns the mark of the record, which a user may have changed during the run.
+func (s *Session) findFreeze(first *shard) *Freeze {
+	own := readFreeze(first, s.record.Environment)
+	if next := s.record.succession; next != nil {
+		own = cmp.Or(own, readFreeze(first, next.from))
 	}
-	text, _ := json.Marshal(all) // strings and times always encode
-	return string(text)
+	return cmp.Or(own, s.inheritedFreeze)
+}
+
+// isFrozenMeanwhile reports whether a user has set the mark since the run took the lock.
+func (s *Session) isFrozenMeanwhile() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.record.Freeze == nil && len(s.draft.shards) > 0 && s.findFreeze(s.draft.first()) != nil
+}
+
+// hasOnlyOtherFreezes reports whether a ConfigMap differs from its known version at most in the marks.
+func (s *shard) hasOnlyOtherFreezes(u *unstructured.Unstructured) bool {
+	if s.index > 0 || s.live == nil || s.live.GetUID() != u.GetUID() {
+		return false
+	}
+	known, found := s.live.GetAnnotations(), u.GetAnnotations()
+	delete(known, annotationFreezes)
+	delete(found, annotationFreezes)
+	return maps.Equal(known, found) && maps.Equal(s.live.GetLabels(), u.GetLabels()) && s.liveSum == sumData(u)
+}
+
+// sumData returns a checksum of the data of a ConfigMap.
+func sumData(u *unstructured.Unstructured) (sum uint64) {
+	data, _ := u.Object["data"].(map[string]any)
+	hash := fnv.New64a()
+	for key, value := range data {
+		hash.Reset()
+		_, _ = fmt.Fprint(hash, key, "=", value) // a hash can't fail
+		sum += hash.Sum64()
+	}
+	return sum
 }

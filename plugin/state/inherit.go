@@ -1,9 +1,6 @@
 package state
 
-import (
-	"cmp"
-	"time"
-)
+import "time"
 
 // Inherit adds the entries of another record that this one lacks. A new record also gets everything
 // else that the other one stores, including its last run. Save writes the change.
@@ -26,7 +23,7 @@ func (s *Session) Inherit(old *Record) {
 	}
 	s.mu.Lock()
 	s.inherited, s.touched = from.LastRun, true
-	s.freeze = cmp.Or(s.freeze, old.Freeze)
+	s.inheritedFreeze = old.Freeze
 	if old.Home == s.record.Home { // a record must not make a run change one in another namespace
 		s.oldCopy = &OldCopy{old.Manifest, old.Environment, old.name, old.LastRun.Time}
 	}

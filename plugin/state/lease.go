@@ -36,6 +36,9 @@ type lease struct {
 	took time.Duration
 	// denials counts the renewals in a row whose credentials the server refused.
 	denials int
+	// decide answers requests to stop. heir is the request that it has accepted.
+	decide func(by string) (refusal string)
+	heir   interruptRequest
 
 	// renewing has room for one value. It lets only one renewal run at a time.
 	renewing chan struct{}
@@ -185,6 +188,7 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	sentAt := l.clock.Now()
 	next := live.DeepCopy()
 	next.SetManagedFields(nil) // absent: the server keeps them
+	l.answerInterrupt(next)
 	if err := unstructured.SetNestedField(next.Object, sentAt.UTC().Format(microFormat), "spec", "renewTime"); err != nil {
 		return err
 	}
@@ -276,8 +280,11 @@ func (l *lease) free(ctx context.Context, live *unstructured.Unstructured) error
 	return err
 }
 
-// remove deletes the Lease if it is still the one that this run wrote.
+// remove deletes the Lease or hands it over, if it is still the one that this run wrote.
 func (l *lease) remove(ctx context.Context, live *unstructured.Unstructured) error {
+	if l.heir.IsAccepted {
+		return l.handOver(ctx, live)
+	}
 	return l.client.Delete(ctx, leases(), l.address.Home.String(), LockName(l.manifest), cluster.DeleteOptions{
 		UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(),
 	})

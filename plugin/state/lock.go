@@ -49,12 +49,23 @@ type LockedError struct {
 	Lock Lock
 	// ClusterFlags is Store.ClusterFlags.
 	ClusterFlags string
+	// WasAsked is set if the holder was asked to stop. Refusal is its answer, or "" if it gave none.
+	WasAsked bool
+	Refusal  string
 }
 
 // Error names the holder and what to do.
 func (e *LockedError) Error() string {
-	return fmt.Sprintf("another run is in progress: %s; wait for that run, or if it is no longer running, use: "+
-		"kubectl tazuna state unlock %s%s", e.Lock, e.Lock.Address, e.ClusterFlags)
+	text := fmt.Sprint("another run is in progress: ", e.Lock)
+	unlock := fmt.Sprintf("kubectl tazuna state unlock %s%s", e.Lock.Address, e.ClusterFlags)
+	switch {
+	case e.Refusal != "":
+		return fmt.Sprintf("%s\nthat run can't be stopped now, because %s. To keep trying, add --lock-timeout 10m", text, e.Refusal)
+	case e.WasAsked:
+		return fmt.Sprintf("%s\nthat run doesn't answer, so it may be an older version. End its process or its CI job. If you can't, use: %s --force", text, unlock)
+	}
+	return fmt.Sprintf("%s\nwait for that run with --lock-timeout. If it only waits for a broken release, stop it with rollback --interrupt. "+
+		"If it is no longer running, use: %s", text, unlock)
 }
 
 // LostError is returned if a Session may have lost its lock.

@@ -22,6 +22,8 @@ const (
 	// HistoryType is the type of the Secrets of package history.
 	HistoryType = "tazuna.pepabo.com/history"
 
+	secretHistoryPrefix = "tazuna-secret-history-" //nolint:gosec // a name, not a credential
+
 	// maxDerived leaves room for a shard's suffix below the API server's 253.
 	maxDerived = 240
 	// keptOfLongName is the length to which a long manifest name is cut.
@@ -52,6 +54,14 @@ func BodiesName(manifest string) string { return derivedName(bodyPrefix, manifes
 
 // HistoryName returns the name of the Secret with the revisions.
 func HistoryName(manifest string) string { return derivedName(historyPrefix, manifest) }
+
+// SecretHistoryName returns the name of the Secrets with earlier secret values. They are in the namespaces of the objects.
+func SecretHistoryName(manifest string) string { return derivedName(secretHistoryPrefix, manifest) }
+
+// IsSecretHistory reports whether an object has such a name.
+func IsSecretHistory(ref object.Ref) bool {
+	return ref.Group == "" && ref.Kind == "Secret" && strings.HasPrefix(ref.Name, secretHistoryPrefix)
+}
 
 // LockName returns the name of the Lease.
 func LockName(manifest string) string { return derivedName(lockPrefix, manifest) }
@@ -103,7 +113,7 @@ func IsReserved(ref object.Ref) bool {
 	case object.Ref{Kind: "ConfigMap"}:
 		return strings.HasPrefix(ref.Name, StateName(""))
 	case object.Ref{Kind: "Secret"}:
-		return strings.HasPrefix(ref.Name, BodiesName("")) || strings.HasPrefix(ref.Name, HistoryName("")) || ref.Name == HashKeyName
+		return strings.HasPrefix(ref.Name, BodiesName("")) || strings.HasPrefix(ref.Name, HistoryName("")) || ref.Name == HashKeyName || IsSecretHistory(ref)
 	case object.Ref{Group: "coordination.k8s.io", Kind: "Lease"}:
 		return strings.HasPrefix(ref.Name, LockName(""))
 	default:

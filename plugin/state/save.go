@@ -185,8 +185,8 @@ func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*u
 
 // resolveConflict handles a ConfigMap in an unexpected version. If it has the data that this run
 // sent, the response to an earlier write was lost, and the ConfigMap is returned. If it is a shard
-// that the record didn't count, its entries are added to the draft, and nil is returned. Otherwise
-// another user wrote it, which is an error.
+// that the record didn't count, its entries are added to the draft, and nil is returned. The same holds
+// for a new mark of "state lock". Otherwise another user wrote it, which is an error.
 func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[string]string) (*unstructured.Unstructured, error) {
 	u, err := s.store.Client.Get(ctx, configMaps(), s.store.Home.String(), sh.name)
 	if apierrors.IsNotFound(err) {
@@ -198,6 +198,11 @@ func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[strin
 	found := readShard(sh.index, u)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if sh.hasOnlyOtherFreezes(u) && sh.live.GetResourceVersion() != u.GetResourceVersion() {
+		sh.accept(u)
+		sh.dirty = true
+		return nil, nil
+	}
 	if lastRun(u).Session == s.lease.session && maps.Equal(found.data, sent) {
 		return u, nil
 	}
@@ -267,7 +272,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	}
 	if sh.index == 0 {
 		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
-		values[annotationFreezes] = s.encodeFreezes()
+		values[annotationFreezes] = s.encodeFreezes(sh)
 		values[AnnotationCreatedNamespaces] = encodeCreatedNamespaces(own.CreatedNamespaces)
 		values[AnnotationChartDefinitions] = strings.Join(own.ChartDefinitions, ",")
 		values[AnnotationSource] = own.Source

@@ -46,7 +46,8 @@ type Session struct {
 	// inherited is the last run that the record keeps instead of this one.
 	inherited Run
 	oldCopy   *OldCopy
-	freeze    *Freeze
+	// inheritedFreeze is the mark of a record that this one replaces.
+	inheritedFreeze *Freeze
 	// isCancelled reports whether the user has stopped the run.
 	isCancelled func() bool
 	// hiding has the objects in which this run is going to hide further values.
@@ -104,7 +105,6 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
 	}
 	s.loadEntries()
-	s.freeze = rec.Freeze
 	return s.store.Home.checkTooling(rec.configMap, first.annotation(ToolingAnnotation))
 }
 

@@ -27,6 +27,8 @@ type shard struct {
 	// live is the ConfigMap in the last answer of the server, without its data; nil if it doesn't
 	// exist yet.
 	live *unstructured.Unstructured
+	// liveSum is the checksum of that ConfigMap's data. Only the first shard has one.
+	liveSum uint64
 	// data is the data of the next write, with damaged entries.
 	data map[string]string
 	// dirty says that data differs from the ConfigMap in the cluster.
@@ -62,6 +64,9 @@ func (s *shard) accept(u *unstructured.Unstructured) {
 	live = live.DeepCopy()
 	live.SetManagedFields(nil)
 	s.live = live
+	if s.index == 0 {
+		s.liveSum = sumData(u)
+	}
 }
 
 // put sets a value.

@@ -35,6 +35,8 @@ type Store struct {
 	LazyBodies bool
 	// OnWait, if set, is called once if Begin has to wait for another run.
 	OnWait func(Lock)
+	// MayInterrupt, if set, is called after OnWait. If it returns true, Begin asks the other run to stop.
+	MayInterrupt func() bool
 	// ClusterFlags select the connection of Client in a suggested command. Each starts with a space.
 	ClusterFlags string
 

@@ -12,8 +12,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 )
 
 // Rename gives the entries, the objects and the history of a record to another manifest or environment,
@@ -101,10 +103,11 @@ func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record,
 		err = inherit(ctx, k.host, k.Client, old.Record(), next)
 	}
 	if err == nil {
+		k.copyOldValues(ctx, old.Record(), next.Record())
 		err = relabel(ctx, k.Client, old.Record(), next.Record())
 	}
 	if err == nil {
-		err = dropRecord(ctx, k.host, stores[from.Home], old)
+		err = k.dropRecord(ctx, stores[from.Home], old)
 	}
 	if err != nil {
 		return err
@@ -147,11 +150,27 @@ func inherit(ctx context.Context, h *input.Loader, client *cluster.Client, old *
 	return nil
 }
 
+// copyOldValues gives the earlier secret values of a record to another one. Each record namespace has its own
+// hash key, so they are useless after a move to another.
+func (k *Lookup) copyOldValues(ctx context.Context, from, to *state.Record) {
+	if from.Home != to.Home {
+		return
+	}
+	past, err := history.Read(ctx, k.Store, from, mask.Hasher{})
+	if err != nil { // inherit has reported it
+		return
+	}
+	kept := secrethistory.Store{Client: k.Client, Record: from.Address()}
+	if err := kept.CopyTo(ctx, to.Address(), past.ListNamespacesWithOldValues()); err != nil {
+		k.host.Note("manifest %s loses its earlier secret values: %v", to.Manifest, err)
+	}
+}
+
 // dropRecord deletes a record with its entries and its history.
-func dropRecord(ctx context.Context, h *input.Loader, store *state.Store, session *state.Session) error {
+func (k *Lookup) dropRecord(ctx context.Context, store *state.Store, session *state.Session) error {
 	for _, e := range session.Record().Entries {
 		session.Removed(e.Key)
 	}
-	followRecord(ctx, h, store, session)
+	k.followRecord(ctx, store, session)
 	return session.Delete(ctx)
 }

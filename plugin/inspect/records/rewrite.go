@@ -11,10 +11,10 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 )
 
 // ChangedError reports that another run wrote a record between the plan and the
@@ -46,7 +46,7 @@ func (k *Lookup) Rewrite(ctx context.Context, rec *state.Record, operation strin
 	s.SetOrigin(state.Origin{Commit: rec.GitCommitHash, RecordOnly: true}) // for a record without a run
 	s.KeepLastRun()
 	changeErr := change(s)
-	followRecord(context.WithoutCancel(ctx), h, store, s) // first, since only a record leads to its history
+	k.followRecord(context.WithoutCancel(ctx), store, s) // first, since only a record leads to its history
 	if err := s.Save(context.WithoutCancel(ctx), true, rec.Metadata); err != nil {
 		return errors.Join(changeErr, err)
 	}
@@ -64,17 +64,27 @@ func (k *Lookup) Rewrite(ctx context.Context, rec *state.Record, operation strin
 	return err
 }
 
-// followRecord updates the history after a command has edited its record, or deletes it if the record
-// is empty. A record that is rebuilt keeps the history that it had.
-func followRecord(ctx context.Context, h *input.Loader, store *state.Store, session *state.Session) {
-	if !session.Record().Exists {
+// followRecord updates the history and the earlier secret values after a command has edited its record, or
+// deletes them if the record is empty. A record that is rebuilt keeps the history that it had.
+func (k *Lookup) followRecord(ctx context.Context, store *state.Store, session *state.Session) {
+	rec := session.Record()
+	if !rec.Exists {
 		return
 	}
 	key, err := store.HashKey(ctx, false)
 	if err != nil { // the history then omits the bodies that need a new hash
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
-	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: mask.Hasher{Key: key}})
+	kept := secrethistory.Store{Client: k.Client, Record: rec.Address(), Hasher: mask.Hasher{Key: key}}
+	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: kept.Hasher})
+	var past *history.History
+	if err == nil {
+		past = w.History()
+	}
+	namespaces := secrethistory.ListNamespaces(rec, past)
+	if session.IsEmpty() { // first, since the history leads to them
+		k.warnAboutOldValues(rec, kept.Delete(ctx, namespaces))
+	}
 	switch {
 	case apierrors.IsForbidden(err):
 		return
@@ -82,9 +92,16 @@ func followRecord(ctx context.Context, h *input.Loader, store *state.Store, sess
 		err = w.Delete(ctx)
 	case err == nil:
 		err = w.Forget(ctx)
+		k.warnAboutOldValues(rec, kept.Trim(ctx, past, namespaces, false))
 	}
 	if err != nil {
-		h.Warn("manifest %s: %v", session.Record().Manifest, err)
+		k.host.Warn("manifest %s: %v", rec.Manifest, err)
+	}
+}
+
+func (k *Lookup) warnAboutOldValues(rec *state.Record, err error) {
+	if err != nil {
+		k.host.Warn("manifest %s: earlier secret values may be left in %v", rec.Manifest, err)
 	}
 }
 
@@ -100,28 +117,13 @@ func (k *Lookup) unlock(ctx context.Context, session *state.Session) {
 	}
 }
 
-// maxFreezeWait is how long Freeze waits for a deployment that is underway.
-const maxFreezeWait = 15 * time.Minute
-
 // Freeze stores the mark that stops deployments. An empty message removes it.
-func (k *Lookup) Freeze(ctx context.Context, at state.Address, message string) error {
+func (k *Lookup) Freeze(ctx context.Context, rec *state.Record, message string) error {
 	var mark *state.Freeze
 	if message != "" {
 		user, _ := k.Client.Username(ctx) // the local name stands in
 		who := k.host.Identity
 		mark = &state.Freeze{User: cmp.Or(user, who.User), Time: k.host.Clock.Now().UTC().Truncate(time.Second), Message: k.host.Masker(false).Scrub(message), JobURL: who.JobURL}
 	}
-	k.Store.Wait = maxFreezeWait
-	s, err := k.Store.Begin(ctx, at, "state lock")
-	if err != nil {
-		return err
-	}
-	defer k.unlock(ctx, s)
-	if !s.Record().Exists {
-		return &ChangedError{Manifest: at.Manifest}
-	}
-	s.SetOrigin(state.Origin{Commit: s.Record().GitCommitHash, RecordOnly: true})
-	s.KeepLastRun()
-	s.SetFreeze(mark)
-	return s.Save(ctx, true, s.Record().Metadata)
+	return k.Store.SetFreeze(ctx, rec, mark)
 }

@@ -101,9 +101,12 @@ func (h *History) Before(number int) ([]state.Entry, error) {
 }
 
 func (h *History) entriesAt(at moment) []state.Entry {
+	return h.toEntries(h.versions.at(at), h.newHider())
+}
+
+func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 	var entries []state.Entry
-	hider := h.newHider()
-	for _, v := range h.versions.at(at) {
+	for _, v := range versions {
 		key, err := state.ParseKey(v.Key)
 		if err != nil {
 			continue // decode has checked the keys

@@ -111,6 +111,20 @@ type Settings struct {
 	// IsAnnounced is set if the run marks its record as running before it writes an object. Such a run also
 	// notes which objects became ready.
 	IsAnnounced bool `json:"announced,omitempty"`
+	// KeepsNoSecrets is set if the run kept no earlier secret values. Runs without files then keep none either.
+	KeepsNoSecrets bool `json:"keepsNoSecrets,omitempty"`
+	// CommitTime is that of Revision.Commit.
+	CommitTime time.Time `json:"commitTime,omitzero"`
+	// Unfinished is only set while the result is Running or Interrupted.
+	Unfinished Unfinished `json:"unfinished,omitzero"`
+}
+
+// Unfinished has the facts that a later run needs to undo an interrupted one.
+type Unfinished struct {
+	// Created are the objects that didn't exist before the run. Other objects that are new to the record were adopted.
+	Created []object.Ref `json:"created,omitempty"`
+	// HasUnwritten is set if a cancelled run didn't reach all objects.
+	HasUnwritten bool `json:"hasUnwritten,omitempty"`
 }
 
 // IsGood reports whether the run succeeded.

@@ -1,0 +1,119 @@
+package mask
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// jsonPrefix precedes the JSON of a value in the input of its hash. The values of a Secret have no prefix.
+const jsonPrefix = "json\x00"
+
+// Originals has secret values, by the hex digits of their keyed hashes. A value is the input of its hash.
+type Originals map[string][]byte
+
+// add adds a value under its hash.
+func (h Hasher) add(to Originals, input []byte) {
+	sum := hmac.New(sha256.New, h.Key)
+	sum.Write(input)
+	to[hex.EncodeToString(sum.Sum(nil))] = input
+}
+
+func (h Hasher) addJSON(to Originals, value any) {
+	if data, err := json.Marshal(value); err == nil { // other values have no hash either
+		h.add(to, append([]byte(jsonPrefix), data...))
+	}
+}
+
+// FindOriginals returns the values of a Secret, and those that the rules select. body may be nil.
+func (h Hasher) FindOriginals(body map[string]any, rules []Rule) Originals {
+	found := Originals{}
+	if body == nil || len(h.Key) == 0 {
+		return found
+	}
+	if isSecretObject(body) {
+		w := walk{rules: secretRules(), seen: map[string]bool{}, replace: func(v maskedValue) any {
+			if data, ok := v.bytes(); ok {
+				h.add(found, data)
+			}
+			return nil
+		}}
+		w.applyKindRules(object.Copy(body), kindOr(body, kindName{}), nil)
+	}
+	w := walk{rules: rules, seen: map[string]bool{}, replace: func(v maskedValue) any {
+		h.addJSON(found, v.value)
+		return nil
+	}}
+	w.applyKindRules(object.Normalise(object.Copy(body)), kindOr(body, kindName{}), nil)
+	return found
+}
+
+// Verify returns stored values under their true hashes, since other users can change them.
+func (h Hasher) Verify(stored Originals) Originals {
+	verified := Originals{}
+	for _, input := range stored {
+		h.add(verified, input)
+	}
+	return verified
+}
+
+// AsFields returns the values of Secrets as other objects repeat them: as text, and in base64.
+func (h Hasher) AsFields(values Originals) Originals {
+	out := Originals{}
+	for _, input := range values {
+		h.addJSON(out, string(input))
+		h.addJSON(out, base64.StdEncoding.EncodeToString(input))
+	}
+	return out
+}
+
+// ListHashes returns the digits of the keyed hashes in a recorded body.
+func ListHashes(recorded map[string]any) (all []string) {
+	object.HasScalar(recorded, func(value any) bool {
+		if digits, ok := cutDigits(value); ok {
+			all = append(all, digits)
+		}
+		return false
+	})
+	return all
+}
+
+func cutDigits(value any) (string, bool) {
+	text, _ := value.(string)
+	return strings.TrimPrefix(text, keyedPrefix), IsKeyed(value)
+}
+
+// Reveal returns a copy of a recorded body with the known values in place of their hashes.
+func (o Originals) Reveal(recorded map[string]any) map[string]any {
+	out := revealAll(recorded, func(hash string) (any, bool) {
+		data, isJSON := bytes.CutPrefix(o[strings.TrimPrefix(hash, keyedPrefix)], []byte(jsonPrefix))
+		if !isJSON {
+			return nil, false
+		}
+		value, err := object.DecodeValue(data)
+		return value, err == nil
+	})
+	if isSecretObject(out) {
+		o.revealData(out, "data", func(input []byte) (string, bool) { return base64.StdEncoding.EncodeToString(input), true })
+		o.revealData(out, "stringData", func(input []byte) (string, bool) { return string(input), utf8.Valid(input) })
+	}
+	return out
+}
+
+func (o Originals) revealData(secret map[string]any, field string, encode func([]byte) (string, bool)) {
+	values, _ := secret[field].(map[string]any)
+	for key, value := range values {
+		digits, isHash := cutDigits(value)
+		input, isKnown := o[digits]
+		if text, ok := encode(input); isHash && isKnown && ok {
+			values[key] = text
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package history
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// secretRevisions is the number of good revisions whose secret values are kept.
+const secretRevisions = 2
+
+// ListRestorable returns the selected objects that have hashes in the last good revisions. An object may have
+// several entries.
+func (h *History) ListRestorable(selects func(object.Ref) bool) []state.Entry {
+	var ends []moment
+	found := 0
+	for _, r := range slices.Backward(h.Revisions) {
+		if found == secretRevisions || !h.HasRun(r) {
+			continue
+		}
+		found++
+		ends = append(ends, runEnd(r.Number))
+		if r.RollbackTo > 0 { // it may have kept the current secrets, and so still lack those of its target
+			ends = append(ends, runEnd(r.RollbackTo))
+		}
+	}
+	return h.listHashed(func(v version) bool { return slices.ContainsFunc(ends, v.existsAt) && selects(v.ref()) })
+}
+
+// ListCurrentHashes returns the hashes that the selected objects have after the newest revision.
+func (h *History) ListCurrentHashes(selects func(object.Ref) bool) map[object.Ref]sets.Set[string] {
+	hashes := map[object.Ref]sets.Set[string]{}
+	for _, e := range h.listHashed(func(v version) bool { return v.To == 0 && selects(v.ref()) }) {
+		hashes[e.Key.Ref()] = sets.New(mask.ListHashes(e.Body)...)
+	}
+	return hashes
+}
+
+// ListNamespacesWithOldValues returns the namespaces in which a secret value was overwritten or deleted.
+func (h *History) ListNamespacesWithOldValues() sets.Set[string] {
+	earlier := h.listHashed(func(v version) bool { return v.To != 0 })
+	changed := sets.New[object.Ref]()
+	for _, e := range earlier {
+		changed.Insert(e.Key.Ref())
+	}
+	current, namespaces := h.ListCurrentHashes(changed.Has), sets.New[string]()
+	for _, e := range earlier {
+		if !current[e.Key.Ref()].HasAll(mask.ListHashes(e.Body)...) {
+			namespaces.Insert(e.Key.Namespace)
+		}
+	}
+	return namespaces
+}
+
+// listHashed returns the entries of the selected versions that are in a namespace and may have hashes.
+func (h *History) listHashed(selects func(version) bool) []state.Entry {
+	hider := h.newHider()
+	return h.toEntries(slices.DeleteFunc(slices.Clone(h.versions), func(v version) bool {
+		if !selects(v) {
+			return true
+		}
+		ref := v.ref()
+		return ref.Namespace == "" || ref.Kind != "Secret" && len(hider.places[findFamily(ref)]) == 0
+	}), hider)
+}

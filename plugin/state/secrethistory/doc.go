@@ -1,0 +1,22 @@
+// Package secrethistory keeps the secret values that runs overwrite or delete, so that a rollback can restore them.
+//
+// # Data
+//
+// A record has at most one Secret tazuna-secret-history-<manifest> in each namespace. It only has values of
+// objects in that namespace. A key is the keyed hash that the history has in place of the value.
+//
+// # Flow
+//
+//	Keep ─► (the run) ─► Trim or Delete      under the lock of the record
+//	Read                                     for a rollback
+//
+// Nothing lists these Secrets. The history knows the namespaces in which a value has changed.
+//
+// # Invariants
+//
+//   - A value is only stored if one of the last two good revisions has its hash.
+//   - Read hashes each value again, so a changed Secret can't give a rollback other values.
+//   - A Secret of the same name with another type is neither read, written nor deleted.
+//   - The requests are get, patch and delete, which every role for deployers has.
+//   - A run that changes no secret value sends no request, unless the history has an earlier value.
+package secrethistory
