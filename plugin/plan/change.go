@@ -67,14 +67,33 @@ func Same(a, b *Plan) bool {
 }
 
 // Covers reports whether p has all changes that another plan makes to objects.
-func (p *Plan) Covers(other *Plan) bool {
+func (p *Plan) Covers(other *Plan) bool { return p.covers(other, SameChange) }
+
+// CoversWrites is like Covers, but only compares the requests and the values that they overwrite. So it ignores what
+// the records say about the last apply.
+func (p *Plan) CoversWrites(other *Plan) bool {
+	return p.covers(other, func(a, b *Object) bool {
+		return a.Op == b.Op && object.Equal(a.Change().Send, b.Change().Send) && maps.EqualFunc(a.listOverwritten(), b.listOverwritten(), object.Equal)
+	})
+}
+
+// listOverwritten returns the live values that a write changes, by path.
+func (o *Object) listOverwritten() map[string]any {
+	values := map[string]any{}
+	for _, d := range o.Differences {
+		values[d.Path] = d.Live
+	}
+	return values
+}
+
+func (p *Plan) covers(other *Plan, isSame func(a, b *Object) bool) bool {
 	shown := map[object.Ref][]*Object{}
 	for _, o := range p.changedObjects() {
 		shown[o.Ref] = append(shown[o.Ref], o)
 	}
 	return !slices.ContainsFunc(other.changedObjects(), func(y *Object) bool {
 		return !slices.ContainsFunc(shown[y.Ref], func(x *Object) bool {
-			return x.Manifest == y.Manifest && x.UID == y.UID && slices.Equal(x.Dependents, y.Dependents) && SameChange(x, y)
+			return x.Manifest == y.Manifest && x.UID == y.UID && slices.Equal(x.Dependents, y.Dependents) && isSame(x, y)
 		})
 	})
 }

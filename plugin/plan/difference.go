@@ -60,6 +60,11 @@ func (d Difference) Under(prefix string) bool {
 	return prefix == "" || d.Path == want || strings.HasPrefix(d.Path, want+".") || strings.HasPrefix(d.Path, want+"[")
 }
 
+// IsForeign reports whether another user or a controller has set the live value.
+func (d Difference) IsForeign() bool {
+	return d.Verdict == VerdictDrift || d.Verdict == VerdictConflict
+}
+
 // OwnersToAdopt names the tools whose server-side applies own fields with a conflict.
 // --adopt takes these fields over.
 func OwnersToAdopt(list []Difference) []string {

@@ -134,5 +134,5 @@ const FailOnDrift = "drift"
 
 // OverwritesDrift reports whether an operation undoes a change in the cluster, which may be a deletion.
 func OverwritesDrift(op Op, isMissing bool, differences []Difference) bool {
-	return op.Writes() && (isMissing || slices.ContainsFunc(differences, func(d Difference) bool { return d.Verdict == VerdictDrift || d.Verdict == VerdictConflict }))
+	return op.Writes() && (isMissing || slices.ContainsFunc(differences, Difference.IsForeign))
 }

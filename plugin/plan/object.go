@@ -40,6 +40,8 @@ type Object struct {
 	Op     Op
 	Reason string
 	Err    error
+	// Remedy is the flag that lifts a refusal. It is empty if no flag does.
+	Remedy Remedy
 	// Unverified is the reason why no dry-run confirmed the operation.
 	Unverified string
 	Notes      []string

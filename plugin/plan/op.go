@@ -44,7 +44,9 @@ func (op Op) Writes() bool {
 // SetOp sets the operation and its reason, which may be empty. It drops the requests that the
 // operation doesn't send.
 func (o *Object) SetOp(op Op, reason string) {
-	o.Op, o.Reason = op, reason
+	o.Op = op
+	o.Reason = reason
+	o.Remedy = ""
 	if op != OpUpdate && op != OpAdopt {
 		o.Patch = nil
 	}

@@ -10,6 +10,24 @@ import (
 // maxConflictsNamed limits the fields in the description of a refusal.
 const maxConflictsNamed = 5
 
+// Remedy is a flag with which the user allows a refused operation.
+type Remedy string
+
+// The remedies of refusals.
+const (
+	ForceConflicts  Remedy = "--force-conflicts"
+	Recreate        Remedy = "--recreate"
+	Adopt           Remedy = "--adopt"
+	PruneProtected  Remedy = "--prune-protected"
+	PruneDependents Remedy = "--prune-dependents"
+)
+
+// RefuseUnless refuses the object, and notes the flag that would allow its operation.
+func (o *Object) RefuseUnless(remedy Remedy, reason string) {
+	o.SetOp(OpRefuse, reason)
+	o.Remedy = remedy
+}
+
 // IsRefusal reports whether the operation leaves an object unwritten because of a conflict, a guard
 // or the server.
 func (op Op) IsRefusal() bool { return op == OpRefuse || op == OpBlocked }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -136,11 +137,27 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
-		out.Objects = append(out.Objects, DriftedObject{
-			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added, LiveHash: c.liveHash(entry, o.Live),
-		})
+		found := DriftedObject{Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added, LiveHash: c.liveHash(entry, o.Live)}
+		if isUnrecordedWrite(rec, o) {
+			found.Status = Undecided
+			found.Reason = UnrecordedRun
+			found.Planned = report.Object{}
+		}
+		out.Objects = append(out.Objects, found)
 	}
 	return errors.Join(current.Failed()...)
+}
+
+// UnrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.
+const UnrecordedRun = "a run is underway or was killed"
+
+// isUnrecordedWrite reports whether only a run of this tool has changed or deleted an object.
+func isUnrecordedWrite(rec *state.Record, o *plan.Object) bool {
+	if o.Op == plan.OpCreate {
+		return rec.LastRun.Result == state.ResultRunning
+	}
+	isChange := func(d plan.Difference) bool { return d.Verdict == plan.VerdictChange }
+	return rec.LastRun.MayHideWrites() && slices.ContainsFunc(o.Differences, isChange) && !slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
 }
 
 // asApplied returns a copy of the record whose hashes match the desired objects. These have

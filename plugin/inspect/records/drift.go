@@ -30,9 +30,6 @@ type Drift struct {
 	Unknown string
 }
 
-// unrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.
-const unrecordedRun = "a run is underway or was killed"
-
 // foundDrift is the drift of a record, with the objects that were compared.
 type foundDrift struct {
 	objects map[object.Ref]Drift
@@ -51,7 +48,7 @@ func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.K
 	case !r.Drift:
 		return &foundDrift{}
 	case rec.LastRun.Result == state.ResultRunning:
-		return &foundDrift{unknown: unrecordedRun}
+		return &foundDrift{unknown: inventory.UnrecordedRun}
 	}
 	found := r.drifts[rec.Address()]
 	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
@@ -112,7 +109,7 @@ func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager
 	for _, o := range drift.Objects {
 		switch {
 		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
-			out[o.Key.Ref()] = Drift{Unknown: unrecordedRun}
+			out[o.Key.Ref()] = Drift{Unknown: inventory.UnrecordedRun}
 		case o.Status == inventory.Drifted:
 			out[o.Key.Ref()] = Drift{Planned: &o.Planned, added: o.Added}
 		case o.Status == inventory.Gone:

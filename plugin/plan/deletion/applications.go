@@ -49,7 +49,7 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 			o.Dependents = append(o.Dependents, newDependent(m))
 		}
 		if len(lost) > 0 && c.Policy.Restores {
-			refuseOrNote(o, "this change deletes "+describeClaims(lost), !needsFlag, "--prune-protected")
+			refuseOrNote(o, "this change deletes "+describeClaims(lost), !needsFlag, plan.PruneProtected)
 		}
 	case errors.Is(err, ErrNoPreview):
 		c.noteOnce("not checked: whether changed Applications lose claims, because " + err.Error())
@@ -103,7 +103,7 @@ func (c *check) judgeDowngrade(o *plan.Object, claims []member, unlisted error) 
 		return !found || app != o.Ref
 	})
 	if len(claims) > 0 {
-		refuseOrNote(o, "its lower version may delete "+describeClaims(claims), c.Policy.PruneProtected, "--prune-protected")
+		refuseOrNote(o, "its lower version may delete "+describeClaims(claims), c.Policy.PruneProtected, plan.PruneProtected)
 	}
 	if !c.Policy.PruneProtected {
 		c.reportUnknown(o, "", unlisted)

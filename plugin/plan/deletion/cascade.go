@@ -143,7 +143,7 @@ func describeUntracked(count int, complete bool) string {
 func checkCascades(_ context.Context, c *check) {
 	for o, found := range c.censuses {
 		if text := found.describeProtected(len(c.plan.Omitted) > 0); text != "" {
-			refuseOrNote(o, text, c.Policy.PruneDependents, "--prune-dependents")
+			refuseOrNote(o, text, c.Policy.PruneDependents, plan.PruneDependents)
 		}
 	}
 }

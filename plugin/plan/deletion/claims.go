@@ -24,7 +24,7 @@ func checkClaims(_ context.Context, c *check) {
 			case isLastingClaim(m):
 				claims = append(claims, m)
 			case m.ref.GroupKind() == namespaceKind:
-				refuseOrNote(o, "deleting it also deletes "+m.ref.String(), c.Policy.PruneProtected, "--prune-protected")
+				refuseOrNote(o, "deleting it also deletes "+m.ref.String(), c.Policy.PruneProtected, plan.PruneProtected)
 			}
 		}
 		c.judgeClaims(o, claims)
@@ -39,10 +39,10 @@ func (c *check) judgeClaims(o *plan.Object, claims []member) {
 		groupSize = 1
 	}
 	for group := range slices.Chunk(claims, groupSize) {
-		refuseOrNote(o, "deleting it also deletes "+describeClaims(group), isAllowed, "--prune-protected")
+		refuseOrNote(o, "deleting it also deletes "+describeClaims(group), isAllowed, plan.PruneProtected)
 	}
 	if deletesItsClaims && c.cascades[o].lacksClaims {
-		refuseOrNote(o, "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed", isAllowed, "--prune-protected")
+		refuseOrNote(o, "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed", isAllowed, plan.PruneProtected)
 	}
 }
 

@@ -122,12 +122,12 @@ func findCascading(p *plan.Plan) map[types.UID]*plan.Object {
 
 // refuseOrNote refuses an operation with the flag that allows it. If it is allowed, or refused
 // already, the text becomes a note.
-func refuseOrNote(o *plan.Object, text string, allowed bool, flag string) {
+func refuseOrNote(o *plan.Object, text string, allowed bool, flag plan.Remedy) {
 	if allowed || !o.Op.Writes() {
 		o.Notes = append(o.Notes, text)
 		return
 	}
-	o.SetOp(plan.OpRefuse, text+"; allow it with "+flag)
+	o.RefuseUnless(flag, text+"; allow it with "+string(flag))
 }
 
 // isCustom reports whether an operator may create other objects for an object.

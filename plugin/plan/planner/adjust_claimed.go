@@ -26,7 +26,7 @@ func respectClaim(t *target, claim Claim) {
 			t.TakenFrom = []state.Address{claim.Address}
 		}
 	case t.Op.Writes():
-		t.SetOp(plan.OpRefuse, fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim))
+		t.RefuseUnless(plan.ForceConflicts, fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim))
 	}
 }
 

@@ -19,7 +19,7 @@ func refuseOtherRelease(ctx context.Context, t *target) error {
 		return nil
 	}
 	if body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live); body != nil || err != nil { // an unreadable release may exist
-		t.SetOp(plan.OpRefuse, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
+		t.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
 	}
 	return nil
 }

@@ -12,7 +12,13 @@ import (
 
 // recreateBlocked replaces a blocked object if the user allows that.
 func recreateBlocked(ctx context.Context, t *target) error {
-	if t.Op != plan.OpBlocked || !mayReplace(t.Object, t.planner.Policy) {
+	if t.Op != plan.OpBlocked {
+		return nil
+	}
+	if !mayReplace(t.Object, t.planner.Policy) {
+		if !plan.HoldsData(t.Ref.GroupKind()) {
+			t.Remedy = plan.Recreate
+		}
 		return nil
 	}
 	if refusal := tryReplace(ctx, t); refusal != "" {

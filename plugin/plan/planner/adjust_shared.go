@@ -39,7 +39,7 @@ func respectEnvironments(ctx context.Context, t *target) error {
 			t.TakenFrom = append(t.TakenFrom, claim.Address)
 			t.warn("it is taken over from " + other)
 		default:
-			t.SetOp(plan.OpRefuse, other+" has the object with different content: give it another name in each environment or installation, or take it over with --force-conflicts")
+			t.RefuseUnless(plan.ForceConflicts, other+" has the object with different content: give it another name in each environment or installation, or take it over with --force-conflicts")
 		}
 	}
 	return err

@@ -17,7 +17,7 @@ func checkUnknownRecord(_ context.Context, t *target) error {
 	case !t.Untracked || !t.Op.Writes() || label == "" || t.label == "" || t.planner.OnlyAdopts || slices.Contains(t.record.ListApplySetIDs(), label):
 	case t.record.Home != "" && !t.planner.AdoptApplied:
 		advice := fmt.Sprintf(`first move that record with "state rename %s %[1]s --record-namespace %s"`, t.record.Address(), t.record.Home)
-		t.SetOp(plan.OpRefuse, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
+		t.RefuseUnless(plan.Adopt, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
 	default:
 		t.warn(text + ", so another team may still deploy it")
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // comparison is the input for the decision about one existing object.
@@ -21,6 +22,8 @@ type comparison struct {
 	schema    *openapi.Schema
 	custom    bool
 	ownership compare.Ownership
+	// lastRun is that of the record.
+	lastRun state.Run
 
 	// desired, applied and live are the compared bodies. basis is the source of applied.
 	desired, applied, live map[string]any

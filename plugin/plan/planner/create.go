@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // planNew plans an object that doesn't exist.
@@ -21,7 +22,8 @@ func planNew(ctx context.Context, t *target) error {
 	}
 	t.SetOp(plan.OpCreate, "")
 	t.Status, t.Diff.After = status, desired
-	t.Missing = t.entry.UID != "" && t.entry.ContentHash != ""
+	wasApplied := t.entry.UID != "" && t.entry.ContentHash != ""
+	t.Missing = wasApplied && t.lastRun().Result != state.ResultRunning // a killed run may have deleted it
 	if n := t.Strategy.ReplicasOnCreation; n != nil {
 		t.Send, t.Diff.After = fields.Set(t.Send, replicasPath(), *n), fields.Set(desired, replicasPath(), *n)
 	}

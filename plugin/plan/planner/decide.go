@@ -19,6 +19,9 @@ func decideOp(_ context.Context, t *target) error {
 	}
 	d := decide(c)
 	t.SetOp(d.op, "")
+	if d.op == plan.OpRefuse {
+		t.Remedy = plan.ForceConflicts
+	}
 	t.Force, t.Differences, t.Hidden = d.force, d.shown, append(d.hidden, c.hiddenByRules()...)
 	if c.dryRunErr == nil {
 		t.Status = c.changedStatus()

@@ -44,6 +44,7 @@ func prepareDesired(ctx context.Context, t *target) error {
 		policy: policy, schema: t.schema, custom: !kinds.IsBuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
 		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: t.Mapping.SupportsOnlyPut()},
 	}
+	t.comparison.lastRun = t.lastRun()
 	t.comparison.desired, t.comparison.status = buildRequest(t)
 	return runSteps(ctx, t, prepareSteps())
 }

@@ -22,6 +22,7 @@ type judged struct {
 func judgeAll(c *comparison) []judged {
 	out := judgeValues(c)
 	overruleOwners(c, out)
+	excuseOwnWrites(c, out)
 	return out
 }
 
