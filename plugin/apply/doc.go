@@ -36,6 +36,7 @@
 //     With [FailIfStuck], an object whose new Pods keep failing stops the run.
 //   - Before the first deletion and before its end, the run looks again at the workloads whose Pods it
 //     replaced. One that keeps crashing fails, although it was ready.
+//   - A workload fails if another user returns its Pod template to the earlier values during the run.
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen.
 //   - No write starts before the write-ahead was saved, after the context has ended, or while the

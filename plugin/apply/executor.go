@@ -61,6 +61,9 @@ type Executor struct {
 	Metadata state.Metadata
 	// Announces calls WriteAhead of every session, also of one that only has deletions or hooks.
 	Announces bool
+	// Inquiries has functions that want to know what the run is working on. They get "" if it only waits for
+	// objects to be ready. The run starts nothing during the call, so the function may end its context safely.
+	Inquiries <-chan func(work string)
 	// Undoes is set for a rollback. It has the metadata from before the failed run, by manifest.
 	// Metadata without LastSyncedAt isn't recorded.
 	Undoes map[string]state.Metadata

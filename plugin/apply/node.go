@@ -62,8 +62,10 @@ type node struct {
 	lastErr          error
 
 	// The wait is for the object with this uid, from this version on.
-	uid        types.UID
-	version    string
+	uid     types.UID
+	version string
+	// first is the object at the start of the wait.
+	first      *unstructured.Unstructured
 	latest     *unstructured.Unstructured
 	denials    int // how often the server refused to show the object
 	waitReason string
@@ -75,8 +77,7 @@ type node struct {
 	isStuck bool
 	// crashes has the counts of the Pods at the last look.
 	crashes map[types.UID]int
-	// restartsAtRepair has the counts of older Pods after the run's writes, see mayRecover.
-	restartsAtRepair map[types.UID]int
+	repair  repair
 	// lastCrash explains a Job's Pod that may be deleted by now. It may be nil, and may block.
 	lastCrash func() cause.Cause
 	// blockingPods are the Pods of an earlier revision that a warning has named.
@@ -88,7 +89,9 @@ type node struct {
 	ready   bool
 	written bool
 	unready bool // the object failed during the wait
-	arrived bool // see tracker.markArrived
+	// isUndone is set if another user has rolled the workload back.
+	isUndone bool
+	arrived  bool // see tracker.markArrived
 	// interrupted is set if an interrupt or failFast ended the wait.
 	interrupted bool
 	explanation explanation

@@ -117,6 +117,9 @@ func (p *podWatch) handleReport(n *node, found podReport) {
 		}
 		n.noteCrashes(pod)
 	}
+	if r.isRepaired(n) {
+		n.repair.noteTroubles(found.troubles)
+	}
 	before := n.reason()
 	if n.podReason = found.reason; found.reason == "" {
 		n.isStuck = false

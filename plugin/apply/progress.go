@@ -95,6 +95,7 @@ func (r *run) result(others ...ObjectResult) Result {
 		out.Objects[i] = ObjectResult{
 			Manifest: o.Manifest, Ref: o.Ref, Op: o.Op, Outcome: n.outcome, Ready: n.ready, Written: n.written, Unready: n.unready, HasLog: n.explanation.hasLog,
 			Reason: n.explanation.reason, Details: n.explanation.details, Notes: n.notes, Elapsed: n.elapsed, Err: n.explanation.err,
+			IsUndone: n.isUndone,
 		}
 	}
 	out.Objects = append(out.Objects, others...)

@@ -77,49 +77,72 @@ func (c *recheck) start() {
 		c.seenAt[n] = r.clock.Now()
 		o, live, crashes := n.planned, n.latest, maps.Clone(n.crashes)
 		go func() {
-			crashed, err := r.readIfCrashed(reader, o, live, crashes)
-			r.post(func() { c.handleAnswer(n, crashed, err) })
+			found, err := r.readIfSuspect(reader, o, live, crashes)
+			r.post(func() { c.handleAnswer(n, found, err) })
 		}()
 	}
 }
 
-// readIfCrashed returns the current workload if one of its new Pods has crashed often enough, and else nil.
-// crashes has the counts from the wait.
-func (r *run) readIfCrashed(reader *pods.Reader, o *plan.Object, live *unstructured.Unstructured, crashes map[types.UID]int) (*unstructured.Unstructured, error) {
+// suspect is the result of a look at the Pods of a workload that was ready.
+type suspect struct {
+	// now is the current workload. It is nil if its Pods give no reason to read it.
+	now        *unstructured.Unstructured
+	hasCrashed bool
+}
+
+// readIfSuspect reads a workload if one of its new Pods has crashed often enough, or if it runs Pods of
+// another template. crashes has the counts from the wait.
+func (r *run) readIfSuspect(reader *pods.Reader, o *plan.Object, live *unstructured.Unstructured, crashes map[types.UID]int) (found suspect, err error) {
 	read := sync.OnceValues(func() (*unstructured.Unstructured, error) {
 		return r.exec.Client.Get(r.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	})
 	if o.Ref.GroupKind() == kinds.Pod {
-		var err error
 		if live, err = read(); err != nil {
-			return nil, err
+			return found, err
 		}
 	}
 	all, err := reader.Find(r.requests, live)
 	if all == nil {
-		return nil, err
+		return found, err
 	}
-	for _, pod := range all {
-		if pod.Age != readiness.Old && !kinds.HasEnded(pod.Object) && pod.CountCrashes()-crashes[pod.GetUID()] >= minCrashes {
-			return read()
-		}
+	running := slices.DeleteFunc(slices.Clone(all), func(pod readiness.Pod) bool { return kinds.HasEnded(pod.Object) })
+	isOld := func(pod readiness.Pod) bool { return pod.Age == readiness.Old }
+	found.hasCrashed = slices.ContainsFunc(running, func(pod readiness.Pod) bool {
+		return !isOld(pod) && pod.CountCrashes()-crashes[pod.GetUID()] >= minCrashes
+	})
+	if !found.hasCrashed && !slices.ContainsFunc(running, isOld) {
+		return found, nil
 	}
-	return nil, nil
+	found.now, err = read()
+	return found, err
 }
 
-func (c *recheck) handleAnswer(n *node, crashed *unstructured.Unstructured, err error) {
+// reopen takes back the success of a workload.
+func (c *recheck) reopen(n *node, now *unstructured.Unstructured) {
+	delete(c.seenAt, n)
+	c.failed = n
+	n.phase = phaseExplaining
+	n.ready = false
+	n.latest = now
+	n.podReason = ""
+	c.run.open++
+	c.run.recordAwaited(n, true)
+}
+
+func (c *recheck) handleAnswer(n *node, found suspect, err error) {
 	r := c.run
 	switch {
 	case r.stopping.Load():
 	case err != nil && !c.hasWarned:
 		c.hasWarned = true
 		r.warn(n, "not checked: whether its Pods still run: "+errorText(err))
-	case crashed != nil:
-		if verdict := r.judgeReadiness(n, crashed); verdict.State != readiness.Ready {
-			delete(c.seenAt, n)
-			c.failed, n.ready, n.latest, n.podReason = n, false, crashed, ""
-			r.open++
-			r.recordAwaited(n, true)
+	case found.now == nil:
+	case r.isUndoneIn(n.planned, n.first, found.now):
+		c.reopen(n, found.now)
+		r.failUndone(n)
+	case found.hasCrashed:
+		if verdict := r.judgeReadiness(n, found.now); verdict.State != readiness.Ready {
+			c.reopen(n, found.now)
 			r.failWithCause(n, explanation{reason: "it was ready, but its new Pods keep crashing: " + r.scrub(n.planned, verdict.Reason)})
 		}
 	}

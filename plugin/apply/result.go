@@ -35,6 +35,8 @@ type ObjectResult struct {
 	Written bool `json:"written,omitempty"`
 	// Unready is set if the object was written, or unchanged, and then didn't become ready.
 	Unready bool `json:"unready,omitempty"`
+	// IsUndone is set if another user has rolled the workload back while the run waited.
+	IsUndone bool `json:"-"`
 	// HasLog is set if the object failed, and the container in trouble has a log.
 	HasLog bool `json:"-"`
 	// Reason explains every outcome except a plain success.

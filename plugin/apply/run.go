@@ -171,6 +171,8 @@ func (r *run) await(ctx context.Context) {
 	select {
 	case f := <-r.inbox:
 		f()
+	case inquire := <-r.exec.Inquiries:
+		inquire(r.describeWork())
 	case <-timer:
 		r.fireTimers()
 	case <-interrupt:

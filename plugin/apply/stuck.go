@@ -10,7 +10,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -67,31 +66,6 @@ func (r *run) warnIfBlocked(n *node, troubles []readiness.Trouble) {
 		r.warn(n, "the "+n.planned.Ref.Kind+" doesn't replace broken Pods that have an earlier template. "+
 			"The run waits until they recover, or until you delete them: "+strings.Join(names, ", "))
 	}
-}
-
-// mayRecover reports whether the run may still repair a Pod from before its writes. That holds while it
-// works on another object, such as the Pod's database. If it writes the Pod's own workload or
-// configuration, the Pod also gets one more restart.
-func (r *run) mayRecover(n *node, t readiness.Trouble) bool {
-	if !n.isUntouched() && r.isResultOfWrite(n, t.Pod) {
-		return false
-	}
-	isRepaired, references := !n.isUntouched(), links.FindInPod(t.Pod.Object)
-	for _, other := range r.nodes {
-		if o := other.planned; o == nil || other == n || !o.Op.Writes() || o.IsRemovedFromFiles() {
-			continue
-		} else if other.isBusy() || other.phase == phaseQueued {
-			return true
-		}
-		isRepaired = isRepaired || slices.ContainsFunc(references, func(used links.Link) bool { return other.planned.Ref == used.Target })
-	}
-	if n.restartsAtRepair == nil {
-		n.restartsAtRepair = map[types.UID]int{}
-	}
-	if _, isKnown := n.restartsAtRepair[t.Pod.GetUID()]; !isKnown {
-		n.restartsAtRepair[t.Pod.GetUID()] = t.Restarts
-	}
-	return isRepaired && t.Restarts <= n.restartsAtRepair[t.Pod.GetUID()]
 }
 
 // isResultOfWrite reports whether a Pod was created for the write that the run waits for.

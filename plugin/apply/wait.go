@@ -75,6 +75,7 @@ func (n *node) successOutcome() Outcome {
 // wait hands an object to the tracker and sets its time limit.
 func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	n.phase, n.latest, n.waitReason = phaseWaiting, u, reason
+	n.first = u
 	r.recordAwaited(n, r.requiresReady(n) || n.planned.Op.Writes())
 	limit := r.waitTimeout(n)
 	switch {
@@ -144,6 +145,10 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 		r.setReason(n, readiness.DeletionHolders(u.Object))
 		return
 	}
+	if r.isUndoneIn(n.planned, n.first, u) {
+		r.failUndone(n)
+		return
+	}
 	r.handleVerdict(n, r.judgeReadiness(n, u))
 }
 
@@ -162,12 +167,12 @@ func (r *run) handleVerdict(n *node, verdict readiness.Verdict) {
 
 // judgeFailed decides whether a failed object is a failure of the run.
 func (r *run) judgeFailed(n *node, verdict readiness.Verdict) {
-	switch {
-	case !r.hadFailedBefore(n, verdict.Reason):
-		r.failWithCause(n, explanation{reason: r.scrub(n.planned, verdict.Reason)})
-	case n.isUntouched() && !r.requiresReady(n):
+	switch isOld := r.hadFailedBefore(n, verdict.Reason); {
+	case isOld && n.isUntouched() && !r.requiresReady(n):
 		r.acceptOldFailure(n, verdict.Reason)
-	case r.reviewTime(n) > 0:
+	case r.awaitsRestart(n):
+		r.awaitRestart(n, verdict)
+	case isOld && r.reviewTime(n) > 0:
 		r.judgeLater(n, verdict)
 	default:
 		r.failWithCause(n, explanation{reason: r.scrub(n.planned, verdict.Reason)})

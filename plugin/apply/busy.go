@@ -1,0 +1,34 @@
+package apply
+
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// describeWork returns what an interrupt would cut short, or "" if the run only waits for objects to be ready.
+func (r *run) describeWork() string {
+	if r.stopping.Load() {
+		return "it is ending"
+	}
+	for _, n := range r.nodes {
+		switch {
+		case r.isGate(n) && n.phase == phaseRunning:
+			return "it runs a hook or a test"
+		case n.planned == nil || n.phase == phaseSettled || n.phase == phaseBlocked:
+		case n.phase == phaseExplaining:
+		case n.phase != phaseWaiting || n.step == stepGone:
+			return "it writes " + n.name()
+		case runsToCompletion(n.planned):
+			return "it waits until " + n.name() + " has finished"
+		}
+	}
+	return ""
+}
+
+func runsToCompletion(o *plan.Object) bool {
+	if o.Ref.GroupKind() == kinds.Pod {
+		policy := kinds.PodSpec(o.Ref, o.Desired.Body)["restartPolicy"]
+		return policy == "Never" || policy == "OnFailure"
+	}
+	return kinds.FindWorkload(o.Ref.GroupKind()).Ends
+}
