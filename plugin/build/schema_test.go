@@ -24,6 +24,7 @@ spec:
   project: shop
   recordNamespace: shop
   removeAdded: true
+  secretHistory: false
   failOn: [added]
   context_matches: [^dev-]
   context_match_mode: and

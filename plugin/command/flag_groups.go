@@ -27,8 +27,8 @@ func flagOrder() []struct{ title, flags string } {
 			module graph snapshots binding event lint-config`},
 		{"Selection", `environments tags all-namespaces kind name selector only diff-filter name-regex container tail
 			workloads settings-only logs:filename`},
-		{"Changes", `message fail-on force-conflicts adopt remove-added keep-current-secrets recreate replan always-write
-			drop-kapp-labels field-manager history-max no-hooks note`},
+		{"Changes", `message fail-on force-conflicts adopt remove-added restore-secrets keep-current-secrets recreate replan always-write
+			drop-kapp-labels field-manager history-max secret-history no-hooks note`},
 		{"Deletion", `max-prune prune-protected prune-dependents change-namespace allow-empty-files crds keep`},
 		{"Controller", `install:image image-pull-secret replicas requests limits pod-annotation fixed-user install:create-namespace
 			namespaces rbac protect trusted-operator prometheus install-crds packages-dir drift-interval settings-limit
@@ -38,7 +38,7 @@ func flagOrder() []struct{ title, flags string } {
 		{"Webhook", `webhook webhook-bind-address webhook-service webhook-url`},
 		{"Hooks and templates", `hook-namespaces hook-timeout hook-memory render-timeout render-memory`},
 		{"Registry", `registry-ca-file registry-insecure registry-plain-http`},
-		{"Waiting", `wait timeout fail-fast wait-timeout run-timeout lock-timeout apply-timeout interval concurrency`},
+		{"Waiting", `wait timeout fail-fast wait-timeout run-timeout lock-timeout interrupt apply-timeout interval concurrency`},
 		{"Output", `output view summary exit-code strict tree timestamps explain show-ignored show-secrets context-lines
 			line-numbers pager progress logs max-log-requests debug-templates dump-dir log-level log-format`},
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
 )
@@ -37,6 +38,16 @@ func (d *display) confirm(ctx context.Context, question string, p *plan.Plan) (m
 			return nil, cli.CheckAnswer(answer)
 		}
 	}
+}
+
+// confirmSecrets asks on a terminal whether a rollback should restore secret values too.
+func (d *display) confirmSecrets(ctx context.Context, r *run.Run) (bool, error) {
+	question := r.SecretsQuestion()
+	if question == "" || !d.env.CanAsk() {
+		return false, nil
+	}
+	answer, err := d.env.Prompt(ctx, question+"? [y/N] ")
+	return err == nil && cli.CheckAnswer(answer) == nil, err
 }
 
 // viewAll shows every line of every changed object. It uses stderr, like the question.

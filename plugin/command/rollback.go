@@ -21,17 +21,21 @@ func newRollback(env *cli.Env) *cobra.Command {
 		Long: `Compares the objects of an earlier revision with the cluster, asks, and applies
 that diff like apply. The result is a new revision.
 
-Without REVISION, it returns to the newest good revision before the current one that
-wasn't rolled back, had no object that never became ready, and differs from the
-live objects. Right after a rollback, another one needs REVISION.
+Without REVISION, it returns to the last good revision after a run that failed, was
+interrupted or was undone. If that revision is still live, it does nothing. After a
+good run, it returns to the good revision before. Right after a rollback, another one
+needs REVISION.
 
 CustomResourceDefinitions stay at their current version. Objects that later revisions
-added need --prune. No hooks run, and data isn't restored. The history has only hashes
-of secret values. If they have changed, use --keep-current-secrets.
+added need --prune. No hooks run, and data isn't restored. If secret values have changed,
+use --restore-secrets or --keep-current-secrets.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused.`,
 		Example: fmt.Sprintf(`  # return to the last good revision
   %[1]s rollback shop
+
+  # stop a pipeline that waits for a release with a wrong password, and undo it
+  %[1]s rollback shop --interrupt --restore-secrets
 
   # show the changes back to revision 4, including deletions
   %[1]s rollback shop 4 --prune --dry-run`, env.Name),
@@ -56,6 +60,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	o.addHistoryFlags(cmd)
 	f := cmd.Flags()
 	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
+	f.BoolVar(&o.run.Interrupts, "interrupt", false, "Stop a run that holds the lock, if it only waits for its objects to be ready")
+	f.BoolVar(&back.RestoreSecrets, "restore-secrets", false, "Also restore the secret values of the revision. Check first that they weren't revoked")
 	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false, "Keep the secret values that differ from the revision, and roll back everything else")
 	for name, usage := range map[string]string{
 		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the manifest has several",

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -22,6 +23,12 @@ func (d *display) Replanning(manifest string) {
 func (d *display) Replanned(ctx context.Context, p *plan.Plan) error {
 	d.env.Note("The plan has changed since it was shown.")
 	return d.showPlan(ctx, p)
+}
+
+// ConfirmInterrupt implements run.Observer. Without an answer, the rollback waits as usual.
+func (d *display) ConfirmInterrupt(ctx context.Context) bool {
+	answer, err := d.env.Prompt(ctx, "Interrupt that run, if it only waits for its objects? [y/N] ")
+	return err == nil && cli.CheckAnswer(answer) == nil
 }
 
 // HookDone implements run.Observer.

@@ -24,7 +24,7 @@ func listDaily(cmd *cobra.Command) []string {
 	return strings.Fields(map[string]string{
 		"diff":     input + "against-ref fail-on output summary exit-code",
 		"apply":    input + "chart-version create-namespace atomic dry-run plan yes force-conflicts timeout",
-		"rollback": "manifest environment to prune dry-run yes message keep-current-secrets force-conflicts timeout",
+		"rollback": "manifest environment to prune dry-run yes interrupt restore-secrets keep-current-secrets force-conflicts",
 		"destroy":  "filename manifest environment dry-run yes prune-protected no-hooks timeout",
 	}[cmd.Name()])
 }

@@ -66,6 +66,8 @@ func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
 	f.StringVar(&o.run.Message, "message", "", "Text to store with the revision, which history shows")
 	f.IntVar(&o.run.MaxRevisions, "history-max", 0,
 		fmt.Sprintf("Number of revisions to keep, also in later runs (default: the last value, at first %d)", history.DefaultMaxRevisions))
+	f.VarPF(optionalBool{&o.run.SecretHistory}, "secret-history", "",
+		"Keep replaced secret values in their namespace, for rollback --restore-secrets. false also deletes the kept ones (default spec.secretHistory, or true)").NoOptDefVal = "true"
 }
 
 // maxMessageBytes keeps messages from filling the history.
@@ -168,7 +170,17 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 // which may leave objects out.
 func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run.Run, error) {
 	for {
-		if err := d.showRun(ctx, r, d.showPlan); err != nil || o.run.Agreed || r.Question() == "" {
+		if err := d.showRun(ctx, r, d.showPlan); err != nil || o.run.Agreed {
+			return r, err
+		}
+		restores, err := d.confirmSecrets(ctx, r)
+		if restores {
+			if r, err = r.WithSecrets(ctx); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		if err != nil || r.Question() == "" {
 			return r, err
 		}
 		except, err := d.confirm(ctx, r.Question(), r.Plan())

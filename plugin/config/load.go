@@ -201,6 +201,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		d.rootField("recordNamespace", func(v *yamlio.Node, at string) { s.RecordNamespace = d.namespace(v, at) }),
 		{Key: "rules", Read: d.rules},
 		{Key: "removeAdded", Read: d.removeAdded},
+		{Key: "secretHistory", Read: d.secretHistory},
 		{Key: "failOn", Read: d.failOn},
 		{Key: "tests", Read: func(v *yamlio.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
 		{Key: "providers", Read: func(v *yamlio.Node, at string) { d.providers(v, at) }},

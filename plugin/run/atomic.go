@@ -10,11 +10,11 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -25,13 +25,11 @@ func (r *Run) undo(ctx context.Context, held locks, failure error) error {
 	switch {
 	case r.outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
-	case len(written) == 0:
+	case len(written)+len(r.interrupted) == 0:
 		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
 	}
-	back := rollback.Run{Plan: r.planned.Plan, Written: written, Before: r.planned.records, Hasher: r.planned.hasher}.Rollback()
-	for _, ref := range back.Unready {
-		r.result.AddNote("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
-	}
+	back := r.describeFailedRun(ctx, written).Rollback()
+	r.announceUndo(back)
 	err := r.applyRollback(ctx, held, &back)
 	if ctx.Err() != nil {
 		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", failure)}
@@ -40,10 +38,51 @@ func (r *Run) undo(ctx context.Context, held locks, failure error) error {
 		r.result.AddWarning("not rolled back: %s", l)
 	}
 	r.noteOutliving(back.Outliving)
-	if err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, wasInterrupted) {
+	switch {
+	case err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, r.keepsInterruptedRollback):
 		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", failure)}
+	case err == nil && len(back.Lost) == 0 && len(back.LeftAlone) > 0:
+		return fmt.Errorf("%w\nthe other changes of the run were rolled back", failure)
 	}
 	return describeRollback(failure, err, len(back.Lost) == 0)
+}
+
+func (r *Run) describeFailedRun(ctx context.Context, written map[object.Ref]bool) rollback.Run {
+	p := r.planned
+	failed := rollback.Run{
+		Plan:        p.Plan,
+		Written:     written,
+		Undone:      map[object.Ref]bool{},
+		Interrupted: r.interrupted,
+		Earlier:     map[string]mask.Originals{},
+		Before:      p.records,
+		Hasher:      p.hasher,
+	}
+	for _, o := range r.outcome.Objects {
+		failed.Undone[o.Ref] = o.IsUndone
+	}
+	for name := range r.interrupted {
+		for namespace, values := range p.readEarlierValues(ctx, name, r.secretNamespaces[name], &r.result.Remarks) {
+			maps.Copy(values, failed.Earlier[namespace])
+			failed.Earlier[namespace] = values
+		}
+	}
+	return failed
+}
+
+// announceUndo notes where a rollback does more or less than usual.
+func (r *Run) announceUndo(back rollback.Rollback) {
+	for _, name := range slices.Sorted(maps.Keys(r.interrupted)) {
+		r.result.AddNote("manifest %s: the rollback also undoes revision %d, which was interrupted", name, r.interrupted[name].Revision.Number)
+	}
+	for _, ref := range back.Unready {
+		r.result.AddNote("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
+	}
+	for _, name := range slices.Sorted(maps.Keys(back.LeftAlone)) {
+		for _, e := range back.LeftAlone[name] {
+			r.result.AddNote("%s stays as the other user has left it", e.Key.Ref())
+		}
+	}
 }
 
 // describeRollback adds the result of a rollback to the failure of the run.
@@ -63,6 +102,11 @@ func describeRollback(failure, err error, complete bool) error {
 // applyRollback plans and applies a rollback, and deletes the records that the run has created.
 func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Rollback) error {
 	before := r.restoreMetadata(held, state.ResultInterrupted) // until its end is saved
+	for name, session := range held {
+		for _, e := range back.LeftAlone[name] {
+			session.Applied(e)
+		}
+	}
 	if err := r.saveResult(ctx, held); err != nil {
 		return err
 	}
@@ -75,8 +119,7 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Roll
 		return err
 	}
 	executor := r.executor(planned, held)
-	executor.Policy.MaxPrune = prune.Limit{}                              // it only deletes objects that the run has created
-	executor.Policy.Stuck = min(executor.Policy.Stuck, apply.WarnIfStuck) // it must write all objects
+	executor.Policy = newUndoPolicy(executor.Policy)
 	executor.Undoes = before
 	result, err := r.runExecutor(ctx, executor, planned.Plan, graph)
 	if err != nil {
@@ -121,9 +164,8 @@ func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollb
 		rec.Siblings = m.Record.Siblings
 		p.addRecorded(rec, planner.Input{Manifest: m.Name, Objects: back.ByManifest[m.Name], Hidden: back.MaskRules(), DefaultNamespace: m.DefaultNamespace})
 	}
-	policy := r.options.Plan
-	policy.Prune, policy.Refresh, policy.Restores = true, true, true
-	policy.ChangeNamespace, policy.WriteUnchanged, policy.DryRunCreates, policy.Only, policy.Except, policy.RemoveAdded = false, false, false, report.Selection{}, nil, nil
+	policy := newRestoringPolicy(r.options.Plan)
+	policy.Prune = true
 	planned, err := p.plan(ctx, policy)
 	if err != nil {
 		return nil, err
@@ -175,15 +217,16 @@ func (r *Run) saveRollbackResult(ctx context.Context, held locks, result apply.R
 func (r *Run) saveResult(ctx context.Context, held locks) error {
 	var failed []error
 	for _, m := range r.planned.Plan.Manifests {
-		if session := held[m.Name]; session != nil && !wasInterrupted(m) { // otherwise its objects still have two versions
+		if session := held[m.Name]; session != nil && !r.keepsInterruptedRollback(m) { // otherwise its objects still have two versions
 			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
 		}
 	}
 	return errors.Join(failed...)
 }
 
-func wasInterrupted(m plan.Manifest) bool {
-	return m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted
+// keepsInterruptedRollback reports whether the rollback of an earlier run didn't end, and this one can't finish it.
+func (r *Run) keepsInterruptedRollback(m plan.Manifest) bool {
+	return m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted && r.interrupted[m.Name] == nil
 }
 
 // unreadyError lists objects that were rolled back, but aren't ready again.
@@ -215,14 +258,15 @@ func ignoreUnready(result apply.Result, failure error) error {
 	return unready
 }
 
-// deleteNewRecords deletes the records that the run has created, if they only have objects that outlive them.
+// deleteNewRecords deletes the records that the undone runs have created, if they only have objects that outlive them.
 func (r *Run) deleteNewRecords(ctx context.Context, held locks, outliving []plan.Leftover) error {
 	for name, session := range held {
-		if r.planned.records[name].Exists {
+		earlier := r.interrupted[name]
+		if r.planned.records[name].Exists && (earlier == nil || len(earlier.Before.Entries) > 0) {
 			continue
 		}
 		r.forgetOutliving(name, session, outliving)
-		if err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
+		if _, err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
 			return err
 		}
 	}

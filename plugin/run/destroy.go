@@ -153,13 +153,13 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 		if hasNoOthers && !r.removesRecord(m) {
 			continue
 		}
-		err := r.deleteRecord(ctx, name, held[name])
+		isDeleted, err := r.deleteRecord(ctx, name, held[name])
 		switch {
 		case errors.Is(err, state.ErrRecordNotEmpty):
 			left = append(left, name)
 		case err != nil:
 			return err
-		default:
+		case isDeleted:
 			r.result.RemovedRecords = append(r.result.RemovedRecords, r.planned.targets[name].Name)
 		}
 	}

@@ -17,6 +17,7 @@
 //   - A run writes only while it holds the locks of its records. If another run has changed a record
 //     since the plan was shown, the run plans again under the locks. It continues if the changes are
 //     the same.
+//   - Another run can stop an apply, but only while it waits for its objects (interrupt.go).
 //   - The package prints nothing. Its facts are in the plan, in the calls of an Observer and in the Result.
 //   - A rollback only succeeds if a new comparison finds no difference (prove.go).
 package run

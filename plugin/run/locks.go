@@ -47,6 +47,7 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 	}
 	store := r.planned.store
 	store.Expect(names...)
+	store.MayInterrupt = func() bool { return r.mayInterrupt(ctx) }
 	for _, m := range manifests {
 		if s := held[m.Name]; s != nil && s.Record().Address() != m.Record.Address() { // another run has moved it, or taken its name
 			locks{m.Name: s}.release(ctx, &r.result.Remarks)
@@ -86,9 +87,18 @@ func (r *Run) checkStillNew(ctx context.Context, manifests []plan.Manifest) erro
 func (r *Run) manifestsToLock() []plan.Manifest {
 	written := r.findWrittenManifests()
 	out := slices.Clone(r.planned.Plan.Manifests)
-	out = slices.DeleteFunc(out, func(m plan.Manifest) bool { return !written[m.Name] && m.Repair == "" && !r.removesRecord(m) })
+	out = slices.DeleteFunc(out, func(m plan.Manifest) bool {
+		return !written[m.Name] && m.Repair == "" && !r.removesRecord(m) && !r.continuesInterrupted(m) && !r.queuesBehindRun(m)
+	})
 	slices.SortFunc(out, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
 	return out
+}
+
+// queuesBehindRun reports whether a run without changes still takes its turn. The run that is underway may change
+// the objects that look unchanged now.
+func (r *Run) queuesBehindRun(m plan.Manifest) bool {
+	mayWait := r.target != nil || r.options.LockTimeout > 0
+	return mayWait && m.Record != nil && m.Record.LastRun.Result == state.ResultRunning
 }
 
 // findWrittenManifests returns the manifests of the objects that the run writes.
@@ -120,12 +130,17 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 	if len(next.recordOnly) > 0 && !next.targets.hasSameRecords(r.planned.targets) { // another run has destroyed the target
 		return changed
 	}
+	if err := next.refuseOvertaken(ctx, r.planned); err != nil {
+		return err
+	}
 	r.planned = next
 	next.releases().ApplyHolds(next.Plan)
 	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan)); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
+		return nil
+	case r.target != nil && shown.CoversWrites(next.Plan): // an interrupted run has recorded the writes that the plan showed
 		return nil
 	case r.options.Saved != nil:
 		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})

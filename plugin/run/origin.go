@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"regexp"
 	"slices"
 
 	"k8s.io/klog/v2"
@@ -24,9 +23,14 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 	}
 	if r.target != nil {
 		o.Commit, o.Uncommitted = r.target.Commit, r.target.Uncommitted
+		o.CommitTime = r.target.Settings.CommitTime
 		return o
 	}
-	if o.Commit, o.Uncommitted, err = gitref.FindCommit(ctx, listInputs(r.planned.loaded.File, r.planned.results)); errors.Is(err, gitref.ErrRefused) {
+	head, uncommitted, err := gitref.FindCommit(ctx, listInputs(r.planned.loaded.File, r.planned.results))
+	o.Commit = head.Hash
+	o.CommitTime = head.Time
+	o.Uncommitted = uncommitted
+	if errors.Is(err, gitref.ErrRefused) {
 		o.Commit = findJobCommit(r.planned.host.Getenv)
 		r.result.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(o.Commit, "none"))
 	}
@@ -48,12 +52,10 @@ func listInputs(file *config.File, results []build.Result) []string {
 	})
 }
 
-var commitHash = regexp.MustCompile(`^[0-9a-f]{7,64}$`)
-
 // findJobCommit returns the commit that the CI system has checked out, or "".
 func findJobCommit(getenv func(string) string) string {
 	for _, name := range []string{"GITHUB_SHA", "CI_COMMIT_SHA", "BUILDKITE_COMMIT", "CIRCLE_SHA1", "GIT_COMMIT"} {
-		if commitHash.MatchString(getenv(name)) {
+		if gitref.IsHash(getenv(name)) {
 			return getenv(name)
 		}
 	}

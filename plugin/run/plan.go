@@ -111,6 +111,7 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	current.Warnings = append(current.Warnings, input.ListUnusedValues(p.results)...)
 	if len(p.recordOnly) == 0 {
 		planned.warnAboutRolledBackFiles(ctx)
+		planned.warnAboutOlderCommit(ctx)
 		planned.warnAboutMissingOverrides()
 		current.Warnings = slices.Concat(current.Warnings, warnAboutIgnoredNamespace(p.inputs, p.targets), planned.describeOtherSources())
 	}

@@ -68,6 +68,8 @@ type Prepared struct {
 	takeovers []releases.Takeover
 	// liveSecrets are masked in the plan. Unlike those of hasher, they don't change what a record stores.
 	liveSecrets *mask.Secrets
+	// dropsSecrets is set by --secret-history=false.
+	dropsSecrets bool
 	// restoration is set for the command rollback, and unrecorded for destroy.
 	restoration *rollback.Restoration
 	unrecorded  []*state.Record
@@ -136,6 +138,8 @@ func newPrepared(ctx context.Context, h *input.Loader, l *input.Loaded, o Option
 		records:  map[string]*state.Record{},
 		targets:  targets{},
 		built:    map[string]*target.Built{},
+
+		dropsSecrets: dropsSecrets(o.SecretHistory, l.File.Tazuna.Spec.SecretHistory),
 	}, err
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -15,16 +14,13 @@ import (
 // findRemaining compares the objects of an applied rollback with the cluster again. It returns those that
 // still differ. Both --atomic and the command rollback end with it.
 func (p *Planned) findRemaining(ctx context.Context, held locks) ([]rollback.Lost, error) {
-	settings := p.result.Planner
-	settings.Only, settings.Except, settings.Claims, settings.CheckNeededSecrets = report.Selection{}, nil, nil, nil
-	settings.DryRunCreates, settings.WriteUnchanged, settings.Prune = false, false, false
 	inputs := slices.Clone(p.inputs)
 	for i, in := range inputs {
 		if session := held[in.Manifest]; session != nil {
 			inputs[i].Record = in.Record.WithEntries(session.Entries())
 		}
 	}
-	again, err := settings.Plan(ctx, inputs)
+	again, err := p.newComparer().Plan(ctx, inputs)
 	if err != nil {
 		return nil, fmt.Errorf("compare the objects with the cluster again: %w", err)
 	}

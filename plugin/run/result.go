@@ -17,6 +17,8 @@ type Observer interface {
 	Replanning(manifest string)
 	// Replanned receives the plan that replaces the confirmed one. An error ends the run.
 	Replanned(ctx context.Context, p *plan.Plan) error
+	// ConfirmInterrupt asks the user whether a rollback should stop the run that holds its lock.
+	ConfirmInterrupt(ctx context.Context) bool
 	// Begin is called before the run writes objects, and again before --atomic restores them. It returns a
 	// function for the events of that phase, and one for its end.
 	Begin(isUndo bool) (receive func(apply.Event), end func(), err error)

@@ -47,15 +47,19 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
 		rev.Leftover = append(rev.Leftover, to.Leftover...)
 	}
+	isWritten := func(o *plan.Object) bool { return o.Op.Writes() }
 	rev.Settings.IsAnnounced = true
-	rev.Counts, rev.Drift = p.summarizeWrites(manifest, func(o *plan.Object) bool { return o.Op.Writes() })
+	rev.Settings.CommitTime = r.origin.CommitTime
+	rev.Settings.Unfinished = p.describeUnfinished(manifest, isWritten)
+	rev.Counts, rev.Drift = p.summarizeWrites(manifest, isWritten)
 	return rev
 }
 
 // completeRevision replaces the planned facts of a revision by the result of the run.
 func (r *Run) completeRevision(rev *history.Revision, manifest string, session *state.Session, result apply.Result) {
 	written := findWrittenObjects(result)
-	rev.Counts, rev.Drift = r.planned.summarizeWrites(manifest, func(o *plan.Object) bool { return written[o.Ref] })
+	isWritten := func(o *plan.Object) bool { return written[o.Ref] }
+	rev.Counts, rev.Drift = r.planned.summarizeWrites(manifest, isWritten)
 	for _, o := range result.Objects {
 		if o.Manifest == manifest && (o.Outcome == apply.OutcomeFailed || o.Outcome == apply.OutcomeRefused) {
 			rev.Counts.Failed++
@@ -67,6 +71,10 @@ func (r *Run) completeRevision(rev *history.Revision, manifest string, session *
 	}
 	rev.Leftover = slices.DeleteFunc(rev.Leftover, func(ref object.Ref) bool { return !recorded[ref] })
 	rev.Result = judgeRevision(session.Result(), result.Succeeded[manifest], result.Interrupted)
+	rev.Settings.Unfinished = history.Unfinished{}
+	if rev.Result == history.Interrupted {
+		rev.Settings.Unfinished = r.planned.describeUnfinished(manifest, isWritten)
+	}
 }
 
 // judgeRevision returns the result of a run for one manifest. recorded is the result that the run has
@@ -135,7 +143,7 @@ func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
 		}
 	}
 	for _, d := range o.Differences {
-		if d.Verdict == plan.VerdictDrift || d.Verdict == plan.VerdictConflict {
+		if d.IsForeign() {
 			add(d.At, d.Authors...)
 		}
 	}

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -94,14 +95,14 @@ func (r *Run) beginRevision(ctx context.Context, manifest string, session *state
 	if w.History().HasNeverReady() {
 		wasReady := map[object.Ref]bool{}
 		for _, o := range p.findObjects(manifest) {
-			wasReady[o.Ref] = p.Plan.WasReady(o) && !slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
-				return d.Verdict == plan.VerdictDrift || d.Verdict == plan.VerdictConflict
-			})
+			wasReady[o.Ref] = p.Plan.WasReady(o) && !slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
 		}
 		w.NoteReadiness(func(ref object.Ref) (bool, bool) { return wasReady[ref], false })
 	}
 	isFirst := len(w.History().Revisions) == 0 // Begin stores no bodies then
-	return w, w.Begin(ctx, r.describeRevision(manifest), p.planEntries(manifest, session.Record(), !isFirst))
+	rev := r.describeRevision(manifest)
+	rev.Settings.KeepsNoSecrets = !p.keepsSecrets(manifest, w.History())
+	return w, w.Begin(ctx, rev, p.planEntries(manifest, session.Record(), !isFirst))
 }
 
 // markEnd notes the objects that the run has written and seen ready, before --atomic rolls them back.
@@ -143,14 +144,22 @@ func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Resu
 	}
 }
 
-// deleteRecord deletes an empty record and its history. The history is first, since only the record
-// leads to it.
-func (r *Run) deleteRecord(ctx context.Context, manifest string, session *state.Session) error {
+// deleteRecord deletes an empty record, with its history and its earlier secret values. These are first, since
+// only the record leads to them.
+func (r *Run) deleteRecord(ctx context.Context, manifest string, session *state.Session) (isDeleted bool, err error) {
+	if session.IsEmpty() {
+		r.deleteSecrets(ctx, manifest)
+	}
 	if w := r.histories[manifest]; w != nil && session.IsEmpty() {
 		if err := w.Delete(ctx); err != nil {
 			r.result.AddWarning("manifest %s: %v", manifest, err)
 		}
 		delete(r.histories, manifest)
 	}
-	return session.Delete(ctx)
+	err = session.Delete(ctx)
+	if errors.Is(err, state.ErrFrozen) {
+		r.result.AddNote("manifest %s keeps its empty record, because %v", manifest, err)
+		return false, nil
+	}
+	return err == nil, err
 }

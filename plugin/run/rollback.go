@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
@@ -23,6 +24,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // OperationRollback is the Options.Operation of PlanRollback.
@@ -32,8 +34,9 @@ const OperationRollback = "rollback"
 type RollbackOptions struct {
 	// To is the number of the revision; 0 is the last good one.
 	To int
-	// KeepSecrets accepts that secret values which differ from the revision stay as they are.
-	KeepSecrets bool
+	// RestoreSecrets writes the earlier secret values that runs have kept. KeepSecrets accepts that other
+	// values which differ from the revision stay as they are.
+	RestoreSecrets, KeepSecrets bool
 }
 
 // PlanRollback plans to return the one manifest of o.Source to a revision of its history. It
@@ -49,16 +52,37 @@ func PlanRollback(ctx context.Context, h *input.Loader, o Options, back Rollback
 	name := names[0]
 	makePlan := func(ctx context.Context, r *Run) (*Planned, error) {
 		if r.target != nil { // if another run makes this one plan again, the target must not move
-			back.To = r.target.Number
+			r.back.To = r.target.Number
 		}
-		planned, err := r.planReturn(ctx, file, name, back)
+		planned, err := r.planReturn(ctx, file, name, r.back)
 		if err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
 		return planned, nil
 	}
 	o.Plan.Refresh, o.Plan.Restores = true, true
-	return Run{options: o, host: h, plan: makePlan}.start(ctx)
+	return Run{options: o, host: h, plan: makePlan, back: back}.start(ctx)
+}
+
+// SecretsQuestion returns the question whether a refused rollback should restore secret values. It is empty if the
+// user has chosen already, or if none can be restored.
+func (r *Run) SecretsQuestion() string {
+	p := r.planned
+	if p.unrestorable == nil || r.back.KeepSecrets || r.options.DryRun || r.forbidden != nil {
+		return ""
+	}
+	restorable := p.restoration.AdviseOnSecrets(p.Plan).Restorable
+	if len(restorable) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Revision %d has other secret values in %s. They may have been revoked since.\nRestore them too", r.target.Number, wording.List(restorable, maxRefusals))
+}
+
+// WithSecrets plans a rollback again, and restores the secret values too.
+func (r *Run) WithSecrets(ctx context.Context) (*Run, error) {
+	next := *r
+	next.back.RestoreSecrets = true
+	return next.start(ctx)
 }
 
 // planReturn plans the rollback to the given revision, or else to the newest target that isn't live.
@@ -89,6 +113,7 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 			return nil, p.suggestHistory(name, err)
 		}
 		target.OnlyNamespace = onlyNamespace
+		target.RestoresSecrets = back.RestoreSecrets
 		if target.IsOfOtherInstallation() {
 			continue
 		}
@@ -100,7 +125,7 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 		if chosen == nil || !isLive {
 			chosen, r.target, r.currentRevision = planned, &target.Revision, timeline.Current().Number
 		}
-		if !isLive {
+		if !isLive || len(numbers) == 1 {
 			break
 		}
 		p.remarks.AddWarning("revision %d is skipped, because the live objects already match it", number)
@@ -179,15 +204,15 @@ func (p *Prepared) readTarget(past *history.History, number int) (target rollbac
 // planRestoration compares the objects of a revision with the cluster. It works on a copy of p.
 func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, current history.Revision, policy planner.Policy, keepsSecrets bool) (*Planned, error) {
 	p = new(*p)
-	live, err := p.readLive(ctx, target.ToRead())
+	target.DeletesClaims = policy.PruneProtected
+	policy.RecreateRuns = target.Settings.RecreateRuns
+	back, err := p.restore(ctx, target)
 	if err != nil {
 		return nil, err
 	}
 	if p.rules, err = p.restoreRules(target.Revision, current); err != nil {
 		return nil, err
 	}
-	target.DeletesClaims, policy.RecreateRuns = policy.PruneProtected, target.Settings.RecreateRuns
-	back := target.Restore(live)
 	p.restoration, p.hasher = back, back.Hasher(rules.HiddenBy(p.rules))
 	p.addRecorded(target.Record, planner.Input{
 		Objects: back.Objects, Kept: back.Kept, Refused: maps.Clone(back.Refused), Hidden: back.MaskRules(),
@@ -206,6 +231,29 @@ func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, 
 		planned.unrestorable = host.Refuse("%w\nnothing was written", err)
 	}
 	return planned, nil
+}
+
+// restore returns the desired objects of a revision. If secret values have changed since, that takes further reads.
+func (p *Prepared) restore(ctx context.Context, target rollback.Target) (*rollback.Restoration, error) {
+	live, err := p.readLive(ctx, target.ToRead())
+	if err != nil {
+		return nil, err
+	}
+	back := target.Restore(live)
+	namespaces := sets.New[string]()
+	for _, ref := range back.ListOtherValues() {
+		namespaces.Insert(ref.Namespace)
+	}
+	if len(namespaces) == 0 {
+		return back, nil
+	}
+	followers, err := p.readLive(ctx, target.ListFollowers())
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(live, followers)
+	target.Earlier = p.readEarlierValues(ctx, target.Record.Manifest, namespaces.Delete(""), &p.remarks)
+	return target.Restore(live), nil
 }
 
 func (p *Prepared) readSecret(ctx context.Context, ref object.Ref) rollback.Live {

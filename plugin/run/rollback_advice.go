@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	"k8s.io/klog/v2"
 
@@ -67,7 +67,15 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
 func (r *Run) findRetryFlags() string {
-	p, policy := r.planned, r.options.Plan
+	p, user := r.planned, r.options.Plan
+	secrets := p.restoration.AdviseOnSecrets(p.Plan)
+	flags := map[string]bool{
+		"--prune":                   user.Prune,
+		string(plan.ForceConflicts): user.ForceConflicts,
+		string(plan.Recreate):       user.Recreate,
+		"--restore-secrets":         r.back.RestoreSecrets || len(secrets.Restorable) > 0,
+		"--keep-current-secrets":    len(secrets.Kept) > 0,
+	}
 	var wanted, impossible []string
 	for _, o := range p.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
@@ -76,35 +84,32 @@ func (r *Run) findRetryFlags() string {
 		}
 		switch {
 		case o.IsRemovedFromFiles():
-			policy.Prune = policy.Prune && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
-		case o.Op == plan.OpRefuse && !strings.HasSuffix(o.Reason, "--prune-protected") && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:
-			policy.ForceConflicts = true
-		case o.Op == plan.OpBlocked && !plan.HoldsData(o.Ref.GroupKind()) && !r.options.Plan.Recreate:
-			policy.Recreate = true
+			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
+		case o.Remedy == plan.ForceConflicts, o.Remedy == plan.Recreate, o.Remedy == plan.Adopt: // the other remedies lose data
+			flags[string(o.Remedy)] = true
+		case slices.Contains(secrets.Restorable, o.Ref):
 		case o.Op.IsRefusal() || o.Op == plan.OpError:
 			impossible = append(impossible, name)
 			continue
 		}
 		wanted = append(wanted, name)
 	}
-	var flags []string
-	for flag, isSet := range map[string]bool{
-		" --prune": policy.Prune, " --force-conflicts": policy.ForceConflicts, " --recreate": policy.Recreate, " --keep-current-secrets": p.restoration.HasChangedSecrets(p.Plan),
-	} {
-		if isSet {
-			flags = append(flags, flag)
+	text := fmt.Sprintf(" --to %d", r.target.Number)
+	for _, flag := range slices.Sorted(maps.Keys(flags)) {
+		if flags[flag] {
+			text += " " + flag
 		}
-	}
-	slices.Sort(flags)
-	filter := func(format string, names []string) string {
-		list, _ := json.Marshal(names) // strings always encode
-		return " --diff-filter " + host.QuoteArgument(fmt.Sprintf(format, list))
 	}
 	switch {
 	case len(p.Plan.Omitted) > 0 && len(wanted) > 0: // the user's selection stays
-		flags = append(flags, filter(`{"or":[{"newResource":{"kindNames":%[1]s}},{"existingResource":{"kindNames":%[1]s}}]}`, wanted))
+		text += formatFilter(`{"or":[{"newResource":{"kindNames":%[1]s}},{"existingResource":{"kindNames":%[1]s}}]}`, wanted)
 	case len(impossible) > 0:
-		flags = append(flags, filter(`{"not":{"newResource":{"kindNames":%s}}}`, impossible))
+		text += formatFilter(`{"not":{"newResource":{"kindNames":%s}}}`, impossible)
 	}
-	return fmt.Sprintf(" --to %d%s", r.target.Number, strings.Join(flags, ""))
+	return text
+}
+
+func formatFilter(format string, names []string) string {
+	list, _ := json.Marshal(names) // strings always encode
+	return " --diff-filter " + host.QuoteArgument(fmt.Sprintf(format, list))
 }

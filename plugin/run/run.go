@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -14,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -47,6 +50,10 @@ type Options struct {
 	Message string
 	// MaxRevisions sets the number of revisions that the histories keep; 0 doesn't change it.
 	MaxRevisions int
+	// SecretHistory says whether the run keeps the secret values that it replaces. It is nil if the user hasn't chosen.
+	SecretHistory *bool
+	// Interrupts asks a run that holds the lock to stop.
+	Interrupts bool
 }
 
 // Run is a planned run that writes. The caller shows it, asks the user, and executes it. Applying,
@@ -66,15 +73,21 @@ type Run struct {
 	// target is nil unless the run is a rollback.
 	target          *history.Revision
 	currentRevision int
+	back            RollbackOptions
 
 	// The other fields are set by Execute. outcome and ended are from before --atomic restores objects.
 	observer Observer
+	stop     context.CancelCauseFunc
 	result   *Result
 	outcome  apply.Result
 	ended    *apply.Event
 	// histories and origin are set under the locks. A history that can't be read is missing.
 	histories map[string]*history.Writer
 	origin    state.Origin
+	// secretNamespaces has the namespaces with earlier secret values, and interrupted the earlier runs that
+	// --atomic would undo too. Both are by manifest.
+	secretNamespaces map[string]sets.Set[string]
+	interrupted      map[string]*rollback.Interrupted
 }
 
 // PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
@@ -161,7 +174,7 @@ func (r *Run) Question() string {
 // are all missing.
 func (r *Run) hasWork() bool {
 	p := r.planned.Plan
-	return hasWork(p) || slices.ContainsFunc(p.Manifests, r.removesRecord) || r.resumesWaiting(p)
+	return hasWork(p) || slices.ContainsFunc(p.Manifests, r.removesRecord) || slices.ContainsFunc(p.Manifests, r.continuesInterrupted) || r.resumesWaiting(p)
 }
 
 // removesRecord reports whether the run deletes the record of a manifest.

@@ -13,9 +13,11 @@ import (
 // Execute applies and records the plan, or returns the reason why it can't. The result is never nil.
 func (r *Run) Execute(ctx context.Context, o Observer) (*Result, error) {
 	r.observer, r.result = o, &Result{}
+	ctx, r.stop = context.WithCancelCause(ctx)
+	defer r.stop(nil)
 	err := r.Obstacle()
 	if err == nil && !r.options.DryRun {
-		err = r.write(ctx)
+		err = r.explainStop(ctx, r.write(ctx))
 	}
 	if r.target != nil {
 		r.result.Target = r.target.Number
@@ -38,6 +40,7 @@ func (r *Run) write(ctx context.Context) error {
 	}
 	if !r.hasWork() {
 		unlock()
+		r.dropUnchangedSecrets(ctx)
 		return r.finishUnchanged(ctx)
 	}
 
@@ -47,6 +50,10 @@ func (r *Run) write(ctx context.Context) error {
 	}
 	r.describeRecords(held)
 	r.beginRevisions(ctx, held)
+
+	// Keep what a rollback needs.
+	r.keepSecrets(ctx)
+	r.findInterrupted(ctx)
 
 	// Write the objects, run hooks and tests, wait, delete, and save the records.
 	r.outcome, err = r.writeObjects(ctx, held)
@@ -68,12 +75,15 @@ func (r *Run) write(ctx context.Context) error {
 		err = r.finishApply(ctx)
 	}
 	r.finishRevisions(ctx, held, r.outcome)
+	r.trimSecrets(ctx)
 	unlock()
 
 	// The remaining steps take locks of their own.
 	if r.ended == nil || ctx.Err() != nil {
 		return err
 	}
+	r.dropUnchangedSecrets(ctx)
+	r.warnAboutUnready(ctx)
 	if r.outcome.Verdict == apply.VerdictDone || !r.options.Atomic {
 		r.updateFormerOwners(ctx)
 	}

@@ -37,6 +37,7 @@ func (r *Run) writeObjects(ctx context.Context, held locks) (apply.Result, error
 	executor := r.executor(r.planned, held)
 	executor.Gates, executor.Announces = gates, true
 	executor.WaitAdvice = r.adviseOnWaits()
+	executor.Inquiries = r.acceptInterrupts(held)
 	before := r.podsWithLogs(ctx)
 	ctx, span := trace.Start(ctx, "tazuna.ApplyToCluster", trace.Attribute{Key: "objects", Value: len(objects)})
 	result, err := r.runExecutor(ctx, executor, r.planned.Plan, graph)

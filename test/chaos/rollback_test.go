@@ -19,7 +19,8 @@ import (
 // TestRollbacksFollowTheModel applies random files, also in part, leaves objects over, renames the manifest,
 // moves objects into it, rolls back, and kills runs. A rollback to revision N with --prune must give the
 // objects of a second cluster that only gets the files of what ran then. Secret values and the definition
-// must stay as they were, and no record, revision or output may hold a secret value.
+// must stay as they were, and no record, revision or output may hold a secret value. After a
+// failed or interrupted release, rollback --restore-secrets and --atomic must give the last good release, with its secrets.
 //
 //nolint:tparallel // the tests of this package start their control planes in turn
 func TestRollbacksFollowTheModel(t *testing.T) {
@@ -29,6 +30,13 @@ func TestRollbacksFollowTheModel(t *testing.T) {
 		t.Parallel()
 		m := newPast(t, p, twin, "random", seed)
 		for range steps {
+			m.step()
+		}
+	})
+	t.Run("recovery", func(t *testing.T) {
+		t.Parallel()
+		m := newRecovery(t, p, twin, seed)
+		for range steps / 2 {
 			m.step()
 		}
 	})
@@ -157,8 +165,7 @@ func (m *past) applyPart(f files, at *kill, kind string) {
 // killDuringWait adds a Deployment, which never becomes ready without controllers.
 func (m *past) killDuringWait(f files) {
 	m.applyAll(randomFiles(m.random), nil)
-	f["slow"] = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: slow}, spec: {selector: {matchLabels: {a: b}},
-  template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`
+	f["slow"] = neverReady
 	run := m.prepare(m.t, m.writeFiles(f, "--prune")...)
 	m.fault(m.t, run.agent, "verb=watch,resource=deployments", "--kill-pid-file", run.pidFile, "--when", "before")
 	require.True(m.t, m.finish(run, nil).killed)

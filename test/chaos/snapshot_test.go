@@ -78,6 +78,9 @@ func (w *world) readObjects(t *testing.T) map[string]string {
 func (w *world) add(t *testing.T, s *snapshot, u *unstructured.Unstructured) {
 	t.Helper()
 	ref := object.RefOf(u.Object)
+	if state.IsSecretHistory(ref) { // it depends on the earlier runs
+		return
+	}
 	u.SetUID("")
 	u.SetResourceVersion("")
 	u.SetGeneration(0)

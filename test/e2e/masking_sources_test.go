@@ -69,6 +69,7 @@ func (w *planting) run(t *testing.T) {
 	w.writeChart(t)
 	w.lookAsEveryone(t)
 	w.apply(t, w.withInput("--plan", w.savedPlan(""))...)
+	require.True(t, w.checkCopies(t), "the earlier values aren't kept")
 
 	w.objects = []m{{"apiVersion": "v1", "kind": "ConfigMap", "metadata": m{"name": "refused", "labels": m{"bad": w.plant()}}, "immutable": w.plant()}}
 	w.writeChart(t)
@@ -78,12 +79,15 @@ func (w *planting) run(t *testing.T) {
 	w.exec(t, nil, w.withInput("diff")...)
 	for _, command := range []string{
 		"history", "history -o=json", "history --revision=2", "history --revision=2 -o=json", "logs", "status -o=json", "status -o=wide", "state list -o=json",
-		"rollback --to=1 --prune --yes", "rollback --to=1 --prune --yes --keep-current-secrets -o=events", "destroy --dry-run -o=json", "destroy --dry-run -o=html",
+		"rollback --to=1 --prune --yes", "rollback --to=1 --prune --yes --keep-current-secrets -o=events",
+		"rollback --to=1 --prune --restore-secrets --dry-run -o=json", "rollback --to=1 --prune --restore-secrets --dry-run --view=changes",
+		"rollback --to=1 --prune --restore-secrets --force-conflicts --yes", "destroy --dry-run -o=json", "destroy --dry-run -o=html",
 	} {
 		w.exec(t, nil, append(strings.Fields(command), "--manifest", w.manifest)...)
 	}
 	w.kept(t)
 	require.Zero(t, w.exec(t, nil, "destroy", "--yes", "--summary=false", "--manifest", w.manifest).code)
+	require.False(t, w.checkCopies(t), "destroy has left the earlier values")
 	w.files(t)
 	t.Logf("%d outputs contain none of %d secret fragments", w.outputs, len(w.runs))
 }

@@ -397,6 +397,7 @@ func (w *masking) kept(t *testing.T) {
 	t.Helper()
 	w.clean(t, "the state and the lease", w.kubectl(t, "-n", "tazuna", "get", "configmap/tazuna-state-"+w.manifest, "lease/tazuna-lock-"+w.manifest, "--ignore-not-found", "-o", "yaml"))
 	w.clean(t, "events", w.kubectl(t, "get", "events", "-o", "yaml"))
+	w.checkCopies(t)
 	record := w.kubectl(t, "-n", "tazuna", "get", "secret/tazuna-record-"+w.manifest, "--ignore-not-found", "-o", "json")
 	if record == "" {
 		return

@@ -1,8 +1,12 @@
 package node
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 )
@@ -55,4 +59,26 @@ func TestLogsAreMaskedAndRollbackRepairs(t *testing.T) {
 	s.tazuna(0, "rollback", "--manifest", s.namespace, "--yes")
 	s.waitFor(`^pod/\S+\n$`, "get", "pods", "-o", "name")
 	assert.Regexp(t, `^web-\S+/app: serving\n$`, s.tazuna(0, "logs", "--manifest", s.namespace))
+}
+
+func TestOneCommandRepairsAWrongPassword(t *testing.T) {
+	s := newScenario(t)
+	release := func(password string) string {
+		server := runs(`[ "$PASSWORD" = right-word ] || exit 1; touch /tmp/up; `+forever, "envFrom: [{secretRef: {name: db}}]",
+			"readinessProbe: {exec: {command: [cat, /tmp/up]}, periodSeconds: 1}")
+		workload := strings.Replace(newWorkload("Deployment", "web", server), "metadata: {labels:", fmt.Sprintf("metadata: {annotations: {checksum/db: %x}, labels:", sha256.Sum256([]byte(password))), 1)
+		return workload + "---\n{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {PASSWORD: " + password + "}}\n"
+	}
+	s.apply(0, release("right-word"))
+	var pipeline sync.WaitGroup
+	pipeline.Go(func() { assert.Contains(t, s.apply(130, release("wrong-word")), "interrupted by") })
+	defer pipeline.Wait()
+	s.waitFor("CrashLoopBackOff|Error", "get", "pods")
+	start := time.Now()
+	s.tazuna(0, "rollback", "--manifest", s.namespace, "--interrupt", "--restore-secrets", "--yes")
+	t.Logf("the rollback took %s", time.Since(start))
+
+	// A new Pod gets the restored password.
+	s.kubectl("delete", "pods", "--all")
+	s.kubectl("wait", "pods", "--all", "--for=condition=Ready", "--timeout=2m")
 }

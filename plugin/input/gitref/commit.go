@@ -10,13 +10,10 @@ import (
 // FindCommit returns the commit of the repository with the first input, or with the working
 // directory. The files are uncommitted if a tracked file of the repository has
 // changed, or if git doesn't track an input. Other untracked files, such as a saved plan, don't count.
-func FindCommit(ctx context.Context, inputs []string) (commit string, uncommitted bool, err error) {
-	r, err := findRepository(ctx, append(slices.Clip(inputs), ".")[0])
-	if err == nil {
-		commit, err = r.readLine("rev-parse", "--verify", "HEAD")
-	}
+func FindCommit(ctx context.Context, inputs []string) (commit Commit, uncommitted bool, err error) {
+	r, commit, err := findHead(ctx, inputs)
 	if err != nil {
-		return "", false, err
+		return Commit{}, false, err
 	}
 	status, err := r.readLine("status", "--porcelain", "-z", "--untracked-files=normal")
 	for line := range strings.SplitSeq(status, "\x00") {
@@ -26,6 +23,15 @@ func FindCommit(ctx context.Context, inputs []string) (commit string, uncommitte
 		}
 	}
 	return commit, err != nil, nil // without a status, the files may differ
+}
+
+func findHead(ctx context.Context, inputs []string) (*repository, Commit, error) {
+	r, err := findRepository(ctx, append(slices.Clip(inputs), ".")[0])
+	if err != nil {
+		return nil, Commit{}, err
+	}
+	head, err := r.readCommit("HEAD")
+	return r, head, err
 }
 
 // containsInput reports whether a path is one of the inputs, or a directory with one of them.

@@ -43,7 +43,7 @@ func TestCommitMarksUncommittedFiles(t *testing.T) {
 			t.Setenv("GIT_DIR", ".git") // as in a hook
 			commit, uncommitted, err := FindCommit(t.Context(), []string{filepath.Join(dir, tt.input)})
 			require.NoError(t, err)
-			assert.Regexp(t, "^[0-9a-f]{40,}$", commit)
+			assert.Regexp(t, "^[0-9a-f]{40,}$", commit.Hash)
 			assert.Equal(t, tt.want, uncommitted)
 		})
 	}

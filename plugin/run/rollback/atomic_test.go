@@ -135,7 +135,7 @@ func TestRollbackRestoresSecretsFromLiveValues(t *testing.T) {
 	assert.True(t, object.Equal(body(t, oldKey), b.ByManifest["m"][0].Body), "the values stay in data or stringData")
 
 	w = newWorld(t)
-	w.did(plan.OpUpdate, newKey, "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: ZHJpZnQ=, l: b2xk}}")
+	w.did(plan.OpUpdate, newKey, "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: ZHJpZnQ=, l: ZHJpZnQ=}}")
 	b = w.back(w.recorded(oldKey))
 	assert.Empty(t, b.Objects)
 	require.Len(t, b.Lost, 1)
@@ -172,11 +172,20 @@ func TestRollbackReportsLosses(t *testing.T) {
 		"fields of other managers": {
 			did: func(w *world) *plan.Object {
 				o := w.did(plan.OpUpdate, slow, fast)
-				o.Differences = []plan.Difference{{Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "b"}, {Manager: "a"}, {Manager: "b"}}}}
+				o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "b"}, {Manager: "a"}, {Manager: "b"}}}}
 				return o
 			},
 			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
-			reason: "fields were taken from a, b", desired: 1,
+			reason: "the change that a, b had made to data.mode", desired: 1,
+		},
+		"a hotfix": {
+			did: func(w *world) *plan.Object {
+				o := w.did(plan.OpUpdate, fast, slow)
+				o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: "kubectl-edit"}}}}
+				return o
+			},
+			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
+			reason: "the change that kubectl-edit had made to data.mode", desired: 1,
 		},
 	} {
 		w := newWorld(t)

@@ -8,13 +8,14 @@
 //
 //	revisions ─ Timeline.ListTargets ─► Target                                target.go
 //	live objects ─ Target.Restore ─► Restoration: objects for the planner     restore.go, restore_values.go
+//	                                 fields that follow a Secret              certificates.go, checksums.go
 //	plan ─ LeaveUnwritable, Announce, Check ─► notes, and reasons to refuse   review.go
 //
 // These invariants hold:
 //
-//   - Secret values only come from the live object that has them. A Secret with other values isn't
-//     written.
-//   - An existing CustomResourceDefinition is neither written nor deleted.
+//   - Secret values come from the live object that has them. Earlier ones need Target.RestoresSecrets.
+//     Without it, a Secret with other values isn't written.
+//   - An existing CustomResourceDefinition isn't deleted, and gets at most an earlier caBundle.
 //   - If a selected object has lost a value, the whole rollback is refused.
 //
 // # After a failed atomic run
@@ -28,10 +29,11 @@
 //
 //   - An object returns to its recorded state from before the run. Changes that others had made to
 //     the live object are not restored.
+//   - The writes of interrupted runs just before it count as its own (interrupted.go).
 //   - Only objects that the run has written are changed. An object that the run has created is
 //     deleted if it had no record, unless a guard against deletions keeps it.
 //   - The rollback doesn't wait for objects that weren't ready before the run.
 //   - A record has some values only as hashes. They are restored from the live object before the
-//     run, or from the desired one, if its values have the same hashes. Otherwise the object is
-//     reported as lost.
+//     run, from the desired one or from the kept values, if these have the same hashes. Otherwise the
+//     object is reported as lost.
 package rollback

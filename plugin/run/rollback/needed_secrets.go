@@ -44,6 +44,7 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 			case lack == "":
 			case r.target.WasRecorded(ref):
 				r.Refused[o.Ref] = "its Pods need " + lack
+				r.restorable[o.Ref] = r.restorable[ref]
 				return r.Refused[o.Ref], nil
 			case use.Use != links.AsPullSecret: // Pods often name one that they don't need
 				p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s. No revision has that Secret, so a controller or a hook must create it", o.Ref, lack))

@@ -24,6 +24,9 @@ type Target struct {
 	Record  *state.Record
 	// HashKey is the key for the hashes in the entries. It is empty if it is unknown.
 	HashKey []byte
+	// Earlier has the secret values that runs have kept, by namespace. RestoresSecrets allows writing them.
+	Earlier         map[string]mask.Originals
+	RestoresSecrets bool
 	// WasRecorded reports whether any revision has an object.
 	WasRecorded func(object.Ref) bool
 	// DeletesClaims lets the rollback prune the claims of later revisions.
@@ -66,6 +69,11 @@ type Restoration struct {
 	hidden map[object.Ref][]object.Path
 	// secrets are the objects whose secret values differ from the revision.
 	secrets []Lost
+	// restored are the objects that get earlier secret values. restorable has those that RestoresSecrets would help.
+	restored   []object.Ref
+	restorable map[object.Ref]bool
+	// certified are the definitions that only get the caBundle of a restored certificate.
+	certified []object.Ref
 	// definitions stay at a newer version, and the revision lacks the bodies of the unknown objects.
 	definitions, unknown []object.Ref
 	// left has further objects that stay as they are, with the reason.
@@ -86,10 +94,19 @@ func (t Target) sortEntries() []state.Entry {
 }
 
 func newRestoration(t Target, origin string) *Restoration {
-	return &Restoration{target: t, origin: origin, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}}
+	return &Restoration{target: t, origin: origin, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}, restorable: map[object.Ref]bool{}}
 }
 
-// Restore decides what each object returns to. live has the objects of ToRead.
+// ListFollowers returns the entries with fields that belong to the values of a Secret.
+func (t Target) ListFollowers() []state.Entry {
+	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
+		body := e.LastApplied()
+		return kinds.IsDefinition(e.Key.Ref()) || !hasBundle(body) && len(listChecksums(e.Key.Ref(), body)) == 0
+	})
+}
+
+// Restore decides what each object returns to. live has the objects of ToRead. If ListOtherValues of the result isn't
+// empty, it also needs those of ListFollowers, and Target.Earlier.
 func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 	r := newRestoration(t, fmt.Sprintf("revision %d", t.Number))
 	selected := map[object.Ref]bool{}
@@ -106,6 +123,8 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 			r.leave(ref, "a later revision has added it, and it may hold data")
 		}
 	}
+	r.followCertificates(live)
+	r.followChecksums(live)
 	return r
 }
 
@@ -148,6 +167,8 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 			r.leave(o.Ref, "the cluster no longer serves "+o.Key.APIVersion())
 		case isClaim(o.Ref) && o.Op == plan.OpBlocked:
 			r.leave(o.Ref, "the server refuses its earlier spec, and it may hold data")
+		case slices.Contains(r.certified, o.Ref) && !changesOnlyBundles(o):
+			r.leave(o.Ref, "its caBundle doesn't match the restored certificate, but it also differs from the record in other fields")
 		}
 	}
 	r.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o object.Object) bool {

@@ -2,6 +2,7 @@ package rollback
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -15,11 +16,25 @@ import (
 // maxNames limits the lists in messages.
 const maxNames = 5
 
-// restoreValues replaces the hashes of an entry with live values. A Secret with other values stays
-// as it is. Any other object gets its current secret values. recorded is the last-applied object.
+// restoreValues replaces the hashes of an entry with live values, or with earlier ones if the user allows that.
+// Otherwise a Secret with other values stays as it is, and any other object gets its current secret values.
+// recorded is the last-applied object.
 func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live Live) {
 	ref, body := e.Key.Ref(), r.reveal(e, live.Body)
-	if keys := findChangedKeys(body, recorded, live.Body); isSecret(ref) && len(keys) > 0 {
+	var keys []string
+	if isSecret(ref) {
+		keys = findChangedKeys(body, recorded, live.Body)
+	}
+	if live.Err == nil && (len(keys) > 0 || containsHash(body)) {
+		earlier := r.revealEarlier(e, body, live.Body)
+		if !containsHash(earlier) && r.target.RestoresSecrets {
+			r.restored = append(r.restored, ref)
+			r.add(e, earlier)
+			return
+		}
+		r.restorable[ref] = !containsHash(earlier)
+	}
+	if len(keys) > 0 {
 		r.Kept, r.secrets = append(r.Kept, ref), append(r.secrets, Lost{ref, r.describeChange(keys, live)})
 		return
 	}
@@ -44,10 +59,23 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 	r.add(e, filled)
 }
 
+// ListOtherValues returns the objects whose secret values differ from the revision, or are lost.
+func (r *Restoration) ListOtherValues() []object.Ref {
+	return slices.Concat(r.restored, slices.Collect(maps.Keys(r.restorable)), r.listKeptSecrets())
+}
+
+// listKeptSecrets returns the objects that keep other secret values than the revision has.
+func (r *Restoration) listKeptSecrets() (refs []object.Ref) {
+	for _, s := range r.secrets {
+		refs = append(refs, s.Ref)
+	}
+	return refs
+}
+
 func (r *Restoration) describeChange(names []string, live Live) string {
 	switch {
 	case live.isMissing():
-		return "it is missing, and the history has only hashes of its values"
+		return "it is missing, and has secret values"
 	case live.Err != nil:
 		return fmt.Sprintf("its values can't be read, so they weren't compared with revision %d", r.target.Number)
 	case len(r.target.HashKey) == 0:

@@ -30,6 +30,9 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s", o.Ref, text))
 		}
 	}
+	if len(r.restored) > 0 {
+		notes = append(notes, fmt.Sprintf("the secret values of revision %d are restored in %s", t.Number, wording.List(r.restored, maxNames)))
+	}
 	if len(r.definitions) > 0 {
 		notes = append(notes, "a rollback leaves these definitions at their current version: "+wording.List(r.definitions, maxNames))
 	}
@@ -95,32 +98,60 @@ func (r *Restoration) findChangedSecrets(p *plan.Plan) []Lost {
 	})
 }
 
-// HasChangedSecrets reports whether a plan needs --keep-current-secrets.
-func (r *Restoration) HasChangedSecrets(p *plan.Plan) bool { return len(r.findChangedSecrets(p)) > 0 }
+// SecretAdvice says which flags a rollback needs for the secret values that differ from the revision.
+type SecretAdvice struct {
+	// Restorable are the objects that --restore-secrets would roll back. Kept are those that need --keep-current-secrets.
+	Restorable, Kept []object.Ref
+}
+
+// AdviseOnSecrets returns the advice for the selected objects of a plan.
+func (r *Restoration) AdviseOnSecrets(p *plan.Plan) (advice SecretAdvice) {
+	for _, s := range r.findChangedSecrets(p) {
+		if r.restorable[s.Ref] {
+			advice.Restorable = append(advice.Restorable, s.Ref)
+		} else {
+			advice.Kept = append(advice.Kept, s.Ref)
+		}
+	}
+	for _, o := range p.Objects {
+		if r.Refused[o.Ref] != "" && r.restorable[o.Ref] {
+			advice.Restorable = append(advice.Restorable, o.Ref)
+		}
+	}
+	return advice
+}
 
 // Check returns the reasons not to start a planned rollback, or nil. Half a rollback would be a
 // combination of objects that has never run.
 func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
-	var refused []string
+	var lost []string
+	canKeep := true
 	for _, o := range p.Objects {
-		if reason := r.Refused[o.Ref]; reason != "" {
-			refused = append(refused, fmt.Sprintf("%s can't be rolled back: %s", o.Ref, reason))
+		reason := r.Refused[o.Ref]
+		canKeep = canKeep && reason == ""
+		if reason != "" && !r.restorable[o.Ref] {
+			lost = append(lost, fmt.Sprintf("%s can't be rolled back: %s", o.Ref, reason))
 		}
 	}
-	var changed []object.Ref
-	for _, s := range r.findChangedSecrets(p) {
-		changed = append(changed, s.Ref)
-	}
 	var all []error
-	for _, line := range wording.Shorten(refused, maxNames) {
+	advice := r.AdviseOnSecrets(p)
+	if len(advice.Restorable) > 0 && (!keepsSecrets || !canKeep) {
+		text := fmt.Sprintf("revision %d needs earlier secret values for %s: use --restore-secrets, unless they were revoked since",
+			r.target.Number, wording.List(advice.Restorable, maxNames))
+		if canKeep {
+			text += ". --keep-current-secrets rolls back everything else"
+		}
+		all = append(all, errors.New(text))
+	}
+	for _, line := range wording.Shorten(lost, maxNames) {
 		all = append(all, errors.New(line))
 	}
-	if len(refused) > 0 {
+	if len(lost) > 0 {
 		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects", r.target.Number))
 	}
-	if len(changed) > 0 && !keepsSecrets {
+	if len(advice.Kept) > 0 && !keepsSecrets {
 		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",
-			wording.List(changed, maxNames)))
+			wording.List(advice.Kept, maxNames)))
 	}
 	return errors.Join(all...)
 }

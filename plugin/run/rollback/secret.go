@@ -2,6 +2,7 @@ package rollback
 
 import (
 	"encoding/base64"
+	"maps"
 	"unicode/utf8"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -13,6 +14,22 @@ import (
 func (r *Restoration) reveal(e state.Entry, from ...map[string]any) map[string]any {
 	hasher := mask.Hasher{Key: r.target.HashKey}
 	return revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), from...), from...)
+}
+
+// revealEarlier replaces further hashes in the body of an entry by kept values, and by live values at other places.
+// An object outside a namespace has no kept values. It gets those of the Secrets that it repeats.
+func (r *Restoration) revealEarlier(e state.Entry, body, live map[string]any) map[string]any {
+	hasher := mask.Hasher{Key: r.target.HashKey}
+	values := hasher.FindOriginals(live, e.HiddenPaths())
+	for namespace, kept := range r.target.Earlier {
+		switch e.Key.Namespace {
+		case namespace:
+			maps.Copy(values, kept)
+		case "":
+			maps.Copy(values, hasher.AsFields(kept))
+		}
+	}
+	return values.Reveal(body)
 }
 
 // revealSecret replaces the hashes in a recorded Secret by values from other versions of it with

@@ -21,7 +21,8 @@ func (t Timeline) Current() history.Revision {
 }
 
 // ListTargets returns the revisions before the current one that have run, and that no rollback has left,
-// the newest first. A rollback that didn't succeed is continued instead.
+// the newest first. If the current one hasn't run, only the last good one is a target. A rollback that didn't
+// succeed is continued instead.
 func (t Timeline) ListTargets(hasRun func(history.Revision) bool) (numbers []int, err error) {
 	current := t.Current()
 	switch {
@@ -40,10 +41,13 @@ func (t Timeline) ListTargets(hasRun func(history.Revision) bool) (numbers []int
 			numbers = append(numbers, r.Number)
 		}
 	}
-	if len(numbers) > 0 {
-		return numbers, nil
+	switch {
+	case len(numbers) == 0:
+		return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one", current.Number)
+	case !hasRun(current):
+		return numbers[:1], nil
 	}
-	return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one", current.Number)
+	return numbers, nil
 }
 
 // CanUndoFailure reports whether the current revision has failed, and objects were written since the

@@ -55,6 +55,20 @@ func TestDefaultTarget(t *testing.T) {
 	}
 }
 
+func TestOnlyAGoodRevisionHasFurtherTargets(t *testing.T) {
+	for revisions, want := range map[string][]int{
+		"done done done":        {2, 1},
+		"done done failed":      {2},
+		"done done interrupted": {2},
+		"done done rolled-back": {2},
+		"done done running":     {2},
+	} {
+		got, err := timeline(revisions).ListTargets(history.Revision.IsGood)
+		require.NoError(t, err, revisions)
+		assert.Equal(t, want, got, revisions)
+	}
+}
+
 func TestOnlyAFailureThatWroteCanBeUndone(t *testing.T) {
 	for revisions, want := range map[string]bool{"done failed": true, "done failed failed": true, "done done": false, "done done failed": false, "failed failed": false} {
 		all := timeline(revisions)

@@ -26,6 +26,12 @@ func (d *document) removeAdded(n *yamlio.Node, at string) {
 	}
 }
 
+func (d *document) secretHistory(n *yamlio.Node, at string) {
+	if keeps := d.Bool(n, at); d.isRootSetting(n, at) {
+		d.loader.file.Tazuna.Spec.SecretHistory = &keeps
+	}
+}
+
 // isRootSetting warns if an included file has a setting for the whole run.
 func (d *document) isRootSetting(n *yamlio.Node, at string) bool {
 	if d.within != nil {

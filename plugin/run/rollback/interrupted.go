@@ -1,0 +1,106 @@
+package rollback
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// Interrupted has the writes of the interrupted runs that an atomic run continues.
+type Interrupted struct {
+	// Revision is the newest of these runs.
+	Revision history.Revision
+	// Changed has the objects that they have written or were going to write. Created has those that didn't exist.
+	Changed, Created sets.Set[object.Ref]
+	// Before is the record before the first of them. Last has the changed entries after the newest.
+	Before *state.Record
+	Last   []state.Entry
+	// Live has the changed objects at the start of the atomic run. The caller reads them.
+	Live map[object.Ref]Live
+}
+
+// FindInterrupted returns the interrupted applies that directly precede a revision, or nil.
+func FindInterrupted(past *history.History, number int, isApply func(history.Revision) bool) (*Interrupted, error) {
+	earlier := slices.DeleteFunc(slices.Clone(past.Revisions), func(r history.Revision) bool { return r.Number >= number })
+	first := len(earlier)
+	for first > 0 && earlier[first-1].Result == history.Interrupted && earlier[first-1].Imported == "" && isApply(earlier[first-1]) {
+		first--
+	}
+	if first == len(earlier) {
+		return nil, nil
+	}
+	before, err := past.Before(earlier[first].Number)
+	if first > 0 && earlier[first-1].IsGood() { // the history may have dropped the runs between the two
+		before, err = past.Objects(earlier[first-1].Number)
+	}
+	if err != nil {
+		return nil, err
+	}
+	found := &Interrupted{Before: state.RecordOf(past.Manifest, before), Changed: sets.New[object.Ref](), Created: sets.New[object.Ref]()}
+	for _, r := range earlier[first:] {
+		entries, err := past.Objects(r.Number)
+		if err != nil {
+			return nil, err
+		}
+		found.add(r, entries)
+	}
+	return found, nil
+}
+
+// add notes a run with the entries after it.
+func (i *Interrupted) add(r history.Revision, entries []state.Entry) {
+	after := state.RecordOf(i.Before.Manifest, entries)
+	for _, e := range i.Before.Entries {
+		if _, stays := after.Find(e.Key.Ref()); !stays {
+			i.Changed.Insert(e.Key.Ref())
+		}
+	}
+	i.Revision = r
+	i.Created.Insert(r.Settings.Unfinished.Created...)
+	i.Last = slices.DeleteFunc(slices.Clone(entries), func(e state.Entry) bool {
+		old, _ := i.Before.Find(e.Key.Ref())
+		return old.ContentHash == e.ContentHash
+	})
+	for _, e := range i.Last {
+		i.Changed.Insert(e.Key.Ref())
+	}
+}
+
+// ToRead returns the entries of the objects for Live.
+func (i *Interrupted) ToRead() []state.Entry {
+	earlier := slices.DeleteFunc(slices.Clone(i.Before.Entries), func(e state.Entry) bool { return !i.Changed.Has(e.Key.Ref()) })
+	added := slices.DeleteFunc(slices.Clone(i.Last), func(e state.Entry) bool { _, isKnown := i.Before.Find(e.Key.Ref()); return isKnown })
+	return slices.Concat(earlier, added)
+}
+
+// ListLastObjects returns the objects that the newest interrupted run has changed, as it wanted them. p is the plan of
+// the atomic run. isComplete is false if that run is known to have left one out, or if the content of one is unknown.
+func (i *Interrupted) ListLastObjects(p *plan.Plan, hashKey []byte) (wanted *Restoration, isComplete bool) {
+	wanted = newRestoration(Target{HashKey: hashKey}, "the interrupted run")
+	planned := indexObjects(p)
+	for _, e := range i.Last {
+		body := wanted.reveal(e, i.Live[e.Key.Ref()].Body)
+		if o := planned[e.Key.Ref()]; o != nil && strings.HasPrefix(o.ContentHash, e.ContentHash) {
+			body = o.Desired.Body
+		}
+		if len(body) == 0 || containsHash(body) {
+			return wanted, false
+		}
+		wanted.add(e, body)
+	}
+	return wanted, !i.Revision.Settings.Unfinished.HasUnwritten
+}
+
+func indexObjects(p *plan.Plan) map[object.Ref]*plan.Object {
+	index := map[object.Ref]*plan.Object{}
+	for _, o := range p.Objects {
+		index[o.Ref] = o
+	}
+	return index
+}
