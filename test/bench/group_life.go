@@ -104,6 +104,8 @@ const (
 	revisionRequests = 4
 	// forgetRequests read the hash key and the history, and delete the history.
 	forgetRequests = 3
+	// keptSecretRequests keep the values of the deleted Secrets of a namespace, and drop them at the end.
+	keptSecretRequests = 4
 )
 
 // parts returns the number of additional parts in the record of a large set. Each part is written
@@ -218,6 +220,6 @@ func (l *life) destroy() error {
 	if l.w.peers != allPeers { // kubectl deletes five objects a second
 		l.others = slices.DeleteFunc(l.others, func(o *rival) bool { return o.name == "kubectl" })
 	}
-	r.requestsOfDeletion(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests + linkLists + ownedLists)
+	r.requestsOfDeletion(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests + keptSecretRequests + linkLists + ownedLists)
 	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.remove }, 2, 2, 1)
 }
