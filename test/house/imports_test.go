@@ -25,6 +25,7 @@ var mayImport = map[string][]string{
 	"plugin/object":           {},
 	"plugin/mask":             {"plugin/object"},
 	"plugin/object/kinds":     {"plugin/object/fields"},
+	"plugin/object/placement": {},
 	"plugin/object/links":     {"plugin/object/fields"},
 	"plugin/rules/expression": {},
 	"plugin/readiness":        {"plugin/object/fields"},
@@ -129,7 +130,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/input/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+var shared = []string{"plugin/input/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
 
 // separate lists packages that their folder only groups. The right to import the folder doesn't include them.
 var separate = []string{

@@ -7,15 +7,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
-	scheduling "k8s.io/component-helpers/scheduling/corev1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
-	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/placement"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -24,10 +21,10 @@ var nodeKind = schema.GroupKind{Kind: "Node"}
 // findUnplacedPods reports the workloads whose Pods fit a node now, and none after the plan. It only
 // compares labels and taints.
 func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
-	listNodes := sync.OnceValues(func() (nodes []corev1.Node, _ error) {
+	listNodes := sync.OnceValues(func() (nodes []*corev1.Node, _ error) {
 		live, err := w.listAfter(ctx, nodeKind, "")
 		for _, body := range live {
-			nodes = append(nodes, decode[corev1.Node](map[string]any{"metadata": body["metadata"], "spec": body["spec"]}))
+			nodes = append(nodes, placement.ReadNode(body))
 		}
 		return nodes, err
 	})
@@ -58,31 +55,22 @@ func changesPlacement(c *change) bool {
 }
 
 // explainNoNode returns "" if a node takes a Pod.
-func explainNoNode(spec map[string]any, nodes []corev1.Node) string {
-	pod := &corev1.Pod{Spec: decode[corev1.PodSpec](spec)}
-	required, taints := nodeaffinity.GetRequiredNodeAffinity(pod), sets.New[string]()
-	for i := range nodes {
-		if matches, err := required.Match(&nodes[i]); err != nil || !matches {
-			continue
-		}
-		taint, repels := scheduling.FindMatchingUntoleratedTaint(klog.Logger{}, nodes[i].Spec.Taints, pod.Spec.Tolerations, isLastingTaint, true)
-		if !repels {
+func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
+	demands, taints := placement.ReadDemands(spec), sets.New[string]()
+	for _, node := range nodes {
+		fits, taint := demands.Fit(node)
+		if fits {
 			return ""
 		}
-		taints.Insert(taint.Key)
+		taints.Insert(taint)
 	}
-	switch {
+	switch taints.Delete(""); {
 	case len(taints) > 0:
 		return "they don't tolerate the taint " + wording.List(sets.List(taints), maxNames)
-	case pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil:
-		return "no node has " + labels.Set(pod.Spec.NodeSelector).String()
+	case fields.MapAt(spec, "affinity", "nodeAffinity") == nil:
+		return "no node has " + kinds.ReadLabels(fields.MapAt(spec, "nodeSelector")).String()
 	}
 	return "no node has the labels that they require"
-}
-
-// isLastingTaint leaves out preferences, and the taints for the state of a node, such as a cordon.
-func isLastingTaint(t *corev1.Taint) bool {
-	return t.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
 }
 
 // hasNodeAutoscaler looks for the traces of Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
