@@ -22,6 +22,7 @@ type attempt struct {
 	step    step
 	tries   int // number of attempts, this one included
 	session Session
+	guards  *guards
 	// work is the context for reads. requests is the context for writes.
 	work, requests context.Context
 }
@@ -69,7 +70,7 @@ func (r *run) startAttempt(n *node) {
 	r.inflight++
 	a := attempt{
 		run: r, planned: n.planned, step: n.step, tries: n.tries, session: r.exec.Sessions[n.planned.Manifest],
-		work: r.work, requests: r.requests,
+		guards: n.guards, work: r.work, requests: r.requests,
 	}
 	go func() {
 		rep := a.perform()

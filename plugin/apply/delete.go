@@ -3,6 +3,7 @@ package apply
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -31,6 +32,9 @@ func (a attempt) deleteObject() attemptReport {
 	if !a.planned.MappingKnown {
 		rep.done = doneMissing // the cluster doesn't serve the kind, so the object can't exist
 		return rep
+	}
+	if successor, err := a.dryRunSuccessors(); err != nil {
+		return a.reportRefusedSuccessor(rep, successor, err)
 	}
 	version, read := a.planned.ResourceVersion, time.Time{}
 	for try := 1; ; try++ {
@@ -171,6 +175,9 @@ func (a attempt) deleteOrphans() error {
 }
 
 func (a attempt) propagation() metav1.DeletionPropagation {
+	if a.planned.Handover.StopsFirst() { // the workload then stays until its Pods are gone, also after a kill
+		return metav1.DeletePropagationForeground
+	}
 	if p := a.planned.Strategy.Propagation; p != "" {
 		return p
 	}
@@ -212,7 +219,15 @@ func (a attempt) retryUnserved(rep attemptReport, err error) attemptReport {
 func (r *run) waitDeleted(n *node, rep attemptReport) {
 	n.written, n.applied = true, r.clock.Now()
 	n.uid, n.version = n.planned.UID, ""
-	r.wait(n, rep.answer, readiness.DeletionHolders(rep.answer.Object))
+	r.wait(n, rep.answer, n.describeDeletion(rep.answer))
+}
+
+// describeDeletion says what the deletion of an object waits for.
+func (n *node) describeDeletion(u *unstructured.Unstructured) string {
+	if n.planned.Handover.StopsFirst() && slices.Equal(u.GetFinalizers(), []string{metav1.FinalizerDeleteDependents}) {
+		return "its Pods must end before " + n.planned.Handover.Successors[0].Ref.Brief() + " starts"
+	}
+	return readiness.DeletionHolders(u.Object)
 }
 
 // handleDeleted handles the end of a deletion. A replacement then creates the new object.

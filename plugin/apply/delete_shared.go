@@ -50,7 +50,7 @@ func (r *run) recheckShared(ctx context.Context, unsaved []string) []ObjectResul
 // still exists, is in no record and has no other owner.
 func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
-	a := attempt{run: r, planned: o, step: stepDelete, tries: maxInternalErrors, work: ctx, requests: ctx}
+	a := attempt{run: r, planned: o, step: stepDelete, tries: maxInternalErrors, guards: r.lastGuards(), work: ctx, requests: ctx}
 	switch manifest, err := r.others.findManifest(ctx, o.Ref, saved); {
 	case err != nil:
 		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v", o.Ref, err))
@@ -58,10 +58,7 @@ func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Ti
 	case manifest != "":
 		return ObjectResult{}, false
 	}
-	if r.guards == nil {
-		r.guards = r.buildGuards()
-	}
-	if kept := cmp.Or(s.Kept, r.guards.check(a.newCandidate(o))); kept != nil || r.interrupted {
+	if kept := cmp.Or(s.Kept, a.guards.check(a.newCandidate(o))); kept != nil || r.interrupted {
 		return ObjectResult{}, kept == nil || !kept.Forget
 	}
 	rep := a.deleteObject()

@@ -20,8 +20,13 @@ func (r *run) openRoots() {
 func (r *run) openEdges(n *node, need order.Need) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if !d.open && d.edge.Need <= need {
-			d.open = true
+		if d.open || d.edge.Need > need {
+			continue
+		}
+		d.open = true
+		if d.edge.Delay > 0 {
+			r.schedule(d.edge.Delay, func() { r.removeEdge(d.node, nil) })
+		} else {
 			r.removeEdge(d.node, nil)
 		}
 	}
@@ -132,6 +137,10 @@ func (r *run) startNode(n *node) {
 	case plan.OpError:
 		r.fail(n, r.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:
+		if n.planned.Handover.StopsFirst() {
+			r.startDeletion(n, r.buildGuards(r.findFailure()))
+			return
+		}
 		r.recheck.precede(n)
 	case plan.OpCreate, plan.OpUpdate, plan.OpAdopt, plan.OpReplace, plan.OpExists:
 		r.enqueue(n)

@@ -38,7 +38,8 @@
 //     replaced. One that keeps crashing fails, although it was ready.
 //   - A workload fails if another user returns its Pod template to the earlier values during the run.
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
-//     the version that the guards have seen.
+//     the version that the guards have seen. A workload that stops before its successor only needs that nothing
+//     has failed so far, and that the successor passes a dry run.
 //   - No write starts before the write-ahead was saved, after the context has ended, or while the
 //     lock of the manifest may be lost.
 //   - The records are saved however the run ends. If that fails, the result reports it, and the next

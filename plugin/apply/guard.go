@@ -2,23 +2,21 @@ package apply
 
 import (
 	"fmt"
+	"maps"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
-// guards decide about the deletions of a run. They are built before the first deletion, when every
-// other object has its outcome. They don't change afterwards, since attempts use them concurrently.
+// guards decide about deletions. They don't change after they were built, since attempts use them concurrently.
 type guards struct{ filters []prune.Filter }
 
 func (g *guards) check(c prune.Candidate) *prune.Kept { return prune.First(g.filters, c) }
 
 // startDeletion queues a deletion, unless a guard keeps the object.
-func (r *run) startDeletion(n *node) {
-	if r.guards == nil {
-		r.guards = r.buildGuards()
-	}
-	if kept := r.guards.check(r.newCandidate(n.planned)); kept != nil {
+func (r *run) startDeletion(n *node, g *guards) {
+	n.guards = g
+	if kept := g.check(r.newCandidate(n.planned)); kept != nil {
 		r.handleKept(n, kept)
 		return
 	}
@@ -33,9 +31,9 @@ func (r *run) newCandidate(o *plan.Object) prune.Candidate {
 	return c
 }
 
-// buildGuards adds the guards that depend on this run to the policy's guards.
-func (r *run) buildGuards() *guards {
-	filters := append([]prune.Filter{prune.StillDesired{UIDs: r.uids}}, r.exec.Policy.Guards...)
+// buildGuards adds the guards that depend on this run to the policy's guards. incomplete is the reason to keep all objects, or "".
+func (r *run) buildGuards(incomplete string) *guards {
+	filters := append([]prune.Filter{prune.StillDesired{UIDs: maps.Clone(r.uids)}}, r.exec.Policy.Guards...)
 	deletions := plan.CountHeld(r.plan.Leftover) // a failed read must not bring the others under the limit
 	for _, o := range r.plan.Objects {
 		if o.Op == plan.OpDelete && prune.First(filters, r.newCandidate(o)) == nil {
@@ -43,7 +41,7 @@ func (r *run) buildGuards() *guards {
 		}
 	}
 	return &guards{filters: append(filters,
-		prune.Incomplete{Reason: r.findIncomplete()},
+		prune.Incomplete{Reason: incomplete},
 		r.exec.Policy.MaxPrune.Over(deletions, r.countRecorded()),
 	)}
 }

@@ -82,6 +82,8 @@ type node struct {
 	lastCrash func() cause.Cause
 	// blockingPods are the Pods of an earlier revision that a warning has named.
 	blockingPods []string
+	// guards are set when a deletion starts.
+	guards *guards
 	// entry is the new entry of the record; nil if it doesn't change.
 	entry *state.Entry
 

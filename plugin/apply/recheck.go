@@ -61,7 +61,7 @@ func (c *recheck) precede(deletion *node) {
 	case c.failed != nil:
 		c.run.setOutcome(deletion, OutcomeSkipped, explanation{reason: "it depends on " + c.failed.name() + ", which failed"})
 	default:
-		c.run.startDeletion(deletion)
+		c.run.startDeletion(deletion, c.run.lastGuards())
 	}
 }
 

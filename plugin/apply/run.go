@@ -40,7 +40,8 @@ type run struct {
 	pods     *podWatch
 	recheck  *recheck
 	claims   *volumeClaims
-	guards   *guards
+	// lastGuards are those of the deletions that come after all writes.
+	lastGuards func() *guards
 	// shared are objects that deletions have left to other records, by manifest.
 	shared map[string][]plan.Shared
 
@@ -57,7 +58,7 @@ type run struct {
 	lastEvent    time.Time // time of the last event
 	// hasWarnedUnchecked is set by warnUnchecked.
 	hasWarnedUnchecked bool
-	// advised has the manifests whose Executor.WaitAdvice was sent.
+	// advised has the manifests and objects that an advice was sent about.
 	advised map[string]bool
 
 	// Shared with attempts and watches, and not changed while they run.
@@ -104,6 +105,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r.recheck = &recheck{run: r, seenAt: map[*node]time.Time{}}
 	r.logs = sync.OnceValue(r.newLogReader)
 	r.claims = newVolumeClaims(r)
+	r.lastGuards = sync.OnceValue(func() *guards { return r.buildGuards(r.findIncomplete()) })
 	return r
 }
 

@@ -108,7 +108,7 @@ func (r *run) failFast() {
 	if r.exec.Policy.Stuck != FailIfStuck || r.stopping.Load() {
 		return
 	}
-	if slices.ContainsFunc(r.nodes, (*node).isBeingReplaced) { // it must not stay deleted
+	if slices.ContainsFunc(r.nodes, (*node).isBeingReplaced) || slices.ContainsFunc(r.nodes, (*node).isHandingOver) { // it must not stay deleted
 		r.schedule(time.Second, r.failFast)
 		return
 	}

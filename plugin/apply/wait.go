@@ -105,6 +105,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	r.pods.add(n)
 	r.watchJobPods(n)
 	r.claims.add(n)
+	r.watchCreation(n)
 	if n.planned.Op == plan.OpNone && kinds.IsDefinition(n.planned.Ref) {
 		// Definitions can be very large, and most are ready. A single GET is likely faster
 		// than a watch that first shows all of them.
@@ -142,7 +143,7 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 	}
 	n.latest, n.version = u, u.GetResourceVersion()
 	if n.step == stepGone {
-		r.setReason(n, readiness.DeletionHolders(u.Object))
+		r.setReason(n, n.describeDeletion(u))
 		return
 	}
 	if r.isUndoneIn(n.planned, n.first, u) {

@@ -35,6 +35,9 @@ type failingCondition struct {
 // object once a failing condition has lasted too long.
 func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 	r.setReason(n, verdict.Reason)
+	if readiness.IsHalfway(n.latest) {
+		r.openEdges(n, order.NeedHalfway)
+	}
 	if verdict.Unblock {
 		r.openEdges(n, order.NeedReady)
 		if !r.mustWait(n) { // the run waited only for the sake of the dependants

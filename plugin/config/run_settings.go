@@ -8,7 +8,7 @@ import (
 func FailOnValues() []string {
 	return []string{
 		"added", "drift", "warning", "data", "endpoints", "missing-reference", "pods-refused",
-		"broken-link", "no-node", "address", "no-eviction", "stored-objects", "rights", "takeover", "stale-config", "restart",
+		"broken-link", "host", "no-node", "address", "no-eviction", "stored-objects", "rights", "takeover", "new-object", "stale-config", "restart",
 	}
 }
 

@@ -55,8 +55,11 @@ func (e Effect) Predicate() string { return strings.TrimPrefix(e.Message, e.Obje
 // RestartEffect is the type of the effects that restart or stop Pods.
 const RestartEffect = "restart"
 
-// StaleConfigEffect is the only type whose effects are never warnings.
-const StaleConfigEffect = "stale-config"
+// The types whose effects are never warnings.
+const (
+	StaleConfigEffect = "stale-config"
+	NewObjectEffect   = "new-object"
+)
 
 // IsPlainRestart reports whether an effect only counts the Pods of an ordinary rollout.
 func (e Effect) IsPlainRestart() bool {
@@ -122,7 +125,7 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 
 // isRefusedBy reports whether --fail-on names an effect. A failed check may hide a warning.
 func (e Effect) isRefusedBy(failOn []string) bool {
-	mayWarn := e.Severity == SeverityWarning || e.HasFailed && e.Type != StaleConfigEffect
+	mayWarn := e.Severity == SeverityWarning || e.HasFailed && e.Type != StaleConfigEffect && e.Type != NewObjectEffect
 	return !e.Accepted && (slices.Contains(failOn, e.Type) || mayWarn && slices.Contains(failOn, FailOnWarning))
 }
 

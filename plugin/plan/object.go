@@ -83,6 +83,7 @@ type Object struct {
 		IsAnswered bool
 		Err        error
 	}
+	Handover Handover
 	// Admitted has the fields of the record that are still as admission rewrote them.
 	Admitted []state.Admitted
 	// Marks are the annotations that link a deleted object to the record.
@@ -91,6 +92,8 @@ type Object struct {
 	TakenFrom []state.Address
 	// IsInOtherManifest is set if the object is refused because another manifest in the file has it.
 	IsInOtherManifest bool
+	// HasRival is set if the object isn't written, and a departing workload keeps its claim or host port.
+	HasRival bool
 	// IsInvalidUpdate is set for OpError if the server's own validation refuses the content of an existing object.
 	IsInvalidUpdate bool
 	// OverwritesForeign is set if a chart changes the values of an object that it doesn't own.

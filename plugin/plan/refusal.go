@@ -18,6 +18,7 @@ const (
 	ForceConflicts  Remedy = "--force-conflicts"
 	Recreate        Remedy = "--recreate"
 	Adopt           Remedy = "--adopt"
+	Prune           Remedy = "--prune"
 	PruneProtected  Remedy = "--prune-protected"
 	PruneDependents Remedy = "--prune-dependents"
 )

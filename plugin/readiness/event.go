@@ -65,3 +65,21 @@ func (e Event) Output() string {
 	}
 	return output
 }
+
+// FindRefusalOfPods returns the server's answer if a workload can't create its next Pod, or "". listEvents returns the
+// events of the workload, the newest first. A Deployment needs none.
+func FindRefusalOfPods(live *unstructured.Unstructured, listEvents func() []Event) string {
+	if live.GroupVersionKind().GroupKind() == deploymentKind() {
+		if c := conditionOf(live.Object, "ReplicaFailure"); c.Status == "True" {
+			return c.Message
+		}
+		return ""
+	}
+	events := listEvents()
+	for _, e := range events {
+		if e.Reason == "FailedCreate" && e.Last.Equal(events[0].Last) { // times have no fractions of a second
+			return e.Message
+		}
+	}
+	return ""
+}

@@ -78,3 +78,6 @@ func NewImagesRun(before map[string]any) Rule {
 		return Verdict{}, false
 	}
 }
+
+// IsPodReady reports whether a live Pod has the condition Ready.
+func IsPodReady(pod map[string]any) bool { return conditionOf(pod, "Ready").Status == "True" }

@@ -162,7 +162,9 @@ func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollb
 			return nil, err
 		}
 		rec.Siblings = m.Record.Siblings
-		p.addRecorded(rec, planner.Input{Manifest: m.Name, Objects: back.ByManifest[m.Name], Hidden: back.MaskRules(), DefaultNamespace: m.DefaultNamespace})
+		p.addRecorded(rec, planner.Input{
+			Manifest: m.Name, Objects: back.ByManifest[m.Name], Kept: back.ListUntouchedWorkloads(rec), Hidden: back.MaskRules(), DefaultNamespace: m.DefaultNamespace,
+		})
 	}
 	policy := newRestoringPolicy(r.options.Plan)
 	policy.Prune = true

@@ -110,8 +110,12 @@ func joinFailures(failures []error) error {
 
 // unwritableError returns an error with all objects that the cluster would refuse in any case, or nil. The
 // cluster doesn't serve their kind or version, or a new object is invalid. The run ends before its
-// first write, so that it doesn't stop half-way.
+// first write, so that it doesn't stop half-way. The same holds for a workload with a rival, since half a
+// rename would point the other objects to a workload that doesn't run.
 func unwritableError(p *plan.Plan) error {
+	if slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.HasRival }) {
+		return fmt.Errorf("%w\nnothing was written", refusalError(p))
+	}
 	var all []error
 	for _, o := range p.Objects {
 		var invalid *plan.InvalidError

@@ -52,6 +52,7 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 
 	// Complete the policy and the inputs.
 	policy.Rules = p.rules
+	policy.HandsOver = true
 	policy.RecreateRuns = policy.RecreateRuns || p.loaded.File.RecreatesRuns
 	policy.IsPreview = p.store.IsPreview
 	policy.WhyUnpruned = p.explainNoPruning(policy)

@@ -18,6 +18,7 @@ func newRestoringPolicy(user planner.Policy) planner.Policy {
 	policy.AdoptApplied = user.AdoptApplied
 	policy.DropKappLabels = user.DropKappLabels
 	policy.Recreate = user.Recreate
+	policy.NoWait = user.NoWait
 	policy.IgnoreSchema = user.IgnoreSchema
 	policy.PruneProtected = user.PruneProtected
 	policy.PruneDependents = user.PruneDependents

@@ -85,7 +85,7 @@ func (r *Run) findRetryFlags() string {
 		switch {
 		case o.IsRemovedFromFiles():
 			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
-		case o.Remedy == plan.ForceConflicts, o.Remedy == plan.Recreate, o.Remedy == plan.Adopt: // the other remedies lose data
+		case o.Remedy == plan.ForceConflicts, o.Remedy == plan.Recreate, o.Remedy == plan.Adopt, o.Remedy == plan.Prune: // the other remedies lose data
 			flags[string(o.Remedy)] = true
 		case slices.Contains(secrets.Restorable, o.Ref):
 		case o.Op.IsRefusal() || o.Op == plan.OpError:

@@ -125,6 +125,7 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 
 // start returns a copy of the run with a new plan, and with the reasons not to execute it.
 func (r Run) start(ctx context.Context) (*Run, error) {
+	r.options.Plan.NoWait = r.options.Apply.NoWait
 	var err error
 	if r.planned, err = r.planWithEffects(ctx); err != nil {
 		return nil, err

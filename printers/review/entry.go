@@ -16,7 +16,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-const definitionKind = "CustomResourceDefinition"
+const (
+	definitionKind = "CustomResourceDefinition"
+	// maxWaits limits the awaited objects in the first line of an entry.
+	maxWaits = 2
+)
 
 // attention orders the entries of a review by how closely a reviewer should read them.
 type attention int
@@ -203,6 +207,24 @@ func (o layout) head(e *entry, changes []report.Change) {
 	if r.Op != plan.OpUpdate {
 		e.countDrift(", %d drifted")
 	}
+	if text := describeWaits(r.WaitsFor); text != "" {
+		e.facts = append(e.facts, piece{Text: ", " + text})
+	}
+}
+
+// describeWaits returns a text such as "after Deployment store is ready", or "". A mere order of writes isn't shown.
+func describeWaits(all []report.Wait) string {
+	states := map[plan.Milestone]string{plan.UntilHalfway: "is halfway", plan.UntilReady: "is ready", plan.UntilDeleted: "is deleted"}
+	var texts []string
+	for _, w := range all {
+		if state := states[w.Until]; state != "" {
+			texts = append(texts, printers.CleanCell(w.Kind+" "+w.Name+" "+state))
+		}
+	}
+	if len(texts) == 0 {
+		return ""
+	}
+	return "after " + wording.List(texts, maxWaits)
 }
 
 // countDrift adds the number of drifted fields to the first line, if there are any.

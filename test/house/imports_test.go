@@ -62,7 +62,8 @@ var mayImport = map[string][]string{
 	"plugin/plan/check":    {"plugin/object/fields"},
 	"plugin/plan/deletion": {"plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},
-	"plugin/plan/effects":  {"plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan"},
+	"plugin/plan/effects":  {"plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
+	"plugin/plan/handover": {"plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.

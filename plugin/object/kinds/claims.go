@@ -1,6 +1,8 @@
 package kinds
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -44,4 +46,61 @@ func ListOrdinals(statefulSet map[string]any) (ordinals []int) {
 func DeletesClaims(statefulSet map[string]any, event string) bool {
 	policy := fields.TextAt(statefulSet, "spec", "persistentVolumeClaimRetentionPolicy", event)
 	return policy == "Delete" && len(ListClaimPrefixes(statefulSet)) > 0
+}
+
+// The access modes that tie a claim to one node, or to one Pod.
+const (
+	ReadWriteOnce    = "ReadWriteOnce"
+	ReadWriteOncePod = "ReadWriteOncePod"
+)
+
+// FindExclusiveMode returns ReadWriteOnce or ReadWriteOncePod, or "" for a claim that several nodes may write to.
+func FindExclusiveMode(claim map[string]any) string {
+	modes, _ := object.Field(claim, "spec", "accessModes").([]any)
+	for _, mode := range []string{ReadWriteOncePod, ReadWriteOnce} {
+		if slices.Contains(modes, any(mode)) && !slices.Contains(modes, "ReadWriteMany") {
+			return mode
+		}
+	}
+	return ""
+}
+
+// ClaimUse is a claim in the Pods of a workload.
+type ClaimUse struct {
+	Name   string
+	Writes bool
+	// Template is nil unless a StatefulSet creates the claim.
+	Template map[string]any
+}
+
+// ListClaimUses returns the claims of a workload's Pods. body may be nil.
+func ListClaimUses(ref object.Ref, body map[string]any) (uses []ClaimUse) {
+	pod := PodSpec(ref, body)
+	isWritten, isTemplate := findWrittenVolumes(pod), map[string]bool{}
+	for _, template := range fields.MapsAt(fields.MapAt(body, "spec"), "volumeClaimTemplates") {
+		volume := fields.TextAt(template, "metadata", "name")
+		isTemplate[volume] = true
+		for _, ordinal := range ListOrdinals(body) {
+			uses = append(uses, ClaimUse{Name: fmt.Sprintf("%s-%s-%d", volume, ref.Name, ordinal), Writes: isWritten[volume], Template: template})
+		}
+	}
+	for _, volume := range fields.MapsAt(pod, "volumes") {
+		name, source := fields.TextAt(volume, "name"), fields.MapAt(volume, "persistentVolumeClaim")
+		if source != nil && !isTemplate[name] {
+			uses = append(uses, ClaimUse{Name: fields.TextAt(source, "claimName"), Writes: isWritten[name] && source["readOnly"] != true})
+		}
+	}
+	return uses
+}
+
+func findWrittenVolumes(pod map[string]any) map[string]bool {
+	isWritten := map[string]bool{}
+	for _, container := range Containers(pod) {
+		for _, mount := range slices.Concat(fields.MapsAt(container, "volumeMounts"), fields.MapsAt(container, "volumeDevices")) {
+			if mount["readOnly"] != true {
+				isWritten[fields.TextAt(mount, "name")] = true
+			}
+		}
+	}
+	return isWritten
 }

@@ -48,6 +48,7 @@ const (
 	AsClass
 	AsEndpoints
 	AsSubject
+	AsBackend // of an Ingress or a route
 )
 
 // IsOfPod reports whether the source is a Pod or a Pod template.

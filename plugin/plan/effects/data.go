@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -21,7 +22,7 @@ var volumeKind = schema.GroupKind{Kind: "PersistentVolume"}
 // findDataLoss reports workloads that leave their data behind, and volumes that are destroyed.
 func findDataLoss(ctx context.Context, w *world) []finding {
 	var out []finding
-	left := &departures{world: w, refs: w.indexDeparted()}
+	left := &departures{world: w, refs: w.indexDeparted(), services: sync.OnceValue(w.indexServices)}
 	for _, c := range w.changes {
 		if kinds.IsWorkload(c.Ref) && c.after != nil {
 			out = append(out, w.checkStorage(ctx, c, left)...)
@@ -86,26 +87,26 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 func (w *world) checkStorage(ctx context.Context, c *change, left *departures) []finding {
 	after := listStorage(c.Ref, c.after)
 	if c.before != nil {
-		return w.compareStorage(ctx, c, listStorage(c.Ref, c.before), after)
+		return w.compareStorage(ctx, c, listStorage(c.Ref, c.before), after, sameWorkload)
 	}
-	if !slices.ContainsFunc(after, func(s storage) bool { return s.claims != nil }) {
+	if len(after) == 0 {
 		return nil
 	}
 	var out []finding
 	predecessors, err := left.findPredecessors(ctx, c)
-	if err != nil {
+	if err != nil && slices.ContainsFunc(after, func(s storage) bool { return s.claims != nil }) {
 		out = append(out, notChecked(c.Ref, "empty volumes", err))
 	}
 	for _, p := range predecessors {
-		out = append(out, w.compareStorage(ctx, c, listStorage(p.ref, p.body), after)...)
+		out = append(out, w.compareStorage(ctx, c, listStorage(p.ref, p.body), after, p.kinship)...)
 	}
 	return out
 }
 
-func (w *world) compareStorage(ctx context.Context, c *change, before, after []storage) []finding {
+func (w *world) compareStorage(ctx context.Context, c *change, before, after []storage, k kinship) []finding {
 	var out []finding
 	for _, old := range before {
-		next, found := findSuccessor(old, after, c.before != nil)
+		next, found := findSuccessor(old, before, after, k)
 		if !found {
 			continue
 		}
@@ -120,13 +121,16 @@ func (w *world) compareStorage(ctx context.Context, c *change, before, after []s
 }
 
 // findSuccessor returns the volume that takes the place of one whose claims are no longer used.
-func findSuccessor(old storage, after []storage, isSameWorkload bool) (storage, bool) {
+func findSuccessor(old storage, before, after []storage, k kinship) (storage, bool) {
 	if old.claims == nil || slices.ContainsFunc(after, func(s storage) bool { return overlap(s.claims, old.claims) }) {
 		return storage{}, false
 	}
 	for _, isSuccessor := range []func(storage) bool{
 		func(s storage) bool { return overlap(s.mounts, old.mounts) },
-		func(s storage) bool { return s.name == old.name && (isSameWorkload || s.mounts == nil) },
+		func(s storage) bool { return s.name == old.name && (k == sameWorkload || s.mounts == nil) },
+		func(s storage) bool {
+			return k == sameRole && s.claims != nil && !slices.ContainsFunc(before, s.continues)
+		},
 	} {
 		if i := slices.IndexFunc(after, isSuccessor); i >= 0 {
 			isScaledToZero := after[i].template != nil && after[i].claims == nil
@@ -134,6 +138,11 @@ func findSuccessor(old storage, after []storage, isSameWorkload bool) (storage, 
 		}
 	}
 	return storage{}, false
+}
+
+// continues reports whether a volume has the claims or the place of an earlier one.
+func (s storage) continues(earlier storage) bool {
+	return overlap(s.claims, earlier.claims) || overlap(s.mounts, earlier.mounts)
 }
 
 func overlap(a, b []string) bool {

@@ -49,7 +49,7 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 		}
 		oldMounts, mounts := indexClaimMounts(c.Ref, c.before), indexClaimMounts(c.Ref, c.after)
 		for _, old := range before {
-			if _, isReplaced := findSuccessor(old, after, true); isReplaced || len(old.claims) == 0 {
+			if _, isReplaced := findSuccessor(old, before, after, sameWorkload); isReplaced || len(old.claims) == 0 {
 				continue
 			}
 			ref := newRef(claimKind, c.Ref.Namespace, old.claims[0])

@@ -39,18 +39,20 @@ func combine(first, second search) search {
 func allChecks() []effectType {
 	return []effectType{
 		{"data", combine(findDataLoss, findUnmountedClaims)},
-		{"endpoints", findLostEndpoints},
+		{"endpoints", combine(findLostEndpoints, findEarlyMoves)},
 		{"missing-reference", findMissingReferences},
 		{"pods-refused", combine(findRefusedPods, findStricterNamespaces)},
 		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
+		{"host", findLostHosts},
 		{"no-node", findUnplacedPods},
 		{"address", findLostAddresses},
 		{"no-eviction", findBlockedEvictions},
 		{"stored-objects", findDroppedFields},
 		{"rights", findGainedRights},
 		{"takeover", findTakeovers},
+		{plan.NewObjectEffect, findUnmetNeeds},
 		{plan.StaleConfigEffect, findStaleConfig},
-		{plan.RestartEffect, findRestarts},
+		{plan.RestartEffect, combine(findRestarts, combine(findEarlyStops, findWaitsForClaims))},
 	}
 }
 

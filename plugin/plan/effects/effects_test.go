@@ -199,7 +199,7 @@ func TestData(t *testing.T) {
 		"renamed volume":   {files: deployment, edits: texts("name: d", "name: e"), others: claim("old")},
 		"renamed template": {files: set, edits: texts("name: d", "name: e"), replaces: true, others: claims, want: texts("warning StatefulSet n/web gets the new, empty claims e-web-0, e-web-1 instead of the claims d-web-0 (1Gi), d-web-1 (1Gi)")},
 		"renamed workload": {files: set, edits: texts("Set web", "Set db"), others: claims, want: texts("warning StatefulSet n/db gets the new, empty claims d-db-0, d-db-1 instead of the claims d-web-0 (1Gi), d-web-1 (1Gi)")},
-		"another program":  {files: set, edits: texts("Set web", "Set db", "web-1", "db"), others: claims},
+		"another program":  {files: set, edits: texts("Set web", "Set db", "web-1", "db", "app: web", "app: db"), others: claims},
 		"scaled up":        {files: set, edits: texts("replicas: 2", "replicas: 3"), others: claims},
 		"scaled to zero":   {files: set, edits: texts("replicas: 2", "replicas: 0"), others: claims + volume},
 		"whenScaled":       {files: set, edits: texts("replicas: 2", "replicas: 1, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}"), others: claims + volume, want: texts("warning PersistentVolumeClaim n/d-web-1" + destroyed)},

@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -39,7 +41,7 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 		return w.findUnmatchedServices()
 	}
 	var out []finding
-	namespaces, suspects := w.groupByNamespace(mayLoseEndpoints)
+	namespaces, suspects := w.groupByNamespace(func(c *change) bool { return mayLoseEndpoints(c) || movesPorts(c) })
 	for _, namespace := range namespaces {
 		services, err := w.listBefore(ctx, serviceKind, namespace)
 		var pods []pod
@@ -50,7 +52,7 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 			}
 		}
 		for _, c := range suspects[namespace] {
-			if err != nil {
+			if err != nil && mayLoseEndpoints(c) {
 				out = append(out, notChecked(c.Ref, "lost endpoints", err))
 			}
 		}
@@ -91,7 +93,7 @@ func (w *world) predictBackends(namespace string, pods []pod) (backends, backend
 	var now, later []backend
 	for _, p := range pods {
 		b, c := newBackend(p.body), w.changed[p.owner]
-		b.ready, b.running, b.source = p.isReady(), p.isRunning(), c
+		b.ready, b.running, b.source = readiness.IsPodReady(p.body), p.isRunning(), c
 		now = append(now, b)
 		switch {
 		case c != nil && c.is(kinds.Pod) && c.isEdit():
@@ -187,10 +189,12 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later b
 		if len(first) == 0 {
 			text = fmt.Sprintf("loses %s: no Pod has %s", all, findUnmatched(selector, later))
 		}
+	case own != nil && own.Handover.AwaitsPodsOf(ref) && slices.ContainsFunc(served, backend.staysForHandover):
+		text = describeLostPorts(before, after, served, last, last)
 	case len(first) == 0:
-		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s", all, findUnmatched(selector, newBackends(served...)))
+		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s", all, findUnmatched(selector, newBackends(served...))) + explainEarlyMove(own)
 	default:
-		text = describeLostPorts(before, after, served, first, last)
+		text = cmp.Or(describeLostPorts(before, after, served, first, last), describeMovedPorts(before, after, first, last))
 	}
 	if text == "" {
 		return nil
@@ -202,7 +206,7 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later b
 
 // listCauses returns the change of a Service, or else the changes of its workloads.
 func listCauses(service *change, served []backend) []*change {
-	if service != nil && mayLoseEndpoints(service) {
+	if service != nil && (mayLoseEndpoints(service) || movesPorts(service)) {
 		return []*change{service}
 	}
 	var causes []*change

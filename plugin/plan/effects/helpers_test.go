@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -35,6 +36,8 @@ type scenario struct {
 	replaces bool
 	// comparesFiles leaves out the cluster. isStuck gives workloads Pods of an earlier template.
 	comparesFiles, isStuck bool
+	// handsOver plans the handovers first, and noWait is --wait=false.
+	handsOver, noWait bool
 	// refusal answers the dry runs. forbidden is a kind that can't be listed.
 	refusal, forbidden string
 	want               []string
@@ -142,7 +145,11 @@ func (s scenario) find(t *testing.T) ([]plan.Effect, []string) {
 	for _, o := range parse(t, s.hooks) {
 		hooks[o.Ref()] = o.Body
 	}
-	return Finder{Cluster: stub, Pods: pods.NewReader(stub), Hooks: hooks}.Find(t.Context(), p), stub.requests
+	reader := pods.NewReader(stub)
+	if s.handsOver {
+		assert.NoError(t, handover.Planner{Pods: reader, NoWait: s.noWait}.Plan(t.Context(), p))
+	}
+	return Finder{Cluster: stub, Pods: reader, Hooks: hooks}.Find(t.Context(), p), stub.requests
 }
 
 // checkScenarios compares the effects of one type. No request may be sent twice.

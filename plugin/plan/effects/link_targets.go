@@ -120,11 +120,13 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 // mayListenOn reports whether a Pod may use a port number that it doesn't declare. Either it declares no
 // ports at all, or an argument, a variable or a probe has the number.
 func (b backend) mayListenOn(port string) bool {
-	if !links.IsNumber(port) {
-		return false
-	}
+	return links.IsNumber(port) && (len(b.ports) == 0 || b.namesPort(port))
+}
+
+// namesPort reports whether an argument, a variable or a probe of a Pod has a number.
+func (b backend) namesPort(port string) bool {
 	numbers := strings.FieldsFunc(fmt.Sprint(listArguments(b.spec)), func(r rune) bool { return r < '0' || r > '9' })
-	return len(b.ports) == 0 || slices.Contains(numbers, port) ||
+	return slices.Contains(numbers, port) ||
 		slices.ContainsFunc(links.FindInPod(map[string]any{"spec": b.spec}), func(l links.Link) bool { return l.Port == port })
 }
 

@@ -36,12 +36,6 @@ func (w *world) listPods(ctx context.Context, namespace string) ([]pod, error) {
 
 func (p pod) isRunning() bool { return fields.TextAt(p.body, "status", "phase") == "Running" }
 
-func (p pod) isReady() bool {
-	return slices.ContainsFunc(fields.MapsAt(fields.MapAt(p.body, "status"), "conditions"), func(c map[string]any) bool {
-		return c["type"] == "Ready" && c["status"] == "True"
-	})
-}
-
 // runsContinuously reports whether an object is a workload other than a Job or CronJob.
 func runsContinuously(ref object.Ref) bool {
 	return kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends

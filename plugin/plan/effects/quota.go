@@ -36,7 +36,11 @@ type budget struct {
 	name       corev1.ResourceName
 	hard, used float64
 	// growth is the sum of measureGrowth for all workloads of the namespace.
-	growth   float64
+	growth float64
+	// freedLast is the part of it that deletions only give back at the end of the run.
+	freedLast float64
+	// isNew is set if the server hasn't counted the use yet. It is then at least 0.
+	isNew    bool
 	defaults []corev1.LimitRangeItem
 }
 
@@ -45,7 +49,7 @@ func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
 	if !runsContinuously(c.Ref) {
 		return nil
 	}
-	budgets, err := w.budgets.Get(c.Ref.Namespace, func() ([]budget, error) { return w.listBudgets(ctx, c.Ref.Namespace) })
+	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
 	if err != nil {
 		return []finding{notChecked(c.Ref, "quotas", err)}
 	}
@@ -54,6 +58,7 @@ func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
 		others := b.growth - b.measureGrowth(c)
 		final, least, most := b.used+others+b.measureGrowth(c), b.measurePeak(c, false)+min(others, 0), b.measurePeak(c, true)+min(others, 0)
 		switch {
+		case b.isNew:
 		case final > b.hard && b.measureGrowth(c) > 0:
 			return []finding{warn(c.Ref, "can't start all new Pods: %s", b.describe("the plan", final))}
 		case least > b.hard:
@@ -63,6 +68,10 @@ func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
 		}
 	}
 	return slow
+}
+
+func (w *world) findBudgets(ctx context.Context, namespace string) ([]budget, error) {
+	return w.budgets.Get(namespace, func() ([]budget, error) { return w.listBudgets(ctx, namespace) })
 }
 
 func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
@@ -76,13 +85,16 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 	for _, ref := range sortRefs(quotas) {
 		quota, status := decode[corev1.ResourceQuota](quotas[ref]), decode[corev1.ResourceQuotaStatus](fields.MapAt(live[ref], "status"))
 		for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
-			if used, isCounted := status.Used[name]; isCounted {
-				b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), used: toMilli(used), defaults: defaults}
-				for _, c := range w.workloadChanges[namespace] {
-					b.growth += b.measureGrowth(c)
+			used, isCounted := status.Used[name]
+			b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), used: toMilli(used), isNew: !isCounted, defaults: defaults}
+			for _, c := range w.workloadChanges[namespace] {
+				growth := b.measureGrowth(c)
+				b.growth += growth
+				if c.after == nil && !c.Handover.StopsFirst() {
+					b.freedLast -= growth
 				}
-				out = append(out, b)
 			}
+			out = append(out, b)
 		}
 	}
 	return out, err

@@ -42,6 +42,8 @@ func findRestarts(ctx context.Context, w *world) []finding {
 			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all).noteIf(!c.differsAt("spec", "strategy", "type")))
 		case c.is(statefulSetKind) && running == 1 && c.countPodsAfter() == 1:
 			out = append(out, inform(c.Ref, "stops %s before a new one starts", all))
+		case running == 1 && c.stopsAllPodsFirst():
+			out = append(out, warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(c.withOldStrategy().stopsAllPodsFirst()))
 		case stopsAtOnce(running, restarted, unavailable):
 			out = append(out, warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
 		case c.isRollingOut(): // its old Pods stay if the plan returns to their template

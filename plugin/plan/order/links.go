@@ -32,6 +32,7 @@ func (g Graph) WithLinks(groups []string, links []Link) (Graph, error) {
 	if !out.isAcyclic() {
 		out.breakCycles()
 	}
+	out.stopRivalsLate()
 	out.separateManifests()
 	sequence, err := out.sort()
 	if err != nil {

@@ -2,9 +2,11 @@ package order
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -15,6 +17,8 @@ type Need int
 const (
 	// NeedApplied means that the object was written, or its deletion was requested.
 	NeedApplied Need = iota
+	// NeedHalfway means that a workload has as many ready new Pods as old ones.
+	NeedHalfway
 	// NeedReady means that the object is ready or deleted. A readiness rule can open the edge
 	// earlier, see readiness.Verdict.Unblock.
 	NeedReady
@@ -32,6 +36,8 @@ type Edge struct {
 	Hard bool
 	// Origin decides which edges stay if there is a cycle.
 	Origin Origin
+	// Delay is the time between the need and the opening of the edge.
+	Delay time.Duration
 	// Why names the reason from the later node's view: "its namespace".
 	Why string
 }
@@ -88,7 +94,11 @@ type Object struct {
 	// IsInOtherManifest objects aren't written, because another manifest has them too. Nothing
 	// waits for them.
 	IsInOtherManifest bool
+	Handover          plan.Handover
 }
+
+// isDeletedLast reports whether the run deletes an object after all writes.
+func (o *Object) isDeletedLast() bool { return o.Deleted && !o.Handover.StopsFirst() }
 
 // listChanges returns the changes that change rules can match.
 func listChanges(objects []*Object) []rules.Change {
@@ -132,6 +142,7 @@ func orderRules() []orderRule {
 		{"references", afterReferences},
 		{"backends", afterBackends},
 		{"webhooks", afterWebhooks},
+		{"traffic", afterTrafficTargets},
 	}
 }
 
@@ -142,6 +153,7 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 		g.Nodes[i].Object = i
 		switch {
 		case o.IsInOtherManifest: // others wait for the object of the other manifest
+		case o.Handover.StopsFirst(): // see handovers.go
 		case o.IsRemovedFromFiles:
 			leave.add(i, o)
 		default:
@@ -154,7 +166,9 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 		}
 	}
 	deletionsLast(g, stay, leave)
+	afterRivals(g, stay)
 	addChangeOrder(g, asked)
+	g.stopRivalsLate()
 	sequence, err := g.sort()
 	if err != nil {
 		return Graph{}, fmt.Errorf("order the objects: %w", err)
@@ -170,7 +184,7 @@ func deletionsLast(g *Graph, stay, leave *orderSide) {
 	}
 	gate := g.addGroup("all applied objects")
 	for _, i := range stay.members {
-		g.Nodes[gate].After = append(g.Nodes[gate].After, Edge{On: i, Need: NeedDone, Why: "deletions come last"})
+		g.Nodes[gate].After = append(g.Nodes[gate].After, Edge{On: i, Need: NeedDone, Delay: findDrainTime(g.objects[i]), Why: "deletions come last"})
 	}
 	for _, i := range leave.members {
 		g.Nodes[i].After = append(g.Nodes[i].After, Edge{On: gate, Need: NeedReady, Why: "deletions come last"})

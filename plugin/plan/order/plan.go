@@ -15,6 +15,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 		in[i] = &Object{
 			Ref: o.Ref, Manifest: o.Manifest, Body: o.Desired.Body,
 			IsRemovedFromFiles: o.IsRemovedFromFiles(), Deleted: o.Op == plan.OpDelete, IsInOtherManifest: o.IsInOtherManifest,
+			Handover: o.Handover,
 		}
 		if o.IsRemovedFromFiles() {
 			in[i].Body = o.Live
@@ -29,7 +30,7 @@ func Check(p *plan.Plan) {
 	if p.Writes() {
 		graph, err := ForPlan(p.Objects, p.Rules)
 		p.Warnings = append(p.Warnings, graph.Warnings...)
-		setOrderErr(p, err)
+		reportOrder(p, graph, err)
 	}
 }
 
@@ -41,13 +42,18 @@ func CheckStages(p *plan.Plan, stages []Stage) {
 	}
 	graph, err := ForPlan(p.Objects, p.Rules)
 	if err == nil {
-		_, err = graph.WithStages(stages)
+		graph, err = graph.WithStages(stages)
 	}
-	setOrderErr(p, err)
+	reportOrder(p, graph, err)
 }
 
-func setOrderErr(p *plan.Plan, err error) {
+// reportOrder tells a plan that it has no order, or which of its waits the order has dropped.
+func reportOrder(p *plan.Plan, graph Graph, err error) {
 	if p.OrderErr = err; err != nil {
 		p.Warnings = append(p.Warnings, "the plan can't be applied: "+err.Error())
+		return
+	}
+	for i, o := range p.Objects {
+		graph.dropOverruledWaits(i, &o.Handover)
 	}
 }

@@ -94,6 +94,7 @@ func (g Graph) WithStages(stages []Stage, testGates ...string) (Graph, error) {
 	if !g.isAcyclic() {
 		g.breakCycles()
 	}
+	g.stopRivalsLate()
 	g.separateManifests()
 	sequence, err := g.sort()
 	if err != nil {

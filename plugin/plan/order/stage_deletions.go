@@ -22,7 +22,7 @@ func (s *stager) linkDeletions(stages []Stage) {
 		}
 	}
 	for i, o := range s.graph.objects {
-		if !o.Deleted {
+		if !o.isDeletedLast() {
 			continue
 		}
 		s.deletedObjects[o.Manifest] = append(s.deletedObjects[o.Manifest], i)
@@ -35,7 +35,7 @@ func (s *stager) linkDeletions(stages []Stage) {
 		}
 	}
 	for i, o := range s.graph.objects {
-		if o.Deleted {
+		if o.isDeletedLast() {
 			s.afterWork(i, needs[o.Ref])
 		}
 	}
@@ -86,7 +86,7 @@ func (s *stager) linkDeletionsLast() {
 		s.link(all, behind, "all manifests")
 	}
 	for i, o := range s.graph.objects {
-		if o.Deleted {
+		if o.isDeletedLast() {
 			s.link(i, all, "deletions come last")
 		}
 	}
@@ -99,7 +99,7 @@ func (s *stager) addTests(name string) {
 		s.link(group, behind, "all manifests")
 	}
 	for i, o := range s.graph.objects {
-		if o.Deleted && name == GateTests {
+		if o.isDeletedLast() && name == GateTests {
 			s.link(i, group, "deletions come after the tests")
 		} else {
 			s.link(group, i, "the tests come after it")

@@ -70,6 +70,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			o.SetOp(plan.OpRefuse, kept.Reason)
 			d.plan.Objects = append(d.plan.Objects, o)
 		case kept.Forget:
+			e.whyForgotten = kept.Reason
 			d.plan.Warnings = append(d.plan.Warnings, describeKept(e.ref, kept.Reason))
 			m.Gone = append(m.Gone, e.entry.Key)
 			if e.movedTo != "" {

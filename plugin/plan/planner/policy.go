@@ -33,6 +33,8 @@ type Policy struct {
 	Prune bool
 	// Policy has the further choices about deletions.
 	deletion.Policy
+	// HandsOver plans the handovers of a run, see package handover. NoWait is set if the run doesn't wait until objects are ready.
+	HandsOver, NoWait bool
 	// ChangeNamespace also deletes objects that -n moves, or that may belong to another environment.
 	ChangeNamespace bool
 	// DropKappLabels removes kapp's labels from selectors, Pod templates and claim templates. By
@@ -108,6 +110,7 @@ func PackagePolicy() Policy {
 		ForceConflicts: true,
 		RecreateRuns:   true,
 		Prune:          true,
+		HandsOver:      true,
 		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
 		Adopted:        isAdoptedByPackages,
 		Excluded:       []fieldpath.Path{fieldpath.MakePathOrDie("status")},

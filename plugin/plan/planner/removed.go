@@ -31,6 +31,8 @@ type removedEntry struct {
 	surplus      bool   // a version beyond the number to keep
 	unserved     error
 	waitTimeout  time.Duration
+	// whyForgotten is set if the object stays, and leaves the record.
+	whyForgotten string
 }
 
 // collectRemoved lists the record entries that are missing from the files of their manifest.

@@ -103,6 +103,11 @@ func (b builder) object(o *plan.Object) Object {
 		Missing: o.Missing, Untracked: o.Untracked, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
 		LostClaims: o.NameLostClaims(),
 	}
+	for _, w := range o.Handover.Waits {
+		if wait := (Wait{plan.EffectObject(w.For), w.Until}); !slices.Contains(out.WaitsFor, wait) {
+			out.WaitsFor = append(out.WaitsFor, wait)
+		}
+	}
 	labelled := o.Live
 	if o.Desired.Body != nil {
 		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body

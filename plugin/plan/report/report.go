@@ -68,6 +68,8 @@ type Object struct {
 	Dependents []plan.Dependent `json:"dependents,omitempty"`
 	// LostClaims are the names of the claims that the operation deletes.
 	LostClaims []string `json:"lostClaims,omitempty"`
+	// WaitsFor has the objects that the write waits for, see plan.Handover.
+	WaitsFor []Wait `json:"waitsFor,omitempty"`
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool `json:"missing,omitempty"`
 	// Untracked is set for a live object that no record lists yet.
@@ -89,6 +91,12 @@ type Object struct {
 	names []string
 	// failure is set if the object couldn't be planned. It has the object's name.
 	failure error
+}
+
+// Wait is an object that a write waits for.
+type Wait struct {
+	plan.EffectObject
+	Until plan.Milestone `json:"until"`
 }
 
 // ReasonBesidesConflicts is Reason for the views that show each conflict themselves.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -166,7 +167,7 @@ func (b *Rollback) reportLosses(o *plan.Object) {
 	if o.Op == plan.OpUpdate && slices.ContainsFunc(o.Added, o.Removes) {
 		b.lose(o.Ref, "fields that were added by hand were removed, and are not restored")
 	}
-	if o.Op == plan.OpDelete && o.Live != nil || o.Op == plan.OpReplace {
+	if o.Op == plan.OpDelete && o.Live != nil && !o.Handover.StopsFirst() || o.Op == plan.OpReplace { // a handover loses no claim
 		b.lose(o.Ref, recreated)
 	}
 	var paths, managers []string
@@ -200,6 +201,17 @@ func (r Run) findEntryBefore(o *plan.Object) (state.Entry, string) {
 		return e, name
 	}
 	return state.Entry{}, ""
+}
+
+// ListUntouchedWorkloads returns the workloads of a record that the rollback leaves as they are. Its plan must not take
+// them for departing ones, which a restored workload would have to wait for.
+func (b *Rollback) ListUntouchedWorkloads(rec *state.Record) (refs []object.Ref) {
+	for _, e := range rec.Entries {
+		if ref := e.Key.Ref(); kinds.IsWorkload(ref) && !b.allowed[ref] && !b.unwritten[ref] {
+			refs = append(refs, ref)
+		}
+	}
+	return refs
 }
 
 // Restrict removes objects that the run hasn't written from a plan. The plan won't wait for objects

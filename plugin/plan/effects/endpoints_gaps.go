@@ -1,0 +1,88 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// staysForHandover reports whether a Pod runs until new ones are ready.
+func (b backend) staysForHandover() bool {
+	switch c := b.source; {
+	case c == nil:
+		return true
+	case c.Op == plan.OpDelete:
+		return !c.Handover.StopsFirst()
+	default:
+		return !c.endsAllPods() || !c.stopsAllPodsFirst()
+	}
+}
+
+// findEarlyMoves reports the Ingresses and routes that send requests to a Service before it has a ready Pod.
+func findEarlyMoves(_ context.Context, w *world) (out []finding) {
+	for _, c := range w.changes {
+		for _, service := range c.Handover.Unserved {
+			if service != c.Ref && !c.Handover.AwaitsPodsOf(service) {
+				out = append(out, warn(c.Ref, "moves its traffic to Service %s, which has no ready Pod yet%s", service.Name, explainEarlyMove(c)))
+			}
+		}
+	}
+	return out
+}
+
+// explainEarlyMove ends a message with the reason why a change, which may be nil, doesn't wait for new Pods.
+func explainEarlyMove(c *change) string {
+	if c == nil || c.Handover.WhyUnawaited == "" {
+		return ""
+	}
+	return ". It changes first, because " + c.Handover.WhyUnawaited
+}
+
+// movedPort is a port of a Service that gets another number as its target.
+type movedPort struct{ port, from, to string }
+
+func movesPorts(c *change) bool {
+	return c.is(serviceKind) && len(listMovedPorts(c.before, c.after)) > 0
+}
+
+func listMovedPorts(before, after map[string]any) (moved []movedPort) {
+	readTarget := func(port map[string]any) string { return fmt.Sprint(cmp.Or(port["targetPort"], port["port"])) }
+	former := fields.MapsAt(fields.MapAt(before, "spec"), "ports")
+	for _, port := range fields.MapsAt(fields.MapAt(after, "spec"), "ports") {
+		i := slices.IndexFunc(former, func(old map[string]any) bool { return object.Equal(old["port"], port["port"]) })
+		if i < 0 {
+			i = slices.IndexFunc(former, func(old map[string]any) bool { return old["name"] == port["name"] })
+		}
+		if to := readTarget(port); i >= 0 && links.IsNumber(to) && to != readTarget(former[i]) {
+			moved = append(moved, movedPort{fmt.Sprint(port["port"]), readTarget(former[i]), to})
+		}
+	}
+	return moved
+}
+
+// describeMovedPorts names the ports whose new target number only the Pods after the rollout listen on.
+func describeMovedPorts(before, after map[string]any, first, last []backend) string {
+	var lost []string
+	for _, m := range listMovedPorts(before, after) {
+		onlyHasOld := func(b backend) bool {
+			return (b.ports.Has(m.from) || b.mayListenOn(m.from)) && !b.ports.Has(m.to) && !b.namesPort(m.to)
+		}
+		isNew := func(b backend) bool {
+			return b.source != nil && b.source.startsPods() && (b.ports.Has(m.to) || b.mayListenOn(m.to))
+		}
+		if slices.ContainsFunc(first, onlyHasOld) && slices.ContainsFunc(last, isNew) {
+			lost = append(lost, fmt.Sprintf("port %s (%s → %s)", m.port, m.from, m.to))
+		}
+	}
+	if len(lost) == 0 {
+		return ""
+	}
+	return "loses requests to " + wording.List(lost, maxNames) + " until the old Pods are gone: they don't listen on the new number. A named port avoids that"
+}

@@ -1,0 +1,140 @@
+package effects
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+var storageClassKind = schema.GroupKind{Group: "storage.k8s.io", Kind: "StorageClass"}
+
+// findUnmetNeeds reports the new objects that won't work. These are only notes, since an installation often
+// comes before the things that it needs. All requests without an answer share one finding.
+func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
+	if w.cluster == nil {
+		return nil
+	}
+	texts, failures := make([][]string, len(w.changes)), make([]error, len(w.changes))
+	var running errgroup.Group
+	running.SetLimit(maxParallelDryRuns)
+	for i, c := range w.changes {
+		if c.Op == plan.OpCreate && (runsContinuously(c.Ref) || c.is(claimKind) || links.HasBackends(c.Ref.GroupKind())) {
+			running.Go(func() error {
+				texts[i], failures[i] = w.describeUnmetNeeds(ctx, c)
+				return nil
+			})
+		}
+	}
+	_ = running.Wait() // errors are findings
+	for i, c := range w.changes {
+		for _, text := range texts[i] {
+			out = append(out, inform(c.Ref, "%s", text))
+		}
+	}
+	if i := slices.IndexFunc(failures, func(err error) bool { return err != nil }); i >= 0 {
+		out = append(out, notChecked(w.changes[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool { return err == nil })...))
+	}
+	return out
+}
+
+func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []string, unread error) {
+	for _, describe := range []func(context.Context, *change) (string, error){w.describeFullQuota, w.describeMissingClass, w.describeMissingBackend} {
+		switch text, err := describe(ctx, c); {
+		case err != nil:
+			unread = err
+		case text != "":
+			texts = append(texts, text)
+		}
+	}
+	return texts, unread
+}
+
+// describeFullQuota returns why a quota refuses Pods of a new workload, or "".
+func (w *world) describeFullQuota(ctx context.Context, c *change) (string, error) {
+	if !runsContinuously(c.Ref) || c.countPodsAfter() == 0 {
+		return "", nil
+	}
+	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
+	for _, b := range budgets {
+		switch peak := b.used + b.growth + b.freedLast; {
+		case b.isUnspecifiedIn(kinds.PodSpec(c.Ref, c.after)):
+			return "can't start Pods: ResourceQuota " + b.quota.Name + " requires " + string(b.name) + " in each container", err
+		case peak > b.hard && b.measureGrowth(c) > 0:
+			return "can't start all its Pods: " + b.describe("the run", peak), err
+		}
+	}
+	return "", err
+}
+
+// isUnspecifiedIn reports whether a container lacks the CPU or memory that a quota counts. The server refuses such a Pod.
+func (b budget) isUnspecifiedIn(spec map[string]any) bool {
+	name, isLimit := strings.CutPrefix(string(b.name), "limits.")
+	resource := corev1.ResourceName(strings.TrimPrefix(name, "requests."))
+	pod, isCounted := b.completePod(spec)
+	if !isCounted || pod.Spec.Resources != nil || resource != corev1.ResourceCPU && resource != corev1.ResourceMemory {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(container corev1.Container) bool {
+		amounts := container.Resources.Requests
+		if isLimit {
+			amounts = container.Resources.Limits
+		}
+		_, isSet := amounts[resource]
+		return !isSet
+	})
+}
+
+// describeMissingClass names a storage class that neither exists nor has volumes, or returns "".
+func (w *world) describeMissingClass(ctx context.Context, c *change) (string, error) {
+	isClass := func(l links.Link) bool {
+		return l.Target.GroupKind() == storageClassKind && l.Mapping["volumeName"] == nil
+	}
+	for _, ref := range links.ListTargets(c.Ref, c.after, isClass) {
+		class, err := w.findAfter(ctx, ref)
+		if err != nil {
+			return "", err
+		}
+		if class != nil || w.hooks[ref] != nil {
+			continue
+		}
+		volumes, err := w.listAfter(ctx, volumeKind, "")
+		hasClass := func(volume map[string]any) bool { return fields.TextAt(volume, "spec", "storageClassName") == ref.Name }
+		if !slices.ContainsFunc(slices.Collect(maps.Values(volumes)), hasClass) {
+			return "gets no volume: neither the cluster nor the plan has StorageClass " + ref.Name, err
+		}
+	}
+	return "", nil
+}
+
+// describeMissingBackend names a Service of an Ingress or a route that nothing provides, or returns "".
+func (w *world) describeMissingBackend(ctx context.Context, c *change) (string, error) {
+	isBackend := func(l links.Link) bool { return l.Use == links.AsBackend && !l.IsOptional }
+	for _, ref := range links.ListTargets(c.Ref, c.after, isBackend) {
+		if w.mayGetService(ref) {
+			continue
+		}
+		if service, err := w.findAfter(ctx, ref); service == nil {
+			return "has no backend: neither the cluster nor the plan has Service " + ref.Name, err
+		}
+	}
+	return "", nil
+}
+
+// mayGetService reports whether the files, a hook or an operator provide a Service.
+func (w *world) mayGetService(ref object.Ref) bool {
+	if o := w.planned[ref]; o != nil {
+		return !o.IsRemovedFromFiles() && !w.omitted[o]
+	}
+	return w.hooks[ref] != nil || w.creators.isDeclared(ref) || w.creators.mayCreate(need{ref: ref}, nil, true)
+}

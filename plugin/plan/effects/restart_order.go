@@ -1,0 +1,75 @@
+package effects
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// findEarlyStops reports the workloads that are deleted before their successors start.
+func findEarlyStops(_ context.Context, w *world) (out []finding) {
+	for _, c := range w.changes {
+		var causes []*change
+		var names []plan.EffectObject
+		for _, o := range c.Handover.Successors {
+			if successor := w.changed[o.Ref]; successor != nil {
+				causes = append(causes, successor)
+				names = append(names, plan.EffectObject(o.Ref))
+			}
+		}
+		if len(causes) > 0 {
+			out = append(out, warn(c.Ref, "stops before %s starts: %s", wording.List(names, maxNames), c.Handover.Shared).causedBy(causes...))
+		}
+	}
+	return out
+}
+
+// stopsAllPodsFirst reports whether a rollout may stop all old Pods before a new one is ready.
+func (c *change) stopsAllPodsFirst() bool {
+	_, unavailable := c.readRollout()
+	return unavailable >= c.countPodsAfter()
+}
+
+// withOldStrategy returns the change of a workload that keeps the strategy of its rollouts.
+func (c *change) withOldStrategy() *change {
+	spec := fields.Copy(fields.MapAt(c.after, "spec"))
+	for _, key := range []string{"strategy", "updateStrategy"} {
+		spec[key] = object.Field(c.before, "spec", key)
+	}
+	return &change{Object: c.Object, before: c.before, after: map[string]any{"spec": spec}}
+}
+
+// findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node.
+func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
+	for _, c := range w.changes {
+		if !c.is(deploymentKind) || !c.isEdit() || !c.RestartsPods() || c.countPodsBefore() == 0 || c.stopsAllPodsFirst() {
+			continue
+		}
+		if name, mode := w.findKeptClaim(ctx, c); name != "" {
+			f := warn(c.Ref, "may wait for its own claim %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate", name, mode)
+			out = append(out, f.noteIf(!c.withOldStrategy().stopsAllPodsFirst()))
+		}
+	}
+	return out
+}
+
+// findKeptClaim returns a claim for one node or one Pod that the old and the new Pods of a workload use. An
+// unreadable claim doesn't count, so that --fail-on restart needs no further right.
+func (w *world) findKeptClaim(ctx context.Context, c *change) (name, mode string) {
+	before := kinds.ListClaimUses(c.Ref, c.before)
+	for _, use := range kinds.ListClaimUses(c.Ref, c.after) {
+		if !slices.ContainsFunc(before, func(old kinds.ClaimUse) bool { return old.Name == use.Name }) {
+			continue
+		}
+		claim, err := w.findAfter(ctx, newRef(claimKind, c.Ref.Namespace, use.Name))
+		if mode := kinds.FindExclusiveMode(claim); err == nil && mode != "" {
+			return use.Name, mode
+		}
+	}
+	return "", ""
+}

@@ -1,0 +1,233 @@
+package handover
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// move is traffic that leaves some Pods.
+type move struct {
+	// from are the ready Pods that get it now.
+	from []map[string]any
+	// to is the Service that gets it, and service is that Service after the run. It may be nil.
+	to      object.Ref
+	service map[string]any
+}
+
+// planTraffic lets each write that moves traffic wait for the new target.
+func (s *search) planTraffic(ctx context.Context) error {
+	for _, o := range s.plan.Objects {
+		var moves []move
+		var err error
+		switch kind := o.Ref.GroupKind(); {
+		case !o.Op.Writes() || o.IsRemovedFromFiles():
+		case kind == serviceKind:
+			moves, err = s.findSelectorMove(ctx, o)
+		case links.HasBackends(kind):
+			moves, err = s.findBackendMoves(ctx, o)
+		}
+		for i := 0; i < len(moves) && err == nil; i++ {
+			err = s.addMove(ctx, o, moves[i])
+		}
+		if err := s.tolerate(o.Ref.Brief()+" must wait for new Pods", err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findSelectorMove returns a move if a Service stops selecting a ready Pod.
+func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, error) {
+	if o.Live == nil {
+		return nil, nil
+	}
+	after := o.PredictResult()
+	old, next := links.FindSelector(o.Ref, o.Live), links.FindSelector(o.Ref, after)
+	if old == nil || next != nil && next.String() == old.String() {
+		return nil, nil
+	}
+	serving, err := s.findReadyPods(ctx, o.Ref, o.Live)
+	lost := slices.DeleteFunc(serving, func(pod map[string]any) bool { return next != nil && next.Matches(readLabels(pod)) })
+	if len(lost) == 0 {
+		return nil, err
+	}
+	return []move{{from: lost, to: o.Ref, service: after}}, nil
+}
+
+// findBackendMoves returns a move for each Service that gets requests of a host which other Services answer now.
+func (s *search) findBackendMoves(ctx context.Context, o *plan.Object) (moves []move, err error) {
+	before, after := s.listFormerBackends(o), links.ListBackends(o.Ref, o.PredictResult())
+	for _, host := range slices.Sorted(maps.Keys(after)) {
+		for i, to := range after[host] {
+			if i < len(before[host]) && before[host][i] == to {
+				continue
+			}
+			m := move{to: to}
+			if m.from, err = s.findServing(ctx, slices.DeleteFunc(slices.Clone(before[host]), func(ref object.Ref) bool { return ref == to })); err != nil {
+				return nil, err
+			}
+			if len(m.from) == 0 {
+				continue
+			}
+			if m.service, err = s.findResult(ctx, to); err != nil {
+				return nil, err
+			}
+			moves = append(moves, m)
+		}
+	}
+	return moves, nil
+}
+
+// listFormerBackends returns the backends that an object has now. A new one takes the place of the deleted ones of its kind.
+func (s *search) listFormerBackends(o *plan.Object) map[string][]object.Ref {
+	if o.Live != nil {
+		return links.ListBackends(o.Ref, o.Live)
+	}
+	return s.deletedBackends()[listKey{o.Ref.GroupKind(), o.Ref.Namespace}]
+}
+
+func indexDeletedBackends(p *plan.Plan) map[listKey]map[string][]object.Ref {
+	index := map[listKey]map[string][]object.Ref{}
+	for _, o := range p.Objects {
+		if key := (listKey{o.Ref.GroupKind(), o.Ref.Namespace}); o.Op == plan.OpDelete && links.HasBackends(key.kind) {
+			backends := links.ListBackends(o.Ref, o.Live)
+			maps.Copy(backends, index[key])
+			index[key] = backends
+		}
+	}
+	return index
+}
+
+// findServing returns the ready Pods behind live Services.
+func (s *search) findServing(ctx context.Context, services []object.Ref) (all []map[string]any, _ error) {
+	for _, ref := range slices.Compact(slices.SortedFunc(slices.Values(services), object.CompareRefs)) {
+		live, err := s.findLive(ctx, ref)
+		if err != nil {
+			return nil, err
+		}
+		ready, err := s.findReadyPods(ctx, ref, live)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, ready...)
+	}
+	return all, nil
+}
+
+// findReadyPods returns the ready Pods that a Service selects. service may be nil.
+func (s *search) findReadyPods(ctx context.Context, ref object.Ref, service map[string]any) ([]map[string]any, error) {
+	selector := links.FindSelector(ref, service)
+	if selector == nil {
+		return nil, nil
+	}
+	if s.readyPods[ref.Namespace] == nil {
+		all, err := s.Pods.List(ctx, ref.Namespace, "")
+		if err != nil {
+			return nil, err
+		}
+		index := &kinds.LabelIndex[map[string]any]{}
+		for _, pod := range all {
+			if !kinds.HasEnded(pod.Object) && readiness.IsPodReady(pod.Object) {
+				index.Add(pod.GetLabels(), pod.Object)
+			}
+		}
+		s.readyPods[ref.Namespace] = index
+	}
+	return s.readyPods[ref.Namespace].Find(selector), nil
+}
+
+// addMove adds the waits of one move to the object that makes it.
+func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
+	ready, err := s.findReadyPods(ctx, m.to, m.service)
+	if err != nil {
+		return err
+	}
+	h, selector := &o.Handover, links.FindSelector(m.to, m.service)
+	h.MovesTraffic = true
+	h.Lags = !s.NoWait
+	if selector != nil && len(ready) == 0 && !slices.Contains(h.Unserved, m.to) {
+		h.Unserved = append(h.Unserved, m.to)
+	}
+	if service := s.desired[m.to]; service != nil && service != o && service.Op != plan.OpNone {
+		addWait(o, plan.Wait{For: m.to, Until: plan.UntilWritten})
+	}
+	targets := s.selectStarting(m.to.Namespace, selector)
+	if why := s.explainTrafficFirst(o, m, targets); why != "" {
+		h.WhyUnawaited = why
+		return nil
+	}
+	for _, workload := range targets {
+		wait := plan.Wait{For: workload.Ref, Until: plan.UntilReady, Service: m.to}
+		switch {
+		case s.NoWait || workload.Strategy.NoWait:
+			wait.Until = plan.UntilWritten
+			h.WhyUnawaited = "the run doesn't wait for " + workload.Ref.Brief()
+		case slices.ContainsFunc(m.from, func(pod map[string]any) bool { return readOwner(pod) == workload.Ref }):
+			wait.Until = plan.UntilHalfway
+		}
+		addWait(o, wait)
+	}
+	return nil
+}
+
+func addWait(o *plan.Object, w plan.Wait) {
+	if !slices.Contains(o.Handover.Waits, w) {
+		o.Handover.Waits = append(o.Handover.Waits, w)
+	}
+}
+
+// selectStarting returns the workloads whose new Pods a selector, which may be nil, matches.
+func (s *search) selectStarting(namespace string, selector labels.Selector) []*plan.Object {
+	index := s.starting()[namespace]
+	if index == nil || selector == nil {
+		return nil
+	}
+	return index.Find(selector)
+}
+
+func indexStarting(p *plan.Plan) map[string]*kinds.LabelIndex[*plan.Object] {
+	index := map[string]*kinds.LabelIndex[*plan.Object]{}
+	for _, o := range p.Objects {
+		if !startsPods(o) || o.Strategy.FailureIgnored {
+			continue
+		}
+		if index[o.Ref.Namespace] == nil {
+			index[o.Ref.Namespace] = &kinds.LabelIndex[*plan.Object]{}
+		}
+		index[o.Ref.Namespace].Add(readLabels(kinds.Template(o.Ref, readResult(o))), o)
+	}
+	return index
+}
+
+// startsPods reports whether the run gives a workload new Pods. It also counts if an earlier run ended while it
+// waited for them, or if the workload can't be written: the traffic must then stay.
+func startsPods(o *plan.Object) bool {
+	if !kinds.IsWorkload(o.Ref) || kinds.FindWorkload(o.Ref.GroupKind()).Ends || o.IsRemovedFromFiles() || countReplicas(readResult(o)) == 0 {
+		return false
+	}
+	switch o.Op {
+	case plan.OpCreate, plan.OpReplace, plan.OpRefuse, plan.OpBlocked, plan.OpError:
+		return true
+	default:
+		return o.Awaited || o.Op == plan.OpUpdate && (o.RestartsPods() || countReplicas(o.Live) == 0)
+	}
+}
+
+func readLabels(body map[string]any) labels.Set {
+	return kinds.ReadLabels(fields.MapAt(body, "metadata", "labels"))
+}
+
+func readOwner(pod map[string]any) object.Ref {
+	return kinds.GuessOwner(&unstructured.Unstructured{Object: pod})
+}

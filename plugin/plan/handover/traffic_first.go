@@ -1,0 +1,86 @@
+package handover
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// explainTrafficFirst returns why the new Pods may only get ready after the traffic has moved, or "".
+func (s *search) explainTrafficFirst(o *plan.Object, m move, targets []*plan.Object) string {
+	hasGates := func(pod map[string]any) bool {
+		return len(fields.MapsAt(fields.MapAt(pod, "spec"), "readinessGates")) > 0
+	}
+	isOwnSelector := o.Ref == m.to
+	for _, workload := range targets {
+		body := readResult(workload)
+		switch {
+		case slices.ContainsFunc(m.from, hasGates) || hasGates(kinds.Template(workload.Ref, body)):
+			return "the Pods have readiness gates"
+		case !isOwnSelector && mountsNewCertificate(workload.Ref, body, o):
+			return "the Pods need its certificate"
+		case !isOwnSelector:
+		case fields.TextAt(m.service, "spec", "clusterIP") == "None":
+			return "it is headless"
+		case object.Field(m.service, "spec", "publishNotReadyAddresses") == true:
+			return "it publishes Pods that aren't ready"
+		case slices.ContainsFunc(s.listSettings(workload.Ref, body), newServicePattern(m.to.Name).MatchString):
+			return "the new Pods name it"
+		}
+	}
+	return ""
+}
+
+// mountsNewCertificate reports whether Pods read a Secret that an Ingress newly names. cert-manager creates it for the Ingress.
+func mountsNewCertificate(workload object.Ref, body map[string]any, ingress *plan.Object) bool {
+	isSecret := func(l links.Link) bool { return l.Target.Kind == "Secret" }
+	old, read := links.ListTargets(ingress.Ref, ingress.Live, isSecret), links.ListTargets(workload, body, isSecret)
+	return slices.ContainsFunc(links.ListTargets(ingress.Ref, ingress.PredictResult(), isSecret), func(secret object.Ref) bool {
+		return slices.Contains(read, secret) && !slices.Contains(old, secret)
+	})
+}
+
+// listSettings returns the arguments and variables of a workload's containers. It has the values of the
+// ConfigMaps in the files, but not the program and the variables for telemetry, which often have the name of the Service.
+func (s *search) listSettings(workload object.Ref, body map[string]any) (texts []string) {
+	addVariable := func(name string, value any) {
+		if text, isText := value.(string); isText && !strings.HasPrefix(name, "OTEL_") && !strings.HasPrefix(name, "DD_") {
+			texts = append(texts, text)
+		}
+	}
+	for _, container := range kinds.Containers(kinds.PodSpec(workload, body)) {
+		command, _ := container["command"].([]any)
+		args, _ := container["args"].([]any)
+		for _, word := range slices.Concat(command[min(1, len(command)):], args) {
+			texts = append(texts, fmt.Sprint(word))
+		}
+		for _, variable := range fields.MapsAt(container, "env") {
+			addVariable(fields.TextAt(variable, "name"), variable["value"])
+		}
+	}
+	for _, l := range links.Find(workload, body) {
+		source := s.desired[l.Target]
+		if source == nil || l.Target.Kind != "ConfigMap" || l.Use != links.AsVariable && l.Use != links.AsEnvFrom {
+			continue
+		}
+		for key, value := range fields.MapAt(source.Desired.Body, "data") {
+			if len(l.Keys) == 0 || slices.Contains(l.Keys, key) {
+				addVariable(key, value)
+			}
+		}
+	}
+	return texts
+}
+
+// newServicePattern matches the name of a Service as a host, and the variable with its address. A part of a path is no host.
+func newServicePattern(name string) *regexp.Regexp {
+	variable := strings.ToUpper(strings.ReplaceAll(name, "-", "_")) + "_SERVICE_HOST"
+	return regexp.MustCompile(`(^|//|[^\w/-])(` + regexp.QuoteMeta(name) + `|` + regexp.QuoteMeta(variable) + `)($|[^\w-])`)
+}

@@ -1,0 +1,15 @@
+package readiness
+
+import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+// IsHalfway reports whether the rollout of a workload has a ready new Pod, and at least as many of them as old
+// Pods. A status doesn't say which Pods are ready, so all old ones count as ready.
+func IsHalfway(live *unstructured.Unstructured) bool {
+	count := counts(live)
+	all, updated, ready := count("replicas"), count("updatedReplicas"), count("readyReplicas")
+	if live.GetKind() == "DaemonSet" {
+		all, updated, ready = count("currentNumberScheduled"), count("updatedNumberScheduled"), count("numberReady")
+	}
+	old := all - updated
+	return updated > 0 && count("observedGeneration") >= live.GetGeneration() && ready-old >= max(old, 1)
+}
