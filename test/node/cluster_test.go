@@ -85,12 +85,20 @@ func (s *scenario) tazuna(wantCode int, args ...string) string {
 	return out
 }
 
-// apply replaces the words IMAGE and MISSING in the objects with images.
+// withImages replaces the words IMAGE and MISSING in objects with images.
+func (s *scenario) withImages(objects string) string {
+	image := s.variable("TAZUNA_NODE_BUSYBOX")
+	return strings.NewReplacer("IMAGE", strconv.Quote(image), "MISSING", strconv.Quote(image+"-missing")).Replace(objects)
+}
+
+func (s *scenario) listApplyArguments(objects string, flags ...string) []string {
+	file := filepath.Join(s.TempDir(), "objects.yaml")
+	require.NoError(s, os.WriteFile(file, []byte(s.withImages(objects)), 0o600))
+	return append([]string{"apply", "-f", file, "-n", s.namespace, "--manifest", s.namespace, "--yes", "--summary", "--timeout=4m"}, flags...)
+}
+
 func (s *scenario) apply(wantCode int, objects string, flags ...string) string {
-	image, file := s.variable("TAZUNA_NODE_BUSYBOX"), filepath.Join(s.TempDir(), "objects.yaml")
-	objects = strings.NewReplacer("IMAGE", strconv.Quote(image), "MISSING", strconv.Quote(image+"-missing")).Replace(objects)
-	require.NoError(s, os.WriteFile(file, []byte(objects), 0o600))
-	return s.tazuna(wantCode, append([]string{"apply", "-f", file, "-n", s.namespace, "--manifest", s.namespace, "--yes", "--summary", "--timeout=4m"}, flags...)...)
+	return s.tazuna(wantCode, s.listApplyArguments(objects, flags...)...)
 }
 
 // record stores the objects of the namespace, one in a line. The workload comes first.

@@ -1,0 +1,71 @@
+package node
+
+import (
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const volume = `
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: %s}
+spec: {storageClassName: %[1]s, capacity: {storage: 1Mi}, accessModes: [ReadWriteOnce], hostPath: {path: /tmp/%[1]s, type: DirectoryOrCreate}}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {storageClassName: %[1]s, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+`
+
+// newWriter returns a Deployment that adds its name to a file on the volume until it is killed.
+func newWriter(name, probe string) string {
+	script := "while echo " + name + " >>/data/log; do touch /tmp/up; sleep 0.1; done"
+	pod := runs(script, probe, "volumeMounts: [{name: data, mountPath: /data}]")
+	return newWorkload("Deployment", name, pod+", volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]")
+}
+
+func TestTwoWritersNeverHoldOneVolume(t *testing.T) {
+	const isUp = "readinessProbe: {exec: {command: [cat, /tmp/up]}, periodSeconds: 1}"
+	s := newScenario(t)
+	s.create(fmt.Sprintf(volume, s.namespace))
+	t.Cleanup(func() { s.kubectl("delete", "persistentvolume", s.namespace, "--wait=false") })
+	listTurns := func(writer string) []string {
+		return slices.Compact(strings.Fields(s.kubectl("exec", "deployment/"+writer, "--", "cat", "/data/log")))
+	}
+	s.apply(0, newWriter("a", isUp))
+	s.apply(3, newWriter("b", isUp))
+	s.apply(0, newWriter("b", isUp), "--prune")
+	s.tazuna(3, "rollback", "--manifest", s.namespace, "--yes")
+	s.tazuna(0, "rollback", "--manifest", s.namespace, "--yes", "--prune")
+	s.apply(1, newWriter("c", neverReady), "--prune", "--atomic", "--timeout=30s")
+	assert.Equal(t, []string{"a", "b", "a", "c", "a"}, listTurns("a"))
+
+	killed := exec.CommandContext(t.Context(), "kubectl-tazuna", s.listApplyArguments(newWriter("d", isUp), "--prune")...)
+	require.NoError(t, killed.Start())
+	s.kubectl("wait", "deployment/a", "--for=jsonpath={.metadata.deletionTimestamp}", "--timeout=2m")
+	require.NoError(t, killed.Process.Kill())
+	require.Error(t, killed.Wait())
+	s.tazuna(0, "state", "unlock", "--manifest", s.namespace, "--yes", "--force")
+	s.apply(0, newWriter("d", isUp), "--prune")
+	assert.Equal(t, []string{"a", "b", "a", "c", "a", "d"}, listTurns("d"))
+
+	// Two writers would take many turns.
+	s.apply(0, newWriter("d", isUp)+newWriter("e", isUp))
+	time.Sleep(2 * time.Second)
+	assert.Greater(t, len(listTurns("d")), 10)
+}
+
+func TestRenamedDaemonSetGetsItsHostPort(t *testing.T) {
+	s := newScenario(t)
+	pod := runs(forever, "ports: [{containerPort: 8080, hostPort: 18764}]")
+	s.apply(0, newWorkload("DaemonSet", "agent", pod))
+	s.apply(0, newWorkload("DaemonSet", "collector", pod), "--prune", "--timeout=90s")
+	assert.Regexp(t, `^pod/collector-\S+\n$`, s.kubectl("get", "pods", "-o", "name"))
+}
