@@ -48,6 +48,7 @@ const (
 	AsClass
 	AsEndpoints
 	AsSubject
+	AsScaled  // an autoscaler sets its replicas
 	AsBackend // of an Ingress or a route
 )
 

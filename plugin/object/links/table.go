@@ -105,10 +105,11 @@ func listTrafficRows() []*Row {
 // listPolicyRows returns the links of objects that scale, protect, observe or authorize workloads.
 func listPolicyRows() []*Row {
 	scaled := slices.Concat(inGroup("apps", "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet"), inGroup("argoproj.io", "Rollout"))
-	scalers := slices.Concat(inGroup("autoscaling", "HorizontalPodAutoscaler"), inGroup("keda.sh", "ScaledObject"), inGroup("autoscaling.k8s.io", "VerticalPodAutoscaler"))
+	scalers := slices.Concat(inGroup("autoscaling", "HorizontalPodAutoscaler"), inGroup("keda.sh", "ScaledObject"))
 	policy, serviceMonitor, podMonitor := inGroup(networking, "NetworkPolicy"), inGroup(monitoring, "ServiceMonitor"), inGroup(monitoring, "PodMonitor")
 	return []*Row{
-		{From: scalers, Path: "spec.scaleTargetRef|targetRef", To: scaled, NameAt: "name", Purpose: "its target"},
+		{From: scalers, Path: "spec.scaleTargetRef", To: scaled, NameAt: "name", Purpose: "its target", Use: AsScaled},
+		{From: inGroup("autoscaling.k8s.io", "VerticalPodAutoscaler"), Path: "spec.targetRef", To: scaled, NameAt: "name", Purpose: "its target"},
 		{From: inGroup("policy", "PodDisruptionBudget"), Path: "spec", To: pod, SelectorAt: "selector", Purpose: "its Pods"},
 		{From: policy, Path: "spec", To: pod, SelectorAt: "podSelector", Purpose: "its Pods"},
 		{From: policy, Path: "spec.ingress.ports", To: pod, SelectorAt: "spec.podSelector", PortAt: "port", Purpose: "an allowed port", unless: hasField("endPort")},

@@ -59,6 +59,7 @@ func listLinkExamples() []linkExample {
 		{"APIService a spec: " + server, service},
 		{"CustomResourceDefinition d spec: {conversion: {webhook: {clientConfig: " + server + "}}}", service},
 		{"HorizontalPodAutoscaler h spec: {scaleTargetRef: {apiVersion: apps/v1, kind: StatefulSet, name: old}}", "StatefulSet old spec: {}"},
+		{"VerticalPodAutoscaler v spec: {targetRef: {apiVersion: apps/v1, kind: StatefulSet, name: old}}", "StatefulSet old spec: {}"},
 		{"PodDisruptionBudget b spec: {selector: " + selectsOld + "}", labeled},
 		{"NetworkPolicy p spec: {podSelector: " + selectsOld + "}", labeled},
 		{"NetworkPolicy p spec: {podSelector: {}, ingress: [{ports: [{port: 8080}]}]}", listening},

@@ -3,71 +3,61 @@ package planner
 import (
 	"context"
 	"fmt"
-	"sync"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
-
-var hpaKind = schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}
 
 // findScaled lists the targets of the autoscalers in the input.
 func findScaled(inputs []Input) map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, in := range inputs {
 		for _, o := range in.Objects {
-			if o.Ref().GroupKind() == hpaKind {
-				out[scaleTarget(o.Body)] = true
+			if target, scales := links.FindScaled(o.Ref(), o.Body); scales {
+				out[target] = true
 			}
 		}
 	}
 	return out
 }
 
-// scaleTarget returns the workload of an autoscaler.
-func scaleTarget(autoscaler map[string]any) object.Ref {
-	to := fields.MapAt(autoscaler, "spec", "scaleTargetRef")
-	return object.Ref{
-		Group: object.GVKOf(to).Group, Kind: fields.TextAt(to, "kind"),
-		Namespace: fields.TextAt(autoscaler, "metadata", "namespace"), Name: fields.TextAt(to, "name"),
-	}
+// listScalersToZero returns the autoscalers that also work at zero replicas. A HorizontalPodAutoscaler pauses there.
+func listScalersToZero() []schema.GroupKind {
+	return slices.DeleteFunc(links.ListScalers(), func(kind schema.GroupKind) bool { return kinds.IsBuiltIn(kind.Group) })
 }
 
-// liveAutoscalers has the workloads that the autoscalers of one namespace scale.
-type liveAutoscalers struct {
-	once   sync.Once
-	scaled map[object.Ref]bool
-	err    error
+// findAutoscaler reports whether the cluster has an autoscaler of these kinds for the object. It lists each kind and namespace
+// once for a plan. If a list fails, the plan reports that.
+func findAutoscaler(ctx context.Context, t *target, scalers []schema.GroupKind) (exists, isKnown bool, err error) {
+	for _, kind := range scalers {
+		scope := links.Scope{Kind: kind, Namespace: t.Ref.Namespace}
+		scaled, err := t.run.scaled.Get(scope, func() (map[object.Ref]bool, error) { return listScaled(ctx, t, scope) })
+		switch cluster.JudgeRead(err) {
+		case cluster.ReadFailed:
+			return false, false, fmt.Errorf("find its autoscaler: %w", err)
+		case cluster.ReadDenied:
+			t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because you may not list them"
+			return false, false, nil
+		}
+		if scaled[t.Ref] {
+			return true, true, nil
+		}
+	}
+	return false, true, nil
 }
 
-// findAutoscaler reports whether the cluster has an autoscaler for the object. It lists each namespace
-// once for a plan. If the list fails, the plan reports that.
-func findAutoscaler(ctx context.Context, t *target) (exists, isKnown bool, err error) {
-	stored, _ := t.run.autoscalers.LoadOrStore(t.Ref.Namespace, &liveAutoscalers{})
-	found, _ := stored.(*liveAutoscalers)
-	found.once.Do(func() { found.scaled, found.err = listScaled(ctx, t.planner.Cluster, t.Ref.Namespace) })
-	switch cluster.JudgeRead(found.err) {
-	case cluster.ReadFailed:
-		return false, false, fmt.Errorf("find its autoscaler: %w", found.err)
-	case cluster.ReadDenied:
-		t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because you may not list them"
-		return false, false, nil
-	}
-	return found.scaled[t.Ref], true, nil
-}
-
-func listScaled(ctx context.Context, c Reader, namespace string) (map[object.Ref]bool, error) {
-	m, err := c.Mapping(ctx, hpaKind, "v2")
-	if err != nil {
-		return nil, err
-	}
-	list, err := c.List(ctx, m, cluster.ListOptions{Namespace: namespace})
+func listScaled(ctx context.Context, t *target, scope links.Scope) (map[object.Ref]bool, error) {
+	list, err := t.run.pods.ListKind(ctx, scope.Kind, scope.Namespace)
 	scaled := map[object.Ref]bool{}
 	for _, u := range list {
-		scaled[scaleTarget(u.Object)] = true
+		if target, scales := links.FindScaled(object.RefOf(u.Object), u.Object); scales {
+			scaled[target] = true
+		}
 	}
 	return scaled, err
 }

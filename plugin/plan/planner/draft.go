@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -17,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
@@ -86,8 +86,12 @@ type runFacts struct {
 	releases    takeover.Releases
 	// ownReleases has the releases of all manifests.
 	ownReleases map[helm.Key]bool
-	// autoscalers has a *liveAutoscalers for each namespace that was asked for.
-	autoscalers sync.Map
+	// workloads are the desired ones, by namespace. pruned has the departing objects that may own Pods.
+	workloads map[string][]object.Object
+	pruned    map[object.Ref]bool
+	pods      *pods.Reader
+	// scaled has the targets of the live autoscalers of one kind and namespace.
+	scaled cluster.Cache[links.Scope, map[object.Ref]bool]
 }
 
 // newDraft finds the resource of every desired object, and of every record entry whose object was
@@ -96,8 +100,9 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 	d := &draft{
 		planner: p, inputs: inputs, pods: pods.NewReader(p.Cluster),
 		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets, FailOn: p.FailOn},
-		targets: collectTargets(ctx, p, inputs), removed: collectRemoved(ctx, p, inputs),
+		removed: collectRemoved(ctx, p, inputs),
 	}
+	d.targets = collectTargets(ctx, d)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -105,9 +110,17 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 }
 
 // collectTargets lists the objects of the manifests that are part of the run.
-func collectTargets(ctx context.Context, p *Planner, inputs []Input) []*target {
+func collectTargets(ctx context.Context, d *draft) []*target {
 	var out []*target
-	run := &runFacts{labels: map[string]bool{}, definitions: findDefinedKinds(inputs), ownReleases: map[helm.Key]bool{}}
+	p, inputs := d.planner, d.inputs
+	run := &runFacts{
+		labels:      map[string]bool{},
+		definitions: findDefinedKinds(inputs),
+		ownReleases: map[helm.Key]bool{},
+		workloads:   indexWorkloads(inputs),
+		pruned:      findPruned(p, d.removed),
+		pods:        d.pods,
+	}
 	scaled, namespaces := findScaled(inputs), findNamespaces(inputs)
 	for _, in := range inputs {
 		label := in.applySetID()

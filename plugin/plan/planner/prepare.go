@@ -23,6 +23,7 @@ func prepareSteps() []step {
 		leaveReplicas,     // an autoscaler decides spec.replicas
 		leaveExpandedSize, // a claim can't shrink
 		keepInjected,      // platforms add items to lists, and replace placeholders
+		keepAddedKeys,     // controllers add keys to a selector
 		acceptRespelled,   // controllers write 1h back as 1h0m0s
 		leaveStatus,       // controllers decide a status without a subresource
 		revealStatus,      // a status in the files keeps or shows the live values

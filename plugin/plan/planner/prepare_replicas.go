@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -33,11 +34,12 @@ func leaveReplicas(ctx context.Context, t *target) error {
 			t.edit(edits, edits)
 		}
 	case !t.scaled && !isOwnedByAutoscaler(c.ownership):
+		return leaveZeroReplicas(ctx, t)
 	case t.scaled || object.Equal(desired.V, live.V):
 		t.note(leftToAutoscaler)
 		c.left = append(c.left, p)
 	default:
-		exists, isKnown, err := findAutoscaler(ctx, t)
+		exists, isKnown, err := findAutoscaler(ctx, t, links.ListScalers())
 		if err != nil {
 			return err
 		}
@@ -47,6 +49,22 @@ func leaveReplicas(ctx context.Context, t *target) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// leaveZeroReplicas leaves a workload at zero if an autoscaler may have set that. The server records no owner for
+// a zero from the scale subresource.
+func leaveZeroReplicas(ctx context.Context, t *target) error {
+	c, p := t.comparison, replicasPath()
+	isZero := func(body map[string]any) bool { return object.Equal(fields.Lookup(body, p).V, int64(0)) }
+	if !isZero(c.live) || isZero(c.desired) || compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p) {
+		return nil
+	}
+	exists, _, err := findAutoscaler(ctx, t, listScalersToZero())
+	if exists {
+		t.note(leftToAutoscaler)
+		c.leave(p, "left to the autoscaler")
+	}
+	return err
 }
 
 // mustKeepCount reports whether an update must send the live count although the files have none. Until
@@ -61,7 +79,7 @@ func mustKeepCount(ctx context.Context, t *target, live any) (keeps bool, err er
 	}
 	exists := t.scaled
 	if !exists && !object.Equal(live, int64(1)) {
-		exists, _, err = findAutoscaler(ctx, t)
+		exists, _, err = findAutoscaler(ctx, t, links.ListScalers())
 	}
 	if exists {
 		t.note(leftToAutoscaler)
@@ -73,9 +91,10 @@ func isOwnedByAutoscaler(own compare.Ownership) bool {
 	return slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return isAutoscaler(e.Author) && compare.Holds(e.Fields, replicasPath()) })
 }
 
-// isAutoscaler reports whether a manager is kube-controller-manager, through the scale subresource.
+// isAutoscaler reports whether a manager is kube-controller-manager or KEDA, through the scale subresource. KEDA
+// itself scales up from zero.
 func isAutoscaler(a compare.Author) bool {
-	return a.Subresource == "scale" && a.Manager == "kube-controller-manager"
+	return a.Subresource == "scale" && slices.Contains([]string{"kube-controller-manager", "keda", "keda-operator"}, a.Manager)
 }
 
 func replicasPath() fieldpath.Path { return fieldpath.MakePathOrDie("spec", "replicas") }
