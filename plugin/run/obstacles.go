@@ -118,6 +118,9 @@ func unwritableError(p *plan.Plan) error {
 	}
 	var all []error
 	for _, o := range p.Objects {
+		if o.Handover.Unread != nil { // its traffic might move before the new Pods are ready
+			return fmt.Errorf("%w\nnothing was written: run the command again", o.Handover.Unread)
+		}
 		var invalid *plan.InvalidError
 		if plan.IsUnserved(o.Err) || errors.As(o.Err, &invalid) {
 			all = append(all, o.Err)

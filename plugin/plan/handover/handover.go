@@ -81,7 +81,8 @@ func (p Planner) Plan(ctx context.Context, current *plan.Plan) error {
 	if err := s.planRivals(ctx); err != nil {
 		return err
 	}
-	return s.planTraffic(ctx)
+	s.planTraffic(ctx)
+	return nil
 }
 
 // tolerate turns a missing right into a warning, and returns any other error.

@@ -26,7 +26,7 @@ type move struct {
 }
 
 // planTraffic lets each write that moves traffic wait for the new target.
-func (s *search) planTraffic(ctx context.Context) error {
+func (s *search) planTraffic(ctx context.Context) {
 	for _, o := range s.plan.Objects {
 		var moves []move
 		var err error
@@ -40,11 +40,8 @@ func (s *search) planTraffic(ctx context.Context) error {
 		for i := 0; i < len(moves) && err == nil; i++ {
 			err = s.addMove(ctx, o, moves[i])
 		}
-		if err := s.tolerate(o.Ref.Brief()+" must wait for new Pods", err); err != nil {
-			return err
-		}
+		o.Handover.Unread = s.tolerate(o.Ref.Brief()+" must wait for new Pods", err)
 	}
-	return nil
 }
 
 // findSelectorMove returns a move if a Service stops selecting a ready Pod.

@@ -49,7 +49,7 @@ func TestServiceFollowsItsNewPods(t *testing.T) {
 			want: lines("Service s after Deployment b is written", "Service s doesn't wait: the run doesn't wait for Deployment x/b"),
 		},
 		"no right":    {before: old, after: renamed, others: serving, forbidden: "Pod", want: lines("not checked: whether Service x/s must wait for new Pods: things is forbidden: no right")},
-		"failed read": {before: old, after: renamed, others: serving, failing: "Pod", want: lines("error: check whether Service x/s must wait for new Pods: timeout")},
+		"failed read": {before: old, after: renamed, others: serving, failing: "Pod", want: lines("unread: check whether Service x/s must wait for new Pods: timeout")},
 	})
 }
 
