@@ -98,6 +98,9 @@ func applyPackageRules(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identit
 		if o.Op == plan.OpCreate && r.Has(nelm.SkipCreate) {
 			continue
 		}
+		if o.Handover.Unread != nil { // its traffic might move before the new Pods are ready
+			faults = append(faults, o.Handover.Unread)
+		}
 		switch o.Op {
 		case plan.OpError:
 			faults = append(faults, o.Err)

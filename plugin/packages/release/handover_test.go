@@ -1,0 +1,17 @@
+package release
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+func TestFailedReadForAHandoverStopsTheStage(t *testing.T) {
+	unread := errors.New("timeout")
+	service := &plan.Object{Ref: object.Ref{Kind: "Service", Name: "web"}, Op: plan.OpUpdate, Handover: plan.Handover{Unread: unread}}
+	require.ErrorIs(t, applyPackageRules(&plan.Plan{Objects: []*plan.Object{service}}, nil, identity{}), unread)
+}
