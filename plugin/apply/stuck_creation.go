@@ -63,7 +63,7 @@ func (r *run) findCreationFault(live *unstructured.Unstructured) readiness.Fault
 	}
 	for _, use := range kinds.ListClaimUses(ref, live.Object) {
 		if use.Template != nil && strings.HasSuffix(use.Name, "-0") {
-			if fault := r.findMissingClassOf(ref.Namespace, use.Name); fault.Text != "" {
+			if fault := r.findMissingClassByName(ref.Namespace, use.Name); fault.Text != "" {
 				return fault
 			}
 		}
@@ -78,7 +78,7 @@ func (r *run) findCreationFault(live *unstructured.Unstructured) readiness.Fault
 	return readiness.Fault{}
 }
 
-func (r *run) findMissingClassOf(namespace, name string) readiness.Fault {
+func (r *run) findMissingClassByName(namespace, name string) readiness.Fault {
 	m, err := r.exec.Client.Mapping(r.work, kinds.Claim, "v1")
 	if err != nil {
 		return readiness.Fault{}

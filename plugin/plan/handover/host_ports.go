@@ -67,7 +67,7 @@ func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Ob
 	if (takesAllNodes || old.Ref.GroupKind() == daemonSetKind) && !slices.ContainsFunc([]string{"nodeSelector", "affinity", "tolerations"}, differs) {
 		return true, nil // this needs no right to read nodes
 	}
-	running, err := s.listPodsOf(ctx, old)
+	running, err := s.listUnfinishedPods(ctx, old)
 	if len(running) == 0 {
 		return false, err
 	}

@@ -159,7 +159,7 @@ func findCandidates(holders map[resource][]*Departing, o *plan.Object) (found []
 // describeShared returns what two workloads can't share, or "". A workload without replicas and Pods needs nothing.
 func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Object) (string, error) {
 	if countReplicas(old.Live) == 0 {
-		if running, err := s.listPodsOf(ctx, old); len(running) == 0 {
+		if running, err := s.listUnfinishedPods(ctx, old); len(running) == 0 {
 			return "", err
 		}
 	}
@@ -170,8 +170,8 @@ func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Obj
 	return s.describeSharedPort(ctx, old, o)
 }
 
-// listPodsOf returns the Pods of a workload that haven't finished. Terminating ones may still run.
-func (s *search) listPodsOf(ctx context.Context, d *Departing) ([]readiness.Pod, error) {
+// listUnfinishedPods returns the Pods of a workload that haven't finished. Terminating ones may still run.
+func (s *search) listUnfinishedPods(ctx context.Context, d *Departing) ([]readiness.Pod, error) {
 	all, err := s.Pods.Find(ctx, &unstructured.Unstructured{Object: d.Live})
 	if all == nil {
 		return nil, err
