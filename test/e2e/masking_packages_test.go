@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -248,12 +247,11 @@ func (w *packagesMasking) repositories(t *testing.T) {
 	t.Cleanup(echo.Close)
 	host := strings.TrimPrefix(echo.URL, "http://")
 	password := func() string { return w.keep(w.word(12)) } // without line breaks, which a header can't have
-	auth := base64.StdEncoding.EncodeToString([]byte("robot:" + password()))
-	config := base64.StdEncoding.EncodeToString([]byte(fmt.Sprintf(`{"auths":{%q:{"auth":%q}}}`, host, w.keep(auth))))
+	config := w.keepDockerConfig(host, "robot:"+password())
 	for name, registry := range map[string]m{
 		"main":   {"repo": filepath.Join(w.home, "packages")},
 		"login":  {"repo": host + "/x", "scheme": "HTTP", "login": "robot", "password": password()},
-		"config": {"repo": host + "/y", "scheme": "HTTP", "dockerCfg": w.keep(config)},
+		"config": {"repo": host + "/y", "scheme": "HTTP", "dockerCfg": config},
 	} {
 		w.create(t, m{"apiVersion": "deckhouse.io/v1alpha1", "kind": "PackageRepository", "metadata": m{"name": w.repository(name)}, "spec": m{"registry": registry}})
 	}

@@ -76,6 +76,16 @@ func (s *secrets) keep(value string) string {
 	return value
 }
 
+// keepDockerConfig returns a Docker configuration in base64, and adds its login to the secrets. The part
+// with the host isn't added: its port is random, so its runs may spell a part of any word.
+func (s *secrets) keepDockerConfig(host, login string) string {
+	head := fmt.Sprintf(`{"auths":{%q:{"auth":"`, host)
+	auth := s.keep(base64.StdEncoding.EncodeToString([]byte(login)))
+	config := base64.StdEncoding.EncodeToString([]byte(head + auth + `"}}}`))
+	s.keep(config[base64.StdEncoding.EncodedLen(len(head)):])
+	return config
+}
+
 // generated matches the runs that occur by chance in UIDs, hashes, times and generated names.
 var generated = regexp.MustCompile(`^([\da-f-]+|[\dTZ:-]+|[bcdfghj-np-tv-xz24-9-]+)$`)
 
@@ -129,4 +139,17 @@ func TestLeakSearchIgnoresGeneratedIdentifiers(t *testing.T) {
 	for _, prefix := range []string{"", "a", "ab"} {
 		assert.NotEmpty(t, s.leak(base64.StdEncoding.EncodeToString([]byte(prefix+login))))
 	}
+}
+
+func TestLeakSearchIgnoresThePortOfARegistry(t *testing.T) {
+	t.Parallel()
+	s := newSecrets(1)
+	config := s.keepDockerConfig("127.0.0.1:46229", "robot:KQXXJVZWKYZV") // encoded twice, this port contains lNam
+	assert.Empty(t, s.leak("ExternalName"))
+	assert.NotEmpty(t, s.leak(config))
+	assert.NotEmpty(t, s.leak(base64.StdEncoding.EncodeToString([]byte(config))))
+
+	other := newSecrets(1)
+	other.keepDockerConfig("127.0.0.1:33001", "robot:KQXXJVZWKYZV")
+	assert.Equal(t, s.runs, other.runs)
 }
