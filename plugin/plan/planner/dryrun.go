@@ -63,6 +63,9 @@ func dryRunApply(ctx context.Context, t *target) (result map[string]any, err err
 		result, err = c.normalizeAnswer(t.planner.Cluster.Apply(ctx, t.Mapping, withPreconditions(t), cluster.ApplyOptions{
 			Force: true, DryRun: true, Manager: c.policy.FieldManager, Validation: cluster.ValidateStrict,
 		}))
+		if turnsEmptyIntoNull(t, result, err) {
+			result, err = dryRunPatch(ctx, t, newUpdate(t).Merge())
+		}
 	}
 	if err != nil {
 		return retryWithoutObstacles(ctx, t, err)
