@@ -9,6 +9,7 @@ rules:
   verbs: [list]
 - {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [list]}
 - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [list]}
+- {apiGroups: [argoproj.io], resources: [rollouts], verbs: [list]}
 - {apiGroups: [batch], resources: [cronjobs], verbs: [list]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}

@@ -219,6 +219,14 @@ func (r *run) waitTimeout(n *node) time.Duration {
 	return r.objectTimeout()
 }
 
+// shortestTimeout is waitTimeout, or the limit of the run if that is shorter.
+func (r *run) shortestTimeout(n *node) time.Duration {
+	if total := r.exec.Policy.Timeout; total > 0 {
+		return min(r.waitTimeout(n), total)
+	}
+	return r.waitTimeout(n)
+}
+
 // objectTimeout limits the time for all attempts at one object.
 func (r *run) objectTimeout() time.Duration {
 	if limit := r.exec.Policy.ObjectTimeout; limit > 0 {

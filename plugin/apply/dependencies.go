@@ -18,9 +18,14 @@ func (r *run) openRoots() {
 
 // openEdges opens the edges whose need is met now.
 func (r *run) openEdges(n *node, need order.Need) {
+	r.openEdgesIf(n, func(d dependant) bool { return d.edge.Need <= need })
+}
+
+func (r *run) openEdgesIf(n *node, isMet func(dependant) bool) {
+	n.succeeded = r.clock.Now()
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if d.open || d.edge.Need > need {
+		if d.open || !isMet(*d) {
 			continue
 		}
 		d.open = true
@@ -179,11 +184,14 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 		r.endEdges(n)
 		return
 	}
-	if n.ready || o == OutcomeDeleted || n.isExemptFromWait() {
+	switch {
+	case n.isUnconfirmedWorkload():
+		r.openEdgesIf(n, func(d dependant) bool { return !d.isTraffic() })
+	case n.ready || o == OutcomeDeleted || n.isExemptFromWait():
 		r.openEdges(n, order.NeedDone)
-		return
+	default:
+		r.openEdges(n, order.NeedApplied)
 	}
-	r.openEdges(n, order.NeedApplied)
 	r.endEdges(n)
 }
 

@@ -46,6 +46,9 @@
 //     run continues from the write-ahead. An interrupt shortens the save.
 //   - If a run ends while it waits for an object, the record marks it. The next run continues to
 //     wait, and fails if the object does, even if it has nothing to write.
-//   - An object that is ready according to the server's answer costs no further request.
+//   - An object that is ready according to the server's answer costs no further request, unless its operator
+//     has yet to answer.
+//   - Beyond kstatus, the report of an operator only holds or fails an object that a run wrote, and that was
+//     healthy before (wait_operator.go).
 //   - Nothing is printed. Texts in events and results contain no secret values.
 package apply

@@ -73,6 +73,8 @@ func (r *run) findIncomplete() string {
 		case n.planned.Strategy.FailureIgnored:
 		case !n.outcome.isSuccess():
 			return fmt.Sprintf("%s %s", n.name(), describeOutcome(n))
+		case n.isUnconfirmedWorkload() && r.replacesDeleted(n):
+			return fmt.Sprintf("%s is not ready", n.name())
 		case !n.ready && !r.exec.Policy.NoWait && !n.isExemptFromWait() && !r.isIgnoredByDeletions(n):
 			return fmt.Sprintf("%s is not ready", n.name())
 		}

@@ -40,8 +40,9 @@ const (
 
 // node is an object or a group of the graph, with its progress and outcome.
 type node struct {
-	// isUnchecked is set if the wait has ended without a verdict.
-	isUnchecked bool
+	// isUnconfirmed is set if the wait has ended with a pause, or without a verdict.
+	isUnconfirmed bool
+	operator      operatorWait
 
 	index            int
 	position         int          // in the graph's sequence, counted from 1
@@ -58,6 +59,7 @@ type node struct {
 
 	started, applied time.Time
 	moved            time.Time // time of the last change during the wait
+	succeeded        time.Time // time at which its dependants could start
 	tries            int
 	lastErr          error
 

@@ -43,6 +43,9 @@ type Policy struct {
 	// WaitRules are the user's conditions for readiness. The first rule that matches an object
 	// decides, before any built-in rule.
 	WaitRules []rules.WaitRule
+	// AwaitsOperators waits for the reports of operators, see wait_operator.go. Without it, kstatus alone judges
+	// a custom resource that has no rule.
+	AwaitsOperators bool
 	// OwnerLabel is the key of a label that tells the objects of this run from many others in their
 	// namespace. If it is set, waits read no objects and Pods of the others, with more requests.
 	OwnerLabel string
@@ -56,11 +59,12 @@ type Policy struct {
 // deletion of Namespaces, CustomResourceDefinitions and volumes.
 func DefaultPolicy(pruneProtected bool) Policy {
 	return Policy{
-		ObjectTimeout: defaultObjectTimeout,
-		Propagation:   metav1.DeletePropagationBackground,
-		Guards:        prune.DefaultFilters(pruneProtected),
-		CollectLogs:   true,
-		Stuck:         WarnIfStuck,
+		ObjectTimeout:   defaultObjectTimeout,
+		Propagation:     metav1.DeletePropagationBackground,
+		Guards:          prune.DefaultFilters(pruneProtected),
+		CollectLogs:     true,
+		AwaitsOperators: true,
+		Stuck:           WarnIfStuck,
 	}
 }
 

@@ -48,7 +48,7 @@ func (r *run) warnAbout(manifest, text string) {
 // sendOutcome reports the outcome of an object, unless EventApplied was already its last event.
 func (r *run) sendOutcome(n *node) {
 	t := outcomeEventType(n)
-	if t == EventApplied && !n.isUnchecked {
+	if t == EventApplied && !n.isUnconfirmed {
 		return
 	}
 	e := r.newEvent(n, t, n.explanation)

@@ -58,7 +58,7 @@ type run struct {
 	lastEvent    time.Time // time of the last event
 	// hasWarnedUnchecked is set by warnUnchecked.
 	hasWarnedUnchecked bool
-	// advised has the manifests and objects that an advice was sent about.
+	// advised has the manifests, kinds and objects that an advice was sent about.
 	advised map[string]bool
 
 	// Shared with attempts and watches, and not changed while they run.
@@ -244,6 +244,14 @@ func (r *run) interruptWaiting(n *node) {
 // expire ends the run when Policy.Timeout is reached.
 func (r *run) expire() {
 	if r.stopping.Load() {
+		return
+	}
+	for _, n := range r.nodes {
+		if r.isInconclusive(n) {
+			r.endUnconfirmed(n)
+		}
+	}
+	if !r.hasPending() {
 		return
 	}
 	r.timedOut = true

@@ -83,10 +83,7 @@ func (r *run) handleStuck(n *node, t readiness.Trouble) {
 		r.failWithCause(n, explanation{reason: text + ": " + r.scrub(n.planned, n.reason())})
 		return
 	}
-	limit := r.waitTimeout(n)
-	if total := r.exec.Policy.Timeout; total > 0 {
-		limit = min(limit, total)
-	}
+	limit := r.shortestTimeout(n)
 	text += fmt.Sprintf(". Unless they recover, the run only waits for the timeout of %s. --fail-fast ends a run at this point", limit)
 	e := r.newEvent(n, EventWarning, explanation{reason: text})
 	e.Stuck = true

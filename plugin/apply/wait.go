@@ -16,6 +16,7 @@ import (
 // waitReady ends an object's part of the run if it is ready, and waits for it otherwise. u is
 // the server's answer to a write, or the live object if nothing was written.
 func (r *run) waitReady(n *node, u *unstructured.Unstructured) {
+	r.beginOperatorWait(n, u)
 	verdict := r.judgeReadiness(n, u)
 	if hasOnlyMetadata(u.Object) && (readiness.NeedsStatus(n.planned.Ref.GroupKind()) || r.hasReadinessRule(n, u)) {
 		verdict = readiness.Verdict{State: readiness.Waiting, Reason: "not looked at yet"}
@@ -150,6 +151,9 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 		r.failUndone(n)
 		return
 	}
+	if written := n.operator.unanswered; written != nil && readiness.HasAnswered(written, u) {
+		n.operator.unanswered = nil
+	}
 	r.handleVerdict(n, r.judgeReadiness(n, u))
 }
 
@@ -280,8 +284,8 @@ func (r *run) timeOut(n *node, limit time.Duration) {
 	switch {
 	case n.step == stepGone:
 		r.failWithCause(n, explanation{reason: fmt.Sprintf("not deleted after %s: %s", limit, reason)})
-	case r.judgeReadiness(n, n.latest).IsUnchecked:
-		r.endUnchecked(n, r.judgeReadiness(n, n.latest))
+	case r.isInconclusive(n):
+		r.endUnconfirmed(n)
 	case n.isUntouched() && !r.requiresReady(n) && r.plannedVerdict(n).State != readiness.Ready:
 		r.acceptOldFailure(n, n.reason())
 	default:

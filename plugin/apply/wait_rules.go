@@ -6,13 +6,26 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// judgeReadiness judges a state of the node's object by the user's rules and the built-in ones.
+// judgeReadiness returns the verdict that the run acts on.
 func (r *run) judgeReadiness(n *node, u *unstructured.Unstructured) readiness.Verdict {
+	verdict := r.judgeByRules(n, u)
+	if verdict.Source != readiness.FromRule {
+		verdict = r.weighOperator(n, u, verdict)
+	}
+	if verdict.Reason != "" && !kinds.IsBuiltIn(n.planned.Ref.Group) { // an operator may quote any Secret that it reads
+		verdict.Reason = r.logs().Scrub(verdict.Reason)
+	}
+	return verdict
+}
+
+// judgeByRules judges a state of the node's object by the user's rules and the built-in ones.
+func (r *run) judgeByRules(n *node, u *unstructured.Unstructured) readiness.Verdict {
 	return readiness.Of(u, append(slices.Clip(r.readinessRules(n)), readiness.NewImagesRun(n.planned.Live))...)
 }
 
@@ -25,10 +38,11 @@ func (r *run) readinessRules(n *node) []readiness.Rule {
 	return rules.ReadinessRules(n.planned.Strategy, r.exec.Policy.WaitRules)
 }
 
-// failingCondition is a condition that counts as a failure after some time.
+// failingCondition is a condition that ends the wait after some time.
 type failingCondition struct {
 	condition string
 	since     time.Time
+	isFailure bool
 }
 
 // judgeWaiting continues the wait. It starts dependants if a rule unblocks them, and fails the
@@ -40,9 +54,7 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 	}
 	if verdict.Unblock {
 		r.openEdges(n, order.NeedReady)
-		if !r.mustWait(n) { // the run waited only for the sake of the dependants
-			r.recordAwaited(n, false)
-			r.setOutcome(n, n.successOutcome(), explanation{})
+		if r.endNeedlessWait(n) {
 			return
 		}
 	}
@@ -52,34 +64,74 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 	}
 	r.claims.add(n) // the claim's class may be new
 	switch {
-	case verdict.IsUnchecked && verdict.EndsAfter == 0:
-		r.endUnchecked(n, verdict)
+	case endsWithoutFailure(verdict) && verdict.EndsAfter == 0:
+		r.endUnconfirmed(n)
 	case verdict.EndsAfter == 0:
 		n.failing = failingCondition{}
 	case n.failing.condition != verdict.Condition:
-		n.failing = failingCondition{condition: verdict.Condition, since: r.clock.Now()}
-		begun := n.failing
-		r.schedule(verdict.EndsAfter, func() {
-			switch {
-			case n.phase != phaseWaiting || n.failing != begun:
-			case verdict.IsUnchecked:
-				r.endUnchecked(n, verdict)
-			default:
-				reason := verdict.Reason + " (for " + verdict.EndsAfter.String() + ")"
-				r.judgeFailed(n, readiness.Verdict{State: readiness.Failed, Reason: reason})
-			}
-		})
+		n.failing = failingCondition{condition: verdict.Condition, since: r.clock.Now(), isFailure: !endsWithoutFailure(verdict)}
+		r.scheduleEnd(n, verdict, verdict.EndsAfter)
 	}
 }
 
-// endUnchecked ends the wait for an object whose readiness can't be known. The run goes on as if it didn't wait for it.
-func (r *run) endUnchecked(n *node, verdict readiness.Verdict) {
-	text := r.scrub(n.planned, verdict.Describe())
-	n.isUnchecked = true
+// scheduleEnd ends the wait after some time, if the condition of the verdict holds until then.
+func (r *run) scheduleEnd(n *node, verdict readiness.Verdict, after time.Duration) {
+	begun := n.failing
+	r.schedule(after, func() {
+		switch {
+		case n.phase != phaseWaiting || n.failing != begun:
+		case endsWithoutFailure(verdict):
+			r.endUnconfirmed(n)
+		case verdict.Source != readiness.FromRule && r.findRecoveryTime() > 0:
+			r.scheduleEnd(n, verdict, r.findRecoveryTime())
+		default:
+			reason := n.waitReason + " (for " + verdict.EndsAfter.String() + ")"
+			r.judgeFailed(n, readiness.Verdict{State: readiness.Failed, Reason: reason})
+		}
+	})
+}
+
+// endNeedlessWait ends a wait that was only for the sake of dependants, once they have started.
+func (r *run) endNeedlessWait(n *node) (hasEnded bool) {
+	if r.mustWait(n) {
+		return false
+	}
 	r.recordAwaited(n, false)
-	r.warn(n, text)
+	r.setOutcome(n, n.successOutcome(), explanation{})
+	return true
+}
+
+// isInconclusive reports whether a time limit ends the wait for an object without a failure. A general sign of
+// failure only counts once it has lasted.
+func (r *run) isInconclusive(n *node) bool {
+	if n.phase != phaseWaiting || n.step == stepGone {
+		return false
+	}
+	verdict := r.judgeReadiness(n, n.latest)
+	hasLasted := n.failing.isFailure && r.clock.Since(n.failing.since) >= verdict.EndsAfter
+	return endsWithoutFailure(verdict) || verdict.Source == readiness.FromSigns && !hasLasted
+}
+
+func endsWithoutFailure(verdict readiness.Verdict) bool {
+	return verdict.IsUnchecked || verdict.IsPaused
+}
+
+// endUnconfirmed ends the wait for an object that is paused, or whose readiness can't be known. The run goes on as if it
+// didn't wait for it.
+func (r *run) endUnconfirmed(n *node) {
+	reason := "not checked: " + n.waitReason
+	if verdict := r.judgeReadiness(n, n.latest); verdict.IsPaused {
+		reason = verdict.Describe()
+	}
+	text := r.scrub(n.planned, reason)
+	n.isUnconfirmed = true
+	r.recordAwaited(n, n.holdsTraffic()) // the next run mustn't move the traffic either
+	if kind := n.planned.Ref.GroupKind().String(); n.operator.unanswered == nil || !r.advised[kind] {
+		r.advised[kind] = n.operator.unanswered != nil // one warning is enough for a silent operator
+		r.warn(n, text)
+	}
 	r.setOutcome(n, n.successOutcome(), explanation{reason: text})
 }
 
 // isExemptFromWait reports whether dependants and deletions may start although the object isn't ready.
-func (n *node) isExemptFromWait() bool { return n.isUnchecked || n.planned.Strategy.NoWait }
+func (n *node) isExemptFromWait() bool { return n.isUnconfirmed || n.planned.Strategy.NoWait }

@@ -2,12 +2,14 @@ package plan
 
 import (
 	"slices"
+	"sync"
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -48,6 +50,27 @@ func newMasker(secrets *mask.Secrets) mask.Masker {
 // live values, because an admission policy may quote either.
 func (o *Object) Scrub(text string) string {
 	return o.Masker(nil).ScrubAnswer(text, o.Desired.Body, o.Live)
+}
+
+// NewReasonScrubber returns Object.Scrub for the reason why an object isn't ready. An operator may quote any
+// Secret that it reads, so the reason of a custom resource loses the secret values of all objects.
+func (p *Plan) NewReasonScrubber() func(o *Object, reason string) string {
+	newScrubber := sync.OnceValue(func() func(string) string {
+		var bodies []map[string]any
+		for _, o := range slices.Concat(p.Objects, p.Omitted) {
+			bodies = append(bodies, o.Desired.Body, o.Live)
+		}
+		return p.Masker().WithRules(rules.MaskRules(p.Rules)).Scrubber(bodies...)
+	})
+	return func(o *Object, reason string) string {
+		if reason == "" {
+			return ""
+		}
+		if !kinds.IsBuiltIn(o.Ref.Group) {
+			reason = newScrubber()(reason)
+		}
+		return o.Scrub(reason)
+	}
 }
 
 // recordRules returns the mask rules that the record has for an object. If the record doesn't tell

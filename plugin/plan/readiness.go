@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -33,6 +34,8 @@ type Unready struct {
 	Failed bool
 	// Awaited is set if the run that wrote the object ended while waiting for it.
 	Awaited bool
+	// IsAdvisory is set if only a report of its operator speaks against the object, and no run waits for that.
+	IsAdvisory bool
 	// Reason comes from the readiness check. It may be empty.
 	Reason string
 }
@@ -47,15 +50,33 @@ func (u Unready) String() string {
 // have no status.
 func (p *Plan) NotReady() []Unready {
 	var out []Unready
+	scrub := p.NewReasonScrubber()
 	for _, o := range p.Objects {
 		if o.Op != OpNone || o.UID == "" || o.Strategy.NoWait || o.Strategy.Noop || o.HasOnlyMetadata() && !o.Awaited {
 			continue
 		}
-		if v := o.Readiness(o.Live, p.Rules); v.State != readiness.Ready {
-			out = append(out, Unready{Ref: o.Ref, Failed: v.State == readiness.Failed, Awaited: o.Awaited, Reason: o.Scrub(v.Describe())})
+		verdict := o.Readiness(o.Live, p.Rules)
+		if verdict.State == readiness.Ready {
+			continue
 		}
+		state := verdict.State
+		if verdict.Source != readiness.FromRule && !o.Awaited && !verdict.IsPaused {
+			state = readiness.ByStatus(&unstructured.Unstructured{Object: o.Live}).State
+		}
+		out = append(out, Unready{
+			Ref:        o.Ref,
+			Failed:     state == readiness.Failed,
+			Awaited:    o.Awaited,
+			IsAdvisory: state == readiness.Ready || verdict.IsPaused,
+			Reason:     scrub(o, verdict.Describe()),
+		})
 	}
 	return out
+}
+
+// HasUnready reports whether NotReady has an object that counts.
+func (p *Plan) HasUnready() bool {
+	return slices.ContainsFunc(p.NotReady(), func(u Unready) bool { return !u.IsAdvisory })
 }
 
 // HasOnlyMetadata reports whether Live has no content, usually because only its metadata was read.

@@ -5,7 +5,9 @@
 //	live object ─→ Of ─→ Verdict: Ready, Waiting or Failed, and why
 //	               ├ an object that is being deleted isn't ready, except a complete Job after its TTL
 //	               ├ the rules of the user, passed to Of; the first match decides
-//	               └ the built-in rule of the kind (rules.go), else kstatus
+//	               ├ the table of operators, also passed to Of (ByRow)
+//	               ├ the built-in rule of the kind (rules.go)
+//	               └ kstatus, and for custom resources the general rules (operator*.go)
 //
 // A new built-in rule is a function in a file of its own and one line in rules.go.
 //
@@ -20,5 +22,5 @@
 //   - Failed means that waiting can't help. A problem that may resolve itself, such as a Pod
 //     without a node, is Waiting.
 //   - Every caller checks readiness with Of and the rules of the user. So diff, apply and status
-//     never disagree.
+//     never disagree. Verdict.Source tells a run how far it may act on a verdict.
 package readiness

@@ -11,5 +11,5 @@ func IsHalfway(live *unstructured.Unstructured) bool {
 		all, updated, ready = count("currentNumberScheduled"), count("updatedNumberScheduled"), count("numberReady")
 	}
 	old := all - updated
-	return updated > 0 && count("observedGeneration") >= live.GetGeneration() && ready-old >= max(old, 1)
+	return updated > 0 && readObservedGeneration(live) >= live.GetGeneration() && ready-old >= max(old, 1)
 }

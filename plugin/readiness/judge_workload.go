@@ -31,8 +31,7 @@ type Pod struct {
 // JudgePods returns the troubles of a workload's Pods, the most telling one first. An old Pod comes
 // last, and only if it keeps the new ones from starting. A bare Pod is its own workload.
 func JudgePods(workload *unstructured.Unstructured, all []Pod) []Trouble {
-	if observed, found := object.Field(workload.Object, "status", "observedGeneration").(int64); found &&
-		observed < workload.GetGeneration() && !isBarePod(workload) {
+	if observed := readObservedGeneration(workload); observed > 0 && observed < workload.GetGeneration() && !isBarePod(workload) {
 		return nil // it isn't known yet which Pods are new
 	}
 	var troubles []Trouble

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// byStatus judges an object of a kind without a built-in rule.
-func byStatus(live *unstructured.Unstructured) Verdict {
+// ByStatus judges an object by the conventions of kstatus alone.
+func ByStatus(live *unstructured.Unstructured) Verdict {
 	if reason := staleCondition(live); reason != "" {
 		return waiting(reason)
 	}

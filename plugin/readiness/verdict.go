@@ -1,9 +1,12 @@
 package readiness
 
 import (
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // State is the core of a verdict.
@@ -28,11 +31,14 @@ type Verdict struct {
 	Unblock bool
 	// Held means that the object stays as it is until a user resumes it. Waiting won't help.
 	Held bool
+	// IsPaused means that an operator waits for a person or for an analysis. The wait then ends with a note.
+	IsPaused bool
 	// IsUnchecked means that the readiness can't be known. The wait then ends without a failure, after EndsAfter.
 	IsUnchecked bool
 	// EndsAfter, if it isn't 0, ends the wait once Condition has held for so long. Without IsUnchecked, the object fails.
 	EndsAfter time.Duration
 	Condition string
+	Source    Source
 }
 
 // Rule judges the live objects that it knows. ok is false for any other object. Rules are never
@@ -57,7 +63,10 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	if rule := builtInRule(live.GroupVersionKind().GroupKind()); rule != nil {
 		return rule(live)
 	}
-	return byStatus(live)
+	if kinds.IsBuiltIn(live.GroupVersionKind().Group) {
+		return ByStatus(live)
+	}
+	return bySigns(live)
 }
 
 // IsRuled reports whether one of the rules matches a live object.
@@ -81,8 +90,12 @@ func failed(reason string) Verdict { return Verdict{State: Failed, Reason: reaso
 
 // Describe returns the reason for a caller that doesn't wait any longer.
 func (v Verdict) Describe() string {
-	if v.IsUnchecked {
+	switch {
+	case v.IsPaused:
+		return "paused: " + strings.TrimPrefix(v.Reason, "phase Paused: ")
+	case v.IsUnchecked && v.Source == FromRule: // the reasons of operators are facts, even if a run doesn't act on them
 		return "not checked: " + v.Reason
+	default:
+		return v.Reason
 	}
-	return v.Reason
 }

@@ -222,6 +222,9 @@ func TestOf(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if strings.HasPrefix(name, "custom") {
+				c.want.Source = FromTable
+			}
 			assert.Equal(t, c.want, Of(live(t, c.text)))
 		})
 	}

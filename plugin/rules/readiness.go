@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// ReadinessRules returns the user's rules for an object in the order that readiness.Of needs: the
-// object's own annotations, the wait rules, and the minimum number of Pods.
+// ReadinessRules returns the rules for an object in the order that readiness.Of needs: the
+// object's own annotations, the user's wait rules, the minimum number of Pods, and the table of operators.
 func ReadinessRules(s Strategy, rules []WaitRule) []readiness.Rule {
 	var out []readiness.Rule
 	if s.ReadyWhen != nil || s.FailedWhen != nil {
@@ -27,5 +27,5 @@ func ReadinessRules(s Strategy, rules []WaitRule) []readiness.Rule {
 	if s.MinimumReplicas != nil {
 		out = append(out, readiness.MinimumAvailable(s.MinimumReplicas.Of))
 	}
-	return out
+	return append(out, judgeByOperator)
 }

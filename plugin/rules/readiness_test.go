@@ -37,7 +37,7 @@ func TestReadiness(t *testing.T) {
 		live     string
 		want     readiness.Verdict
 	}{
-		"a condition without rules":               {live: "{conditions: [{type: Ready, status: 'True'}]}", want: readiness.Verdict{State: readiness.Ready}},
+		"a condition without rules":               {live: "{conditions: [{type: Ready, status: 'True'}]}", want: readiness.Verdict{State: readiness.Ready, Source: readiness.FromTable}},
 		"a rule overrides the condition":          {rules: rules, live: "{conditions: [{type: Ready, status: 'True'}]}", want: readiness.Verdict{Reason: "the object has no condition that matches the rule"}},
 		"ready by a rule":                         {rules: rules, live: "{conditions: [{type: Up, status: 'True'}]}", want: readiness.Verdict{State: readiness.Ready}},
 		"unblocked by a rule":                     {rules: rules, live: "{conditions: [{type: Half, status: 'True'}]}", want: readiness.Verdict{Reason: "Half=True", Unblock: true}},

@@ -81,7 +81,7 @@ func (p *Planned) isDeployed(ctx context.Context, m plan.Manifest, earlier *roll
 	differs := func(o *plan.Object) bool {
 		return o.Op != plan.OpNone && o.Op != plan.OpSkip && !o.IsRemovedFromFiles()
 	}
-	return !slices.ContainsFunc(again.Objects, differs) && len(again.NotReady()) == 0, nil
+	return !slices.ContainsFunc(again.Objects, differs) && !again.HasUnready(), nil
 }
 
 // describeUnfinished returns what a later run must know if this one is interrupted.

@@ -29,18 +29,19 @@ func newRestoringPolicy(user planner.Policy) planner.Policy {
 // deletions, since it only deletes objects that the run has created.
 func newUndoPolicy(user apply.Policy) apply.Policy {
 	return apply.Policy{
-		FieldManager:  user.FieldManager,
-		Validation:    user.Validation,
-		NoWait:        user.NoWait,
-		ObjectTimeout: user.ObjectTimeout,
-		WaitTimeout:   user.WaitTimeout,
-		Timeout:       user.Timeout,
-		Replan:        user.Replan,
-		Propagation:   user.Propagation,
-		Guards:        user.Guards,
-		WaitRules:     user.WaitRules,
-		CollectLogs:   user.CollectLogs,
-		Stuck:         apply.WarnIfStuck, // it must write all objects
+		FieldManager:    user.FieldManager,
+		Validation:      user.Validation,
+		NoWait:          user.NoWait,
+		ObjectTimeout:   user.ObjectTimeout,
+		WaitTimeout:     user.WaitTimeout,
+		Timeout:         user.Timeout,
+		Replan:          user.Replan,
+		Propagation:     user.Propagation,
+		Guards:          user.Guards,
+		WaitRules:       user.WaitRules,
+		AwaitsOperators: user.AwaitsOperators,
+		CollectLogs:     user.CollectLogs,
+		Stuck:           apply.WarnIfStuck, // it must write all objects
 	}
 }
 

@@ -55,7 +55,7 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 		past := &history.History{}
 		if written := r.histories[m.Name]; written != nil {
 			past = written.History()
-		} else if r.Obstacle() == nil && len(r.planned.Plan.NotReady()) > 0 && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
+		} else if r.Obstacle() == nil && r.planned.Plan.HasUnready() && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
 			past = r.planned.readHistory(ctx, m.Record) // the run has only waited again
 		}
 		if rollback.Timeline(past.Revisions).CanUndoFailure(past.HasRun) {

@@ -21,6 +21,7 @@ func (r *Run) warnAboutUnready(ctx context.Context) {
 	for _, o := range candidates {
 		entries = append(entries, state.Entry{Key: o.Key})
 	}
+	scrub := p.Plan.NewReasonScrubber()
 	live, err := p.readLive(ctx, entries)
 	for _, o := range candidates {
 		now := live[o.Ref].Body
@@ -30,8 +31,8 @@ func (r *Run) warnAboutUnready(ctx context.Context) {
 		if now == nil {
 			continue
 		}
-		if verdict := o.Readiness(now, p.Plan.Rules); verdict.State != readiness.Ready {
-			r.result.AddWarning("still not ready: %s", plan.Unready{Ref: o.Ref, Reason: o.Scrub(verdict.Describe())})
+		if verdict := o.Readiness(now, p.Plan.Rules); verdict.State != readiness.Ready && !verdict.IsPaused {
+			r.result.AddWarning("still not ready: %s", plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())})
 		}
 	}
 }

@@ -110,8 +110,7 @@ func (r *Run) finishUnchanged(ctx context.Context) error {
 		return fmt.Errorf("%w\nnothing was written", err)
 	}
 	var failed []error
-	unready := p.Plan.NotReady()
-	for _, u := range unready {
+	for _, u := range p.Plan.NotReady() {
 		if u.Failed && !r.options.Apply.NoWait {
 			failed = append(failed, fmt.Errorf("not ready: %s", u))
 			continue
@@ -127,7 +126,7 @@ func (r *Run) finishUnchanged(ctx context.Context) error {
 	}
 	r.result.Texts = p.listTexts()
 	err := r.runTests(ctx, allTests(p.loaded))
-	if err == nil && len(unready) == 0 {
+	if err == nil && !p.Plan.HasUnready() {
 		r.confirmAwaited(ctx, nil)
 	}
 	return err

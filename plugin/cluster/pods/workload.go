@@ -100,6 +100,9 @@ func readController(u *unstructured.Unstructured) types.UID {
 // ListApplicationWorkloads returns the workloads of an Application. With an error, it returns the readable ones.
 func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (all []*unstructured.Unstructured, unread error) {
 	for _, kind := range append(kinds.ListLastingWorkloads(), schema.GroupKind{Group: "batch", Kind: "Job"}) {
+		if !kinds.IsBuiltIn(kind.Group) { // the health of an Application doesn't depend on them
+			continue
+		}
 		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{Namespace: app.Namespace, LabelSelector: kinds.InstanceLabel + "=" + app.Name})
 		all, unread = append(all, found.items...), cmp.Or(unread, err)
 	}

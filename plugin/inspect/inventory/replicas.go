@@ -13,13 +13,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 func isScalable(k state.Key) bool {
-	return k.Group == "apps" && (k.Kind == "Deployment" || k.Kind == "StatefulSet")
+	return k.Group == "apps" && (k.Kind == "Deployment" || k.Kind == "StatefulSet") || k.Ref().GroupKind() == kinds.Rollout
 }
 
 // describeIdle returns "0 replicas" for a workload without Pods, or "".

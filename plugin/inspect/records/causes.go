@@ -13,6 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
@@ -40,9 +42,13 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 	var searches sync.WaitGroup
 	for _, o := range objects {
 		u, c := live[o.Key].Object, known[o.Key]
-		switch {
-		case o.Status != inventory.NotReady:
+		if o.Status != inventory.NotReady {
 			continue
+		}
+		if !kinds.IsBuiltIn(o.Key.Group) {
+			o.Reason = scrubReason(newFinder, o.Reason)
+		}
+		switch {
 		case len(r.causes) >= maxCauses:
 			c = &foundCause{Cause: cause.Cause{Brief: []string{"status KIND/NAME shows the cause"}}}
 		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
@@ -58,6 +64,15 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 		r.causes[o.Key] = c
 	}
 	searches.Wait()
+}
+
+// scrubReason masks the message of an operator, which may quote any Secret that it reads.
+func scrubReason(newFinder func() (cause.Finder, error), reason string) string {
+	finder, err := newFinder()
+	if err != nil {
+		return mask.Hidden
+	}
+	return finder.Logs.Scrub(reason)
 }
 
 // newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.

@@ -1,6 +1,9 @@
 package kinds
 
 import (
+	"path"
+	"strings"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -38,10 +41,16 @@ func PodSpec(ref object.Ref, body map[string]any) map[string]any {
 // PodSelector returns the selector of a workload's Pods. It returns nil for any other object.
 func PodSelector(body map[string]any) labels.Selector {
 	raw := fields.MapAt(body, "spec", "selector")
-	if len(raw) == 0 || !workloads[object.RefOf(body).GroupKind()].HasSelector {
+	workload := workloads[object.RefOf(body).GroupKind()]
+	switch {
+	case len(raw) > 0 && workload.HasSelector:
+		return ParseSelector(raw)
+	case workload.IsPromoted: // it uses the selector of another workload
+		hasHash := map[string]any{"key": workload.HashLabel, "operator": "Exists"}
+		return ParseSelector(map[string]any{"matchExpressions": []any{hasHash}})
+	default:
 		return nil
 	}
-	return ParseSelector(raw)
 }
 
 // ParseSelector reads matchLabels and matchExpressions. It returns nil for a missing or invalid selector.
@@ -79,4 +88,15 @@ func Containers(pod map[string]any) []map[string]any {
 func HasEnded(pod map[string]any) bool {
 	phase := fields.TextAt(pod, "status", "phase")
 	return object.Field(pod, "metadata", "deletionTimestamp") != nil || phase == "Succeeded" || phase == "Failed"
+}
+
+// ListImageNames returns the images of the main containers without registry, tag and digest.
+func ListImageNames(ref object.Ref, body map[string]any) []string {
+	var names []string
+	for _, container := range fields.MapsAt(PodSpec(ref, body), "containers") {
+		image, _, _ := strings.Cut(fields.TextAt(container, "image"), "@")
+		name, _, _ := strings.Cut(path.Base(image), ":")
+		names = append(names, name)
+	}
+	return names
 }

@@ -26,6 +26,9 @@ type Workload struct {
 	ReplacesInPlace bool
 	// KeepsBrokenPods is set if an old Pod that isn't ready stops the rollout.
 	KeepsBrokenPods bool
+	// IsPromoted is set if old Pods serve until a promotion, which may come after the run. The controller
+	// pins Services to one revision with HashLabel.
+	IsPromoted bool
 	// Child is the kind between the workload and its Pods. It is zero if the workload owns them itself.
 	Child schema.GroupVersionKind
 	// HashLabel is the Pod's label with the end of its Child's name. The beginning is the workload's name.
@@ -40,6 +43,9 @@ var (
 	replicaSet   = schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "ReplicaSet"}
 	job          = schema.GroupVersionKind{Group: "batch", Version: "v1", Kind: "Job"}
 )
+
+// Rollout is the workload of Argo Rollouts. With spec.workloadRef, it has no template of its own.
+var Rollout = schema.GroupKind{Group: "argoproj.io", Kind: "Rollout"}
 
 var workloads = map[schema.GroupKind]Workload{
 	Pod:                             {},
@@ -60,6 +66,10 @@ var workloads = map[schema.GroupKind]Workload{
 	{Group: "apps", Kind: "DaemonSet"}: {
 		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true,
 		Revision: annotation("deprecated.daemonset.template.generation"), ChildRevision: label("pod-template-generation"),
+	},
+	Rollout: {
+		Template: specTemplate, HasSelector: true, RollsOut: true, IsPromoted: true, Child: replicaSet, HashLabel: "rollouts-pod-template-hash",
+		Revision: []string{"status", "currentPodHash"}, ChildRevision: label("rollouts-pod-template-hash"),
 	},
 }
 

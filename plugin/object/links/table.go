@@ -32,6 +32,7 @@ var (
 	account       = inGroup("", "ServiceAccount")
 	claim         = inGroup("", "PersistentVolumeClaim")
 	statefulSet   = inGroup("apps", "StatefulSet")
+	rollout       = []schema.GroupKind{kinds.Rollout}
 	priorityClass = inGroup("scheduling.k8s.io", "PriorityClass")
 	runtimeClass  = inGroup("node.k8s.io", "RuntimeClass")
 	storageClass  = inGroup("storage.k8s.io", "StorageClass")
@@ -69,6 +70,7 @@ func listPodRows() []*Row {
 		{From: pod, To: runtimeClass, NameAt: "runtimeClassName", Purpose: "its runtime", Use: AsClass},
 		{From: pod, Path: containers + ".livenessProbe|readinessProbe|startupProbe.httpGet|tcpSocket", PortAt: "port", Purpose: "the port of a probe"},
 		{From: account, Path: "imagePullSecrets", To: secret, NameAt: "name", Purpose: "its pull secret"},
+		{From: rollout, Path: "spec.workloadRef", To: inGroup("apps", "Deployment", "ReplicaSet"), NameAt: "name", Purpose: "its template"},
 		{From: claim, Path: "spec", To: storageClass, NameAt: "storageClassName", Purpose: "its class"},
 		{From: statefulSet, Path: "spec.volumeClaimTemplates.spec", To: storageClass, NameAt: "storageClassName", Purpose: "the class of new claims"},
 	}
@@ -96,6 +98,10 @@ func listTrafficRows() []*Row {
 		{From: gateway, Path: "spec", To: gatewayClass, NameAt: "gatewayClassName", Purpose: "its class"},
 		{From: routes, Path: "spec.rules.backendRefs", To: service, NameAt: "name", PortAt: "port", Purpose: "its backend", Use: AsBackend, CrossesNamespaces: true, optionalIf: hasNoWeight},
 		{From: routes, Path: "spec.parentRefs", To: slices.Concat(gateway, service), NameAt: "name", PortAt: "sectionName|port", Purpose: "its parent", CrossesNamespaces: true},
+		{From: rollout, Path: "spec.strategy.blueGreen", To: service, NameAt: "activeService", Purpose: "its active Service"},
+		{From: rollout, Path: "spec.strategy.blueGreen", To: service, NameAt: "previewService", Purpose: "its preview Service"},
+		{From: rollout, Path: "spec.strategy.canary", To: service, NameAt: "stableService", Purpose: "its stable Service"},
+		{From: rollout, Path: "spec.strategy.canary", To: service, NameAt: "canaryService", Purpose: "its canary Service"},
 		server(webhooks, "webhooks.clientConfig.service"),
 		server(apiService, "spec.service"),
 		server(definition, "spec.conversion.webhook.clientConfig.service"),
@@ -104,7 +110,7 @@ func listTrafficRows() []*Row {
 
 // listPolicyRows returns the links of objects that scale, protect, observe or authorize workloads.
 func listPolicyRows() []*Row {
-	scaled := slices.Concat(inGroup("apps", "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet"), inGroup("argoproj.io", "Rollout"))
+	scaled := slices.Concat(inGroup("apps", "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet"), rollout)
 	scalers := slices.Concat(inGroup("autoscaling", "HorizontalPodAutoscaler"), inGroup("keda.sh", "ScaledObject"))
 	policy, serviceMonitor, podMonitor := inGroup(networking, "NetworkPolicy"), inGroup(monitoring, "ServiceMonitor"), inGroup(monitoring, "PodMonitor")
 	return []*Row{

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -189,6 +190,9 @@ func (s *userSearch) listOutside(ctx context.Context, place links.Scope) outside
 
 // rollsAllPods reports whether writing a workload replaces all of its Pods.
 func rollsAllPods(o *plan.Object) bool {
+	if kinds.FindWorkload(o.Ref.GroupKind()).IsPromoted {
+		return false
+	}
 	partition := object.Field(o.Desired.Body, "spec", "updateStrategy", "rollingUpdate", "partition")
 	return (o.Op == plan.OpUpdate || o.Op == plan.OpReplace) && o.RestartsPods() && (partition == nil || partition == int64(0))
 }

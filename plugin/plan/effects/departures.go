@@ -3,15 +3,12 @@ package effects
 import (
 	"cmp"
 	"context"
-	"path"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
@@ -106,7 +103,7 @@ func (d *departures) listTraits(ref object.Ref, body map[string]any, at moment) 
 	for _, service := range d.services()[at][ref] {
 		all = append(all, trait{sameRole, "Service " + service})
 	}
-	for _, program := range listPrograms(ref, body) {
+	for _, program := range kinds.ListImageNames(ref, body) {
 		all = append(all, trait{sameProgram, program})
 	}
 	return all
@@ -137,15 +134,4 @@ func (w *world) indexServices() map[moment]map[object.Ref][]string {
 		}
 	}
 	return found
-}
-
-// listPrograms returns the images of the main containers without registry, tag and digest.
-func listPrograms(ref object.Ref, body map[string]any) []string {
-	var names []string
-	for _, container := range fields.MapsAt(kinds.PodSpec(ref, body), "containers") {
-		image, _, _ := strings.Cut(fields.TextAt(container, "image"), "@")
-		name, _, _ := strings.Cut(path.Base(image), ":")
-		names = append(names, name)
-	}
-	return names
 }

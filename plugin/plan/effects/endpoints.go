@@ -116,6 +116,10 @@ func (w *world) predictBackends(namespace string, pods []pod) (backends, backend
 // replace returns the Pod of the new template. It keeps the labels and ports that controllers and
 // webhooks have added.
 func (b backend) replace(c *change) backend {
+	if kinds.Template(c.Ref, c.after) == nil { // a Rollout with the template of another workload
+		b.source = c
+		return b
+	}
 	before, after := newBackend(kinds.Template(c.Ref, c.before)), newBackend(kinds.Template(c.Ref, c.after))
 	added := maps.Clone(b.labels)
 	maps.DeleteFunc(added, func(key, _ string) bool {

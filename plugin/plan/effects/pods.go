@@ -98,7 +98,7 @@ func (c *change) scalesUp() bool {
 
 // startsPods reports whether a workload gets new Pods or a new template.
 func (c *change) startsPods() bool {
-	return kinds.IsWorkload(c.Ref) && c.after != nil && (c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
+	return kinds.IsWorkload(c.Ref) && kinds.Template(c.Ref, c.after) != nil && (c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
 }
 
 // deletesPods reports whether the Pods of a deleted or replaced workload are deleted with it.
@@ -124,8 +124,12 @@ func (c *change) endsAllPods() bool {
 // readRollout returns the numbers of additional and of unavailable Pods that a rollout allows.
 func (c *change) readRollout() (surge, unavailable int) {
 	total := c.countPodsAfter()
+	method := "rollingUpdate"
+	if c.is(kinds.Rollout) {
+		method = "canary"
+	}
 	read := func(strategy, field string, fallback intstr.IntOrString, roundUp bool) int {
-		switch v := object.Field(c.after, "spec", strategy, "rollingUpdate", field).(type) {
+		switch v := object.Field(c.after, "spec", strategy, method, field).(type) {
 		case string:
 			fallback = intstr.FromString(v)
 		case int64:
@@ -137,7 +141,9 @@ func (c *change) readRollout() (surge, unavailable int) {
 	switch quarter := intstr.FromString("25%"); {
 	case c.deletesPods() || c.isRecreated():
 		return 0, total
-	case c.is(deploymentKind):
+	case c.keepsAllOldPods():
+		return total, 0
+	case c.is(deploymentKind, kinds.Rollout):
 		surge, unavailable = read("strategy", "maxSurge", quarter, true), read("strategy", "maxUnavailable", quarter, false)
 	case c.is(daemonSetKind):
 		surge, unavailable = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true), read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
@@ -146,6 +152,13 @@ func (c *change) readRollout() (surge, unavailable int) {
 		unavailable = max(unavailable, 1)
 	}
 	return surge, unavailable
+}
+
+// keepsAllOldPods reports whether a Rollout runs two complete sets of Pods before it stops the old one.
+func (c *change) keepsAllOldPods() bool {
+	strategy := fields.MapAt(c.after, "spec", "strategy")
+	canary := fields.MapAt(strategy, "canary")
+	return strategy["blueGreen"] != nil || canary["trafficRouting"] != nil && canary["dynamicStableScale"] != true
 }
 
 func (c *change) isRecreated() bool {

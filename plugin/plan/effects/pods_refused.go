@@ -127,8 +127,8 @@ func newProbe(c *change) map[string]any {
 	template := kinds.Template(c.Ref, c.after)
 	meta, spec := fields.Copy(fields.MapAt(template, "metadata")), fields.Copy(fields.MapAt(template, "spec"))
 	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
-	if kind := kinds.FindWorkload(c.Ref.GroupKind()).Child.Kind; kind != "" {
-		owner["kind"] = kind
+	if child := kinds.FindWorkload(c.Ref.GroupKind()).Child; !child.Empty() {
+		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
 	}
 	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"
 	meta["namespace"], meta["ownerReferences"] = c.Ref.Namespace, []any{owner}

@@ -111,5 +111,5 @@ func (b backend) describeServer() string {
 	if len(containers) == 0 {
 		return ""
 	}
-	return fmt.Sprint(listPrograms(newRef(kinds.Pod, "", ""), map[string]any{"spec": b.spec})[0], sets.List(links.ListPorts(containers[0])))
+	return fmt.Sprint(kinds.ListImageNames(newRef(kinds.Pod, "", ""), map[string]any{"spec": b.spec})[0], sets.List(links.ListPorts(containers[0])))
 }

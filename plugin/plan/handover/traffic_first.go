@@ -26,6 +26,8 @@ func (s *search) explainTrafficFirst(o *plan.Object, m move, targets []*plan.Obj
 			return "the Pods have readiness gates"
 		case !isOwnSelector && mountsNewCertificate(workload.Ref, body, o):
 			return "the Pods need its certificate"
+		case isSteeredBy(o.Ref, workload.Ref, body):
+			return "the controller of " + workload.Ref.Brief() + " needs it"
 		case !isOwnSelector:
 		case fields.TextAt(m.service, "spec", "clusterIP") == "None":
 			return "it is headless"
@@ -36,6 +38,18 @@ func (s *search) explainTrafficFirst(o *plan.Object, m move, targets []*plan.Obj
 		}
 	}
 	return ""
+}
+
+// isSteeredBy reports whether a Rollout directs the traffic of a Service, an Ingress or a route. Its controller
+// starts no Pod while that object doesn't fit.
+func isSteeredBy(mover, workload object.Ref, body map[string]any) bool {
+	if workload.GroupKind() != kinds.Rollout {
+		return false
+	}
+	if mover.GroupKind() != serviceKind {
+		return object.Field(body, "spec", "strategy", "canary", "trafficRouting") != nil
+	}
+	return slices.ContainsFunc(links.Find(workload, body), func(l links.Link) bool { return l.Target == mover })
 }
 
 // mountsNewCertificate reports whether Pods read a Secret that an Ingress newly names. cert-manager creates it for the Ingress.

@@ -118,3 +118,17 @@ func TestOrdinaryChangesSendNoRequest(t *testing.T) {
 		assert.Zero(t, lists)
 	}
 }
+
+func TestServiceComesFirstIfARolloutDirectsIt(t *testing.T) {
+	migrate := func(active, want string) scenario {
+		rollout := strings.NewReplacer(
+			"apps/v1, kind: Deployment", "argoproj.io/v1alpha1, kind: Rollout",
+			"replicas: 1", "replicas: 1, strategy: {blueGreen: {activeService: "+active+"}}",
+		).Replace(newDeployment("b"))
+		return scenario{before: newDeployment("a") + newService("s", "a", ""), after: rollout + newService("s", "b", ""), others: newPod("a", "a", ""), want: lines(want)}
+	}
+	checkScenarios(t, map[string]scenario{
+		"its Service":     migrate("s", "Service s doesn't wait: the controller of Rollout x/b needs it"),
+		"another Service": migrate("other", "Service s after Rollout b is ready"),
+	})
+}

@@ -26,7 +26,7 @@ func pinsToNoPod(ctx context.Context, t *target, m grownMap) (bool, error) {
 		return false, nil
 	}
 	own := kinds.ReadLabels(fields.MapAt(t.comparison.desired, "spec", "selector"))
-	selected, err := predictPodLabels(ctx, t, own.AsSelectorPreValidated())
+	selected, err := predictPodLabels(ctx, t, own.AsSelectorPreValidated(), kinds.ReadLabels(m.added))
 	switch cluster.JudgeRead(err) {
 	case cluster.ReadFailed:
 		return false, fmt.Errorf("find the Pods that its selector is pinned to: %w", err)
@@ -40,7 +40,7 @@ func pinsToNoPod(ctx context.Context, t *target, m grownMap) (bool, error) {
 
 // predictPodLabels returns the labels of the Pods that a selector matches after the run: the live Pods whose
 // owner isn't pruned, and the templates of the desired workloads.
-func predictPodLabels(ctx context.Context, t *target, selector labels.Selector) (all []labels.Set, _ error) {
+func predictPodLabels(ctx context.Context, t *target, selector labels.Selector, added labels.Set) (all []labels.Set, _ error) {
 	live, err := t.run.pods.List(ctx, t.Ref.Namespace, "")
 	if err != nil {
 		return nil, err
@@ -63,6 +63,9 @@ func predictPodLabels(ctx context.Context, t *target, selector labels.Selector) 
 	}
 	for _, o := range t.run.workloads[t.Ref.Namespace] {
 		template := kinds.ReadLabels(fields.MapAt(kinds.Template(o.Ref(), o.Body), "metadata", "labels"))
+		if kinds.FindWorkload(o.Ref().GroupKind()).IsPromoted { // its controller keeps the added keys up to date
+			template = labels.Merge(added, template)
+		}
 		if selector.Matches(template) && object.Field(o.Body, "spec", "replicas") != int64(0) {
 			all = append(all, template)
 		}

@@ -33,8 +33,9 @@ func NewFull(p *plan.Plan, masker mask.Masker) *Plan {
 
 // builder holds the settings for masking objects.
 type builder struct {
-	masker mask.Masker
-	rules  *rules.Config
+	masker      mask.Masker
+	rules       *rules.Config
+	scrubReason func(*plan.Object, string) string
 	// full is set by NewFull.
 	full bool
 }
@@ -42,7 +43,7 @@ type builder struct {
 // newBuilder adds the secrets of the run to a masker.
 func newBuilder(p *plan.Plan, masker mask.Masker) builder {
 	masker.Secrets = masker.Secrets.With(p.Secrets)
-	return builder{masker: masker, rules: p.Rules}
+	return builder{masker: masker, rules: p.Rules, scrubReason: p.NewReasonScrubber()}
 }
 
 // maskerFor adds the rules of an object to the masker.
@@ -126,6 +127,7 @@ func (b builder) object(o *plan.Object) Object {
 	}
 	out.OpStrategy, out.WaitTo = strategyName(o), waitTarget(o, b.rules)
 	out.State, out.Info = reconcileState(o, b.rules)
+	out.Info = b.scrubReason(o, out.Info)
 	before, after := o.Diff.Before, o.Diff.After
 	if b.full && o.Diff.FullAfter != nil {
 		before, after = o.Diff.FullBefore, o.Diff.FullAfter

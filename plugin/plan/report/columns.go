@@ -54,7 +54,7 @@ const (
 	stateOngoing = "ongoing"
 )
 
-// reconcileState returns the readiness of an object that changes, has failed or is still awaited.
+// reconcileState returns the readiness of an object that changes, has failed or is still awaited. info isn't masked.
 func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	onlyIfFailed := o.Op == plan.OpNone && !keepsWaiting(o, config)
 	if o.UID == "" || o.Strategy.Noop || onlyIfFailed && !hasReadiness(o, config) {
@@ -74,7 +74,7 @@ func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	if onlyIfFailed && state != stateFail {
 		return "", ""
 	}
-	return state, o.Scrub(info)
+	return state, info
 }
 
 // hasReadiness reports whether an object has a status or a readiness rule. Most objects have

@@ -1,0 +1,124 @@
+package apply
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// maxOperatorLead is how long later objects and hooks wait for an operator. It may need one of them, as a
+// Certificate needs its Issuer.
+const maxOperatorLead = 30 * time.Second
+
+// minPause is how long the pause of a written workload must last. Argo Rollouts repeats the pause of the earlier
+// release in its first answer.
+const minPause = time.Second
+
+// operatorWait is the state of the wait for a custom resource that has no rule of the user.
+type operatorWait struct {
+	// isBinding is set if the operator's reports may hold or fail the run.
+	isBinding bool
+	// unanswered is the object after the write, until the operator has answered it.
+	unanswered *unstructured.Unstructured
+}
+
+// beginOperatorWait decides what the run expects from the operator of an object. u is as in waitReady.
+func (r *run) beginOperatorWait(n *node, u *unstructured.Unstructured) {
+	o := n.planned
+	if kinds.IsBuiltIn(o.Ref.Group) || r.judgeByRules(n, u).Source == readiness.FromRule {
+		return
+	}
+	before := &unstructured.Unstructured{Object: o.Live}
+	isNew := n.written && before.GetUID() != u.GetUID()
+	isChanged := n.written && before.GetGeneration() != u.GetGeneration()
+	n.operator = operatorWait{isBinding: isNew || o.Awaited || n.written && !r.wasUnhealthy(n, before)}
+	hasStatus := isNew && o.Mapping.HasStatus() || isChanged && !readiness.IsSilent(before)
+	hasOwnStatus := o.Status != nil || o.Send["status"] != nil
+	if hasStatus && !hasOwnStatus {
+		n.operator.unanswered = u
+	}
+	// kstatus holds the dependants for as long as it takes.
+	if readiness.ByStatus(u).State == readiness.Ready {
+		r.schedule(r.findOperatorLead(n), func() { r.releaseDependants(n) })
+	}
+}
+
+// wasUnhealthy reports whether an object was in trouble before the run. A workload that is under way isn't, since
+// its autoscaler often causes that.
+func (r *run) wasUnhealthy(n *node, before *unstructured.Unstructured) bool {
+	switch verdict := r.judgeByRules(n, before); {
+	case verdict.State == readiness.Ready || verdict.IsPaused:
+		return false
+	case kinds.IsWorkload(n.planned.Ref):
+		return verdict.State == readiness.Failed || verdict.EndsAfter > 0
+	default:
+		return true
+	}
+}
+
+// weighOperator turns the verdict on a custom resource into the one that the run acts on.
+func (r *run) weighOperator(n *node, u *unstructured.Unstructured, verdict readiness.Verdict) readiness.Verdict {
+	plain := readiness.ByStatus(u)
+	isUnanswered := n.operator.unanswered != nil
+	switch {
+	case !r.exec.Policy.AwaitsOperators:
+		return plain
+	case verdict.IsPaused:
+		if n.written && kinds.IsWorkload(n.planned.Ref) {
+			verdict.EndsAfter = minPause
+			verdict.Condition = "pause"
+		}
+		return verdict
+	case isUnanswered && plain.State == readiness.Ready && (verdict.State == readiness.Ready || n.planned.Live == nil):
+		return readiness.Silence()
+	case verdict.State == readiness.Ready:
+		return verdict
+	case n.operator.isBinding:
+		if verdict.IsUnchecked { // changing signs don't start the time again
+			verdict.EndsAfter = max(0, verdict.EndsAfter-r.clock.Since(n.applied))
+		}
+		return verdict
+	case plain.State != readiness.Ready:
+		return plain
+	case n.written:
+		before := r.judgeByRules(n, &unstructured.Unstructured{Object: n.planned.Live})
+		return readiness.Verdict{Reason: "it wasn't ready before this run: " + before.Reason, IsUnchecked: true}
+	default:
+		return readiness.Verdict{Reason: verdict.Reason, IsUnchecked: true}
+	}
+}
+
+func (r *run) findOperatorLead(n *node) time.Duration {
+	if r.exec.Policy.NoWait {
+		return 0
+	}
+	return min(maxOperatorLead, r.shortestTimeout(n)/3)
+}
+
+// releaseDependants starts the objects and hooks that only the user's order puts after a custom resource. Deletions
+// and traffic keep waiting.
+func (r *run) releaseDependants(n *node) {
+	if n.phase != phaseWaiting {
+		return
+	}
+	r.openEdgesIf(n, func(d dependant) bool { return d.edge.Origin == order.Asked && d.edge.Need <= order.NeedReady })
+	r.endNeedlessWait(n)
+}
+
+// findRecoveryTime returns how long the run's other work may still cure the failure that an operator reports.
+func (r *run) findRecoveryTime() (rest time.Duration) {
+	for _, other := range r.nodes {
+		switch {
+		case other.phase == phaseSettled:
+			rest = max(rest, staleGrace-r.clock.Since(other.succeeded))
+		case other.phase == phaseBlocked, other.failing.isFailure:
+		case other.planned == nil || other.planned.Op.Writes():
+			return staleGrace
+		}
+	}
+	return rest
+}

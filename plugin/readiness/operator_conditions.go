@@ -1,0 +1,96 @@
+package readiness
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+)
+
+// goals are the conditions that a working object has. The value is the meaning of False, unless the reason
+// has one. An object is often unavailable while it starts, but it is rarely refused only for a while.
+var goals = map[string]meaning{
+	"Ready":        progress,
+	"Available":    progress,
+	"Healthy":      progress,
+	"Programmed":   progress,
+	"Established":  progress,
+	"Reconciled":   progress,
+	"ResolvedRefs": progress,
+	"Accepted":     failure,
+	"Admitted":     failure,
+	"Succeeded":    failure,
+	"Synced":       failure,
+	"Valid":        failure,
+}
+
+// mainStates are the other conditions that describe a whole object when they are True.
+var mainStates = []string{
+	"Degraded", "Failed", "Failure", "Error", "Invalid", "Rejected", "Conflicted", "NotReady", "ReconcileError", "ReconcileFailed",
+	"Paused", "Suspended", "ReconciliationPaused",
+}
+
+func listConditionSigns(live *unstructured.Unstructured) (all []sign) {
+	own := Conditions(live.Object)
+	last := map[string]int{} // some operators keep a log, with the newest entry at the end
+	for i, c := range own {
+		last[c.Type] = i
+	}
+	isIdle := replicasOf(live) == 0
+	for i, c := range append(own, listNestedConditions(live)...) {
+		isOutdated := c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration()
+		if isOutdated || i < len(own) && i != last[c.Type] || isIdle && c.Type == "Available" {
+			continue
+		}
+		s := readConditionSign(c)
+		if _, hasReady := last["Ready"]; c.Type == "Progressing" && !hasReady { // old Pods keep an object available
+			s.isMinor = false
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// listNestedConditions returns the conditions that routes, gateways and policies have for each of their peers.
+func listNestedConditions(live *unstructured.Unstructured) (all []Condition) {
+	for _, key := range []string{"parents", "listeners", "ancestors", "ingress"} {
+		for _, item := range fields.MapsAt(fields.MapAt(live.Object, "status"), key) {
+			all = append(all, Conditions(map[string]any{"status": item})...)
+		}
+	}
+	return all
+}
+
+func readConditionSign(c Condition) sign {
+	ifFalse, isGoal := goals[c.Type]
+	ofType := readMeaning(c.Type)
+	ofReason := readMeaning(c.Reason)
+	s := sign{text: describeCondition(c), isMinor: !isGoal && !slices.Contains(mainStates, c.Type)}
+	switch {
+	case c.Status == "True" && ofType == progress:
+		s.meaning = readProgress(c, ofReason)
+	case c.Status == "True":
+		s.meaning = ofType
+	case c.Status == "":
+	case (isGoal || ofType == success) && ofReason > success:
+		s.meaning = ofReason
+	case isGoal && c.Status == "False":
+		s.meaning = ifFalse
+	case isGoal, ofType == success && c.Type != "Active": // an idle object isn't active
+		s.meaning = progress
+	case ofType == progress && ofReason == failure: // the work has stopped
+		s.meaning = failure
+	}
+	return s
+}
+
+// readProgress reads a condition such as Progressing. As in a Deployment, it may stay True after the work.
+func readProgress(c Condition, ofReason meaning) meaning {
+	if ofReason == success && c.Type != "NotReady" {
+		return neutral
+	}
+	return max(progress, ofReason)
+}
+
+func describeCondition(c Condition) string { return joinTexts(c.Type+"="+c.Status, c.Text()) }
