@@ -2,6 +2,7 @@ package apply
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,12 +12,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 )
 
 // maxInternalErrors limits the attempts at an object after internal errors of the server.
 const maxInternalErrors = 4
+
+// maxDenialsAfterScan gives the packages controller about 20 seconds to load the versions that a scan has found.
+const maxDenialsAfterScan = 10
 
 // failure classifies the error of a request.
 type failure int
@@ -40,6 +45,8 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 		return failureTemporary
 	case a.namespaces[o.Ref.Namespace] && isFreshNamespace(err):
 		return failureTemporary
+	case apierror.IsAdmissionDenied(err) && a.tries < maxDenialsAfterScan && a.writesRepository(o):
+		return failureTemporary
 	case apierror.IsTooLarge(err):
 		return failureFinal
 	case serverStatus(err).Code >= 500 && a.tries < maxInternalErrors:
@@ -47,6 +54,13 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 	default:
 		return failureFinal
 	}
+}
+
+// writesRepository reports whether an object is an Application whose PackageRepository the run writes.
+func (a attempt) writesRepository(o *plan.Object) bool {
+	repository := kinds.ReadRepository(o.Desired.Body)
+	return kinds.IsApplication(o.Ref) &&
+		slices.ContainsFunc(a.plan.Objects, func(other *plan.Object) bool { return other.Ref == repository && other.Op.Writes() })
 }
 
 // backoff is the pause before the next attempt. It is short at first, since a new kind or

@@ -23,11 +23,16 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 	message := cmp.Or(fields.TextAt(live.Object, "status", "summary", "message"), main.Text())
 	isOld := func(c Condition) bool { return c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration() }
 	hasCause := strings.HasSuffix(main.Reason, "Failed") || main.Reason == "SettingsInvalid" || main.Reason == "Degraded"
+	found := conditionOf(live.Object, "VersionFound")
 	switch {
 	case main.Type == "", isOld(main) && isOld(cmp.Or(installed, main)):
 		return notChecked("no controller has processed its latest spec", maxApplicationSilence)
 	case fields.TextAt(live.Object, "spec", "maintenance") != "":
 		return notChecked("it is in maintenance", 0)
+	case found.Status == "False" && !isOld(found):
+		return failed("after a fresh scan: " + found.Message)
+	case found.Status == "Unknown":
+		return waiting("its repository is being scanned for its version")
 	case isOld(main):
 		return waiting("the controller has started on its latest spec")
 	case state == "Suspended", main.Reason == "RequirementsUnmet":

@@ -1,6 +1,7 @@
 package kinds
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -39,6 +40,15 @@ func IsHigherVersion(version, than string) bool {
 // ReadPackageVersion returns the version in the spec of an Application.
 func ReadPackageVersion(body map[string]any) string {
 	return fields.TextAt(body, "spec", "packageVersion")
+}
+
+// DefaultRepository is the PackageRepository of an Application that names none.
+const DefaultRepository = "deckhouse"
+
+// ReadRepository returns the PackageRepository of an Application.
+func ReadRepository(body map[string]any) object.Ref {
+	name := cmp.Or(fields.TextAt(body, "spec", "packageRepositoryName"), DefaultRepository)
+	return object.Ref{Group: PackageRepository.Group, Kind: PackageRepository.Kind, Name: name}
 }
 
 // ReadInstalledVersion returns the version in the status of an Application.

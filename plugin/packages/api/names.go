@@ -96,7 +96,7 @@ const (
 const MaxInstanceName = 24
 
 // DefaultRepository is the PackageRepository of Applications that don't name one.
-const DefaultRepository = "deckhouse"
+const DefaultRepository = kinds.DefaultRepository
 
 // GroupVersion returns the group and version of all kinds.
 func GroupVersion() schema.GroupVersion {

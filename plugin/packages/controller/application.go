@@ -32,6 +32,7 @@ type applications struct {
 	gauge         *maintenanceGauge
 	quota         *SettingsQuota
 	findInstalled func(context.Context, *api.Application) (string, error)
+	scans         freshScans
 	clock         clock.PassiveClock
 	log           *slog.Logger
 }
@@ -84,8 +85,12 @@ func (r *applications) submitDesired(ctx context.Context, app *api.Application) 
 		if desired.Installed {
 			r.runtime.Keep(desired)
 		}
+		nextLook, searchErr := r.searchVersion(ctx, app, desired, missing)
 		r.store.Set(name, *missing)
-		return reconcile.Result{}, r.writeStatus(ctx, app)
+		if err := errors.Join(searchErr, r.writeStatus(ctx, app)); err != nil {
+			return reconcile.Result{}, err
+		}
+		return reconcile.Result{RequeueAfter: nextLook}, nil
 	}
 	if missing != nil && missing.Reason == status.ReasonRepositoryUnknown {
 		return reconcile.Result{}, r.writeStatus(ctx, app) // keep the installed version as it is: the registry settings are unknown
@@ -264,6 +269,7 @@ func (r *applications) remove(ctx context.Context, app *api.Application) error {
 // finalizer, its remaining objects are deleted here.
 func (r *applications) handleMissing(of types.NamespacedName) error {
 	r.gauge.forget(of.Namespace, of.Name)
+	r.scans.forget(of)
 	name := api.InstanceName(of.Namespace, of.Name)
 	if _, known := r.store.Get(name); !known {
 		return nil

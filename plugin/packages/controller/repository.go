@@ -90,6 +90,9 @@ func nextScan(p *api.PackageRepository, now time.Time, timing Timing) next {
 	if changed && !tried || p.Status.LastScanTime == nil {
 		return next{full: true}
 	}
+	if c != nil && c.ObservedGeneration > 0 && c.ObservedGeneration < p.Generation { // apply waits for a scan of its spec
+		return next{full: !p.Status.PartialScanAvailable}
+	}
 	wait := scanInterval(p)
 	if failed {
 		failing := p.Status.LastScanTime.Sub(c.LastTransitionTime.Time)
@@ -139,13 +142,15 @@ func (r *repositories) scan(ctx context.Context, name string) (reconcile.Result,
 	if n.in > 0 {
 		return reconcile.Result{RequeueAfter: n.in}, nil
 	}
-	return reconcile.Result{}, r.startScan(ctx, p, n.full)
+	_, err := createScan(ctx, r.client, p, r.clock.Now(), n.full)
+	return reconcile.Result{}, err
 }
 
-func (r *repositories) startScan(ctx context.Context, p *api.PackageRepository, full bool) error {
+// createScan returns the name of the operation.
+func createScan(ctx context.Context, c client.Client, p *api.PackageRepository, now time.Time, full bool) (string, error) {
 	o := &api.PackageRepositoryOperation{
 		ObjectMeta: metav1.ObjectMeta{
-			Name: p.Name + "-" + strconv.FormatInt(r.clock.Now().UnixMilli(), 36),
+			Name: p.Name + "-" + strconv.FormatInt(now.UnixMilli(), 36),
 			Labels: map[string]string{
 				api.LabelRepository: p.Name, api.LabelOperationType: strings.ToLower(api.OperationUpdate), api.LabelOperationTrigger: api.TriggerAuto,
 			},
@@ -155,10 +160,10 @@ func (r *repositories) startScan(ctx context.Context, p *api.PackageRepository, 
 			PackageRepositoryName: p.Name, Type: api.OperationUpdate, Update: &api.OperationOptions{FullScan: full},
 		},
 	}
-	if err := r.client.Create(ctx, o); err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("start a scan of PackageRepository %s: %w", p.Name, err)
+	if err := c.Create(ctx, o); err != nil && !apierrors.IsAlreadyExists(err) {
+		return "", fmt.Errorf("start a scan of PackageRepository %s: %w", p.Name, err)
 	}
-	return nil
+	return o.Name, nil
 }
 
 func ownerReference(p *api.PackageRepository) metav1.OwnerReference {

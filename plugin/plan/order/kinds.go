@@ -89,6 +89,15 @@ func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, servic
 	return defined, groups, services
 }
 
+// afterRepository lets an Application wait for the scan of its PackageRepository. Admission refuses an unknown version.
+func afterRepository(s *orderSide) {
+	for _, i := range s.members {
+		if kinds.IsApplication(s.objects[i].Ref) {
+			s.linkRef(i, kinds.ReadRepository(s.body(i)), Edge{Need: NeedReady, Hard: true, Origin: Preferred, Why: "its repository"})
+		}
+	}
+}
+
 // afterStorage writes storage classes and volumes before claims and workloads.
 func afterStorage(s *orderSide) {
 	const name = "storage classes and volumes"

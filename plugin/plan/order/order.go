@@ -136,6 +136,7 @@ func orderRules() []orderRule {
 	return []orderRule{
 		{"namespaces", afterNamespace},
 		{"definitions", afterDefinition},
+		{"repositories", afterRepository},
 		{"storage", afterStorage},
 		{"configuration", afterConfiguration},
 		{"access", afterAccess},

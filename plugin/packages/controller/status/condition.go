@@ -116,6 +116,8 @@ type Condition struct {
 	Message string `json:"message,omitempty"`
 	// Tip replaces the usual advice for the condition Pending.
 	Tip string `json:"-"`
+	// VersionFound is the status of ExternalVersionFound, for the condition Pending. It may be empty.
+	VersionFound metav1.ConditionStatus `json:"-"`
 	// LastTransitionTime is the time of the last change of Status. The Store sets it.
 	LastTransitionTime time.Time `json:"lastTransitionTime"`
 }

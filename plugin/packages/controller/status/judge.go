@@ -23,6 +23,9 @@ const (
 	ExternalManaged = "Managed"
 	// ExternalReady means that the application can be used.
 	ExternalReady = "Ready"
+	// ExternalVersionFound only exists while the version is missing. It is Unknown during a fresh scan of the
+	// repository, and False after it. Deckhouse doesn't have it.
+	ExternalVersionFound = "VersionFound"
 )
 
 // Reasons of external conditions. A condition that is True has its type as the reason.
@@ -92,6 +95,9 @@ func Judge(in Internal, reported Reported) Verdict {
 		j.install()
 	case PhaseUpdate, PhaseReconcile:
 		j.reportInstalled()
+	}
+	if c := in.Get(Pending); c.VersionFound != "" && j.phase != PhaseDeleting {
+		j.setCondition(ExternalVersionFound, c.VersionFound, c.Reason, c.Message)
 	}
 	return Verdict{Phase: j.phase, Conditions: j.conditions(), Summary: j.summary()}
 }

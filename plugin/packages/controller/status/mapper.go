@@ -62,7 +62,7 @@ func (j *judge) keepCondition(external string) bool {
 
 // conditions returns the new conditions in order.
 func (j *judge) conditions() []metav1.Condition {
-	places := conditionOrder()
+	places := append(conditionOrder(), ExternalVersionFound)
 	slices.SortStableFunc(j.derived, func(a, b metav1.Condition) int {
 		return slices.Index(places, a.Type) - slices.Index(places, b.Type)
 	})
