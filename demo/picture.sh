@@ -117,7 +117,7 @@ draw_bad_release() {
 	draw status-all -- kubectl tazuna status --all
 	draw status-tree -- kubectl tazuna status --tree --manifest shop
 	draw status-object -- kubectl tazuna status deploy/web
-	draw status-watch -rows 12 -during 'q quits' -type q -- kubectl tazuna status --watch
+	draw status-follow -rows 20 -during 'q quits' -type q -- kubectl tazuna status --follow
 	draw logs -- kubectl tazuna logs --manifest shop
 	draw history -- kubectl tazuna history
 	draw revision -- kubectl tazuna history --manifest shop --revision 3
@@ -212,5 +212,6 @@ echo "Open $screens/index.html"
 [ -z "$too_wide" ] || fail "wider than the terminal:$too_wide"
 cp "$screens/diff-80.svg" "$root/docs/images/diff.svg"
 cp "$screens/status-80.svg" "$root/docs/images/status.svg"
+cp "$screens/status-follow-80-during.svg" "$root/docs/images/status-follow.svg"
 cp "$screens/apply-failed-80.svg" "$root/docs/images/apply-failed.svg"
 cp "$screens/upgrade-120.svg" "$root/docs/images/upgrade-120.svg"

@@ -51,8 +51,8 @@ type Event struct {
 	Reason string
 	// Details are further lines about a failure: conditions, events, the end of a log.
 	Details []string
-	// Summary can replace Reason and Details of a failure. Its first line is the state of the object, and
-	// the next one the most telling cause. It may be nil.
+	// Summary can replace Reason and Details of a failure. Its first line is the cause, or else the
+	// state of the object. It may be nil.
 	Summary []string
 	// Ready is set if the run has seen the object ready. An EventUnchanged may also end a wait in vain.
 	Ready bool

@@ -28,11 +28,12 @@ func (r *run) failWithCause(n *node, why explanation) {
 			state = strings.TrimSuffix(strings.TrimSuffix(state, r.scrub(n.planned, n.podReason)), "; ")
 			state = strings.TrimSuffix(state, r.scrub(n.planned, readiness.TroubleSuffix(n.latest)))
 		}
-		if why.details = c.Details; state != why.reason {
+		if why.details = c.Details; c.IsKnown() {
 			why.reason = state + "; " + c.Headline
 			why.details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
 		}
-		why.summary, why.hasLog = append([]string{state}, c.Summary...), c.Trouble.HasLog() && (c.HasLogLines || !r.showsLogs())
+		why.summary = c.Summarize(state)
+		why.hasLog = c.Trouble.HasLog() && (c.HasLogLines || !r.showsLogs())
 		r.fail(n, why)
 	})
 }

@@ -27,6 +27,8 @@ type podWatch struct {
 	run     *run
 	pending map[*node]bool
 	running bool
+	// crashed has the objects whose first crash is reported.
+	crashed map[*node]bool
 	// denied has the namespaces whose Pods the user may not list.
 	denied map[string]bool
 }
@@ -41,7 +43,7 @@ type podReport struct {
 }
 
 func newPodWatch(r *run) *podWatch {
-	return &podWatch{run: r, pending: map[*node]bool{}, denied: map[string]bool{}}
+	return &podWatch{run: r, pending: map[*node]bool{}, crashed: map[*node]bool{}, denied: map[string]bool{}}
 }
 
 // add registers an object that the run waits for. Objects without Pods are ignored.
@@ -124,10 +126,33 @@ func (p *podWatch) handleReport(n *node, found podReport) {
 	if n.podReason = found.reason; found.reason == "" {
 		n.isStuck = false
 	}
+	p.reportFirstCrash(n, found.troubles)
 	r.countFailures(n, found.all)
 	r.checkStuck(n, found.troubles)
 	if n.phase == phaseWaiting && n.reason() != before {
 		r.markActive(n)
 		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
 	}
+}
+
+// reportFirstCrash sends the most telling log line of an object's first crash. The wait may go on for minutes.
+func (p *podWatch) reportFirstCrash(n *node, troubles []readiness.Trouble) {
+	r := p.run
+	hasCrashed := len(troubles) > 0 && troubles[0].Ending == readiness.Exited && troubles[0].HasLog()
+	if !hasCrashed || !r.showsLogs() || p.crashed[n] || len(p.crashed) >= maxExplained {
+		return
+	}
+	p.crashed[n] = true
+	live := n.latest
+	go func() {
+		c := r.newFinder(pods.NewReader(r.exec.Client)).ExplainPod(r.work, live, troubles[0])
+		r.post(func() {
+			switch {
+			case !c.HasLogLines: // the kubelet may be between two containers
+				delete(p.crashed, n)
+			case n.phase == phaseWaiting:
+				r.send(r.newEvent(n, EventWaiting, explanation{reason: r.scrub(n.planned, n.reason()), details: c.Brief[len(c.Brief)-1:]}))
+			}
+		})
+	}()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
@@ -31,6 +31,7 @@ type statusOptions struct {
 	output   cli.Output
 	exitCode bool
 	watch    bool
+	follow   bool
 	timeout  time.Duration
 }
 
@@ -47,11 +48,14 @@ On a terminal, it prints a row for each manifest: ready objects, drift and the l
 Then it lists the objects with a problem. Elsewhere, it lists every object as Ready,
 NotReady or Missing, and doesn't check for drift.
 
-With KIND/NAME it explains one object: its steps, why it isn't ready, and what to do next.
-If several objects match, it prefers the namespace of the context.
+A ready object gets a warning for recent restarts, a failing Job of a CronJob, a broken
+link, or an autoscaler that can't scale. Warnings don't change the exit code.
 
---watch continues until everything is ready. It redraws a terminal, where q ends it, and
-prints changes elsewhere.
+With KIND/NAME it explains one object, or a Pod of one: its steps, why it isn't ready, and
+what to do next. If several objects match, it prefers the namespace of the context.
+
+--watch continues until everything is ready, and --follow until you end it. Both redraw a
+terminal, where Enter shows the log of a problem and q quits. Elsewhere they print changes.
 
 Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has no record.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
@@ -75,26 +79,33 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
 	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
-	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch; 0 is no limit")
+	f.BoolVar(&o.follow, "follow", false, "Keep watching, also when everything is ready")
+	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch and --follow; 0 is no limit")
 	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
 		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
 			own := *o
 			own.records.source.Environment = name
 			return own.run(ctx, env)
 		})
-	}, "watch")
+	}, "watch", "follow")
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return cmd
 }
 
+func (o *statusOptions) keepsRunning() bool { return o.watch || o.follow }
+
 func (o *statusOptions) validate() error {
+	flag := "--watch"
+	if o.follow {
+		flag = "--follow"
+	}
 	switch {
-	case o.watch && o.output.Value != "":
-		return errors.New("--watch can't be used with -o")
-	case o.watch && o.tree:
-		return errors.New("--tree can't be used with --watch")
-	case o.timeout != 0 && !o.watch:
-		return errors.New("--timeout needs --watch")
+	case o.keepsRunning() && o.output.Value != "":
+		return errors.New(flag + " can't be used with -o")
+	case o.keepsRunning() && o.tree:
+		return errors.New("--tree can't be used with " + flag)
+	case o.timeout != 0 && !o.keepsRunning():
+		return errors.New("--timeout needs --watch or --follow")
 	}
 	return nil
 }
@@ -144,7 +155,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 		}
 	}
 	switch _, height := env.Size(); {
-	case !o.watch:
+	case !o.keepsRunning():
 		err = o.print(env, set, result)
 	case set.Drift && env.Redraws(env.Out) && height > 0:
 		result, err = o.watchScreen(ctx, env, set, result)
@@ -167,49 +178,6 @@ func warnAboutUnchecked(env *cli.Env, found []records.ManifestStatus) {
 			env.Warn(fmt.Sprintf("%v (and %s)", m.Unchecked[0], wording.Count(n-1, "more object")))
 		}
 	}
-}
-
-// watchLines prints the status, and then its changes until all objects are ready. It returns the
-// last status.
-func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
-	err := o.print(env, set, last)
-	if set.Drift = false; err == nil && last.Ready < last.Total {
-		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus) (bool, error) {
-			before := last
-			last = o.statusOf(env, set, found)
-			options, err := env.PrintOptions()
-			if err == nil {
-				err = last.PrintChanged(options, before)
-			}
-			return last.Ready == last.Total, err
-		})
-	}
-	if err == nil {
-		env.Note("%d of %s ready", last.Ready, wording.Count(last.Total, "object"))
-	}
-	return last, printers.IgnoreClosed(err)
-}
-
-// watchScreen redraws the status until all objects are ready or the user quits. Then it prints and
-// returns the last status.
-func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
-	var err error
-	if last.Ready < last.Total {
-		watching, quit := context.WithCancel(ctx)
-		defer quit()
-		screen := env.ShowScreen(quit)
-		if err = screen.Show(o.newOverview(env, set, last).Screen); err == nil {
-			err = set.FollowStatus(watching, o.timeout, func(found []records.ManifestStatus) (bool, error) {
-				last = o.statusOf(env, set, found)
-				return last.Ready == last.Total, screen.Show(o.newOverview(env, set, last).Screen)
-			})
-		}
-		if watching.Err() != nil {
-			err = ctx.Err() // nil after q
-		}
-		err = cmp.Or(err, screen.Close())
-	}
-	return last, cmp.Or(err, o.print(env, set, last))
 }
 
 func (o *statusOptions) print(env *cli.Env, set *records.Set, s *record.Status) error {
@@ -239,9 +207,7 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause, Note: s.Note}
 			shown.Failed, shown.Summary, shown.Drift = s.Failed, s.Summary, record.ObjectDrift{Planned: s.Drift.Planned, IsDeleted: s.Drift.IsDeleted, Unknown: s.Drift.Unknown}
-			for _, d := range s.Dependents {
-				shown.Dependents = append(shown.Dependents, record.Dependent(d))
-			}
+			addFindings(&shown, s)
 			if o.object != "" {
 				shown.Since, shown.Details, shown.Next = s.Since, s.Details, s.Next
 				for _, step := range s.Steps {
@@ -253,8 +219,28 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 		list = append(list, out)
 	}
 	status := record.NewStatus(list)
+	status.WarningsNotChecked = set.WarningsUnchecked()
 	for _, m := range found {
 		status.Added = append(status.Added, m.Added...)
 	}
 	return status
+}
+
+// addFindings adds the facts from around an object: its cause, warnings, recent change and dependents.
+func addFindings(shown *record.ObjectStatus, s *records.ObjectStatus) {
+	shown.HasCause = s.HasCause
+	shown.Inspection = slices.Concat(s.Details, []string{"Next: " + s.Next})
+	for _, w := range s.Warnings {
+		shown.Warnings = append(shown.Warnings, record.Warning{Type: w.Type, Message: w.Message, Time: w.Time, Next: w.Next})
+	}
+	if c := s.Change; c != nil {
+		shown.Change = &record.Change{Kind: c.Object.Kind, Name: c.Object.Name, Time: c.Time, Manager: c.Manager, Revision: c.Revision}
+	}
+	for _, d := range s.Dependents {
+		dependent := record.Dependent{Depth: d.Depth, Kind: d.Kind, Name: d.Name, Status: d.Status}
+		if d.Pod != nil {
+			dependent.PodFacts = &record.PodFacts{Restarts: d.Restarts, Created: d.Pod.GetCreationTimestamp().Time, Node: d.Node, Reason: d.Reason}
+		}
+		shown.Dependents = append(shown.Dependents, dependent)
+	}
 }

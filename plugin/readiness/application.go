@@ -18,12 +18,12 @@ const maxApplicationSilence = 30 * time.Second
 // applicationRule reads the status that Deckhouse and the packages controller write.
 func applicationRule(live *unstructured.Unstructured) Verdict {
 	state := fields.TextAt(live.Object, "status", "summary", "state")
-	installed := conditionOf(live.Object, "Installed")
-	main := cmp.Or(conditionOf(live.Object, "Ready"), installed) // a first installation has only Installed
+	installed := FindCondition(live.Object, "Installed")
+	main := cmp.Or(FindCondition(live.Object, "Ready"), installed) // a first installation has only Installed
 	message := cmp.Or(fields.TextAt(live.Object, "status", "summary", "message"), main.Text())
 	isOld := func(c Condition) bool { return c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration() }
 	hasCause := strings.HasSuffix(main.Reason, "Failed") || main.Reason == "SettingsInvalid" || main.Reason == "Degraded"
-	found := conditionOf(live.Object, "VersionFound")
+	found := FindCondition(live.Object, "VersionFound")
 	switch {
 	case main.Type == "", isOld(main) && isOld(cmp.Or(installed, main)):
 		return notChecked("no controller has processed its latest spec", maxApplicationSilence)
@@ -42,7 +42,7 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 	case main.Status == "True" && (state == "Ready" || state == ""):
 		return confirmApplied(live.Object, main)
 	case strings.HasPrefix(main.Message, "NoWorkloads"),
-		conditionOf(live.Object, "Scaled").Status == "Unknown" && conditionOf(live.Object, "ConfigurationApplied").Status == "True":
+		FindCondition(live.Object, "Scaled").Status == "Unknown" && FindCondition(live.Object, "ConfigurationApplied").Status == "True":
 		return notChecked("its package has no Deployments or StatefulSets", 0)
 	case hasCause, main.Status == "True", main.Reason == "Pending": // a scan or a retry may still help
 		return notChecked(message, maxApplicationSilence)

@@ -8,14 +8,14 @@ func carvelRule(live *unstructured.Unstructured) Verdict {
 		return waiting(reason)
 	}
 	for _, conditionType := range []string{"ReconcileFailed", "DeleteFailed"} {
-		if c := conditionOf(live.Object, conditionType); c.Status == "True" {
+		if c := FindCondition(live.Object, conditionType); c.Status == "True" {
 			if text, _, _ := unstructured.NestedString(live.Object, "status", "usefulErrorMessage"); text != "" {
 				return failed(text)
 			}
 			return failed(conditionType + ": " + c.Text())
 		}
 	}
-	if conditionOf(live.Object, "ReconcileSucceeded").Status == "True" {
+	if FindCondition(live.Object, "ReconcileSucceeded").Status == "True" {
 		return Verdict{State: Ready}
 	}
 	return waiting("it is being reconciled")

@@ -36,8 +36,8 @@ func Conditions(body map[string]any) []Condition {
 	return out
 }
 
-// conditionOf finds a condition by its type; zero if the object doesn't have it.
-func conditionOf(body map[string]any, conditionType string) Condition {
+// FindCondition finds a condition by its type; zero if the object doesn't have it.
+func FindCondition(body map[string]any, conditionType string) Condition {
 	for _, c := range Conditions(body) {
 		if c.Type == conditionType {
 			return c

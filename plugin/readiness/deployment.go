@@ -23,10 +23,10 @@ func deploymentRule(live *unstructured.Unstructured) Verdict {
 	if old := counts(live)("replicas") - counts(live)("updatedReplicas"); old > 0 && strings.HasPrefix(verdict.Reason, "Pending termination") {
 		verdict.Reason = wording.Count(int(old), "old Pod") + " not replaced yet"
 	}
-	if c := conditionOf(live.Object, "ReplicaFailure"); verdict.State == Waiting && c.Status == "True" {
+	if c := FindCondition(live.Object, "ReplicaFailure"); verdict.State == Waiting && c.Status == "True" {
 		verdict.Reason += "; " + c.Text()
 	}
-	if c := conditionOf(live.Object, "Progressing"); verdict.State == Failed && c.Status == "False" {
+	if c := FindCondition(live.Object, "Progressing"); verdict.State == Failed && c.Status == "False" {
 		verdict.Reason = c.Text()
 	}
 	return verdict

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // Event is an object of kind Event, reduced to the fields that users see.
@@ -67,10 +69,10 @@ func (e Event) Output() string {
 }
 
 // FindRefusalOfPods returns the server's answer if a workload can't create its next Pod, or "". listEvents returns the
-// events of the workload, the newest first. A Deployment needs none.
+// events of the workload, the newest first. A workload with ReplicaSets needs none.
 func FindRefusalOfPods(live *unstructured.Unstructured, listEvents func() []Event) string {
-	if live.GroupVersionKind().GroupKind() == deploymentKind() {
-		if c := conditionOf(live.Object, "ReplicaFailure"); c.Status == "True" {
+	if kinds.FindWorkload(live.GroupVersionKind().GroupKind()).Child.Kind == "ReplicaSet" {
+		if c := FindCondition(live.Object, "ReplicaFailure"); c.Status == "True" {
 			return c.Message
 		}
 		return ""

@@ -12,7 +12,7 @@ import (
 // jobRule calls a Job ready when it is complete. kstatus already does so while it runs.
 // The condition FailureTarget doesn't count: it announces a failure while Pods still run.
 func jobRule(live *unstructured.Unstructured) Verdict {
-	if c := conditionOf(live.Object, "Failed"); c.Status == "True" {
+	if c := FindCondition(live.Object, "Failed"); c.Status == "True" {
 		return failed(c.Text())
 	}
 	if isComplete(live) {
@@ -26,7 +26,7 @@ func jobRule(live *unstructured.Unstructured) Verdict {
 }
 
 func isComplete(job *unstructured.Unstructured) bool {
-	return conditionOf(job.Object, "Complete").Status == "True"
+	return FindCondition(job.Object, "Complete").Status == "True"
 }
 
 // CleansUp reports whether an object is a Job that Kubernetes deletes some time after it

@@ -102,7 +102,7 @@ func (c container) isDown() bool {
 }
 
 func (c container) judge(events []Event) Trouble {
-	events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.Container != "" && e.Container != c.Name })
+	events = c.selectEvents(events)
 	t := Trouble{Container: c.Name, Waiting: c.waitingReason(), Restarts: int(c.RestartCount), Fault: waitingFaults[c.waitingReason()], rank: rankBroken}
 	switch last := c.LastTerminationState.Terminated; {
 	case c.isDown() && c.State.Terminated != nil:

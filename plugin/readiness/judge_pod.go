@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -69,6 +70,11 @@ func (t Trouble) IsBroken() bool {
 	return t.Ending != NotEnded || t.Fault != Fault{} || !isCreating(t.Waiting)
 }
 
+// IsUnscheduled reports whether the Pod waits for a node.
+func (t Trouble) IsUnscheduled() bool {
+	return t.Container == "" && !t.IsBroken() && fields.TextAt(t.Pod.Object, "spec", "nodeName") == ""
+}
+
 // IsOrdinary reports whether the main containers run, and the kubelet has reported nothing.
 func (t Trouble) IsOrdinary() bool { return t.rank == rankReady || t.rank == rankUnready }
 
@@ -92,7 +98,8 @@ func JudgePod(p Pod) Trouble {
 			worst = t
 		}
 	}
-	scheduled, disrupted := conditionOf(p.Object, "PodScheduled"), conditionOf(p.Object, "DisruptionTarget")
+	scheduled, disrupted := FindCondition(p.Object, "PodScheduled"), FindCondition(p.Object, "DisruptionTarget")
+	ready := FindCondition(p.Object, "Ready")
 	switch hasFailed := pod.Status.Phase == corev1.PodFailed; {
 	case pod.Status.Phase == corev1.PodSucceeded && pod.Status.Reason == "":
 		worst = Trouble{}
@@ -106,6 +113,10 @@ func JudgePod(p Pod) Trouble {
 		worst.Fault = Fault{}
 	case scheduled.Status == "False" && worst.rank < rankUnscheduled:
 		worst = Trouble{Reason: scheduled.Text(), rank: rankUnscheduled}
+	case pod.Status.Phase == corev1.PodPending && pod.Spec.NodeName == "" && len(containers) == 0:
+		worst = Trouble{Reason: "not scheduled yet", rank: rankCreating}
+	case worst.rank == rankReady && ready.Status == "False" && ready.Reason != "ContainersNotReady":
+		worst = Trouble{Reason: joinTexts("its containers are ready, but the Pod isn't", ready.Message), rank: rankWarned}
 	}
 	worst.Pod = p
 	return worst

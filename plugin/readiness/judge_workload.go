@@ -56,7 +56,9 @@ func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
 	kind, isDeleted := kinds.FindWorkload(workload.GroupVersionKind().GroupKind()), pod.GetDeletionTimestamp() != nil
 	waitsForDeletion := kind.ReplacesInPlace || object.Field(workload.Object, "spec", "strategy", "type") == "Recreate"
 	switch {
-	case isDeleted && pod.Age == Old && waitsForDeletion:
+	case isDeleted && isBarePod(workload):
+		return Trouble{Pod: pod, Reason: "still terminating", rank: rankOld}
+	case isDeleted && (pod.Age == Old && waitsForDeletion || kind.ReplacesInPlace):
 		return Trouble{Pod: pod, Reason: "still terminating, and the new Pod starts only afterwards", rank: rankOld}
 	case isDeleted, pod.Age == Old && !kind.ReplacesInPlace:
 		return Trouble{}

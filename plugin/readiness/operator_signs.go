@@ -56,7 +56,7 @@ func hasSign(all []sign, wanted meaning) bool {
 // isAtWork reports whether the operator says that it is still under way. Many call an object degraded meanwhile.
 func isAtWork(live *unstructured.Unstructured) bool {
 	phase := readMeaning(fields.TextAt(live.Object, "status", "phase"))
-	return phase == progress || phase != failure && readConditionSign(conditionOf(live.Object, "Progressing")).meaning == progress
+	return phase == progress || phase != failure && readConditionSign(FindCondition(live.Object, "Progressing")).meaning == progress
 }
 
 func listSigns(live *unstructured.Unstructured) []sign {

@@ -20,7 +20,7 @@ func podRule(live *unstructured.Unstructured) Verdict {
 	switch {
 	case result.Status == status.CurrentStatus:
 		return Verdict{State: Ready}
-	case result.Status == status.FailedStatus && conditionOf(live.Object, "PodScheduled").Status != "False":
+	case result.Status == status.FailedStatus && FindCondition(live.Object, "PodScheduled").Status != "False":
 		return failed(result.Message + TroubleSuffix(live))
 	default:
 		return waiting(result.Message + TroubleSuffix(live))
@@ -80,4 +80,4 @@ func NewImagesRun(before map[string]any) Rule {
 }
 
 // IsPodReady reports whether a live Pod has the condition Ready.
-func IsPodReady(pod map[string]any) bool { return conditionOf(pod, "Ready").Status == "True" }
+func IsPodReady(pod map[string]any) bool { return FindCondition(pod, "Ready").Status == "True" }

@@ -47,7 +47,7 @@ type Event struct {
 	// Details are additional lines about a failure, such as conditions, events and the
 	// last lines of logs.
 	Details []string `json:"details,omitempty"`
-	// Summary replaces Reason and Details on a terminal. Its first line is the state of the object.
+	// Summary replaces Reason and Details on a terminal. Its first line is the most telling one.
 	// It may be nil.
 	Summary []string `json:"-"`
 	// Stuck is set if the new Pods of the object keep failing.

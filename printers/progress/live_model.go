@@ -71,27 +71,14 @@ func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-// Key is a key that the table understands.
-type Key int
-
-// KeysAvailable tells the table that keys will follow.
-const (
-	KeysAvailable Key = iota
-	KeyUp
-	KeyDown
-	KeyEnter
-)
-
 // press moves the cursor among the busy rows, or prints the details of its row above the table.
 func (m *liveModel) press(key Key) tea.Cmd {
 	m.keys = true
 	busy := slices.DeleteFunc(slices.Clone(m.rows), func(r *row) bool { return !r.isBusy() })
 	switch at := slices.Index(busy, m.selected()); {
 	case at < 0:
-	case key == KeyUp:
-		m.cursor = busy[max(at-1, 0)]
-	case key == KeyDown:
-		m.cursor = busy[min(at+1, len(busy)-1)]
+	case key == KeyUp, key == KeyDown:
+		m.cursor = busy[key.Move(at, len(busy))]
 	case key == KeyEnter:
 		return m.printDetails(busy[at])
 	}
@@ -117,11 +104,7 @@ func (m *liveModel) printDetails(r *row) tea.Cmd {
 		if inspect != nil {
 			found = inspect()
 		}
-		if len(found) == 0 {
-			found = []string{"no events and no log"}
-		}
-		shown.Details = cleanLines(found)
-		return tea.Println(strings.Join(printers.ObjectLines([]printers.ObjectRow{shown}, paint, width), "\n"))()
+		return tea.Println(FormatDetails(shown, found, paint, width))()
 	}
 }
 
@@ -222,7 +205,7 @@ func (m *liveModel) layOut(positions []int) []string {
 			shown.Details = shown.Details[:min(len(shown.Details), 1)]
 		}
 		if m.keys && m.rows[i] == selected {
-			shown.Mark = ">"
+			shown.Mark = MarkCursor
 		}
 		rows = append(rows, shown)
 	}
@@ -241,7 +224,7 @@ func (m *liveModel) header() string {
 	}
 	line += ", " + m.age(m.begun).String()
 	if m.keys && m.selected() != nil {
-		line += printers.Paint(m.paint.Comment, "  ↑↓ Enter: events and log")
+		line += printers.Paint(m.paint.Comment, "  "+KeysHint)
 	}
 	return line
 }

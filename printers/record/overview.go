@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
 
@@ -24,6 +25,10 @@ type Overview struct {
 	Program string
 	// All also lists the objects without a problem.
 	All bool
+	// Lost is the reason why a live screen is out of date, or empty.
+	Lost string
+	// cursor is the selected object of a Watch.
+	cursor StateResource
 }
 
 // These limit the lists of an overview without All.
@@ -40,6 +45,7 @@ type urgency int
 const (
 	urgencyFailed urgency = iota
 	urgencyWaiting
+	urgencyWarned
 	urgencyDrifted
 	urgencyUnchecked
 	urgencyNone
@@ -53,6 +59,8 @@ func (o ObjectStatus) urgency() urgency {
 		return urgencyFailed
 	case o.Status != statusReady:
 		return urgencyWaiting
+	case len(o.Warnings) > 0:
+		return urgencyWarned
 	case o.Drift.Planned != nil:
 		return urgencyDrifted
 	case o.Drift.Unknown != "":
@@ -68,9 +76,10 @@ func (o ObjectStatus) ref() object.Ref {
 // withSummary returns the object with its Summary as reason and cause, and with the conditions and
 // events that the summary doesn't have.
 func (o ObjectStatus) withSummary() ObjectStatus {
-	if o.Summary != nil {
-		o.Reason, o.Cause = o.Summary[0], o.Summary[1:]
+	if o.Summary == nil { // the details of a warning have its log
+		return o
 	}
+	o.Reason, o.Cause = o.Summary[0], o.Summary[1:]
 	o.Details = slices.DeleteFunc(slices.Clone(o.Details), func(line string) bool {
 		return slices.Contains(o.Cause, line) || !strings.HasPrefix(line, "condition ") && !strings.HasPrefix(line, "event ")
 	})
@@ -129,7 +138,7 @@ func (v Overview) isExplanation() bool {
 func (v Overview) explain(p *printer) {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
-			if o.Status == statusReady && (o.Drift.Planned != nil || len(v.Added) > 0) {
+			if o.Status == statusReady && len(o.Warnings) == 0 && (o.Drift.Planned != nil || len(v.Added) > 0) {
 				o.Next = v.driftCommand(m)
 			}
 			p.Part()
@@ -140,7 +149,7 @@ func (v Overview) explain(p *printer) {
 			}
 		}
 	}
-	v.printBody(p, listNotes(v.Manifests))
+	v.printBody(p, v.listAllNotes())
 }
 
 func (v Overview) printBody(p *printer, rows []printers.ObjectRow) {
@@ -160,7 +169,11 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
 			if u := o.urgency(); u != urgencyNone || v.All || o.Note != "" {
-				byUrgency[u] = append(byUrgency[u], p.objectRow(o, v.All))
+				row := p.objectRow(o, v.All)
+				if o.StateResource == v.cursor {
+					row.Mark = progress.MarkCursor
+				}
+				byUrgency[u] = append(byUrgency[u], row)
 			}
 		}
 	}
@@ -168,8 +181,16 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 		more := printers.ObjectRow{Mark: printers.MarkUnknown, Name: wording.Count(len(rows)-maxUnchecked+1, "more object"), Facts: "not checked: --all lists them"}
 		byUrgency[urgencyUnchecked] = append(rows[:maxUnchecked-1], more)
 	}
-	byUrgency[urgencyUnchecked] = append(byUrgency[urgencyUnchecked], listNotes(v.Manifests)...)
+	byUrgency[urgencyUnchecked] = append(byUrgency[urgencyUnchecked], v.listAllNotes()...)
 	return slices.Concat(byUrgency[:]...)
+}
+
+func (v Overview) listAllNotes() []printers.ObjectRow {
+	rows := listNotes(v.Manifests)
+	if v.WarningsNotChecked != "" {
+		rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: "Warnings", Facts: "not checked: " + printers.CleanCell(v.WarningsNotChecked)})
+	}
+	return rows
 }
 
 // listNotes returns rows for locked manifests, and for their facts that aren't checked.
@@ -193,6 +214,7 @@ func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
 	o = o.withSummary()
 	row := printers.ObjectRow{Name: p.Options.Names.Object(o.ref())}
 	reason := p.Options.Names.Shorten(printers.CleanCell(o.Reason))
+	remarks := o.listRemarks(p.Options.Now)
 	switch u := o.urgency(); {
 	case o.Status == statusError:
 		row.Mark, row.Facts = printers.MarkUnknown, "not checked: "+reason
@@ -200,6 +222,10 @@ func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
 		row.Mark, row.Facts = printers.MarkProblem, printers.Paint(p.Paint.Bad, cmp.Or(reason, "missing"))
 	case u == urgencyWaiting:
 		row.Mark, row.Facts = printers.MarkWaiting, printers.Paint(p.Paint.Warn, cmp.Or(reason, "not ready"))
+	case u == urgencyWarned:
+		row.Mark = printers.MarkProblem
+		row.Facts = printers.Paint(p.Paint.Warn, printers.CleanCell(remarks[0]))
+		remarks = remarks[1:]
 	case u == urgencyNone:
 		row.Mark, row.Facts = printers.MarkDone, joinTexts(": ", "ready", reason)
 	default:
@@ -208,17 +234,18 @@ func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
 	if o.Note != "" {
 		row.Details = append(row.Details, o.Note)
 	}
-	for _, line := range omitLog(o.Cause) {
+	for _, line := range slices.Concat(omitLog(o.Cause), remarks) {
 		row.Details = append(row.Details, p.Options.Names.Shorten(printers.CleanCell(line)))
 	}
-	if o.Status == statusNotReady && o.Drift.Planned != nil {
+	if o.urgency() <= urgencyWarned && o.Drift.Planned != nil {
 		for _, line := range p.driftRow(o, all).Details {
 			row.Details = append(row.Details, p.Paint.Mark(printers.MarkDrift)+" drift: "+line)
 		}
 	}
 	for _, d := range o.Dependents {
 		name := printers.CleanCell(d.Kind + " " + StateResource{Namespace: o.Namespace, Name: d.Name}.place())
-		row.Details = append(row.Details, strings.Repeat("  ", d.Depth-1)+"└ "+name+"  "+printers.Paint(p.statusColor(d.Status), printers.CleanCell(d.Status)))
+		row.Details = append(row.Details, strings.Repeat("  ", d.Depth-1)+"└ "+name+"  "+printers.Paint(p.statusColor(d.Status), printers.CleanCell(d.Status))+
+			withPrefix("  ", printers.CleanCell(d.describe(p.Options.Now))))
 	}
 	return row
 }
@@ -264,6 +291,7 @@ func (v Overview) summarize(p *printer) string {
 	}
 	add(sum.failed, printers.MarkProblem, fmt.Sprintf("%d failing", sum.failed))
 	add(sum.missing, printers.MarkProblem, fmt.Sprintf("%d missing", sum.missing))
+	add(sum.warnings, printers.MarkProblem, wording.Count(sum.warnings, "warning"))
 	add(sum.drifted, printers.MarkDrift, wording.Count(sum.drifted, "object")+" drifted")
 	add(len(v.Added), printers.MarkDrift, wording.Count(len(v.Added), "field")+" added by hand")
 	add(sum.unchecked, printers.MarkUnknown, fmt.Sprintf("%d not checked", sum.unchecked))

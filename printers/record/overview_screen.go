@@ -8,11 +8,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
-// Screen returns the overview in at most rows lines, none wider than the terminal. Failures come
-// first, also in the table. The last line names quitKey.
-func (v Overview) Screen(o printers.Options, rows int, quitKey string) []string {
+// screen returns the overview in at most rows lines, none wider than the terminal. Failures come
+// first, also in the table. The last line is the hint.
+func (v Overview) screen(o printers.Options, rows int, hint string) []string {
 	render := func(print func(*printer)) []string {
 		var text strings.Builder
 		o.Out = &text
@@ -23,15 +24,19 @@ func (v Overview) Screen(o printers.Options, rows int, quitKey string) []string 
 		return lines[:len(lines)-1]
 	}
 	var lines []string
-	room := rows - 2 // an empty line and the last line
+	room := rows - 3 // an empty line, the summary and the hint
 	if v.isExplanation() {
 		lines = cutLines(render(v.explain), room, "more line")
 	} else {
 		lines = v.fitOverview(render, room)
 	}
-	p, hint := newPrinter(o), " "+quitKey+" quits."
+	p := newPrinter(o)
+	summary := v.summarize(p)
+	if v.Lost != "" {
+		summary = printers.Paint(p.Paint.Bad, "Out of date, reconnecting: "+printers.CleanCell(v.Lost))
+	}
 	columns := min(o.TerminalColumns(), max(o.Columns, 1))
-	lines = append(lines, "", ansi.Truncate(v.summarize(p), max(columns-len(hint), 0), "…")+printers.Paint(p.Paint.Comment, hint))
+	lines = append(lines, "", summary, printers.Paint(p.Paint.Comment, hint))
 	lines = lines[max(len(lines)-rows, 0):]
 	for i, line := range lines {
 		lines[i] = ansi.Truncate(line, columns, "…")
@@ -51,6 +56,10 @@ func (v Overview) fitOverview(render func(func(*printer)) []string, rows int) []
 	body := renderBody()
 	table = cutLines(table, min(max(rows/3, rows-len(body)-1, 3), rows), "more manifest")
 	room := rows - len(table) - 1
+	if at := slices.IndexFunc(objects, func(r printers.ObjectRow) bool { return r.Mark == progress.MarkCursor }); len(body) > room && at > 0 {
+		objects = objects[at:] // the list scrolls with the cursor
+		body = renderBody()
+	}
 	for keep := min(len(objects), room) / 2; len(body) > room && keep > 0; keep /= 2 {
 		for i := keep; i < len(objects); i++ {
 			objects[i].Details = nil

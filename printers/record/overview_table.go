@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// counts sums up objects. fields counts their drifted fields, and the others count objects.
-type counts struct{ ready, failed, missing, deleted, drifted, fields, unchecked int }
+// counts sums up objects. fields and warnings count those, and the others count objects.
+type counts struct{ ready, failed, missing, deleted, drifted, fields, warnings, unchecked int }
 
 func (c *counts) add(objects []ObjectStatus) {
 	count := func(n *int, is bool) {
@@ -29,6 +29,7 @@ func (c *counts) add(objects []ObjectStatus) {
 		count(&c.deleted, o.Drift.IsDeleted)
 		count(&c.drifted, o.Drift.Planned != nil)
 		count(&c.unchecked, o.Status == statusError || o.Drift.Unknown != "")
+		c.warnings += len(o.Warnings)
 		c.fields += o.Drift.countFields()
 	}
 }

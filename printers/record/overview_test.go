@@ -113,14 +113,14 @@ func TestScreenFitsAndStartsWithFailures(t *testing.T) {
 	v := newOverview(append(manifests, newManifest("last", history.Done, "failed"))...)
 	for _, columns := range []int{5, 30, 40, 60, 80, 200} {
 		for _, rows := range []int{1, 2, 3, 4, 5, 7, 12, 23, 100} {
-			lines := v.Screen(printers.Options{Now: overviewTime, Columns: columns, Color: true, Terminal: true}, rows, "q")
+			lines := v.screen(printers.Options{Now: overviewTime, Columns: columns, Color: true, Terminal: true}, rows, "q quits.")
 			text := ansi.Strip(strings.Join(lines, "\n"))
 			assert.LessOrEqual(t, len(lines), rows, text)
 			for _, line := range lines {
 				assert.LessOrEqual(t, ansi.StringWidth(line), columns, text)
 			}
 			if columns >= 40 && rows >= 12 {
-				assert.Regexp(t, `^MANIFEST .*\nlast (?s:.*?)\n\n! Deployment shop/api .*\n +panic: timeout(?s:.*) q quits\.$`, text)
+				assert.Regexp(t, `^MANIFEST .*\nlast (?s:.*?)\n\n! Deployment shop/api .*\n +panic: timeout(?s:.*)\nq quits\.$`, text)
 			}
 		}
 	}

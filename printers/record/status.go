@@ -35,14 +35,21 @@ type ObjectStatus struct {
 	Status string `json:"status"`
 	// Reason explains the status. A ready object may also have one.
 	Reason string `json:"reason,omitempty"`
-	// Note describes a replica count that a person has set.
+	// Note describes a replica count that a person has set, or names the owner of a Pod.
 	Note string `json:"note,omitempty"`
 	// Cause has a few lines from the object's Pod, its log or its events.
 	Cause []string `json:"cause,omitempty"`
+	// HasCause is set if the first line of Cause says more than Reason.
+	HasCause bool `json:"-"`
+	// Warnings are only set for a ready object.
+	Warnings []Warning `json:"warnings,omitempty"`
+	Change   *Change   `json:"recentChange,omitempty"`
+	// Inspection has the lines that Enter shows on a live screen.
+	Inspection []string `json:"-"`
 	// Dependents are only set with --tree.
 	Dependents []Dependent `json:"dependents,omitempty"`
 	// These are for the Overview. Failed is set if waiting won't make the object ready. Summary replaces
-	// Reason and Cause: it has the state of the object, the most telling line, and ends with the log.
+	// Reason and Cause: it begins with the most telling line, and ends with the log.
 	Failed  bool        `json:"-"`
 	Summary []string    `json:"-"`
 	Drift   ObjectDrift `json:"-"`
@@ -75,12 +82,14 @@ type Dependent struct {
 	Kind   string `json:"kind"`
 	Name   string `json:"name"`
 	Status string `json:"status"`
+	*PodFacts
 }
 
 func (p *printer) dependents(all []Dependent) {
 	for _, d := range all {
 		p.Line("  ", printers.Paint(p.statusColor(d.Status), fmt.Sprintf("%-9s", printers.CleanCell(d.Status))),
-			fmt.Sprintf(" %-20s %s", strings.Repeat("  ", d.Depth-1)+"└ "+printers.CleanCell(d.Kind), printers.CleanCell(d.Name)))
+			fmt.Sprintf(" %-20s %s", strings.Repeat("  ", d.Depth-1)+"└ "+printers.CleanCell(d.Kind), printers.CleanCell(d.Name)),
+			withPrefix("  ", printers.CleanCell(d.describe(p.Options.Now))))
 	}
 }
 
@@ -117,6 +126,8 @@ type Status struct {
 	Previews []Preview `json:"previews,omitempty"`
 	// Added has the fields that people added to the objects.
 	Added []planreport.AddedField `json:"added,omitempty"`
+	// WarningsNotChecked explains why objects may lack warnings.
+	WarningsNotChecked string `json:"warningsNotChecked,omitempty"`
 	// Ready is the number of ready objects. Total is the number of all objects.
 	Ready int `json:"ready"`
 	Total int `json:"total"`
@@ -159,7 +170,7 @@ func (s *Status) Print(o printers.Options) error {
 				if len(object.Details) <= len(object.Cause) {
 					object.Details = nil
 				}
-				p.explainObject(m.title(), printers.CleanCell(object.Kind+" "+object.place()), object)
+				p.explainObject(m.title(), printers.CleanCell(object.Kind+" "+object.place()), object.withCauseFirst())
 			}
 			continue
 		}
@@ -183,19 +194,21 @@ func (s *Status) Print(o printers.Options) error {
 		}
 		p.Line()
 	}
+	s.printUnchecked(p)
 	review.PrintAdded(p.Printer, s.Added, printers.RemoveAddedElsewhere)
 	p.printPreviews(s.Previews)
 	return p.Flush()
 }
 
 func (p *printer) objectStatus(o ObjectStatus) string {
+	o = o.withCauseFirst()
 	text := printers.Paint(p.statusColor(o.Status), fmt.Sprintf("%-9s", printers.CleanCell(o.Status))) +
 		fmt.Sprintf(" %-20s %s", printers.CleanCell(o.Kind), printers.CleanCell(o.place()))
 	if o.Reason != "" {
 		text += "  " + printers.Paint(p.Paint.Comment, "# "+printers.CleanCell(o.Reason))
 	}
 	lines := []string{text}
-	for _, line := range o.Cause {
+	for _, line := range slices.Concat(o.Cause, o.listRemarks(p.Options.Now)) {
 		lines = append(lines, printers.CleanCell(line))
 	}
 	if o.Note != "" {
@@ -213,7 +226,8 @@ func (p *printer) explainObject(manifest, name string, o ObjectStatus) {
 		status += " for " + duration.HumanDuration(max(p.Options.Now.Sub(o.Since), 0))
 	}
 	p.Text(printers.Paint(p.Paint.Header, name), "  ", status, "  (manifest ", printers.CleanCell(manifest), ")")
-	p.Steps(o.Steps, strings.TrimSpace(strings.Join(append([]string{o.Reason}, o.Cause...), "\n")), o.Next)
+	why := slices.Concat([]string{o.Reason}, o.Cause, o.listRemarks(p.Options.Now), []string{o.Note})
+	p.Steps(o.Steps, strings.TrimSpace(strings.Join(why, "\n")), o.Next)
 	p.dependents(o.Dependents)
 	if len(o.Details) > 0 {
 		p.Labelled("More: ", strings.Join(o.Details, "\n"))
@@ -237,8 +251,8 @@ func (p *printer) statusColor(status string) *color.Color {
 	return p.Paint.Bad
 }
 
-// PrintChanged prints a line for each object whose status or reason has changed. It
-// ignores objects that are no longer in the result.
+// PrintChanged prints a line for each object whose status, reason or warnings have changed, or that has
+// left its record.
 func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	type key struct {
 		manifest string
@@ -253,10 +267,22 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
-			if old := former[key{m.title(), object.StateResource}]; old.Status != object.Status || old.Reason != object.Reason || !slices.Equal(old.Cause, object.Cause) {
-				p.Line(printers.CleanCell(m.title()), ": ", p.objectStatus(object))
+			at := key{m.title(), object.StateResource}
+			if line := p.objectStatus(object); line != p.objectStatus(former[at]) {
+				p.Line(printers.CleanCell(m.title()), ": ", line)
+			}
+			delete(former, at)
+		}
+	}
+	for _, m := range before.Manifests {
+		for _, object := range m.Objects {
+			if _, hasLeft := former[key{m.title(), object.StateResource}]; hasLeft {
+				p.Line(printers.CleanCell(m.title() + ": " + object.Kind + " " + object.place() + " is no longer recorded"))
 			}
 		}
+	}
+	if s.WarningsNotChecked != before.WarningsNotChecked {
+		s.printUnchecked(p)
 	}
 	return p.Flush()
 }

@@ -45,8 +45,8 @@
 //	[!] json TEMPLATE [WANT]  apply a kubectl jsonpath to the last standard output and compare
 //	waitfor [-t 30s] [-m REGEXP] PROGRAM ARG...
 //	                          repeat until the program succeeds (and its output matches)
-//	terminal FILE COMMAND     run a shell command on a terminal; FILE has lines `see REGEXP` and
-//	                          `type "KEYS"`
+//	terminal FILE COMMAND     run a shell command on a terminal; FILE has lines `see REGEXP`,
+//	                          `type "KEYS"`, `resize COLUMNS` and `run COMMAND`
 //	[!] on-terminal COMMAND   run a shell command on a terminal without input, and print its output
 //	replace REGEXP TEXT FILE...
 //	                          replace every match with the literal TEXT, and fail if a file doesn't

@@ -14,7 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-const maxTerminalTime = 90 * time.Second
+const maxTerminalTime = 3 * time.Minute
 
 // terminal runs a shell command on a terminal, and plays a dialogue with it.
 func terminal(ts *testscript.TestScript, _ bool, args []string) {
@@ -36,6 +36,12 @@ func terminal(ts *testscript.TestScript, _ bool, args []string) {
 			ts.Check(err)
 			_, err = tty.WriteString(keys)
 			ts.Check(err)
+		case "run":
+			ts.Check(ts.Exec("sh", "-c", text))
+		case "resize":
+			columns, err := strconv.ParseUint(text, 10, 16)
+			ts.Check(err)
+			ts.Check(pty.Setsize(tty, &pty.Winsize{Rows: 30, Cols: uint16(columns)}))
 		case "see":
 			pattern := regexp.MustCompile(text)
 			for buffer := make([]byte, 4096); !pattern.MatchString(ansi.Strip(output)[seen:]); {

@@ -41,7 +41,8 @@ var mayImport = map[string][]string{
 	"plugin/cluster":             {"plugin/object", "plugin/mask"},
 	"plugin/cluster/pods":        {"plugin/helm", "plugin/cluster", "plugin/object/fields", "plugin/readiness"},
 	"plugin/cluster/podlog":      {"plugin/cluster", "plugin/mask", "plugin/cluster/pods"},
-	"plugin/inspect/cause":       {"plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
+	"plugin/inspect/cause":       {"plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
+	"plugin/inspect/warnings":    {"plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/state":               {"plugin/object", "plugin/mask", "plugin/cluster"},
 	"plugin/state/history":       {"plugin/mask", "plugin/cluster", "plugin/state"},
 	"plugin/state/secrethistory": {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/state/history"},
@@ -83,7 +84,7 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/inspect/records":    {"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/inspect/records":    {"plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
@@ -102,7 +103,7 @@ var mayImport = map[string][]string{
 		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/inspect": {
-		"plugin/plan", "plugin/object/fields",
+		"plugin/plan", "plugin/object/fields", "plugin/inspect/warnings",
 		"plugin/inspect/cause", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
@@ -114,7 +115,7 @@ var mayImport = map[string][]string{
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/inspect/records", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "printers",
+		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "plugin/inspect/cause", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},

@@ -34,8 +34,10 @@ type Reader struct {
 	client Client
 	// workloads counts the expected workloads of each namespace.
 	workloads map[string]int
-	lists     cluster.Cache[listKey, *list]
-	objects   cluster.Cache[object.Ref, *unstructured.Unstructured]
+	// isSurvey and isWide are set by NewSurvey.
+	isSurvey, isWide bool
+	lists            cluster.Cache[listKey, *list]
+	objects          cluster.Cache[object.Ref, *unstructured.Unstructured]
 }
 
 // NewReader returns a Reader that has read nothing yet. If several of the expected workloads share a
@@ -50,7 +52,7 @@ func NewReader(c Client, expected ...object.Ref) *Reader {
 	return r
 }
 
-func (r *Reader) listsAll(namespace string) bool { return r.workloads[namespace] > 1 }
+func (r *Reader) listsAll(namespace string) bool { return r.isSurvey || r.workloads[namespace] > 1 }
 
 type listKey struct {
 	kind    schema.GroupKind
@@ -59,21 +61,29 @@ type listKey struct {
 
 // list has the objects of one request. Its indexes are built on first use.
 type list struct {
-	items   []*unstructured.Unstructured
-	byLabel func() *kinds.LabelIndex[*unstructured.Unstructured]
+	items       []*unstructured.Unstructured
+	byLabel     func() *kinds.LabelIndex[*unstructured.Unstructured]
+	byNamespace func() map[string][]*unstructured.Unstructured
 	// byUID has an event under the uid of the object that it is about.
 	byUID func() map[types.UID][]*unstructured.Unstructured
 }
 
 func (r *Reader) list(ctx context.Context, m cluster.Mapping, options cluster.ListOptions) (*list, error) {
 	return r.lists.Get(listKey{m.GVK.GroupKind(), options}, func() (*list, error) {
-		items, err := r.client.List(ctx, m, options)
+		items, err := r.fetch(ctx, m, options)
 		return &list{
 			items: items,
 			byLabel: sync.OnceValue(func() *kinds.LabelIndex[*unstructured.Unstructured] {
 				index := &kinds.LabelIndex[*unstructured.Unstructured]{}
 				for _, u := range items {
 					index.Add(u.GetLabels(), u)
+				}
+				return index
+			}),
+			byNamespace: sync.OnceValue(func() map[string][]*unstructured.Unstructured {
+				index := map[string][]*unstructured.Unstructured{}
+				for _, u := range items {
+					index[u.GetNamespace()] = append(index[u.GetNamespace()], u)
 				}
 				return index
 			}),
@@ -101,6 +111,19 @@ func (r *Reader) get(ctx context.Context, m cluster.Mapping, namespace, name str
 	})
 }
 
+// Get returns an object of any kind, or nil if it doesn't exist.
+func (r *Reader) Get(ctx context.Context, ref object.Ref) (map[string]any, error) {
+	m, err := r.findMapping(ctx, ref.GroupKind())
+	if err != nil {
+		return nil, err
+	}
+	u, err := r.get(ctx, m, ref.Namespace, ref.Name)
+	if u == nil {
+		return nil, err
+	}
+	return u.Object, err
+}
+
 // Mapping returns the resource of Pods, for watches and single Pods.
 func Mapping() cluster.Mapping { return newMapping(kinds.Pod.WithVersion("v1")) }
 
@@ -121,8 +144,12 @@ func (r *Reader) ListEvents(ctx context.Context, about *unstructured.Unstructure
 		Namespace:     cmp.Or(about.GetNamespace(), metav1.NamespaceDefault), // it has the events about cluster-scoped objects
 		FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
 	}
-	if about.GetKind() == kinds.Pod.Kind && r.listsAll(about.GetNamespace()) {
-		options.FieldSelector = "involvedObject.kind=Pod,reason!=Scheduled,reason!=Pulled,reason!=Created,reason!=Started"
+	const unusual = "reason!=Scheduled,reason!=Pulled,reason!=Created,reason!=Started"
+	switch {
+	case r.isSurvey:
+		options.FieldSelector = unusual
+	case about.GetKind() == kinds.Pod.Kind && r.listsAll(about.GetNamespace()):
+		options.FieldSelector = "involvedObject.kind=Pod," + unusual
 	}
 	found, err := r.list(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Event")), options)
 	var events []readiness.Event

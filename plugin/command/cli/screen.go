@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 // overlay is a text that is redrawn at the end of the terminal.
@@ -30,13 +31,18 @@ func (e *Env) keyboard() *os.File {
 // resizeInterval is the time between two checks of the terminal's size. Windows has no signal for it.
 const resizeInterval = 200 * time.Millisecond
 
-// Layout returns at most rows lines. quitKey is the key that ends the screen.
-type Layout func(o printers.Options, rows int, quitKey string) []string
+// Layout is the content of a Screen.
+type Layout interface {
+	// Lines returns at most rows lines.
+	Lines(o printers.Options, rows int, hasKeys bool) []string
+	// Press returns a text to print above the screen, or "".
+	Press(key progress.Key, o printers.Options) string
+}
 
 // Screen is a text at the end of stdout that always fits the terminal. Messages are printed above it.
 type Screen struct {
 	env      *Env
-	quitKey  string
+	hasKeys  bool
 	stopKeys func()
 	closed   chan struct{}
 
@@ -49,20 +55,35 @@ type Screen struct {
 
 // ShowScreen starts an empty screen. It calls quit when the user presses q. The caller must call Close.
 func (e *Env) ShowScreen(quit func()) *Screen {
-	s := &Screen{env: e, quitKey: "Ctrl-C", stopKeys: func() {}, closed: make(chan struct{}), text: printers.Redrawn{Out: e.Out}}
+	s := &Screen{env: e, stopKeys: func() {}, closed: make(chan struct{}), text: printers.Redrawn{Out: e.Out}}
 	if terminal := e.keyboard(); terminal != nil {
-		var isReading bool
-		if s.stopKeys, isReading = readKeys(terminal, func(input []byte) {
+		s.stopKeys, s.hasKeys = readKeys(terminal, func(input []byte) {
+			for _, key := range keysIn(input) {
+				s.press(key)
+			}
 			if slices.Contains(input, 'q') {
 				quit()
 			}
-		}); isReading {
-			s.quitKey = "q"
-		}
+		})
 	}
 	e.process().live.Store(&overlay{println: s.println, abort: s.stopKeys})
 	go s.followSize()
 	return s
+}
+
+func (s *Screen) press(key progress.Key) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	options, err := s.env.PrintOptions()
+	if s.layout == nil || err != nil { // draw reports the error
+		return
+	}
+	options.Columns = s.width
+	if text := s.layout.Press(key, options); text != "" {
+		s.draw(nil)
+		fmt.Fprintln(s.env.Out, text+"\n")
+	}
+	s.draw(s.layout)
 }
 
 // Show replaces the text. It returns the first error of the screen.
@@ -113,7 +134,7 @@ func (s *Screen) draw(layout Layout) {
 	var lines []string
 	options, err := s.env.PrintOptions()
 	if options.Columns = s.width; err == nil && layout != nil {
-		lines = layout(options, max(s.height-1, 1), s.quitKey) // the cursor needs a row
+		lines = layout.Lines(options, max(s.height-1, 1), s.hasKeys) // the cursor needs a row
 	}
 	s.err = cmp.Or(s.err, err, s.text.Draw(lines, s.width))
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -20,7 +21,8 @@ func newExplain(env *cli.Env) *cobra.Command {
 		Short: "Show an application's current step, and what to do next",
 		Long: `Checks the steps of an application: download, load, scheduling, configuration,
 hook initialization, apply, workloads. It prints the current step, the reason, and the
-next action to take. If a container crashes, it adds the end of its masked log.
+next action to take. For a workload in trouble, these are the cause and the next step of
+"status", with the end of its masked log.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %[1]s packages explain demo.shop", env.Name),
@@ -31,9 +33,8 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			e := overview.Explain(o.collectOverview(cmd.Context(), env, apps, app), env.Name)
-			if e.State != string(api.StateReady) {
-				e.Log = apps.ReadCrashLog(cmd.Context(), app, env.Masker(o.secrets))
-			}
+			commands := cause.Commands{Plugin: env.Name, Flags: env.Host().ClusterFlags(host.Defaults{})}
+			apps.AddCause(cmd.Context(), e, app, env.Masker(o.secrets), commands, env.Clock.Now())
 			return o.print(env, e, func(p printers.Options) error { return packageprinters.Explanation(e, p) })
 		},
 		ValidArgsFunction: completeApplications(env),

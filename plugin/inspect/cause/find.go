@@ -36,9 +36,9 @@ type Finder struct {
 
 // Cause explains why an object isn't ready.
 type Cause struct {
-	// Headline is the trouble of the Pod in one line. It is empty without a Pod.
+	// Headline is the root or the trouble of the Pod in one line. It is empty without both.
 	Headline string
-	// Brief has the trouble of the Pod and its last log line, or else the most useful detail.
+	// Brief has the trouble of the Pod and its most telling log line, or else the most useful detail.
 	Brief []string
 	// Details are the conditions and warnings of the object, then the Headline, the warnings and the log of its Pod.
 	Details []string
@@ -50,19 +50,26 @@ type Cause struct {
 	Log []string
 	// HasLogLines is set if Details have lines of a log.
 	HasLogLines bool
-	// PodsRefused is set if the server refuses to create the Pods of a workload.
-	PodsRefused bool
+	// Root is masked. Its text leads Brief and Summary.
+	Root Root
+	// Unread is set if the workloads or the Pods can't be read. It isn't masked.
+	Unread error
+
+	// subject is the object that the cause is about.
+	subject *unstructured.Unstructured
 }
 
-// failedCreate is the reason with which controllers report a refused Pod.
-const failedCreate = "FailedCreate"
+// IsKnown reports whether the first lines of Brief and Summary are a cause. Otherwise they only add to the object's reason.
+func (c Cause) IsKnown() bool { return c.Headline != "" }
 
 // Find looks for the cause. reported is the reason that the user has already seen.
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if ref := object.RefOf(live.Object); kinds.IsApplication(ref) {
-		return f.findInApplication(ctx, ref, reported)
+		c := f.findInApplication(ctx, ref, reported)
+		c.subject = live
+		return c
 	}
 	conditions := findUnreported(live.Object, reported)
 	var own, warnings []string
@@ -75,26 +82,41 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		warnings = f.listWarnings(ctx, live, reported+strings.Join(own, "\n"), false)
 	}
 	own = append(own, warnings...)
-	failure := slices.IndexFunc(conditions, func(c readiness.Condition) bool { return c.Type == "ReplicaFailure" && c.Status == "True" })
-	var c Cause
+	c := Cause{subject: live}
 	switch {
 	case len(troubles) > 0:
 		c = f.ExplainPod(ctx, live, troubles[0])
 		c.addOtherPods(live, troubles)
 	case err != nil:
+		c.Unread = err
 		c.Brief = []string{"its Pods can't be read: " + err.Error()}
 		own = append(own, c.Brief...)
-	case failure >= 0:
-		c.Brief = []string{own[failure]}
 	case len(warnings) > 0:
 		c.Brief = warnings[:1]
 	}
 	if c.Details = append(own, c.Details...); c.Headline == "" {
-		c.PodsRefused = strings.Contains(reported+strings.Join(c.Brief, ""), failedCreate+": ")
 		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
 	}
+	f.addRoot(&c, f.findRoot(ctx, live, troubles, all))
 	f.scrub(c.Brief, c.Details, c.Summary)
 	return c
+}
+
+// addRoot puts the root first. Without a Pod, it replaces the warning that has led to it.
+func (f Finder) addRoot(c *Cause, root Root) {
+	root.Text = f.Logs.Scrub(root.Text)
+	root.Cure.Advice = f.Logs.Scrub(root.Cure.Advice)
+	if c.Root = root; root.Text == "" {
+		return
+	}
+	if c.Headline == "" {
+		c.Brief = nil
+		c.Summary = nil
+	}
+	c.Headline = root.Text
+	for _, lines := range []*[]string{&c.Brief, &c.Summary, &c.Details} {
+		*lines = slices.Concat([]string{root.Text}, *lines)
+	}
 }
 
 // findInApplication returns the cause of the first workload that isn't ready. The conditions of the
@@ -107,6 +129,7 @@ func (f Finder) findInApplication(ctx context.Context, app object.Ref, reported 
 		}
 	}
 	if err != nil {
+		c.Unread = err
 		c.Details = []string{"its workloads can't be read: " + f.Logs.Scrub(err.Error())}
 	}
 	return c

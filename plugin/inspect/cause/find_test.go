@@ -36,8 +36,8 @@ func TestCausesOnARealNode(t *testing.T) {
 		"out-of-memory":       {`exit code 137 \(OOMKilled\)$`, "keep crashing", "raise the memory limit"},
 		"missing-image":       {`ImagePull.*not found$`, "can't pull an image", "tag of the image"},
 		"bare-pod-image":      {`^$`, "can't pull an image", "tag of the image"},
-		"missing-variable":    {`secret "absent" not found$`, "can't create a container", "kubectl describe pod/"},
-		"missing-volume":      {`configmap "absent" not found$`, "can't mount a volume", "create the Secret or ConfigMap"},
+		"missing-variable":    {`secret "absent" not found$`, "can't create a container", "create Secret absent"},
+		"missing-volume":      {`configmap "absent" not found$`, "can't mount a volume", "create ConfigMap absent"},
 		"readiness":           {`Readiness probe failed: .* 404$`, "", "-c app --follow"},
 		"init-container":      {`init container wait-db: still running$`, "", "-c wait-db --follow"},
 		"sidecar":             {`sidecar proxy: running, but not ready: .* connection refused$`, "", "-c proxy --follow"},
@@ -55,7 +55,7 @@ func TestCausesOnARealNode(t *testing.T) {
 			c := findFirst(t, &stub.Reader{Objects: objects}, "")
 			assert.Regexp(t, want.brief, strings.Join(c.Brief, "\n"))
 			assert.Equal(t, want.fault, c.Trouble.Fault.Text)
-			assert.Contains(t, c.Advise(objects[0].Unstructured(), Commands{Plugin: "tazuna"}).Next, want.next)
+			assert.Contains(t, c.Advise(Commands{Plugin: "tazuna"}).Next, want.next)
 			assert.NotRegexp(t, `event (Started|Pulled|Scaling|Successful|Back[oO]ff|Failed:)`, strings.Join(c.Details, "\n"))
 		})
 	}

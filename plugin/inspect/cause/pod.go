@@ -65,7 +65,7 @@ func (f Finder) ExplainPod(ctx context.Context, live *unstructured.Unstructured,
 	log, remarks := f.readLog(ctx, t, locked)
 	warnings := f.listWarnings(ctx, t.Pod.Unstructured, t.Reason+": "+t.Output, locked == nil)
 	f.scrub(warnings, remarks)
-	c := Cause{Trouble: t, Headline: f.Describe(ctx, live, t), HasLogLines: len(log) > 0}
+	c := Cause{Trouble: t, Headline: f.Describe(ctx, live, t), HasLogLines: len(log) > 0, subject: live}
 	c.Summary = summarizePod(t, f.describeTrouble(ctx, t), slices.Concat(warnings, remarks), log)
 	for _, line := range log {
 		remarks = append(remarks, "log "+t.Pod.GetName()+"/"+t.Container+": "+line)
@@ -74,8 +74,32 @@ func (f Finder) ExplainPod(ctx context.Context, live *unstructured.Unstructured,
 	if !strings.HasSuffix(readiness.Of(live).Reason, c.Headline) { // the verdict on a bare Pod may have it
 		c.Brief = []string{c.Headline}
 	}
-	c.Details, c.Brief = slices.Concat(c.Brief, warnings, remarks), append(c.Brief, remarks[max(0, len(remarks)-1):]...)
+	c.Details = slices.Concat(c.Brief, warnings, remarks)
+	switch {
+	case len(log) > 0:
+		c.Brief = append(c.Brief, remarks[findErrorLine(log)])
+	case len(remarks) > 0:
+		c.Brief = append(c.Brief, remarks[0])
+	}
 	return c
+}
+
+// DescribePod returns the trouble of a Pod as one masked line. For a ready Pod, that is its last restart.
+func (f Finder) DescribePod(ctx context.Context, live *unstructured.Unstructured) string {
+	pod := readiness.Pod{Unstructured: live}
+	pod.Events, _ = f.Pods.ListEvents(ctx, live) // the status has most reasons
+	trouble, _ := readiness.JudgePast(pod)
+	if troubles := readiness.JudgePods(live, []readiness.Pod{pod}); len(troubles) > 0 && readiness.Of(live).State != readiness.Ready {
+		trouble = troubles[0]
+	}
+	return f.describeTrouble(ctx, trouble)
+}
+
+// ExplainPast is ExplainPod for the last restart or the eviction of a Pod, see readiness.JudgePast.
+func (f Finder) ExplainPast(ctx context.Context, live, pod *unstructured.Unstructured) Cause {
+	events, _ := f.Pods.ListEvents(ctx, pod) // ExplainPod reports the error
+	trouble, _ := readiness.JudgePast(readiness.Pod{Unstructured: pod, Events: events})
+	return f.ExplainPod(ctx, live, trouble)
 }
 
 // readLog returns the last lines of the container in trouble, or a remark why they are missing.

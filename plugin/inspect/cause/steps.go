@@ -48,34 +48,59 @@ type Commands struct {
 	PluginFlags string
 }
 
-// Advise returns the advice for a live object with this cause.
-func (c Cause) Advise(live *unstructured.Unstructured, with Commands) Advice {
-	if c.Headline == "" {
-		if pods.HasPods(live) && c.PodsRefused {
-			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
-		}
-		if kinds.IsApplication(object.RefOf(live.Object)) {
-			return Advice{Next: with.Plugin + " packages explain " + live.GetNamespace() + "." + live.GetName() + with.Flags}
-		}
-		return Advice{Next: with.spell("kubectl describe", live)}
+// Advise returns the advice for the object with this cause.
+func (c Cause) Advise(with Commands) Advice {
+	advice := c.adviseOnObject(with)
+	if c.Trouble.Reason != "" {
+		advice = c.adviseOnPod(with)
 	}
-	advice := c.adviseOnPod(with)
-	if c.Trouble.NeedsDeletion {
-		advice.Failed, advice.Next = true, with.spell("kubectl delete", c.Trouble.Pod.Unstructured)
+	switch {
+	case c.Trouble.NeedsDeletion:
+		return Advice{advice.Step, true, with.spell("kubectl delete", c.Trouble.Pod.Unstructured)}
+	case c.Root.Cure.Advice != "":
+		return Advice{advice.Step, true, c.Root.Cure.Spell(with)}
+	default:
+		return advice
 	}
-	return advice
 }
 
-func (c Cause) adviseOnPod(with Commands) Advice {
-	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
+func (c Cause) adviseOnObject(with Commands) Advice {
+	switch live := c.subject; {
+	case live == nil:
+		return Advice{}
+	case c.Root.Text != "" && len(Steps(live)) > 1:
+		return Advice{Step: stepCreated}
+	case kinds.IsApplication(object.RefOf(live.Object)):
+		return Advice{Next: with.Plugin + " packages explain " + live.GetNamespace() + "." + live.GetName() + with.Flags}
+	case readiness.Of(live).Held:
+		return Advice{Next: with.spell("kubectl rollout resume", live)}
+	default:
+		return Advice{Next: with.spell("kubectl describe", live)}
+	}
+}
+
+// spellLogs returns the command for the log of the container in trouble. follows is set for one that still runs.
+func (c Cause) spellLogs(with Commands, follows bool) string {
+	if app := c.subject; kinds.IsApplication(object.RefOf(app.Object)) { // it may have no record
+		return with.Plugin + " packages logs " + app.GetNamespace() + "." + app.GetName() + " --workloads" + with.Flags
+	}
 	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
 	}
+	if follows {
+		logs += " --follow"
+	}
+	return logs
+}
+
+func (c Cause) adviseOnPod(with Commands) Advice {
+	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
+	logs := c.spellLogs(with, false)
 	switch {
 	case c.Trouble.Pod.GetDeletionTimestamp() != nil:
 		return Advice{stepCreated, false, "wait, or check its finalizers and its node: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
-	case c.Trouble.Container == "" && !c.Trouble.IsBroken():
+	case c.Trouble.IsUnscheduled():
 		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes" + with.Flags}
 	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
 		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
@@ -92,10 +117,12 @@ func (c Cause) adviseOnPod(with Commands) Advice {
 		return Advice{stepRunning, true, "check the port, path and delay of the probe, then the log: " + logs}
 	case c.Trouble.Ending == readiness.Exited && c.Trouble.HasLog():
 		return Advice{stepRunning, true, logs}
-	case c.Trouble.IsBroken():
+	case c.Trouble.Ending == readiness.Evicted:
+		return Advice{stepRunning, true, "raise its request or limit for that resource, or relieve its node: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+	case c.Trouble.IsBroken(), c.Trouble.Container == "":
 		return Advice{stepRunning, true, with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
 	}
-	return Advice{stepReady, false, logs + " --follow"}
+	return Advice{stepReady, false, c.spellLogs(with, true)}
 }
 
 func (c Commands) spell(command string, u *unstructured.Unstructured) string {

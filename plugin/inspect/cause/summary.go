@@ -54,3 +54,11 @@ func isRepetition(e readiness.Event, reported string) bool {
 	}
 	return e.Kind == kinds.Pod.Kind && e.Reason == "BackOff" || e.Message != "" && strings.Contains(reported, e.Message)
 }
+
+// Summarize returns Summary with the state of the object, such as "0 of 1 Pods ready". A known cause comes first.
+func (c Cause) Summarize(state string) []string {
+	if c.IsKnown() {
+		return slices.Insert(slices.Clone(c.Summary), 1, state)
+	}
+	return slices.Concat([]string{state}, c.Summary)
+}

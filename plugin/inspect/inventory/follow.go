@@ -40,7 +40,7 @@ type Follower struct {
 
 // Follow watches the objects of entries until ctx ends. first is their initial state.
 // Objects that the user may not list or watch, and objects of kinds that aren't served,
-// are read periodically.
+// are read periodically. While a watch is broken, its objects have that error.
 func Follow(ctx context.Context, c Watcher, clk clock.Clock, entries []state.Entry, first map[state.Key]Found) *Follower {
 	f := &Follower{client: c, clock: clk, changed: make(chan struct{}, 1), live: maps.Clone(first)}
 	kinds, unserved := byKind(ctx, c, entries)
@@ -147,7 +147,10 @@ func (f *Follower) keep(ctx context.Context, s *scope) {
 		case apierrors.IsForbidden(err), apierrors.IsMethodNotSupported(err):
 			f.poll(ctx, slices.Collect(maps.Values(s.keys)))
 			return
-		case err != nil: // cluster.Follow tries again
+		case err != nil: // cluster.Follow tries again, and then lists the objects
+			for _, key := range s.keys {
+				f.see(key, Found{Mapping: s.mapping, Err: err})
+			}
 		case change.Type == cluster.Listed:
 			f.seeAll(s, change.Objects)
 		default:

@@ -11,7 +11,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -20,6 +22,11 @@ import (
 type Dependent struct {
 	Depth              int
 	Kind, Name, Status string
+	// Pod is nil for other kinds. The caller fills in its Reason, which needs masking.
+	Pod      *unstructured.Unstructured
+	Reason   string
+	Node     string
+	Restarts int
 }
 
 // Tree holds objects by the UID of their owners.
@@ -76,7 +83,13 @@ func (t Tree) Below(owner types.UID) []Dependent {
 			if !seen[u.GetUID()] {
 				seen[u.GetUID()] = true
 				status := Judge(state.Entry{}, Found{Object: u}, nil).Status // its reason isn't masked
-				all = append(all, Dependent{depth, u.GetKind(), u.GetName(), status})
+				d := Dependent{Depth: depth, Kind: u.GetKind(), Name: u.GetName(), Status: status}
+				if u.GroupVersionKind().GroupKind() == kinds.Pod {
+					d.Pod = u
+					d.Node = fields.TextAt(u.Object, "spec", "nodeName")
+					d.Restarts = readiness.Pod{Unstructured: u}.CountRestarts()
+				}
+				all = append(all, d)
 				walk(u.GetUID(), depth+1)
 			}
 		}

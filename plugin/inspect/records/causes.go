@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -35,18 +36,17 @@ type foundCause struct {
 }
 
 // findCauses updates the causes of the objects that aren't ready.
-func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
-	newFinder := sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx) })
+func (r *Set) findCauses(ctx context.Context, l look, objects []*ObjectStatus) {
 	known, now := r.causes, r.host.Clock.Now()
 	r.causes = map[state.Key]*foundCause{}
 	var searches sync.WaitGroup
 	for _, o := range objects {
-		u, c := live[o.Key].Object, known[o.Key]
+		u, c := o.live, known[o.Key]
 		if o.Status != inventory.NotReady {
 			continue
 		}
 		if !kinds.IsBuiltIn(o.Key.Group) {
-			o.Reason = scrubReason(newFinder, o.Reason)
+			o.Reason = l.scrubReason(o.Reason)
 		}
 		switch {
 		case len(r.causes) >= maxCauses:
@@ -54,7 +54,7 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
 			c = &foundCause{version: u.GetResourceVersion(), at: now}
 			searches.Go(func() {
-				if finder, err := newFinder(); err != nil {
+				if finder, err := l.newFinder(); err != nil {
 					c.Brief = []string{"the cause can't be masked: " + err.Error()}
 				} else {
 					c.Cause = finder.Find(ctx, u, o.Reason)
@@ -67,8 +67,8 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 }
 
 // scrubReason masks the message of an operator, which may quote any Secret that it reads.
-func scrubReason(newFinder func() (cause.Finder, error), reason string) string {
-	finder, err := newFinder()
+func (l look) scrubReason(reason string) string {
+	finder, err := l.newFinder()
 	if err != nil {
 		return mask.Hidden
 	}
@@ -76,7 +76,7 @@ func scrubReason(newFinder func() (cause.Finder, error), reason string) string {
 }
 
 // newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
-func (r *Set) newFinder(ctx context.Context) (cause.Finder, error) {
+func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder, error) {
 	masker := r.host.Masker(false).WithRules(rules.MaskRules(&r.Rules))
 	var entries []state.Entry
 	for _, ofManifest := range r.secretEntries {
@@ -89,7 +89,7 @@ func (r *Set) newFinder(ctx context.Context) (cause.Finder, error) {
 			masker.Rules, bodies = append(masker.Rules, e.MaskRules()...), append(bodies, u.Object)
 		}
 	}
-	return cause.Finder{Pods: pods.NewReader(r.Client), Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
+	return cause.Finder{Pods: reader, Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
 }
 
 // describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
@@ -116,8 +116,10 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, c
 	case o.Status == inventory.Unknown:
 		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
 	case c != nil:
-		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live, commands)
-		o.Since, o.Summary = c.Since(live), append([]string{describeState(live, o.Verdict)}, c.Summary...)
+		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(commands)
+		o.HasCause = c.IsKnown() && slices.Contains(c.Brief, c.Headline) // the reason of a bare Pod may have it
+		o.Since = c.Since(live)
+		o.Summary = c.Summarize(describeState(live, o.Verdict))
 		if c.Summary == nil {
 			o.Summary = append(o.Summary, c.Brief...)
 		}
@@ -130,7 +132,7 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, c
 			advice.Step = names[2]
 		}
 	}
-	o.Next = advice.Next
+	o.Next = cmp.Or(advice.Next, commands.Plugin+" status KIND/NAME")
 	rest := "done"
 	for _, name := range names {
 		step := Step{name, rest}

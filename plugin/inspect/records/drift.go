@@ -45,7 +45,7 @@ type foundDrift struct {
 // objects changes, as in a rollout.
 func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
 	switch {
-	case !r.Drift:
+	case !r.Drift || r.pod != nil:
 		return &foundDrift{}
 	case rec.LastRun.Result == state.ResultRunning:
 		return &foundDrift{unknown: inventory.UnrecordedRun}

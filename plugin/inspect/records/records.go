@@ -44,7 +44,11 @@ type Set struct {
 	// wasRead has the records that Read has returned. It reads them from the cluster again.
 	wasRead map[state.Address]bool
 	causes  map[state.Key]*foundCause
-	drifts  map[state.Address]*foundDrift
+	changes map[state.Key]foundChange
+	survey  survey
+	// pod is set if the Filter names a Pod that no record lists.
+	pod    *ownedPod
+	drifts map[state.Address]*foundDrift
 	// keys has a function that returns the hash key of each namespace with records.
 	keys map[state.Home]func() ([]byte, error)
 	// secretEntries are the entries with secret values by record, also outside the Filter.
@@ -113,6 +117,7 @@ func newSet(ctx context.Context, h *input.Loader, l *input.Loaded) (*Set, error)
 		environments:  map[string][]string{},
 		installations: map[state.Address]string{},
 		wasRead:       map[state.Address]bool{},
+		changes:       map[state.Key]foundChange{},
 		drifts:        map[state.Address]*foundDrift{},
 		keys:          map[state.Home]func() ([]byte, error){},
 		secretEntries: map[state.Address][]state.Entry{},

@@ -36,7 +36,7 @@ func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Has
 	if !rec.Exists {
 		return &history.History{Manifest: at.Manifest}, nil
 	}
-	h, err := history.Read(ctx, r.Store, rec, hasher)
+	h, err := history.Read(ctx, r.Store.At(rec.Home), rec, hasher)
 	switch {
 	case apierrors.IsForbidden(err):
 		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s state list` shows the last run without it", err, manual.RBAC, r.host.Program)

@@ -100,3 +100,14 @@ func ListImageNames(ref object.Ref, body map[string]any) []string {
 	}
 	return names
 }
+
+// ListArguments returns the commands, arguments and values of variables in all containers.
+func ListArguments(pod map[string]any) (words []any) {
+	for _, container := range Containers(pod) {
+		words = append(words, container["command"], container["args"])
+		for _, variable := range fields.MapsAt(container, "env") {
+			words = append(words, variable["value"])
+		}
+	}
+	return words
+}

@@ -130,3 +130,14 @@ func ListLastingWorkloads() (all []schema.GroupKind) {
 	slices.SortFunc(all, func(a, b schema.GroupKind) int { return strings.Compare(a.Kind, b.Kind) })
 	return all
 }
+
+// IsIdle reports whether a workload is suspended or has no replicas.
+func IsIdle(body map[string]any) bool {
+	return object.Field(body, "spec", "replicas") == int64(0) || object.Field(body, "spec", "suspend") == true
+}
+
+// IsControllerLabel reports whether Pods get a label from their controller, and not from their template.
+func IsControllerLabel(key string) bool {
+	return strings.HasSuffix(key, "pod-template-hash") ||
+		slices.Contains([]string{"controller-revision-hash", "statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"}, key)
+}

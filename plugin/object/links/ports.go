@@ -2,6 +2,7 @@ package links
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -36,3 +37,16 @@ func ListPorts(spec map[string]any) sets.Set[string] {
 
 // IsNumber reports whether a port is given by its number.
 func IsNumber(port string) bool { return port != "" && strings.Trim(port, "0123456789") == "" }
+
+// MayListenOn reports whether a Pod may use a port number that its spec doesn't declare. Either it declares no
+// ports at all, or it names the number.
+func MayListenOn(spec map[string]any, port string) bool {
+	return IsNumber(port) && (len(ListPorts(spec)) == 0 || NamesPort(spec, port))
+}
+
+// NamesPort reports whether an argument, a variable or a probe in the spec of a Pod has a number.
+func NamesPort(spec map[string]any, port string) bool {
+	numbers := strings.FieldsFunc(fmt.Sprint(kinds.ListArguments(spec)), func(r rune) bool { return r < '0' || r > '9' })
+	return slices.Contains(numbers, port) ||
+		slices.ContainsFunc(FindInPod(map[string]any{"spec": spec}), func(l Link) bool { return l.Port == port })
+}

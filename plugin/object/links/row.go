@@ -30,6 +30,8 @@ type Row struct {
 	CrossesNamespaces bool
 	// Orders is set if the target is written before the source.
 	Orders bool
+	// MayDangle is set if sources often work without their target.
+	MayDangle bool
 	// optionalIf and unless may be nil. unless is true for mappings that are no link.
 	optionalIf, unless func(Link) bool
 	steps              [][]string

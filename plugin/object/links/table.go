@@ -55,7 +55,7 @@ func listPodRows() []*Row {
 	}
 	return []*Row{
 		{From: pod, To: account, NameAt: "serviceAccountName", Purpose: "its account", Use: AsAccount, Orders: true},
-		{From: pod, Path: "imagePullSecrets", To: secret, NameAt: "name", Purpose: "its pull secret", Use: AsPullSecret, Orders: true},
+		{From: pod, Path: "imagePullSecrets", To: secret, NameAt: "name", Purpose: "its pull secret", Use: AsPullSecret, Orders: true, MayDangle: true},
 		content("volumes.configMap", configMap, "name", AsVolume),
 		content("volumes.secret", secret, "secretName", AsVolume),
 		content("volumes.persistentVolumeClaim", claim, "claimName", AsVolume),
@@ -69,10 +69,10 @@ func listPodRows() []*Row {
 		{From: pod, To: priorityClass, NameAt: "priorityClassName", Purpose: "its priority", Use: AsClass, Orders: true},
 		{From: pod, To: runtimeClass, NameAt: "runtimeClassName", Purpose: "its runtime", Use: AsClass},
 		{From: pod, Path: containers + ".livenessProbe|readinessProbe|startupProbe.httpGet|tcpSocket", PortAt: "port", Purpose: "the port of a probe"},
-		{From: account, Path: "imagePullSecrets", To: secret, NameAt: "name", Purpose: "its pull secret"},
+		{From: account, Path: "imagePullSecrets", To: secret, NameAt: "name", Purpose: "its pull secret", MayDangle: true},
 		{From: rollout, Path: "spec.workloadRef", To: inGroup("apps", "Deployment", "ReplicaSet"), NameAt: "name", Purpose: "its template"},
-		{From: claim, Path: "spec", To: storageClass, NameAt: "storageClassName", Purpose: "its class"},
-		{From: statefulSet, Path: "spec.volumeClaimTemplates.spec", To: storageClass, NameAt: "storageClassName", Purpose: "the class of new claims"},
+		{From: claim, Path: "spec", To: storageClass, NameAt: "storageClassName", Purpose: "its class", MayDangle: true},
+		{From: statefulSet, Path: "spec.volumeClaimTemplates.spec", To: storageClass, NameAt: "storageClassName", Purpose: "the class of new claims", MayDangle: true},
 	}
 }
 
@@ -89,7 +89,7 @@ func listTrafficRows() []*Row {
 	return []*Row{
 		{From: service, Path: "spec", To: pod, SelectorAt: "spec.selector", Purpose: "its Pods", Use: AsEndpoints, Orders: true},
 		{From: service, Path: "spec.ports", To: pod, SelectorAt: "spec.selector", PortAt: "targetPort|port", Purpose: "a target port", Use: AsEndpoints},
-		{From: statefulSet, Path: "spec", To: service, NameAt: "serviceName", Purpose: "the DNS names of its Pods"},
+		{From: statefulSet, Path: "spec", To: service, NameAt: "serviceName", Purpose: "the DNS names of its Pods", MayDangle: true},
 		{From: ingress, Path: "spec.rules.http.paths.backend.service", To: service, NameAt: "name", PortAt: "port.name|number", Purpose: "its backend", Use: AsBackend, unless: isAction},
 		{From: ingress, Path: "spec.defaultBackend.service", To: service, NameAt: "name", PortAt: "port.name|number", Purpose: "its default backend", Use: AsBackend, unless: isAction},
 		{From: ingress, Path: "spec.tls", To: secret, NameAt: "secretName", Purpose: "its certificate"},
@@ -126,7 +126,7 @@ func listPolicyRows() []*Row {
 		{From: podMonitor, Path: "spec.podMetricsEndpoints", To: pod, SelectorAt: "spec.selector", PortAt: "port|portNumber", Purpose: "its metrics port", CrossesNamespaces: true},
 		{From: inGroup(rbac, "RoleBinding"), Path: "roleRef", To: inGroup(rbac, "Role", "ClusterRole"), NameAt: "name", Purpose: "its role", Orders: true},
 		{From: inGroup(rbac, "ClusterRoleBinding"), Path: "roleRef", To: inGroup(rbac, "ClusterRole"), NameAt: "name", Purpose: "its role", Orders: true},
-		{From: inGroup(rbac, "RoleBinding", "ClusterRoleBinding"), Path: "subjects", To: account, NameAt: "name", Purpose: "a subject", Use: AsSubject, CrossesNamespaces: true},
+		{From: inGroup(rbac, "RoleBinding", "ClusterRoleBinding"), Path: "subjects", To: account, NameAt: "name", Purpose: "a subject", Use: AsSubject, CrossesNamespaces: true, MayDangle: true},
 	}
 }
 

@@ -71,7 +71,9 @@ type Explanation struct {
 	// Stands names the first step that isn't done, or "" if all steps are done.
 	Stands string `json:"stands,omitempty"`
 	Why    string `json:"why,omitempty"`
-	// Log has the masked end of the log of a crashed container, or the reason why it is missing.
+	// AwaitsWorkloads is set unless an earlier step, such as a hook or a template, holds the application.
+	AwaitsWorkloads bool `json:"-"`
+	// Log has the masked end of the log of a container in trouble, or the reason why it is missing.
 	Log []string `json:"log,omitempty"`
 	// Running describes the hooks and tasks that run now.
 	Running []string `json:"running,omitempty"`

@@ -38,7 +38,7 @@ func newCreatorIndex(all, hooks bodies) creatorIndex {
 			pod := kinds.PodSpec(ref, body)
 			index.byAccount[readAccount(ref, pod)] = append(index.byAccount[readAccount(ref, pod)], ref)
 			if ref.Group == "batch" || hooks[ref] != nil {
-				add("", listArguments(pod))
+				add("", kinds.ListArguments(pod))
 			}
 			for _, s := range listStorage(ref, body) {
 				if s.template != nil {

@@ -157,7 +157,7 @@ func mayHaveOperator(ref object.Ref) bool {
 // ServiceAccount, or it is a Job whose command names the object.
 func (c *creators) isProgramFor(ref object.Ref, body map[string]any, wanted object.Ref) bool {
 	pod := kinds.PodSpec(ref, body)
-	isNamed := mentions(listArguments(pod), wanted.Name)
+	isNamed := mentions(kinds.ListArguments(pod), wanted.Name)
 	isUser := slices.ContainsFunc(listNeeds(ref, body), func(n need) bool { return n.ref == wanted })
 	if isNamed && !isUser && (ref.Group == "batch" || c.hooks[ref] != nil) {
 		return true
@@ -166,17 +166,6 @@ func (c *creators) isProgramFor(ref object.Ref, body map[string]any, wanted obje
 		return false // it can't start without the object
 	}
 	return c.isGranted(readAccount(ref, pod), "create", wanted)
-}
-
-// listArguments returns the commands, arguments and values of variables in all containers.
-func listArguments(pod map[string]any) (words []any) {
-	for _, container := range kinds.Containers(pod) {
-		words = append(words, container["command"], container["args"])
-		for _, variable := range fields.MapsAt(container, "env") {
-			words = append(words, variable["value"])
-		}
-	}
-	return words
 }
 
 func readAccount(user object.Ref, pod map[string]any) object.Ref {

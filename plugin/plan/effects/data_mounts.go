@@ -40,7 +40,7 @@ func indexClaimMounts(ref object.Ref, body map[string]any) map[string][]mount {
 func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 	released := sync.OnceValue(w.listReleasedClaims)
 	for _, c := range w.changes {
-		if !c.isEdit() || !c.startsPods() || isIdle(c.after) {
+		if !c.isEdit() || !c.startsPods() || kinds.IsIdle(c.after) {
 			continue
 		}
 		before, after := listStorage(c.Ref, c.before), listStorage(c.Ref, c.after)

@@ -75,10 +75,10 @@ func describeMovedPorts(before, after map[string]any, first, last []backend) str
 	var lost []string
 	for _, m := range listMovedPorts(before, after) {
 		onlyHasOld := func(b backend) bool {
-			return (b.ports.Has(m.from) || b.mayListenOn(m.from)) && !b.ports.Has(m.to) && !b.namesPort(m.to)
+			return (b.ports.Has(m.from) || links.MayListenOn(b.spec, m.from)) && !b.ports.Has(m.to) && !links.NamesPort(b.spec, m.to)
 		}
 		isNew := func(b backend) bool {
-			return b.source != nil && b.source.startsPods() && (b.ports.Has(m.to) || b.mayListenOn(m.to))
+			return b.source != nil && b.source.startsPods() && (b.ports.Has(m.to) || links.MayListenOn(b.spec, m.to))
 		}
 		if slices.ContainsFunc(first, onlyHasOld) && slices.ContainsFunc(last, isNew) {
 			lost = append(lost, fmt.Sprintf("port %s (%s → %s)", m.port, m.from, m.to))

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -84,12 +83,7 @@ func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) r
 	}
 	target := newBackend(body)
 	target.source = s.changed[l.Target]
-	r := resolution{targets: []backend{target}}
-	if i := slices.IndexFunc(l.Keys, func(key string) bool { return !need{l.Target, key}.isMetBy(body) }); i >= 0 {
-		r.lack = name + " has no key " + l.Keys[i]
-	} else if l.Port != "" && !target.ports.Has(l.Port) && target.spec["type"] != "ExternalName" {
-		r.lack = name + map[bool]string{false: " has no port ", true: " has no listener "}[target.spec["listeners"] != nil] + l.Port
-	}
+	r := resolution{targets: []backend{target}, lack: l.DescribeLack(body)}
 	r.works = r.lack == ""
 	return r
 }
@@ -111,23 +105,10 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 	case l.Port == "":
 		r.isMissing, r.lack = true, fmt.Sprintf("no %s will match %s", kind, l.Selector)
 	case len(r.targets) == 0: // the link without a port reports that
-	case !slices.ContainsFunc(r.targets, func(b backend) bool { return b.mayListenOn(l.Port) }):
+	case !slices.ContainsFunc(r.targets, func(b backend) bool { return links.MayListenOn(b.spec, l.Port) }):
 		r.lack = fmt.Sprintf("no selected %s declares port %s", kind, l.Port)
 	}
 	return r
-}
-
-// mayListenOn reports whether a Pod may use a port number that it doesn't declare. Either it declares no
-// ports at all, or an argument, a variable or a probe has the number.
-func (b backend) mayListenOn(port string) bool {
-	return links.IsNumber(port) && (len(b.ports) == 0 || b.namesPort(port))
-}
-
-// namesPort reports whether an argument, a variable or a probe of a Pod has a number.
-func (b backend) namesPort(port string) bool {
-	numbers := strings.FieldsFunc(fmt.Sprint(listArguments(b.spec)), func(r rune) bool { return r < '0' || r > '9' })
-	return slices.Contains(numbers, port) ||
-		slices.ContainsFunc(links.FindInPod(map[string]any{"spec": b.spec}), func(l links.Link) bool { return l.Port == port })
 }
 
 // listSelectable returns the Services or Pods of a list at both moments. Templates count as Pods, so that a

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -42,7 +41,7 @@ func listNeeds(user object.Ref, body map[string]any) []need {
 func isNeed(r *links.Row) bool { return r.IsContent() || r.Use == links.AsAccount }
 
 func (n need) isMetBy(body map[string]any) bool {
-	return body != nil && (n.key == "" || readKey(body, n.key).OK || object.IsSecret(body) && fields.MapAt(body, "stringData")[n.key] != nil)
+	return body != nil && (n.key == "" || links.HasKey(body, n.key))
 }
 
 // findMissingReferences checks all needs of the workloads that get new Pods. For other workloads,
@@ -80,7 +79,7 @@ func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	if len(missing) == 0 {
 		return out
 	}
-	return append(out, describeNeeds(c.Ref, missing).noteIf(isIdle(c.after) || c.countPodsAfter() == 0))
+	return append(out, describeNeeds(c.Ref, missing).noteIf(kinds.IsIdle(c.after) || c.countPodsAfter() == 0))
 }
 
 func describeNeeds(user object.Ref, missing []string) finding {

@@ -43,7 +43,7 @@ func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
 		case isAutoscaled():
 			out = append(out, inform(c.Ref, "needs a new node from the autoscaler: %s", why))
 		default:
-			out = append(out, warn(c.Ref, "has no node for its Pods: %s", why).noteIf(isIdle(c.after)))
+			out = append(out, warn(c.Ref, "has no node for its Pods: %s", why).noteIf(kinds.IsIdle(c.after)))
 		}
 	}
 	return out

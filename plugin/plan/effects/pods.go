@@ -165,11 +165,6 @@ func (c *change) isRecreated() bool {
 	return fields.TextAt(c.after, "spec", "strategy", "type") == "Recreate"
 }
 
-// isIdle reports whether a workload is suspended or has no replicas.
-func isIdle(body map[string]any) bool {
-	return readInt(body, 1, "spec", "replicas") == 0 || object.Field(body, "spec", "suspend") == true
-}
-
 // resident is a workload that exists before and after the plan, also outside the files.
 type resident struct {
 	// before and after are its Pod templates. A live Pod stands in for an unknown template.
@@ -195,7 +190,7 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 		if r.admitted == nil || c != nil && c.changesTemplate() {
 			r.admitted = r.after
 		}
-		if all[ref] = r; body == nil || isIdle(body) {
+		if all[ref] = r; body == nil || kinds.IsIdle(body) {
 			delete(all, ref)
 		}
 	}

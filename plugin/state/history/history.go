@@ -100,6 +100,24 @@ func (h *History) Before(number int) ([]state.Entry, error) {
 	return h.entriesAt(runStart(number)), nil
 }
 
+// FindLastChange returns the newest revision whose run changed an object, or 0.
+func (h *History) FindLastChange(ref object.Ref) int {
+	readHash := func(at moment) string {
+		for _, v := range h.versions.at(at) {
+			if key, err := state.ParseKey(v.Key); err == nil && key.Ref() == ref {
+				return v.Hash
+			}
+		}
+		return ""
+	}
+	for _, r := range slices.Backward(h.Revisions) {
+		if readHash(runStart(r.Number)) != readHash(runEnd(r.Number)) {
+			return r.Number
+		}
+	}
+	return 0
+}
+
 func (h *History) entriesAt(at moment) []state.Entry {
 	return h.toEntries(h.versions.at(at), h.newHider())
 }

@@ -3,7 +3,6 @@ package objects
 import (
 	"context"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -47,24 +45,6 @@ func findCrashes(ctx context.Context, live *pods.Reader, namespace, instance str
 func (c crash) readLog(ctx context.Context, live *pods.Reader, logs *podlog.Reader) []string {
 	finder := cause.Finder{Pods: live, Logs: logs, ShowsLogs: true}
 	return finder.ExplainPod(ctx, c.workload, c.trouble).Log
-}
-
-// ReadCrashLog returns the log of an application's first crash, or the reason why it is missing.
-// It returns nothing if no container crashes, or if the user may not look at the workloads.
-func (a *Applications) ReadCrashLog(ctx context.Context, app *api.Application, masker mask.Masker) []string {
-	live := pods.NewReader(a.Client)
-	crashes, err := findCrashes(ctx, live, app.Namespace, app.Name)
-	if len(crashes) == 0 {
-		if err == nil || apierrors.IsForbidden(err) {
-			return nil
-		}
-		return []string{"the Pods aren't checked: " + err.Error()}
-	}
-	logs, err := a.newLogReader(ctx, app, masker)
-	if err != nil {
-		return []string{podlog.DescribeError(err)}
-	}
-	return crashes[0].readLog(ctx, live, logs)
 }
 
 // CrashWatcher finds the logs of an instance that are new to the user.

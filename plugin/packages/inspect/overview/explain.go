@@ -106,6 +106,7 @@ func explain(o *report.Overview) *report.Explanation {
 	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}, Warnings: o.Warnings}
 	if !answered(o) || pending(o) {
 		e.Why = o.Message
+		e.AwaitsWorkloads = !pending(o) && !o.Unattended
 		e.Next = cmp.Or(o.Tip, startController)
 		if slices.ContainsFunc(o.Conditions, func(c report.Condition) bool {
 			return c.Reason == status.ReasonPackageNotFound || c.Reason == status.ReasonVersionNotFound
@@ -136,12 +137,19 @@ func explain(o *report.Overview) *report.Explanation {
 		e.Why = o.Unmet
 	}
 	e.Next = next(o, e, stood)
+	e.AwaitsWorkloads = awaitsWorkloads(o, stood)
 	_, held := find(o.Conditions, string(status.UpdateAllowed))
 	_, isRestless := find(o.Conditions, string(status.ValuesSettled))
 	if held && e.Stands == "" || isRestless && failedOf(e) != Failed {
 		e.Why, e.Next = o.Message, o.Tip
 	}
 	return e
+}
+
+func awaitsWorkloads(o *report.Overview, s step) bool {
+	c, _ := find(o.Conditions, string(s.condition))
+	isApplying := s.condition == status.ManifestsApplied && c.Reason != status.ReasonHookFailed && c.Reason != status.ReasonRenderFailed
+	return isApplying || s.condition == status.Scaled
 }
 
 // staged assigns a failed or running hook to the step that runs the hook. Hooks before and after

@@ -1,0 +1,33 @@
+package pods
+
+import (
+	"context"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+)
+
+// manyNamespaces is the number of namespaces from which a survey lists the whole cluster.
+const manyNamespaces = 6
+
+// NewSurvey returns a Reader for many objects in a number of namespaces. It lists each kind once for each
+// namespace, or once for all of them if they are many.
+func NewSurvey(c Client, namespaces int) *Reader {
+	return &Reader{client: c, isSurvey: true, isWide: namespaces >= manyNamespaces}
+}
+
+// fetch sends the request for a list, unless a list of the whole cluster has its objects.
+func (r *Reader) fetch(ctx context.Context, m cluster.Mapping, options cluster.ListOptions) ([]*unstructured.Unstructured, error) {
+	if !r.isWide || options.Namespace == "" {
+		return r.client.List(ctx, m, options)
+	}
+	everywhere := options
+	everywhere.Namespace = ""
+	all, err := r.list(ctx, m, everywhere)
+	if apierrors.IsForbidden(err) {
+		return r.client.List(ctx, m, options)
+	}
+	return all.byNamespace()[options.Namespace], err
+}

@@ -1,0 +1,83 @@
+package command
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
+)
+
+// isOver reports whether a watch has nothing more to wait for.
+func (o *statusOptions) isOver(s *record.Status) bool { return !o.follow && s.Ready == s.Total }
+
+// watchLines prints the status, and then its changes. It returns the last status.
+func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
+	err := o.print(env, set, last)
+	wasLost := false
+	if set.Drift = false; err == nil && !o.isOver(last) {
+		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus, lost error) (bool, error) {
+			noteConnection(env, wasLost, lost)
+			if wasLost = lost != nil; wasLost {
+				return false, nil
+			}
+			before := last
+			last = o.statusOf(env, set, found)
+			options, err := env.PrintOptions()
+			if err == nil {
+				err = last.PrintChanged(options, before)
+			}
+			return o.isOver(last), err
+		})
+	}
+	if err == nil {
+		env.Note("%d of %s ready", last.Ready, wording.Count(last.Total, "object"))
+	}
+	return last, printers.IgnoreClosed(err)
+}
+
+func noteConnection(env *cli.Env, wasLost bool, lost error) {
+	switch {
+	case lost != nil && !wasLost:
+		env.Warn("the status is out of date, reconnecting: " + lost.Error())
+	case lost == nil && wasLost:
+		env.Note("Connected again.")
+	}
+}
+
+// watchScreen redraws the status until the watch is over or the user quits. Then it prints and returns the
+// last status.
+func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
+	if o.isOver(last) {
+		return last, o.print(env, set, last)
+	}
+	watching, quit := context.WithCancel(ctx)
+	defer quit()
+	screen := env.ShowScreen(quit)
+	watch := &record.Watch{}
+	watch.Show(o.newOverview(env, set, last))
+	err := screen.Show(watch)
+	var lastLost error
+	if err == nil {
+		err = set.FollowStatus(watching, o.timeout, func(found []records.ManifestStatus, lost error) (bool, error) {
+			if lastLost = lost; lost == nil {
+				last = o.statusOf(env, set, found)
+			}
+			view := o.newOverview(env, set, last)
+			if lost != nil {
+				view.Lost = env.Masker(false).Scrub(lost.Error())
+			}
+			watch.Show(view)
+			return o.isOver(last), screen.Show(watch)
+		})
+	}
+	if watching.Err() != nil { // ctx has no error after q
+		err = cmp.Or(ctx.Err(), lastLost)
+	}
+	closeErr := screen.Close()
+	printErr := o.print(env, set, last)
+	return last, cmp.Or(err, closeErr, printErr)
+}

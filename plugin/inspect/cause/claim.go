@@ -1,0 +1,56 @@
+package cause
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// findPendingClaim returns the first claim that keeps a Pod from getting a node.
+func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstructured) Root {
+	for _, l := range links.FindInPod(pod.Object) {
+		if l.Target.GroupKind() != kinds.Claim {
+			continue
+		}
+		switch claim, err := f.Pods.Get(ctx, l.Target); {
+		case err != nil:
+		case claim == nil:
+			return Root{l.DescribeLack(nil), CureLink(l, nil)}
+		default:
+			if root := f.explainClaim(ctx, &unstructured.Unstructured{Object: claim}); root.Text != "" {
+				return root
+			}
+		}
+	}
+	return Root{}
+}
+
+// explainClaim returns no root for a claim that has a volume, or that only waits for its first Pod.
+func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructured) Root {
+	if claim.GetDeletionTimestamp() != nil {
+		return Root{"claim " + claim.GetName() + ": " + readiness.Deletion(claim.Object), Cure{"save its data before its last Pod ends", SpellDescribe(claim)}}
+	}
+	if fields.TextAt(claim.Object, "status", "phase") != "Pending" {
+		return Root{}
+	}
+	prefix := "claim " + claim.GetName() + " gets no volume: "
+	if root := f.findBrokenLink(ctx, claim, func(links.Link) bool { return true }); root.Text != "" {
+		class := fields.TextAt(claim.Object, "spec", "storageClassName")
+		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the claim with another class", "kubectl get storageclasses"}}
+	}
+	events, err := f.Pods.ListEvents(ctx, claim)
+	telling := slices.IndexFunc(events, readiness.Event.IsWarning)
+	if telling < 0 {
+		telling = slices.IndexFunc(events, func(e readiness.Event) bool { return e.Reason == "FailedBinding" || e.Reason == "ExternalProvisioning" })
+	}
+	if err != nil || telling < 0 {
+		return Root{}
+	}
+	return Root{prefix + events[telling].Message, Cure{"check the class of the claim, and its provisioner", "kubectl get storageclasses"}}
+}

@@ -1,0 +1,15 @@
+package records
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestOnlyAChangeShortlyBeforeTheTroubleIsNamed(t *testing.T) {
+	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	after := func(minutes int) Change { return Change{Time: began.Add(time.Duration(minutes) * time.Minute)} }
+	assert.Nil(t, pickChange([]Change{after(-31), after(1)}, began))
+	assert.Equal(t, new(after(-2)), pickChange([]Change{after(-20), after(-2), after(-9), after(1)}, began))
+}

@@ -1,0 +1,155 @@
+package warnings
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// checkEndpoints reports a Service that reaches no Pod.
+func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map[string]any) []finding {
+	selector := links.FindSelector(ref, service)
+	if selector == nil {
+		return nil
+	}
+	index, err := s.selectable.Get(ref.Namespace, func() (*labelIndex, error) { return s.indexPods(ctx, ref.Namespace) })
+	if s.hasFailed(kinds.Pod.Kind, err) {
+		return nil
+	}
+	selected := index.Find(selector)
+	switch {
+	case len(selected) == 0:
+		return s.checkSelector(ctx, ref, service, selector)
+	case !slices.ContainsFunc(selected, func(pod *unstructured.Unstructured) bool { return s.isAccountedFor(service, pod) }):
+		pod := selected[0]
+		return []finding{{
+			kind:    "link",
+			text:    "it has no ready Pod: Pod " + pod.GetName(),
+			cure:    cause.Cure{Advice: "check that Pod", Command: cause.SpellDescribe(pod)},
+			explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, pod, "") },
+		}}
+	default:
+		return checkTargetPorts(ref, service, selected)
+	}
+}
+
+// isAccountedFor reports whether a Pod serves, or its workload is a subject that reports why it doesn't.
+func (s *search) isAccountedFor(service map[string]any, pod *unstructured.Unstructured) bool {
+	return readiness.IsPodReady(pod.Object) || object.Field(service, "spec", "publishNotReadyAddresses") == true || s.subjects[kinds.GuessOwner(pod)].Live != nil
+}
+
+type labelIndex = kinds.LabelIndex[*unstructured.Unstructured]
+
+func (s *search) indexPods(ctx context.Context, namespace string) (*labelIndex, error) {
+	all, err := s.Pods.List(ctx, namespace, "")
+	index := &labelIndex{}
+	for _, pod := range all {
+		if !kinds.HasEnded(pod.Object) {
+			index.Add(pod.GetLabels(), pod)
+		}
+	}
+	return index, err
+}
+
+// checkSelector reports a selector without Pods, unless they are absent on purpose, or another subject explains it.
+func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[string]any, selector labels.Selector) []finding {
+	wanted := kinds.ReadLabels(fields.MapAt(service, "spec", "selector"))
+	// Managed clusters hide the Pods of their control plane, which monitoring charts select.
+	if ref.Namespace == metav1.NamespaceSystem && object.Field(service, "spec", "clusterIP") == "None" || s.awaitsOperator(ref.Namespace, wanted) {
+		return nil
+	}
+	maps.DeleteFunc(wanted, func(key, _ string) bool { return kinds.IsControllerLabel(key) })
+	isSelected := func(workload *unstructured.Unstructured) bool {
+		template := kinds.Template(object.RefOf(workload.Object), workload.Object)
+		return wanted.AsSelectorPreValidated().Matches(kinds.ReadLabels(fields.MapAt(template, "metadata", "labels")))
+	}
+	if own := s.templates[ref.Namespace]; own != nil && len(own.Find(wanted.AsSelectorPreValidated())) > 0 {
+		return nil
+	}
+	cure := cause.Cure{Advice: "compare its selector with the labels of the Pods", Command: "kubectl get pods --show-labels -n " + ref.Namespace}
+	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), cure: cure}
+	for _, kind := range kinds.ListLastingWorkloads() {
+		all, err := s.Pods.ListKind(ctx, kind, ref.Namespace)
+		if s.hasFailed(kind.Kind, err) && kind.Kind == "Deployment" { // roles often lack the rarer kinds
+			return nil
+		}
+		if i := slices.IndexFunc(all, isSelected); i >= 0 {
+			if kinds.IsIdle(all[i].Object) || readiness.Of(all[i]).State == readiness.Ready {
+				return nil
+			}
+			found.text = "it selects no Pod: " + kind.Kind + " " + all[i].GetName() + " has none"
+			found.explain = func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, all[i], "") }
+		}
+	}
+	return []finding{found}
+}
+
+// indexTemplates returns the workloads among the subjects by namespace and by the labels of their Pods.
+func indexTemplates(subjects map[object.Ref]Subject) map[string]*labelIndex {
+	all := map[string]*labelIndex{}
+	for ref, subject := range subjects {
+		if all[ref.Namespace] == nil {
+			all[ref.Namespace] = &labelIndex{}
+		}
+		if template := kinds.Template(ref, subject.Live.Object); template != nil {
+			all[ref.Namespace].Add(kinds.ReadLabels(fields.MapAt(template, "metadata", "labels")), subject.Live)
+		}
+	}
+	return all
+}
+
+// awaitsOperator reports whether a selector names a custom resource that is idle or not ready.
+func (s *search) awaitsOperator(namespace string, selector labels.Set) bool {
+	for _, value := range selector {
+		if s.withoutPods.Has(object.Ref{Namespace: namespace, Name: value}) {
+			return true
+		}
+	}
+	return false
+}
+
+// findOperatedWithoutPods returns the namespaces and names for awaitsOperator.
+func findOperatedWithoutPods(subjects map[object.Ref]Subject) sets.Set[object.Ref] {
+	found := sets.New[object.Ref]()
+	for ref, subject := range subjects {
+		if !kinds.IsBuiltIn(ref.Group) && (!subject.IsReady || kinds.IsIdle(subject.Live.Object)) {
+			found.Insert(object.Ref{Namespace: ref.Namespace, Name: ref.Name})
+		}
+	}
+	return found
+}
+
+// checkTargetPorts reports a port that no selected Pod has. A Pod may listen on a number without declaring it, so a
+// number only counts if the Service has no other port that works.
+func checkTargetPorts(ref object.Ref, service map[string]any, selected []*unstructured.Unstructured) []finding {
+	ports := slices.DeleteFunc(links.Find(ref, service), func(l links.Link) bool { return l.Port == "" })
+	broken := slices.DeleteFunc(slices.Clone(ports), func(l links.Link) bool {
+		return slices.ContainsFunc(selected, func(pod *unstructured.Unstructured) bool {
+			spec := fields.MapAt(pod.Object, "spec")
+			return links.ListPorts(spec).Has(l.Port) || links.MayListenOn(spec, l.Port)
+		})
+	})
+	isHeadless := object.Field(service, "spec", "clusterIP") == "None"
+	for _, l := range broken {
+		if !isHeadless && (!links.IsNumber(l.Port) || len(broken) == len(ports)) {
+			declared := strings.Join(sets.List(links.ListPorts(fields.MapAt(selected[0].Object, "spec"))), ", ")
+			cure := cause.Cure{Advice: "correct its targetPort. The Pods declare " + cmp.Or(declared, "no port")}
+			return []finding{{kind: "link", text: "none of its Pods declares its target port " + l.Port, cure: cure}}
+		}
+	}
+	return nil
+}

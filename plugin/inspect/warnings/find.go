@@ -1,0 +1,169 @@
+package warnings
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/util/workqueue"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+)
+
+// Warning is trouble in an object that counts as ready.
+type Warning struct {
+	// Type is restarts, job, link or autoscaler.
+	Type    string
+	Message string
+	// Time is when the trouble was last seen to begin. It may be zero.
+	Time time.Time
+	// Details have the events and the log of a Pod. They may be empty.
+	Details []string
+	// Advise returns the next step.
+	Advise func(cause.Commands) string
+}
+
+// finding is a warning before its Pod was read, and before it was masked.
+type finding struct {
+	kind, text string
+	time       time.Time
+	cure       cause.Cure
+	// explain finds the rest of the text and a better cure. It may be nil.
+	explain func(context.Context, cause.Finder) cause.Cause
+}
+
+// Subject is a live object that the user looks at.
+type Subject struct {
+	Live    *unstructured.Unstructured
+	IsReady bool
+}
+
+// Finder searches the cluster at one moment.
+type Finder struct {
+	Pods *pods.Reader
+	// NewCauseFinder is only called for a finding.
+	NewCauseFinder func() (cause.Finder, error)
+	Now            time.Time
+}
+
+// Result has the warnings of the ready subjects.
+type Result struct {
+	Warnings map[object.Ref][]Warning
+	// Unchecked explains why warnings may be missing, or is empty.
+	Unchecked string
+}
+
+const (
+	concurrency = 16
+	// maxLogs limits the warnings for which a log is read.
+	maxLogs = 50
+)
+
+// search is safe for concurrent use.
+type search struct {
+	Finder
+	subjects map[object.Ref]Subject
+	// needsContent has the kinds whose keys or ports a link asks for. The others are listed as metadata.
+	needsContent sets.Set[schema.GroupKind]
+	templates    map[string]*labelIndex
+	withoutPods  sets.Set[object.Ref]
+	lists        cluster.Cache[links.Scope, map[string]map[string]any]
+	selectable   cluster.Cache[string, *labelIndex]
+	troubled     cluster.Cache[string, []pastTrouble]
+
+	mu     sync.Mutex
+	unread map[string]error
+}
+
+// Find checks the ready subjects. The other ones have a cause of their own, which no warning repeats.
+func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Result {
+	s := &search{
+		Finder:       f,
+		subjects:     subjects,
+		needsContent: findContentKinds(subjects),
+		templates:    indexTemplates(subjects),
+		withoutPods:  findOperatedWithoutPods(subjects),
+		unread:       map[string]error{},
+	}
+	checks := []func(context.Context, object.Ref, *unstructured.Unstructured) []finding{s.checkRestarts, s.checkJobs, s.checkLinks, checkAutoscaler}
+	refs := slices.SortedFunc(maps.Keys(subjects), object.CompareRefs)
+	found := make([][]finding, len(refs))
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(refs), func(i int) {
+		for _, check := range checks {
+			if subject := subjects[refs[i]]; subject.IsReady {
+				found[i] = append(found[i], check(ctx, refs[i], subject.Live)...)
+			}
+		}
+	})
+	all := s.complete(ctx, slices.Concat(found...))
+	result := Result{Warnings: map[object.Ref][]Warning{}, Unchecked: s.describeUnread()}
+	for i, ref := range refs {
+		if count := len(found[i]); count > 0 {
+			result.Warnings[ref] = all[:count:count]
+			all = all[count:]
+		}
+	}
+	return result
+}
+
+// complete explains and masks findings.
+func (s *search) complete(ctx context.Context, found []finding) []Warning {
+	all := make([]Warning, len(found))
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(found), func(i int) {
+		finder, err := s.NewCauseFinder()
+		if err != nil {
+			all[i] = Warning{Type: found[i].kind, Message: "a warning can't be masked: " + err.Error(), Advise: cause.Cure{Advice: "try again"}.Spell}
+			return
+		}
+		finder.ShowsLogs = finder.ShowsLogs && i < maxLogs
+		all[i] = found[i].toWarning(ctx, finder)
+	})
+	return all
+}
+
+func (f finding) toWarning(ctx context.Context, finder cause.Finder) Warning {
+	f.cure.Advice = finder.Logs.Scrub(f.cure.Advice)
+	w := Warning{Type: f.kind, Message: finder.Logs.Scrub(f.text), Time: f.time, Advise: f.cure.Spell}
+	if f.explain == nil {
+		return w
+	}
+	if c := f.explain(ctx, finder); c.IsKnown() {
+		w.Message += ": " + c.Summary[0]
+		w.Details = c.Details
+		w.Advise = func(with cause.Commands) string { return c.Advise(with).Next }
+	}
+	return w
+}
+
+// hasFailed notes the error of a read, and reports whether there is one.
+func (s *search) hasFailed(kind string, err error) bool {
+	if err != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.unread[kind] = err
+	}
+	return err != nil
+}
+
+func (s *search) describeUnread() string {
+	names := slices.Sorted(maps.Keys(s.unread))
+	for _, name := range names {
+		if cluster.IsFailedRead(s.unread[name]) {
+			return s.unread[name].Error()
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "you may not list " + strings.Join(names, ", ")
+}

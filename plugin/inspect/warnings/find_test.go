@@ -1,0 +1,174 @@
+package warnings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
+)
+
+// at returns a time of the day in YAML. It is 12:00 now.
+func at(clock string) string { return "'2026-03-01T" + clock + ":00Z'" }
+
+// newObject returns an object whose uid is its kind and name.
+func newObject(version, kind, name, meta, rest string) string {
+	return fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {name: %s, namespace: x, uid: %[2]s-%[3]s, %[4]s}, %[5]s}\n", version, kind, name, meta, rest)
+}
+
+func ownedBy(version, kind, name string) string {
+	return fmt.Sprintf("ownerReferences: [{apiVersion: %s, kind: %s, name: %s, uid: %[2]s-%[3]s, controller: true}]", version, kind, name)
+}
+
+func newSet(replicas int, pod string) string {
+	return newObject("apps/v1", "StatefulSet", "web", "", fmt.Sprintf("spec: {replicas: %d, serviceName: none, template: {metadata: {labels: {app: web}}, spec: {%s}}}", replicas, pod))
+}
+
+func newPod(status string) string {
+	const spec = "spec: {nodeName: a, containers: [{name: c, ports: [{name: http, containerPort: 8080}]}]}"
+	return newObject("v1", "Pod", "web-0", "labels: {app: web}, "+ownedBy("apps/v1", "StatefulSet", "web"), spec+", status: {"+status+"}")
+}
+
+func newService(selector, ports string) string {
+	return newObject("v1", "Service", "web", "", "spec: {selector: {"+selector+"}, ports: ["+ports+"]}")
+}
+
+const isReady = "conditions: [{type: Ready, status: 'True'}]"
+
+// scenario has the ready objects of a record, the other objects, and a pattern for all messages.
+type scenario struct{ recorded, others, want string }
+
+func (s scenario) find(t *testing.T, c *stub.Reader, namespaces int) (messages, unchecked string) {
+	t.Helper()
+	c.Objects = fixture.Objects(t, s.recorded+s.others)
+	subjects := map[object.Ref]Subject{}
+	for _, o := range fixture.Objects(t, s.recorded) {
+		subjects[o.Ref()] = Subject{Live: o.Unstructured(), IsReady: true}
+	}
+	reader := pods.NewSurvey(c, namespaces)
+	causes := cause.Finder{Pods: reader, Logs: podlog.NewReader(stub.Log(""), mask.Default())}
+	finder := Finder{Pods: reader, NewCauseFinder: func() (cause.Finder, error) { return causes, nil }, Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
+	result := finder.Find(t.Context(), subjects)
+	for _, all := range result.Warnings {
+		for _, w := range all {
+			messages += w.Message
+			assert.NotEmpty(t, w.Advise(cause.Commands{}))
+		}
+	}
+	return messages, result.Unchecked
+}
+
+func checkScenarios(t *testing.T, all map[string]scenario) {
+	t.Helper()
+	for name, s := range all {
+		messages, _ := s.find(t, &stub.Reader{}, 1)
+		assert.Regexp(t, "^"+s.want+"$", messages, name)
+	}
+}
+
+func TestRecentRestarts(t *testing.T) {
+	killed := func(clock string) string {
+		return newPod("containerStatuses: [{name: c, ready: true, restartCount: 2, state: {running: {}}, lastState: {terminated: {exitCode: 137, reason: OOMKilled, finishedAt: " + at(clock) + "}}}]")
+	}
+	const want = `Pod web-0: container c: restarted 2 times, last exit code 137 \(OOMKilled\)`
+	operated := newObject("apps/v1", "StatefulSet", "web", ownedBy("example.org/v1", "Database", "db"), "")
+	checkScenarios(t, map[string]scenario{
+		"within the hour":  {newSet(1, ""), killed("11:01"), want},
+		"earlier":          {newSet(1, ""), killed("10:59"), ""},
+		"another workload": {newObject("apps/v1", "StatefulSet", "db", "", ""), killed("11:59"), ""},
+		"of an operator":   {newObject("example.org/v1", "Database", "db", "", ""), operated + killed("11:59"), want},
+		"evicted":          {newSet(1, ""), newPod("phase: Failed, reason: Evicted, message: no disk, conditions: [{lastTransitionTime: " + at("11:30") + "}]"), ".*Evicted: no disk"},
+	})
+}
+
+func TestJobsOfACronJob(t *testing.T) {
+	cron := func(rest string) string { return newObject("batch/v1", "CronJob", "c", "", rest) }
+	job := func(name, clock, condition string) string {
+		return newObject("batch/v1", "Job", name, "creationTimestamp: "+at(clock)+", "+ownedBy("batch/v1", "CronJob", "c"), "status: {conditions: [{type: "+condition+", status: 'True', reason: R}]}")
+	}
+	event := func(reason, clock string) string {
+		return newObject("v1", "Event", "e", "", "involvedObject: {uid: CronJob-c}, message: M, reason: "+reason+", lastTimestamp: "+at(clock))
+	}
+	failed := job("a", "10:00", "Failed")
+	checkScenarios(t, map[string]scenario{
+		"never ran":          {cron(""), "", ""},
+		"failed":             {cron(""), failed, `Job a failed \(R\)`},
+		"next one runs":      {cron(""), failed + job("b", "11:00", "None"), "Job a failed.*"},
+		"next one succeeded": {cron(""), failed + job("b", "11:00", "Complete"), ""},
+		"success is deleted": {cron("status: {lastSuccessfulTime: " + at("11:00") + "}"), failed, ""},
+		"failure is deleted": {cron("status: {lastScheduleTime: " + at("11:00") + "}"), "", ".*without a success"},
+		"suspended":          {cron("spec: {suspend: true}"), failed, ""},
+		"refused":            {cron(""), event("FailedCreate", "11:30"), "its Job can't start: M"},
+		"refused earlier":    {cron(""), event("FailedCreate", "10:30") + job("b", "11:00", "Complete"), ""},
+		"hangs":              {cron(""), event("JobAlreadyActive", "11:30") + job("b", "11:00", "None"), "Job b still runs.*"},
+	})
+}
+
+func TestBrokenLinks(t *testing.T) {
+	const variable, http = "containers: [{env: [{valueFrom: {secretKeyRef: {name: s, key: k}}}]}]", "{port: 80, targetPort: http}"
+	service := newService("app: web", http)
+	serving := newPod(isReady)
+	ingress := newObject("networking.k8s.io/v1", "Ingress", "i", "", "spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}")
+	checkScenarios(t, map[string]scenario{
+		"healthy":           {ingress + service + newSet(1, "imagePullSecrets: [{name: none}]"), serving, ""},
+		"scaled to zero":    {ingress + service + newSet(0, variable), "", ""},
+		"zero, not shown":   {newService("app: web, statefulset.kubernetes.io/pod-name: web-0", http), newSet(0, ""), ""},
+		"idle operator":     {service + newObject("example.org/v1", "Database", "web", "", "spec: {replicas: 0}"), "", ""},
+		"no Secret":         {newSet(1, variable), "", "its next Pod can't start: Secret s doesn't exist"},
+		"no key":            {newSet(1, variable), newObject("v1", "Secret", "s", "", ""), ".*Secret s has no key k"},
+		"optional":          {newSet(1, strings.Replace(variable, "key: k", "key: k, optional: true", 1)), "", ""},
+		"selector":          {ingress + newService("app: wbe", http) + newSet(1, ""), serving, "it selects no Pod: none has app=wbe"},
+		"behind an Ingress": {ingress, service, "Service web: it selects no Pod.*"},
+		"own link first":    {strings.Replace(ingress, "spec: {", "spec: {tls: [{secretName: t}], ", 1), service, "it lacks its certificate.*Service web: .*"},
+		"no backend":        {ingress, "", ".*Service web doesn't exist"},
+		"no backend port":   {ingress, newService("", "{port: 81}"), ".*Service web has no port 80"},
+		"no ready Pod":      {service, newPod(""), "it has no ready Pod.*"},
+		"target port":       {newService("app: web", "{port: 90}"), serving, ".*target port 90"},
+		"undeclared port":   {newService("app: web", http+", {port: 90}"), serving, ""},
+	})
+}
+
+func TestAutoscalers(t *testing.T) {
+	scaler := func(minimum, condition string) string {
+		return newObject("autoscaling/v2", "HorizontalPodAutoscaler", "h", "", "spec: {maxReplicas: 3, minReplicas: "+minimum+"}, status: {conditions: [{message: M, "+condition+"}]}")
+	}
+	const limited = "type: ScalingLimited, status: 'True', reason: TooManyReplicas"
+	const annotation = `annotations: {autoscaling.alpha.kubernetes.io/conditions: '[{"type":"AbleToScale","status":"False","message":"M"}]'}`
+	checkScenarios(t, map[string]scenario{
+		"no metrics":     {scaler("1", "type: ScalingActive, status: 'False'"), "", "it can't scale: M"},
+		"scaled to zero": {scaler("1", "type: ScalingActive, status: 'False', reason: ScalingDisabled"), "", ""},
+		"at its maximum": {scaler("1", limited), "", ".*maxReplicas of 3"},
+		"at its minimum": {scaler("1", "type: ScalingLimited, status: 'True', reason: TooFewReplicas"), "", ""},
+		"fixed size":     {scaler("3", limited), "", ""},
+		"version 1":      {newObject("autoscaling/v1", "HorizontalPodAutoscaler", "h", annotation, ""), "", "it can't scale: M"},
+	})
+}
+
+func TestMissingRightIsNoWarning(t *testing.T) {
+	messages, unchecked := scenario{recorded: newService("app: web", "")}.find(t, &stub.Reader{Forbidden: "Pod"}, 1)
+	assert.Empty(t, messages)
+	assert.Equal(t, "you may not list Pod", unchecked)
+}
+
+func TestEachKindIsListedOnce(t *testing.T) {
+	application := newSet(1, "serviceAccountName: a") + newService("app: web", "") + newObject("batch/v1", "CronJob", "web", "", "")
+	for namespaces, lists := range map[int]int{1: 1, 3: 3, 30: 1} {
+		var s scenario
+		for i := range 60 {
+			s.recorded += strings.NewReplacer("namespace: x", fmt.Sprint("namespace: x", i%namespaces), "web", fmt.Sprint("web", i)).Replace(application)
+		}
+		c := &stub.Reader{}
+		s.find(t, c, namespaces)
+		assert.ElementsMatch(t, slices.Repeat([]string{"Pod", "ServiceAccount", "Job", "Event"}, lists), c.Requests)
+	}
+}

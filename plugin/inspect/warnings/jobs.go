@@ -1,0 +1,131 @@
+package warnings
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+var (
+	cronJobKind = schema.GroupKind{Group: "batch", Kind: "CronJob"}
+	jobKind     = schema.GroupKind{Group: "batch", Kind: "Job"}
+)
+
+// checkJobs reports the newest trouble of a CronJob: a Job that can't start, or the failure of the last one.
+func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
+	if ref.GroupKind() != cronJobKind || kinds.IsIdle(live.Object) {
+		return nil
+	}
+	all, err := s.Pods.ListKind(ctx, jobKind, ref.Namespace)
+	if s.hasFailed(jobKind.Kind, err) {
+		return nil
+	}
+	jobs := slices.DeleteFunc(slices.Clone(all), func(job *unstructured.Unstructured) bool {
+		return !slices.ContainsFunc(job.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == live.GetUID() })
+	})
+	slices.SortStableFunc(jobs, func(a, b *unstructured.Unstructured) int {
+		return b.GetCreationTimestamp().Compare(a.GetCreationTimestamp().Time)
+	})
+	if found := s.findFailingJob(ctx, live, jobs); found != nil {
+		return found
+	}
+	if found := s.findSkippedRun(ctx, live, jobs); found != nil {
+		return found
+	}
+	return findDeletedFailure(live, jobs)
+}
+
+// findFailingJob looks at the Jobs since the last success, the newest first.
+func (s *search) findFailingJob(ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
+	for _, job := range jobs {
+		switch verdict := readiness.Of(job); {
+		case job.GetDeletionTimestamp() != nil:
+		case verdict.State == readiness.Ready, readTime(cron, "lastSuccessfulTime").After(job.GetCreationTimestamp().Time):
+			return nil
+		case verdict.State == readiness.Failed:
+			return reportJob(job, "failed ("+readiness.FindCondition(job.Object, "Failed").Reason+")")
+		case s.isStuck(ctx, job):
+			return reportJob(job, "is stuck")
+		}
+	}
+	return nil
+}
+
+func reportJob(job *unstructured.Unstructured, state string) []finding {
+	return []finding{{
+		kind:    "job",
+		text:    "Job " + job.GetName() + " " + state,
+		time:    job.GetCreationTimestamp().Time,
+		cure:    cause.Cure{Advice: "its Pods are deleted, so read its events", Command: cause.SpellDescribe(job)},
+		explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, job, "") },
+	}}
+}
+
+// isStuck reports whether the Pods of an unfinished Job are refused, have no node, or all fail.
+func (s *search) isStuck(ctx context.Context, job *unstructured.Unstructured) bool {
+	all, err := s.Pods.Find(ctx, job)
+	if s.hasFailed(kinds.Pod.Kind, err) {
+		return false
+	}
+	if len(all) == 0 {
+		return readiness.FindRefusalOfPods(job, func() []readiness.Event { return s.listEvents(ctx, job) }) != ""
+	}
+	return !slices.ContainsFunc(all, func(pod readiness.Pod) bool {
+		pod.Events = s.listEvents(ctx, pod.Unstructured)
+		return !readiness.JudgePod(pod).IsBroken() && readiness.FindCondition(pod.Object, "PodScheduled").Status != "False"
+	})
+}
+
+func (s *search) listEvents(ctx context.Context, about *unstructured.Unstructured) []readiness.Event {
+	events, err := s.Pods.ListEvents(ctx, about)
+	s.hasFailed("Event", err)
+	return events
+}
+
+// findSkippedRun reports why the controller has created no Job since the newest one.
+func (s *search) findSkippedRun(ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
+	started := readTime(cron, "lastScheduleTime")
+	if len(jobs) > 0 {
+		started = jobs[0].GetCreationTimestamp().Time
+	}
+	for _, e := range s.listEvents(ctx, cron) {
+		switch {
+		case !e.Last.After(started) || e.Reason == "SuccessfulCreate":
+			return nil
+		case e.Reason == "JobAlreadyActive" && len(jobs) > 0 && readiness.Of(jobs[0]).State == readiness.Waiting:
+			return reportJob(jobs[0], "still runs, so the next one can't start")
+		case slices.Contains([]string{"FailedCreate", "MissSchedule", "UnknownTimeZone", "UnparseableSchedule", "InvalidSchedule"}, e.Reason):
+			cure := cause.Cure{Advice: "read its events", Command: cause.SpellDescribe(cron)}
+			return []finding{{kind: "job", text: "its Job can't start: " + e.Message, time: e.Last, cure: cure}}
+		}
+	}
+	return nil
+}
+
+// findDeletedFailure reports a last run without a success whose Job is deleted. With a time to live of 0, the
+// controller may miss a success too.
+func findDeletedFailure(cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
+	scheduled := readTime(cron, "lastScheduleTime")
+	hasJob := len(jobs) > 0 && !jobs[0].GetCreationTimestamp().Time.Before(scheduled) || object.Field(cron.Object, "status", "active") != nil
+	isDeletedAtOnce := object.Field(cron.Object, "spec", "jobTemplate", "spec", "ttlSecondsAfterFinished") == int64(0)
+	if hasJob || isDeletedAtOnce || !scheduled.After(readTime(cron, "lastSuccessfulTime")) {
+		return nil
+	}
+	cure := cause.Cure{Advice: "keep failed Jobs for longer, and read its events", Command: cause.SpellDescribe(cron)}
+	return []finding{{kind: "job", text: "its last Job was deleted without a success", time: scheduled, cure: cure}}
+}
+
+func readTime(cron *unstructured.Unstructured, field string) time.Time {
+	at, _ := time.Parse(time.RFC3339, fields.TextAt(cron.Object, "status", field)) // zero if it is missing
+	return at
+}

@@ -1,0 +1,99 @@
+package warnings
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+)
+
+var serviceKind = schema.GroupKind{Kind: "Service"}
+
+// listNeeded returns the links to named objects without which an object stops working, now or with its next Pod.
+func listNeeded(ref object.Ref, live *unstructured.Unstructured) []links.Link {
+	startsNoPod := ref.GroupKind() == kinds.Pod || ref.GroupKind() == jobKind || kinds.IsIdle(live.Object)
+	return slices.DeleteFunc(links.Find(ref, live.Object), func(l links.Link) bool {
+		return l.NameAt == "" || l.IsOptional || l.MayDangle || l.IsOfPod() && startsNoPod || kinds.IsInjected(l.Target)
+	})
+}
+
+func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind] {
+	found := sets.New(serviceKind).Insert(kinds.ListLastingWorkloads()...) // see checkEndpoints
+	for ref, subject := range subjects {
+		for _, l := range listNeeded(ref, subject.Live) {
+			if subjects[l.Target].Live == nil && (len(l.Keys) > 0 || l.Port != "") {
+				found.Insert(l.Target.GroupKind())
+			}
+		}
+	}
+	return found
+}
+
+// checkLinks reports each target once. The object's own links come before the trouble behind them.
+func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
+	if ref.GroupKind() == serviceKind {
+		return s.checkEndpoints(ctx, ref, live.Object)
+	}
+	var own, behind []finding
+	broken := sets.New[object.Ref]()
+	followed := sets.New[object.Ref]()
+	for _, l := range listNeeded(ref, live) {
+		switch target, err := s.findTarget(ctx, l.Target); {
+		case s.hasFailed(l.Target.Kind, err), broken.Has(l.Target):
+		case l.DescribeLack(target) != "":
+			broken.Insert(l.Target)
+			own = append(own, reportLack(l, target))
+		case !followed.Has(l.Target):
+			followed.Insert(l.Target)
+			behind = append(behind, s.checkBackend(ctx, l.Target, target)...)
+		}
+	}
+	return append(own, behind...)
+}
+
+func reportLack(l links.Link, target map[string]any) finding {
+	effect := "it lacks " + l.Purpose
+	if l.IsOfPod() {
+		effect = "its next Pod can't start"
+	}
+	return finding{kind: "link", text: effect + ": " + l.DescribeLack(target), cure: cause.CureLink(l, target)}
+}
+
+// checkBackend follows a link to a Service that is no subject itself.
+func (s *search) checkBackend(ctx context.Context, ref object.Ref, target map[string]any) []finding {
+	if ref.GroupKind() != serviceKind || s.subjects[ref].Live != nil {
+		return nil
+	}
+	found := s.checkEndpoints(ctx, ref, target)
+	for i := range found {
+		found[i].text = "Service " + ref.Name + ": " + found[i].text
+	}
+	return found
+}
+
+// findTarget returns nil if the object doesn't exist. A subject needs no request.
+func (s *search) findTarget(ctx context.Context, ref object.Ref) (map[string]any, error) {
+	if live := s.subjects[ref].Live; live != nil {
+		return live.Object, nil
+	}
+	byName, err := s.lists.Get(links.Scope{Kind: ref.GroupKind(), Namespace: ref.Namespace}, func() (map[string]map[string]any, error) {
+		list := s.Pods.ListMetadata
+		if s.needsContent.Has(ref.GroupKind()) {
+			list = s.Pods.ListKind
+		}
+		all, err := list(ctx, ref.GroupKind(), ref.Namespace)
+		byName := map[string]map[string]any{}
+		for _, u := range all {
+			byName[u.GetName()] = u.Object
+		}
+		return byName, err
+	})
+	return byName[ref.Name], err
+}

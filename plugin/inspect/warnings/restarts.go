@@ -1,0 +1,69 @@
+package warnings
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// maxRestartAge is how long a restart or an eviction gets a warning.
+const maxRestartAge = time.Hour
+
+// pastTrouble is the last restart or the eviction of a Pod.
+type pastTrouble struct {
+	pod   *unstructured.Unstructured
+	owner object.Ref
+	at    time.Time
+}
+
+// checkRestarts reports the newest restart or eviction among the Pods of an object.
+func (s *search) checkRestarts(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
+	if !kinds.MayOwnPods(ref) || kinds.FindWorkload(ref.GroupKind()).Ends {
+		return nil
+	}
+	all, err := s.troubled.Get(ref.Namespace, func() ([]pastTrouble, error) { return s.listTroubled(ctx, ref.Namespace) })
+	if s.hasFailed(kinds.Pod.Kind, err) {
+		return nil
+	}
+	own := slices.DeleteFunc(slices.Clone(all), func(t pastTrouble) bool { return !s.owns(ctx, ref, t) })
+	if len(own) == 0 {
+		return nil
+	}
+	newest := slices.MaxFunc(own, func(a, b pastTrouble) int { return a.at.Compare(b.at) })
+	text := "Pod " + newest.pod.GetName()
+	if len(own) > 1 {
+		text += fmt.Sprintf(" (and %d more)", len(own)-1)
+	}
+	explain := func(ctx context.Context, f cause.Finder) cause.Cause { return f.ExplainPast(ctx, live, newest.pod) }
+	return []finding{{kind: "restarts", text: text, time: newest.at, explain: explain}}
+}
+
+func (s *search) listTroubled(ctx context.Context, namespace string) (troubled []pastTrouble, _ error) {
+	all, err := s.Pods.List(ctx, namespace, "")
+	for _, pod := range all {
+		isOver := pod.GetDeletionTimestamp() != nil || fields.TextAt(pod.Object, "status", "phase") == "Succeeded"
+		if _, at := readiness.JudgePast(readiness.Pod{Unstructured: pod}); !isOver && s.Now.Sub(at) < maxRestartAge {
+			troubled = append(troubled, pastTrouble{pod, kinds.GuessOwner(pod), at})
+		}
+	}
+	return troubled, err
+}
+
+// owns only reads the owners of a Pod for a custom resource, whose workloads have unknown names.
+func (s *search) owns(ctx context.Context, ref object.Ref, t pastTrouble) bool {
+	if kinds.IsWorkload(ref) {
+		return ref == t.owner || ref == object.RefOf(t.pod.Object)
+	}
+	chain, err := s.Pods.FindChain(ctx, object.RefOf(t.pod.Object), t.pod, func(owner object.Ref, _ labels.Set) bool { return owner == ref })
+	return !s.hasFailed("the owners of Pods", err) && chain != nil
+}
