@@ -24,6 +24,8 @@ type ListOptions struct {
 	// MetadataOnly only reads the metadata, without the fields in managedFields. This
 	// is ten times cheaper.
 	MetadataOnly bool
+	// KeepsOwnedFields adds the fields in managedFields to a list with MetadataOnly.
+	KeepsOwnedFields bool
 	// Limit is the number of objects in a page. 0 means 500. All pages are always read.
 	Limit int64
 	// ResourceVersion is where a watch starts. It is the value of
@@ -75,7 +77,7 @@ func (c *Client) collect(ctx context.Context, m Mapping, o ListOptions) (Collect
 		if err != nil {
 			return Collection{}, err
 		}
-		all.add(m, page, o.MetadataOnly)
+		all.add(m, page, o.MetadataOnly && !o.KeepsOwnedFields)
 		token = page.Metadata.Continue
 		if token == "" {
 			return all, nil
@@ -127,6 +129,9 @@ func (c *Client) listRequest(v verb, m Mapping, o ListOptions) *request {
 	r := c.newRequest(v, m, o.Namespace, "", "")
 	if o.MetadataOnly && v == verbList {
 		r.accept = mediaMetadataList
+	}
+	if o.KeepsOwnedFields {
+		r.accept = mediaMetadataListJSON
 	}
 	if o.MetadataOnly && v == verbWatch {
 		r.accept = mediaMetadata

@@ -12,8 +12,9 @@ import (
 // mediaMetadataList requests only metadata. Servers answer in the first format that
 // they support: protobuf, which is much cheaper than JSON, then JSON. Extension servers
 // that support neither return whole objects.
-const mediaMetadataList = "application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," +
-	"application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json"
+const mediaMetadataList = "application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1," + mediaMetadataListJSON
+
+const mediaMetadataListJSON = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json"
 
 // protobufMark is the prefix of every protobuf response.
 var protobufMark = []byte("k8s\x00")

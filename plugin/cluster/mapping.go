@@ -61,6 +61,13 @@ type discoveryCache struct {
 	found map[schema.GroupVersionKind]Mapping
 	// refreshes is the number of times that a miss may still download discovery.
 	refreshes int
+	// mayLackKinds is set by InvalidateDiscovery.
+	mayLackKinds bool
+}
+
+// isCurrent reports whether this run has downloaded all that it knows about the kinds.
+func (k *discoveryCache) isCurrent(ctx context.Context) bool {
+	return !k.mayLackKinds && k.client.FreshWithContext(ctx)
 }
 
 func newDiscoveryCache(client discovery.CachedDiscoveryInterfaceWithContext) *discoveryCache {
@@ -105,8 +112,9 @@ func (c *Client) Mapping(ctx context.Context, gk schema.GroupKind, version strin
 func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapping, error) {
 	c.discovery.mu.Lock()
 	m, err := c.lookUp(ctx, gk, "")
+	isCurrent := c.discovery.isCurrent(ctx)
 	c.discovery.mu.Unlock()
-	if !isMiss(err) {
+	if !isMiss(err) || isCurrent {
 		return m, err
 	}
 	published, schemaErr := c.hasSchema(ctx, gk)
@@ -122,6 +130,7 @@ func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapp
 func (c *Client) InvalidateDiscovery() {
 	c.discovery.mu.Lock()
 	c.discovery.refreshes = 1
+	c.discovery.mayLackKinds = true
 	c.discovery.mu.Unlock()
 	c.schemas.invalidate()
 }

@@ -27,11 +27,17 @@ type schemaStore struct {
 
 	mu    sync.Mutex
 	paths map[string]string // group version path → server path with ?hash=
-	docs  map[string]*openapi.Document
+	docs  map[string]*documentSlot
+}
+
+// documentSlot has its own lock, so that several documents are downloaded at the same time.
+type documentSlot struct {
+	mu  sync.Mutex
+	doc *openapi.Document
 }
 
 func newSchemaStore(cacheDir, host string) *schemaStore {
-	s := &schemaStore{docs: map[string]*openapi.Document{}}
+	s := &schemaStore{docs: map[string]*documentSlot{}}
 	if cacheDir != "" {
 		// Each server has its own directory, because two servers could use the same
 		// hash for different content.
@@ -52,44 +58,36 @@ func (s *schemaStore) invalidate() {
 // without an error if the server has no schema for the kind. For a new CRD, the schema
 // may be missing for about a second. Schema needs one request in a run, and one more
 // for each group version whose schema has changed since it was cached.
-func (c *Client) Schema(ctx context.Context, gvk schema.GroupVersionKind) (*openapi.Schema, error) {
-	c.schemas.mu.Lock()
-	defer c.schemas.mu.Unlock()
-	doc, err := c.document(ctx, gvk.GroupVersion())
-	if err != nil || doc == nil {
-		return nil, err
-	}
-	return doc.Kind(gvk), nil
+func (c *Client) Schema(ctx context.Context, gvk schema.GroupVersionKind) (found *openapi.Schema, err error) {
+	err = c.useDocument(ctx, gvk.GroupVersion(), func(doc *openapi.Document) { found = doc.Kind(gvk) })
+	return found, err
 }
 
 // SchemaVersion returns a text that changes whenever a schema of the group version
 // changes. It is empty if the server publishes no schemas. It needs one request in a
 // run.
 func (c *Client) SchemaVersion(ctx context.Context, gv schema.GroupVersion) (string, error) {
-	c.schemas.mu.Lock()
-	defer c.schemas.mu.Unlock()
-	if err := c.openAPIPaths(ctx); err != nil {
-		return "", err
-	}
-	return c.schemas.paths[pathKey(gv)], nil
+	paths, err := c.listSchemas(ctx)
+	return paths[pathKey(gv)], err
 }
 
 // hasSchema reports whether the server publishes a schema for any version of a kind.
 func (c *Client) hasSchema(ctx context.Context, gk schema.GroupKind) (bool, error) {
-	c.schemas.mu.Lock()
-	defer c.schemas.mu.Unlock()
-	if err := c.openAPIPaths(ctx); err != nil {
+	paths, err := c.listSchemas(ctx)
+	if err != nil {
 		return false, err
 	}
-	for key := range c.schemas.paths {
+	for key := range paths {
 		version, inGroup := strings.CutPrefix(key, "apis/"+gk.Group+"/")
 		if !inGroup {
 			continue
 		}
-		gvk := gk.WithVersion(version)
-		doc, err := c.document(ctx, gvk.GroupVersion())
-		if err != nil || doc.Kind(gvk) != nil {
-			return err == nil, err
+		found, err := c.Schema(ctx, gk.WithVersion(version))
+		if err != nil {
+			return false, err
+		}
+		if found != nil {
+			return true, nil
 		}
 	}
 	return false, nil
@@ -103,31 +101,60 @@ func pathKey(gv schema.GroupVersion) string {
 	return "apis/" + gv.String()
 }
 
-func (c *Client) document(ctx context.Context, gv schema.GroupVersion) (*openapi.Document, error) {
-	if err := c.openAPIPaths(ctx); err != nil {
-		return nil, err
+// useDocument calls use under the lock of a document. It doesn't if the server publishes none.
+func (c *Client) useDocument(ctx context.Context, gv schema.GroupVersion, use func(*openapi.Document)) error {
+	paths, err := c.listSchemas(ctx)
+	if err != nil {
+		return err
 	}
-	key := pathKey(gv)
-	address, ok := c.schemas.paths[key]
-	if !ok {
-		return nil, nil
+	address, isPublished := paths[pathKey(gv)]
+	if !isPublished {
+		return nil
 	}
-	if doc, ok := c.schemas.docs[address]; ok {
+	slot := c.schemas.findSlot(address)
+	slot.mu.Lock()
+	defer slot.mu.Unlock()
+	if slot.doc == nil {
+		if slot.doc, err = c.readDocument(ctx, gv, address); err != nil {
+			return err
+		}
+	}
+	use(slot.doc)
+	return nil
+}
+
+func (s *schemaStore) findSlot(address string) *documentSlot {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.docs[address] == nil {
+		s.docs[address] = &documentSlot{}
+	}
+	return s.docs[address]
+}
+
+// readDocument reads a document from the disk, or else from the server.
+func (c *Client) readDocument(ctx context.Context, gv schema.GroupVersion, address string) (*openapi.Document, error) {
+	if doc := c.schemas.load(pathKey(gv), address); doc != nil {
 		return doc, nil
 	}
-	doc := c.schemas.load(key, address)
-	if doc == nil {
-		data, err := c.openAPI(ctx, address)
-		if err != nil {
-			return nil, fmt.Errorf("get the OpenAPI schema of %s: %w", gv, err)
-		}
-		if doc, err = openapi.Parse(data); err != nil {
-			return nil, fmt.Errorf("%s: %w", gv, err)
-		}
-		c.schemas.save(key, address, doc)
+	data, err := c.openAPI(ctx, address)
+	if err != nil {
+		return nil, fmt.Errorf("get the OpenAPI schema of %s: %w", gv, err)
 	}
-	c.schemas.docs[address] = doc
+	doc, err := openapi.Parse(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", gv, err)
+	}
+	c.schemas.save(pathKey(gv), address, doc)
 	return doc, nil
+}
+
+// listSchemas returns the address of each document. The caller must not change the result.
+func (c *Client) listSchemas(ctx context.Context) (map[string]string, error) {
+	c.schemas.mu.Lock()
+	defer c.schemas.mu.Unlock()
+	err := c.openAPIPaths(ctx)
+	return c.schemas.paths, err
 }
 
 // openAPIPaths reads the list of documents with their hashes.
@@ -248,12 +275,7 @@ func writeFile(file string, data []byte) error {
 // SupportsDryRun reports whether the server documents a dry-run for updates of a kind. A
 // server that ignores the parameter would perform the update, so callers must not send
 // a dry-run to other kinds. SupportsDryRun needs the same requests as [Client.Schema].
-func (c *Client) SupportsDryRun(ctx context.Context, gvk schema.GroupVersionKind) (bool, error) {
-	c.schemas.mu.Lock()
-	defer c.schemas.mu.Unlock()
-	doc, err := c.document(ctx, gvk.GroupVersion())
-	if err != nil || doc == nil {
-		return false, err
-	}
-	return doc.SupportsDryRun(gvk), nil
+func (c *Client) SupportsDryRun(ctx context.Context, gvk schema.GroupVersionKind) (isSupported bool, err error) {
+	err = c.useDocument(ctx, gvk.GroupVersion(), func(doc *openapi.Document) { isSupported = doc.SupportsDryRun(gvk) })
+	return isSupported, err
 }

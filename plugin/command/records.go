@@ -21,6 +21,8 @@ type recordOptions struct {
 	allNamespaces bool
 	// findsTeams lets -n and -A find the records in teams' namespaces.
 	findsTeams bool
+	// readsObjects is records.Scope.HasObjects.
+	readsObjects bool
 }
 
 func (o *recordOptions) addFlags(cmd *cobra.Command) {
@@ -38,6 +40,7 @@ func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, e
 
 func (o *recordOptions) findWith(ctx context.Context, h *input.Loader) (*records.Set, error) {
 	scope := records.Scope{IgnoresNamespace: o.allNamespaces, HasTeams: o.findsTeams && (o.allNamespaces || h.TypedNamespace != "")}
+	scope.HasObjects = o.readsObjects
 	set, err := records.Find(ctx, h, o.source, scope)
 	if err == nil && !o.allNamespaces {
 		set.Filter.Namespace = h.TypedNamespace

@@ -36,7 +36,7 @@ type statusOptions struct {
 }
 
 func newStatus(env *cli.Env) *cobra.Command {
-	o := &statusOptions{records: recordOptions{findsTeams: true}}
+	o := &statusOptions{records: recordOptions{findsTeams: true, readsObjects: true}}
 	cmd := &cobra.Command{
 		Use:   "status [MANIFEST] [KIND/NAME] [-f FILE]",
 		Short: "Show which recorded objects are ready, and why the others aren't",

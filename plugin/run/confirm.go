@@ -38,7 +38,7 @@ func (p *Planned) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 }
 
 func (r *Run) confirm(ctx context.Context, m plan.Manifest) error {
-	session, err := r.planned.store.Begin(ctx, m.Record.Address(), r.options.Operation)
+	session, err := r.planned.store.BeginRun(ctx, m.Record, r.options.Operation)
 	if err != nil {
 		return err
 	}

@@ -45,6 +45,7 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 	if len(names) == 0 {
 		return nil
 	}
+	r.askForUsername(ctx)
 	store := r.planned.store
 	store.Expect(names...)
 	store.MayInterrupt = func() bool { return r.mayInterrupt(ctx) }
@@ -54,7 +55,7 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 			delete(held, m.Name)
 		}
 		if held[m.Name] == nil {
-			s, err := store.Begin(ctx, m.Record.Address(), r.options.Operation)
+			s, err := store.BeginRun(ctx, m.Record, r.options.Operation)
 			if err != nil {
 				return err
 			}

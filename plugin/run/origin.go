@@ -10,15 +10,24 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
+// askForUsername sends the request for the name of the user once, and doesn't wait for the answer.
+func (r *Run) askForUsername(ctx context.Context) {
+	if client := r.planned.client; r.username == nil {
+		r.username = cluster.ReadAhead(func() (string, error) { return client.Username(ctx) })
+	}
+}
+
 // findOrigin asks the API server for the user, and git for the commit. Unknown facts stay empty.
 func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
+	r.askForUsername(ctx)
 	var err error
-	if o.Username, err = r.planned.client.Username(ctx); err != nil {
+	if o.Username, err = r.username(); err != nil {
 		klog.V(2).InfoS("the name of the user is unknown", "error", err)
 	}
 	if r.target != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
@@ -93,14 +92,15 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 		return nil, err
 	}
 	p.saved = o.Saved.releases()
-	// These requests run during the build. The key follows the records, since another run creates it first.
-	startReads := func() {
-		p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
-		if willPlan && l.IsRecorded {
-			p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, p.client) })
-		}
+	// These requests overlap with those for the records, and with the build.
+	p.readHashKeyAhead(ctx)
+	if willPlan {
+		p.client.ReadSchemasAhead(ctx)
 	}
-	if err := buildForTargets(ctx, p, o, startReads); err != nil {
+	if willPlan && l.IsRecorded {
+		p.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, p.client) })
+	}
+	if err := buildForTargets(ctx, p, o); err != nil {
 		return nil, err
 	}
 	if err := p.checkRecords(); err != nil {
@@ -112,6 +112,9 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 	}
 	if err := p.makeInputs(ctx, started); err != nil {
 		return nil, err
+	}
+	if willPlan {
+		p.readUndoneAhead(ctx)
 	}
 	if err := p.releases().AddHookSamples(ctx); err != nil {
 		return nil, err
@@ -152,13 +155,6 @@ func (p *Prepared) placeRecords(ctx context.Context) (err error) {
 		}
 	}
 	return err
-}
-
-// readAhead starts a request, and returns a function that waits for its answer.
-func readAhead[T any](read func() (T, error)) func() (T, error) {
-	once := sync.OnceValues(read)
-	go once() //nolint:errcheck // the next call returns it
-	return once
 }
 
 // releases returns the releases of the run's charts.

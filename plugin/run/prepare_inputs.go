@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -63,14 +65,33 @@ func (p *Prepared) dropUndeclared(ctx context.Context) {
 	}
 }
 
+func (p *Prepared) readHashKeyAhead(ctx context.Context) {
+	store := p.store
+	p.hashKey = cluster.ReadAhead(func() ([]byte, error) { return store.HashKey(ctx, false) })
+}
+
+// awaitHashKey returns the key for the records that were read. A key never changes. But another run may have
+// created it after the early request, and then written a record with it.
+func (p *Prepared) awaitHashKey(ctx context.Context) ([]byte, error) {
+	if p.hashKey == nil {
+		return p.store.HashKey(ctx, false)
+	}
+	key, err := p.hashKey()
+	if errors.Is(err, state.ErrNoHashKey) && slices.ContainsFunc(slices.Collect(maps.Values(p.records)), hasKeyedHashes) {
+		return p.store.HashKey(ctx, false)
+	}
+	return key, err
+}
+
+func hasKeyedHashes(rec *state.Record) bool {
+	hasHooks := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool { return r.Hooks != nil && len(r.Hooks.Hashes) > 0 })
+	return hasHooks || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
+}
+
 // readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
 // values. A cluster without a key isn't an error.
 func (p *Prepared) readHashKey(ctx context.Context) error {
-	read := p.hashKey
-	if read == nil {
-		read = func() ([]byte, error) { return p.store.HashKey(ctx, false) }
-	}
-	key, err := read()
+	key, err := p.awaitHashKey(ctx)
 	p.hasher = mask.Hasher{Key: key, Hide: p.findHiddenPlaces(ctx), Secrets: build.SecretsOf(p.results)}
 	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
 		return nil

@@ -82,7 +82,7 @@ func isMissingRight(forbidden error) bool { return strings.Contains(forbidden.Er
 // beginRevision returns the writer even with an error, if it could read the history.
 func (r *Run) beginRevision(ctx context.Context, manifest string, session *state.Session) (*history.Writer, error) {
 	p := r.planned
-	w, err := history.Open(ctx, p.client, session, history.Options{Hasher: p.hasher, Desired: p.findDesired(manifest), MaxRevisions: r.options.MaxRevisions})
+	w, err := history.Open(ctx, session.Client(), session, history.Options{Hasher: p.hasher, Desired: p.findDesired(manifest), MaxRevisions: r.options.MaxRevisions})
 	if err != nil {
 		return nil, err
 	}

@@ -14,11 +14,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
+// askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
+func (r *Run) askForRights(ctx context.Context) func() ([]string, error) {
+	needed := append(recordRights(r.manifestsToLock()), objectRights(r.planned.Plan.Objects)...)
+	return cluster.ReadAhead(func() ([]string, error) { return r.planned.lookup.FindMissingRights(ctx, needed) })
+}
+
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
 // a dry run, or if the run itself may grant the rights.
-func (r *Run) checkRights(ctx context.Context) error {
-	objects := r.planned.Plan.Objects
-	missing, err := r.planned.lookup.FindMissingRights(ctx, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
+func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]string, error)) error {
+	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
 		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
 		return nil

@@ -148,6 +148,9 @@ func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name stri
 	if err != nil {
 		return nil, err
 	}
+	p.readHashKeyAhead(ctx)
+	p.client.ReadSchemasAhead(ctx)
+	p.lookup.Reader.ListAhead(ctx)
 	err = p.findTarget(ctx, p.lookup.NewRequest(target.Undo, name))
 	if host.IsRefused(ctx, err) {
 		return nil, p.suggestHistory(name, err)
@@ -178,7 +181,7 @@ func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name stri
 
 // readHashKeyOnly leaves the key empty if the cluster has none, or if the user may not read it.
 func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
-	key, err := p.store.HashKey(ctx, false)
+	key, err := p.awaitHashKey(ctx)
 	p.hasher = mask.Hasher{Key: key}
 	if errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err) {
 		return nil

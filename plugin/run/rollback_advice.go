@@ -26,11 +26,29 @@ func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 			m.Record.LastRun.Operation != OperationRollback {
 			continue
 		}
-		timeline := rollback.Timeline(p.readHistory(ctx, m.Record).Revisions)
+		past, err := p.lookup.ReadHistory(ctx, m.Record)
+		if err != nil {
+			klog.V(2).InfoS("the history can't be read", "manifest", m.Name, "error", err)
+			continue
+		}
+		timeline := rollback.Timeline(past.Revisions)
 		if undone, ok := timeline.FindRolledBack(p.filesDigest(m.Name)); ok {
 			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
 				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
 				m.Name, undone.Number, timeline.Current().RollbackTo))
+		}
+	}
+}
+
+// readUndoneAhead starts the reads of warnAboutRolledBackFiles for the files that differ from their record.
+func (p *Prepared) readUndoneAhead(ctx context.Context) {
+	for _, r := range p.results {
+		rec := p.records[r.Manifest]
+		if rec == nil || rec.LastRun.Operation != OperationRollback || !p.loaded.Selected[r.Manifest] {
+			continue
+		}
+		if changes, err := state.Diff(rec, r.Objects, p.hasher); err == nil && len(changes) > 0 {
+			go p.lookup.ReadHistory(ctx, rec) //nolint:errcheck // the next call returns it
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -84,6 +85,7 @@ type Run struct {
 	// histories and origin are set under the locks. A history that can't be read is missing.
 	histories map[string]*history.Writer
 	origin    state.Origin
+	username  func() (string, error)
 	// secretNamespaces has the namespaces with earlier secret values, and interrupted the earlier runs that
 	// --atomic would undo too. Both are by manifest.
 	secretNamespaces map[string]sets.Set[string]
@@ -127,10 +129,14 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 func (r Run) start(ctx context.Context) (*Run, error) {
 	r.options.Plan.NoWait = r.options.Apply.NoWait
 	var err error
-	if r.planned, err = r.planWithEffects(ctx); err != nil {
+	if r.planned, err = r.plan(ctx, &r); err != nil {
 		return nil, err
 	}
-	if r.forbidden = r.checkRights(ctx); r.forbidden == nil {
+	awaitRights := r.askForRights(ctx)
+	if err := r.planned.FindEffects(ctx, report.Selection{}); err != nil {
+		return nil, err
+	}
+	if r.forbidden = r.checkRights(ctx, awaitRights); r.forbidden == nil {
 		r.obstacle = cmp.Or(r.checkSavedPlan(ctx), r.findObstacle())
 	}
 	return &r, nil

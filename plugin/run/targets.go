@@ -72,12 +72,11 @@ func (p *Prepared) findTarget(ctx context.Context, q target.Request) error {
 // buildForTargets finds the targets of all manifests, and builds them. A build needs its target, but only
 // the build shows whether -n applies to the files, and whether they continue a record of another name. So it
 // builds for the likely targets first, and again in the rare case that they were wrong.
-func buildForTargets(ctx context.Context, p *Prepared, o Options, beforeBuild func()) error {
+func buildForTargets(ctx context.Context, p *Prepared, o Options) error {
 	build := func() error { return p.build(ctx) }
 	if err := findBuildTargets(ctx, p, o); err != nil {
 		return err
 	}
-	beforeBuild()
 	if err := build(); err != nil {
 		return err
 	}

@@ -59,6 +59,11 @@ func (r *Reader) List(ctx context.Context) ([]Header, error) {
 	return r.headers, r.listErr
 }
 
+// ListAhead starts List in the background.
+func (r *Reader) ListAhead(ctx context.Context) {
+	go r.List(ctx) //nolint:errcheck // the next call returns it
+}
+
 // Manifests returns the sorted names of all manifests with a record in the cluster.
 func (r *Reader) Manifests(ctx context.Context) ([]string, error) {
 	_, err := r.List(ctx)

@@ -64,6 +64,21 @@ type Session struct {
 // *LockedError. If it is dead, Begin waits until its Lease expires. operation names the command
 // for other users.
 func (s *Store) Begin(ctx context.Context, at Address, operation string) (*Session, error) {
+	return s.begin(ctx, at, operation, nil)
+}
+
+// BeginRun is like Begin for a run that has planned with a record, and stores a revision. It reads the record and
+// its history in one round trip.
+func (s *Store) BeginRun(ctx context.Context, planned *Record, operation string) (*Session, error) {
+	at := planned.Address()
+	needed := []string{HistoryName(at.Name())}
+	if planned.Exists {
+		needed = append(needed, BodiesName(at.Name()))
+	}
+	return s.begin(ctx, at, operation, needed)
+}
+
+func (s *Store) begin(ctx context.Context, at Address, operation string, neededSecrets []string) (*Session, error) {
 	if err := ValidateManifest(at.Name()); err != nil {
 		return nil, err
 	}
@@ -73,7 +88,9 @@ func (s *Store) Begin(ctx context.Context, at Address, operation string) (*Sessi
 		return nil, err
 	}
 	l.keep(ctx)
-	session := &Session{store: s, lease: l, operation: operation, bodies: map[object.Ref]Entry{}, found: map[Key]bool{}}
+	locked := s.At(s.Home)
+	locked.Client = readSecretsEarly(ctx, s.Client, s.Home, neededSecrets)
+	session := &Session{store: locked, lease: l, operation: operation, bodies: map[object.Ref]Entry{}, found: map[Key]bool{}}
 	session.isCancelled = func() bool { return ctx.Err() != nil }
 	if err := session.load(ctx, at, fresh); err != nil {
 		_ = l.release(context.WithoutCancel(ctx)) // err is the more important error
@@ -138,6 +155,9 @@ func (s *Session) toStoredKey(k Key) Key {
 // Record returns the record as it was read after locking. If its Revision differs from the one
 // that a plan is based on, the plan is out of date.
 func (s *Session) Record() *Record { return s.record }
+
+// Client returns the client for the history of the record.
+func (s *Session) Client() Client { return s.store.Client }
 
 // Alive returns a *LostError if another run has the lock, or if the lock couldn't be renewed for
 // two thirds of its TTL. It makes no request.

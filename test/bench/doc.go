@@ -22,6 +22,7 @@
 // -groups selects these groups:
 //
 //	life        install, diff, apply, destroy
+//	everyday    one new image among ten objects, without a cache, with 100 ms added to each request
 //	median      unchanged diff, five times in turns with kubectl
 //	installs    the same for the first installation (bench-all)
 //	large-chart a generated chart with three large CRDs, five times in turns with helm template

@@ -258,6 +258,9 @@ func (w *world) since(b *background, before outcome, began time.Time) (s spent, 
 type request struct {
 	Verb, Resource, Route string
 	DryRun                bool
+	// Time is its arrival, and Millis the time until its answer ended.
+	Time   time.Time
+	Millis float64
 }
 
 func (r request) String() string { return strings.TrimSpace(r.Verb + " " + r.Resource + r.Route) }

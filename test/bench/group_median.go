@@ -36,10 +36,13 @@ func (w *world) medians(rounds int, next func(round int) ([]command, error)) ([]
 	}
 	var out []outcome
 	for _, list := range runs {
-		slices.SortFunc(list, func(a, b outcome) int { return cmp.Compare(a.seconds, b.seconds) })
-		out = append(out, list[len(list)/2])
+		out = append(out, findMedian(list))
 	}
 	return out, nil
+}
+
+func findMedian(runs []outcome) outcome {
+	return slices.SortedFunc(slices.Values(runs), func(a, b outcome) int { return cmp.Compare(a.seconds, b.seconds) })[len(runs)/2]
 }
 
 // newInstalls creates two namespaces. It returns the commands that install a set into them, for the plugin

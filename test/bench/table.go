@@ -28,6 +28,9 @@ func (t *table) add(r *row) {
 		if i > 0 && !r.comparesCPU {
 			took = times(l.seconds, r.ours().seconds)
 		}
+		if l.trips > 0 {
+			took = fmt.Sprintf("%6s  %d trips", took, l.trips)
+		}
 		if l.instead != "" {
 			fmt.Fprintf(t.out, "  %-30s %s\n", l.program, l.instead)
 			continue

@@ -62,6 +62,8 @@ type command struct {
 	differs bool
 	// dir is the working directory; empty means the current one.
 	dir string
+	// env overrides variables of the world.
+	env []string
 	// limit is the time after which the program is stopped; 0 means the default for the program.
 	limit time.Duration
 }
@@ -90,6 +92,8 @@ type outcome struct {
 	mebibyte float64
 	// requests and writes are counted by the server; -1 means not counted.
 	requests, writes int
+	// trips is the result of countTrips, or 0.
+	trips int
 	// stopped is set if the program has exceeded its limit.
 	stopped bool
 }
@@ -104,6 +108,7 @@ func (w *world) run(c command) (outcome, error) {
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, filepath.Join(w.bin, c.program), c.args...)
 	cmd.Stdout, cmd.Stderr, cmd.Dir, cmd.Env = &stdout, &stderr, c.dir, w.environment()
+	cmd.Env = append(cmd.Env, c.env...)
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, stopGrace
 	began := time.Now()
 	err := cmd.Run()

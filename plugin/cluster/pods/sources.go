@@ -109,6 +109,10 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 
 // listScope looks beyond the namespace of a scope if that may find more, and the user may do it.
 func (r *Reader) listScope(ctx context.Context, s links.Scope) (items []*unstructured.Unstructured, listed links.Scope, err error) {
+	if s.Kind == kinds.CustomResourceDefinition {
+		items, err = r.listLinkedDefinitions(ctx)
+		return items, links.Scope{Kind: s.Kind}, err
+	}
 	if s.IsWider {
 		if items, err = r.ListKind(ctx, s.Kind, ""); !apierrors.IsForbidden(err) {
 			return items, links.Scope{Kind: s.Kind}, err

@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/util/workqueue"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -133,14 +134,18 @@ func (k *kind) read(ctx context.Context, c Client) map[state.Key]Found {
 			return found
 		}
 	}
-	out := make(map[state.Key]Found, len(k.keys))
-	for _, key := range k.keys {
-		ref := k.place(key)
-		u, err := c.Get(ctx, k.mapping, ref.Namespace, ref.Name)
-		if apierrors.IsNotFound(err) {
-			u, err = nil, nil
+	found := make([]Found, len(k.keys))
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), fewObjects, len(k.keys), func(i int) {
+		ref := k.place(k.keys[i])
+		found[i].Mapping = k.mapping
+		if u, err := c.Get(ctx, k.mapping, ref.Namespace, ref.Name); !apierrors.IsNotFound(err) {
+			found[i].Object = u
+			found[i].Err = err
 		}
-		out[key] = Found{Mapping: k.mapping, Object: u, Err: err}
+	})
+	out := make(map[state.Key]Found, len(k.keys))
+	for i, key := range k.keys {
+		out[key] = found[i]
 	}
 	return out
 }

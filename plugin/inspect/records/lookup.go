@@ -10,7 +10,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // Lookup finds the records that a command means: by manifest, by -e and by the tazuna.yaml. It reads each
@@ -26,7 +28,8 @@ type Lookup struct {
 	files  map[string]*input.Loaded
 	guards map[string]error
 	// rights has the answers of the server about the user's rights.
-	rights       map[cluster.Right]bool
+	rights       *cluster.Cache[cluster.Right, bool]
+	histories    *cluster.Cache[state.Address, *history.History]
 	hasSuggested bool
 	// others reads the records in other namespaces.
 	others map[state.Home]*state.Reader
@@ -46,7 +49,7 @@ func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests i
 	}
 	k := &Lookup{
 		Client: client, Store: newStore(h, client, l, home), host: h, loaded: l,
-		files: map[string]*input.Loaded{}, guards: map[string]error{}, rights: map[cluster.Right]bool{},
+		files: map[string]*input.Loaded{}, guards: map[string]error{}, rights: &cluster.Cache[cluster.Right, bool]{},
 	}
 	k.Store.Namespaces = map[string]string{}
 	for _, e := range l.File.Declared {
@@ -61,8 +64,14 @@ func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests i
 // Refresh makes the Lookup read records again.
 func (k *Lookup) Refresh() {
 	k.Reader = k.Store.NewReader()
+	k.histories = &cluster.Cache[state.Address, *history.History]{}
 	k.others = map[state.Home]*state.Reader{}
 	k.elsewhere = map[string]listing{}
+}
+
+// ReadHistory reads the history of a record once, without the hash key. It is safe for concurrent use.
+func (k *Lookup) ReadHistory(ctx context.Context, rec *state.Record) (*history.History, error) {
+	return k.histories.Get(rec.Address(), func() (*history.History, error) { return history.Read(ctx, k.Store, rec, mask.Hasher{}) })
 }
 
 // CheckGuards applies context_matches and cluster to a record whose environment -e doesn't name.

@@ -61,6 +61,8 @@ type Scope struct {
 	IgnoresNamespace bool
 	// HasTeams adds the records in the namespace of -n. With IgnoresNamespace, it adds those of all namespaces.
 	HasTeams bool
+	// HasObjects says that the caller is going to read the live objects too.
+	HasObjects bool
 }
 
 // Find finds the records of a source. Without a file or a manifest, it returns all records of
@@ -80,6 +82,9 @@ func Find(ctx context.Context, h *input.Loader, s input.Source, scope Scope) (*S
 	r, err := newSet(ctx, h, l)
 	if err != nil {
 		return nil, err
+	}
+	if scope.HasObjects {
+		r.Client.ReadKindsAhead(ctx)
 	}
 	namespace := h.TypedNamespace
 	if scope.IgnoresNamespace {

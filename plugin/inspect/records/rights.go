@@ -3,7 +3,9 @@ package records
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -39,25 +41,56 @@ func (k *Lookup) checkNames(ctx context.Context, at state.Address) error {
 // FindMissingRights describes the rights that the user lacks, one for each verb, resource and
 // namespace. It asks for wide rights first, so an administrator needs one request.
 func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) ([]string, error) {
-	var out []string
-	answers, reported := k.rights, map[cluster.Right]bool{}
+	var groups []cluster.Right
+	byGroup := map[cluster.Right][]cluster.Right{}
+	for _, right := range needed {
+		group := cluster.Right{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
+		if byGroup[group] == nil {
+			groups = append(groups, group)
+		}
+		byGroup[group] = append(byGroup[group], right)
+	}
+	missing := make([]string, len(groups))
+	var questions errgroup.Group
+	questions.SetLimit(maxParallelQuestions)
+	for i, group := range groups {
+		questions.Go(func() (err error) {
+			missing[i], err = k.findMissingRight(ctx, group, byGroup[group])
+			return err
+		})
+	}
+	if err := questions.Wait(); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(missing, func(text string) bool { return text == "" }), nil
+}
+
+const maxParallelQuestions = 16
+
+// findMissingRight describes the first right that the user lacks, or returns "". group includes all of them.
+func (k *Lookup) findMissingRight(ctx context.Context, group cluster.Right, needed []cluster.Right) (string, error) {
 	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
 	for _, right := range needed {
-		inNamespace := cluster.Right{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
-		settled := reported[inNamespace]
-		for _, question := range []cluster.Right{everything, inNamespace, right} {
-			if _, known := answers[question]; !known && !settled {
-				isAllowed, err := k.Client.IsAllowed(ctx, question)
-				if err != nil {
-					return nil, err
-				}
-				answers[question] = isAllowed
-			}
-			settled = settled || answers[question]
+		isAllowed, err := k.hasAnyRight(ctx, everything, group, right)
+		if err != nil {
+			return "", err
 		}
-		if !settled {
-			reported[inNamespace], out = true, append(out, right.String())
+		if !isAllowed {
+			return right.String(), nil
 		}
 	}
-	return out, nil
+	return "", nil
+}
+
+func (k *Lookup) hasAnyRight(ctx context.Context, rights ...cluster.Right) (bool, error) {
+	for _, right := range rights {
+		isAllowed, err := k.rights.Get(right, func() (bool, error) { return k.Client.IsAllowed(ctx, right) })
+		if err != nil {
+			return false, err
+		}
+		if isAllowed {
+			return true, nil
+		}
+	}
+	return false, nil
 }

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -153,7 +152,7 @@ func (k *Lookup) FindOnlyNamespace(ctx context.Context, t target.Target, rec *st
 		return "", nil
 	}
 	var leftover sets.Set[object.Ref]
-	switch past, err := history.Read(ctx, k.Store, rec, mask.Hasher{}); {
+	switch past, err := k.ReadHistory(ctx, rec); {
 	case err == nil:
 		for _, r := range past.Revisions {
 			if r.FilesDigest != "" && r.RollbackTo == 0 {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -39,20 +40,29 @@ func findRefusedPods(ctx context.Context, w *world) []finding {
 			continue
 		}
 		running.Go(func() error {
-			if c.changesTemplate() {
-				results[i] = w.checkAdmission(ctx, c)
-			}
-			if !slices.ContainsFunc(results[i], isWarning) {
-				quotas := w.checkQuotas(ctx, c)
-				if len(results[i]) == 0 || slices.ContainsFunc(quotas, isWarning) { // one "not checked" is enough
-					results[i] = append(results[i], quotas...)
-				}
-			}
+			results[i] = w.checkNewPods(ctx, c)
 			return nil
 		})
 	}
 	_ = running.Wait() // errors are findings
 	return slices.Concat(results...)
+}
+
+// checkNewPods asks admission and reads the quotas at the same time. It reports one reason.
+func (w *world) checkNewPods(ctx context.Context, c *change) []finding {
+	var admission []finding
+	var asking sync.WaitGroup
+	if c.changesTemplate() {
+		asking.Go(func() { admission = w.checkAdmission(ctx, c) })
+	}
+	quotas := w.checkQuotas(ctx, c)
+	asking.Wait()
+	switch {
+	case slices.ContainsFunc(admission, isWarning):
+	case len(admission) == 0, slices.ContainsFunc(quotas, isWarning): // one "not checked" is enough
+		return append(admission, quotas...)
+	}
+	return admission
 }
 
 func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }

@@ -70,6 +70,7 @@ func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstruct
 	switch {
 	case t.proven:
 		t.Admitted = t.entry.Admitted
+		rememberProven(t)
 	case t.Strategy.LeftAlone():
 		if live == nil && !t.Strategy.Noop {
 			t.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")

@@ -50,6 +50,13 @@ func rememberUnchanged(t *target) {
 	}
 }
 
+// rememberProven caches the record's proof for a kind with a status. The next run then reads only metadata.
+func rememberProven(t *target) {
+	if cache := t.planner.Verdicts; cache != nil && t.Mapping.HasStatus() && !t.HasOnlyMetadata() {
+		cache.Remember(string(t.UID), t.ResourceVersion, inputKey(t)+stamp(t.Live, t.planner.Policy.Rules))
+	}
+}
+
 // isReady is needed for a proof, because the next run must see an object that isn't ready.
 func isReady(t *target, live map[string]any) bool {
 	return t.Readiness(live, t.planner.Policy.Rules).State == readiness.Ready
@@ -129,11 +136,20 @@ func provableKey(t *target) string {
 	return inputKey(t)
 }
 
-// isProvable reports whether the record or the cache saw the object unchanged for the same input.
-// Metadata may then be enough. isProven checks the live version.
+// hasEarlierProof reports whether the record or the cache saw the object unchanged for the same input.
+func hasEarlierProof(t *target) bool {
+	key := provableKey(t)
+	return key != "" && (strings.HasPrefix(t.entry.InputKey, key) || isCached(t, key))
+}
+
+// isProvable reports whether metadata will probably be enough. A status has often changed since the record was
+// written. isProven checks the live version.
 func isProvable(t *target) bool {
-	key, cache := provableKey(t), t.planner.Verdicts
-	return key != "" && (strings.HasPrefix(t.entry.InputKey, key) && !t.Mapping.HasStatus() || cache != nil && cache.Knows(t.entry.UID, key))
+	return hasEarlierProof(t) && (!t.Mapping.HasStatus() || isCached(t, provableKey(t)))
+}
+
+func isCached(t *target, key string) bool {
+	return t.planner.Verdicts != nil && t.planner.Verdicts.Knows(t.entry.UID, key)
 }
 
 // isProven reports whether the metadata shows that the object is unchanged. The UID, the

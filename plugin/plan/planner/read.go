@@ -74,6 +74,7 @@ func (r *kindRead) add(ref object.Ref, label string, applied bool) {
 // readLive reads the live objects of a draft, grouped by kind.
 func readLive(ctx context.Context, d *draft) error {
 	reads := groupByKind(d)
+	go readSchemasAhead(ctx, d.planner, listChangedKinds(reads))
 	lists := make([][]*unstructured.Unstructured, len(reads))
 	if err := forEach(ctx, d.planner.Concurrency, len(reads), func(i int) (err error) {
 		if lists[i] = reads[i].findAll(d.planner.Live); lists[i] != nil {
@@ -96,6 +97,7 @@ func readLive(ctx context.Context, d *draft) error {
 	}
 	for _, t := range d.targets {
 		t.newNamespace = t.newNamespace && d.live[object.Ref{Kind: "Namespace", Name: t.Ref.Namespace}] == nil
+		t.proven = t.proven || isProven(t, d.live[t.Ref])
 		t.previous.live = d.live[t.previous.ref]
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 )
 
@@ -27,6 +28,26 @@ func readSchema(ctx context.Context, t *target, exists bool) {
 		}
 		t.note(effect + ": the schema of the kind can't be read: " + err.Error())
 	}
+}
+
+// listChangedKinds returns the kinds with an object that must be compared, whatever its live state is.
+func listChangedKinds(reads []*kindRead) []schema.GroupVersionKind {
+	isChanged := func(t *target) bool { return t.Op == plan.OpNone && !t.Strategy.LeftAlone() && !hasEarlierProof(t) }
+	var changed []schema.GroupVersionKind
+	for _, r := range reads {
+		if slices.ContainsFunc(r.targets, isChanged) {
+			changed = append(changed, r.mapping.GVK)
+		}
+	}
+	return changed
+}
+
+// readSchemasAhead fills the cache of the client. After a failure, readSchema tries again and reports it.
+func readSchemasAhead(ctx context.Context, p *Planner, needed []schema.GroupVersionKind) {
+	_ = forEach(ctx, p.Concurrency, len(needed), func(i int) error {
+		_, err := p.Cluster.Schema(ctx, needed[i])
+		return err
+	})
 }
 
 // schemaAtWrite returns the schema that the server will use for the write. If the run applies the

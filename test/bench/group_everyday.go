@@ -1,0 +1,172 @@
+package main
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+//go:embed testdata/everyday.yaml
+var everydayObjects string
+
+const (
+	everydayImage = "registry.example/web"
+	everydayDelay = 100 * time.Millisecond
+	// A run that only counts uses a longer delay, so that concurrent requests overlap on a busy machine too.
+	countingDelay  = 250 * time.Millisecond
+	countingRounds = 3
+)
+
+// job has the commands that one program needs for a task. They share a new cache.
+type job struct {
+	program  string
+	commands []command
+	// least is as for row.against.
+	least float64
+	runs  []outcome
+}
+
+// task is a row of the group everyday. Its first job is the plugin's.
+type task struct {
+	work     string
+	maxTrips int
+	jobs     []*job
+}
+
+func newJob(program string, least float64, commands ...command) *job {
+	return &job{program: program, least: least, commands: commands}
+}
+
+// listEverydayTasks returns a round that deploys a new image and takes it back. Each program has a namespace of its name.
+func listEverydayTasks() []task {
+	files := []string{"-f", "1/templates", "-n", "tazuna-day", "--manifest", "day", "--image", everydayImage + ":2"}
+	ours := func(args ...string) *job { return newJob("", 0, tazuna(args...)) }
+	rollout := func(verb string) command { return kubectl("rollout", verb, "deployment/web", "-n", "kubectl-day") }
+	theirs := func(verb string) command {
+		c := kubectl(verb, "--server-side", "--force-conflicts", "-n", "kubectl-day", "-f", "2/templates")
+		c.differs = verb == "diff"
+		return c
+	}
+	return []task{
+		{"diff of one image", 7, []*job{
+			ours(append([]string{"diff"}, files...)...),
+			newJob("kubectl diff --server-side", 1, theirs("diff")),
+		}},
+		{"apply of one image", 16, []*job{
+			ours(append([]string{"apply", "--yes"}, files...)...),
+			newJob("kubectl apply, rollout status", 1.3, theirs("apply"), rollout("status")),
+			newJob("helm upgrade --wait", 1, helm("upgrade", "day", "./2", "-n", "helm-day", "--wait")),
+		}},
+		{"rollback", 18, []*job{
+			ours("rollback", "day", "--yes"),
+			newJob("kubectl rollout undo, status", 0, rollout("undo"), rollout("status")),
+			newJob("helm rollback --wait", 1, helm("rollback", "day", "-n", "helm-day", "--wait")),
+		}},
+		{"status", 6, []*job{ours("status", "day")}},
+	}
+}
+
+// everyday measures the jobs of a pipeline: ten objects, one new image, no cache and a distant cluster.
+func (w *world) everyday(t *table, rounds int) error {
+	tasks := listEverydayTasks()
+	delay := everydayDelay
+	if w.peers == noPeers {
+		delay = countingDelay
+		rounds = countingRounds
+		for i := range tasks {
+			tasks[i].jobs = tasks[i].jobs[:1]
+		}
+	}
+	if err := w.installEveryday(); err != nil {
+		return err
+	}
+	if _, err := w.cp("latency", "--add", delay.String()); err != nil {
+		return err
+	}
+	defer func() { _, _ = w.cp("latency", "--add", "0") }() // the control plane only runs for this program
+	for range rounds {
+		for _, one := range tasks {
+			for _, j := range one.jobs {
+				if err := w.runJob(j, delay); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	for _, one := range tasks {
+		t.add(one.toRow(delay))
+	}
+	return nil
+}
+
+// installEveryday writes the charts 1 and 2, which differ in one tag, and installs the first with each program.
+func (w *world) installEveryday() error {
+	dir := w.path("everyday")
+	for _, tag := range []string{"1", "2"} {
+		if err := os.MkdirAll(filepath.Join(dir, tag, "templates"), 0o700); err != nil {
+			return err
+		}
+		for name, text := range map[string]string{
+			"Chart.yaml":         "{apiVersion: v2, name: day, version: 1.0.0}",
+			"templates/all.yaml": strings.ReplaceAll(everydayObjects, everydayImage+":1", everydayImage+":"+tag),
+		} {
+			if err := os.WriteFile(filepath.Join(dir, tag, name), []byte(text), 0o600); err != nil {
+				return err
+			}
+		}
+	}
+	return w.all(
+		kubectl("create", "namespace", "tazuna-day"),
+		kubectl("create", "namespace", "kubectl-day"),
+		tazuna("apply", "--yes", "-f", "1/templates", "-n", "tazuna-day", "--manifest", "day").in(dir),
+		kubectl("apply", "--server-side", "-n", "kubectl-day", "-f", "1/templates").in(dir),
+		helm("install", "day", "./1", "-n", "helm-day", "--create-namespace").in(dir),
+	)
+}
+
+// runJob adds a run to a job.
+func (w *world) runJob(j *job, delay time.Duration) error {
+	home, err := os.MkdirTemp(w.dir, "job-")
+	if err != nil {
+		return err
+	}
+	if _, err := w.cp("requests", "--reset"); err != nil {
+		return err
+	}
+	var sum outcome
+	for _, c := range j.commands {
+		c.env = []string{"HOME=" + home, "XDG_CACHE_HOME=" + home}
+		got, err := w.run(c.in(w.path("everyday")))
+		if err != nil {
+			return err
+		}
+		if got.stopped || c.differs && got.code == 0 {
+			return fmt.Errorf("%s: it was stopped, or has found no difference", c)
+		}
+		sum.seconds += got.seconds
+		sum.cpu += got.cpu
+		sum.mebibyte = max(sum.mebibyte, got.mebibyte)
+	}
+	all, err := w.listRequests("--clients")
+	sum.requests, sum.writes = countRequests(all)
+	sum.trips = countTrips(all, delay)
+	j.runs = append(j.runs, sum)
+	return err
+}
+
+func (one task) toRow(delay time.Duration) *row {
+	ours := one.jobs[0].runs
+	r := newRow(fmt.Sprintf("%s, no cache, %s a request, median of %d", one.work, delay, len(ours)), findMedian(ours))
+	byTrips := slices.SortedFunc(slices.Values(ours), func(a, b outcome) int { return cmp.Compare(a.trips, b.trips) })
+	r.lines[0].trips = byTrips[len(ours)/2].trips
+	r.note(r.ours().trips <= one.maxTrips, true, "≤ %d round trips", one.maxTrips)
+	for _, j := range one.jobs[1:] {
+		r.against(line{program: j.program, outcome: findMedian(j.runs)}, j.least)
+	}
+	return r
+}
