@@ -18,7 +18,8 @@ import (
 func (r *run) waitReady(n *node, u *unstructured.Unstructured) {
 	r.beginOperatorWait(n, u)
 	verdict := r.judgeReadiness(n, u)
-	if hasOnlyMetadata(u.Object) && (readiness.NeedsStatus(n.planned.Ref.GroupKind()) || r.hasReadinessRule(n, u)) {
+	isUnread := !n.written && hasOnlyMetadata(u.Object) // a written object may have no spec
+	if isUnread && (readiness.NeedsStatus(n.planned.Ref.GroupKind()) || r.hasReadinessRule(n, u)) {
 		verdict = readiness.Verdict{State: readiness.Waiting, Reason: "not looked at yet"}
 	}
 	switch {
