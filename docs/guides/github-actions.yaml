@@ -2,6 +2,8 @@
 #
 # Create the environments prod-plan and prod in the repository, each with the secrets KUBECONFIG and
 # TAZUNA_PLAN_KEY. Limit both to the branch main, and let prod require a reviewer.
+# The KUBECONFIG of prod-plan also needs the context of staging, to read its images.
+# The environment staging needs a KUBECONFIG too. Limit it to main, since production gets its images.
 # The environment preview needs a KUBECONFIG without rights in production, since every branch can read it.
 name: deploy
 
@@ -10,11 +12,13 @@ on:
     types: [opened, reopened, synchronize, closed]
   push:
     branches: [main]
+  schedule:
+    - cron: "17 5 * * *"
 
 permissions:
   contents: read
 
-concurrency: deploy-${{ github.event.number || github.ref }}
+concurrency: deploy-${{ github.event.number || github.event_name }}
 
 defaults:
   run:
@@ -80,8 +84,24 @@ jobs:
           ACTION: ${{ github.event.action }}
           NUMBER: ${{ github.event.number }}
 
-  plan:
+  staging:
     if: github.event_name == 'push'
+    runs-on: ubuntu-latest
+    environment: staging
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --yes
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
+
+  plan:
+    needs: staging
     runs-on: ubuntu-latest
     environment: prod-plan
     steps:
@@ -92,7 +112,7 @@ jobs:
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna plan -e prod --prune --image "$IMAGE:$GITHUB_SHA" --exit-code=false --save plan.json -o markdown >>"$GITHUB_STEP_SUMMARY"
+          kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json -o markdown >>"$GITHUB_STEP_SUMMARY"
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
@@ -120,3 +140,19 @@ jobs:
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
+
+  drift:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    environment: prod-plan
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          kubectl-tazuna diff -e prod --prune --keep-images
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}

@@ -2,6 +2,7 @@
 #
 # Add two protected variables to the project: KUBECONFIG of the type File, and TAZUNA_PLAN_KEY.
 # The merge request links to the diff. A maintainer starts apply after reading the log of plan.
+# The kubeconfig needs the contexts of staging and prod. The job drift needs a pipeline schedule.
 stages: [plan, apply]
 
 variables:
@@ -30,9 +31,11 @@ diff:
 plan:
   stage: plan
   rules:
-    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE != "schedule"
+  resource_group: staging # no other pipeline changes staging between the two commands
   script:
-    - kubectl-tazuna plan -e prod --prune --image "$IMAGE:$CI_COMMIT_SHA" --exit-code=false --save plan.json --color=always
+    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --yes
+    - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always
   artifacts:
     paths: [plan.json]
 
@@ -40,9 +43,16 @@ apply:
   stage: apply
   needs: [plan]
   rules:
-    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE != "schedule"
       when: manual
   environment: prod
   resource_group: prod
   script:
     - kubectl-tazuna apply --plan plan.json --yes --lock-timeout 10m
+
+drift:
+  stage: plan
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script:
+    - kubectl-tazuna diff -e prod --prune --keep-images

@@ -2,7 +2,10 @@ package build
 
 import (
 	"context"
+	"maps"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
@@ -111,16 +114,24 @@ func (b Builder) overrideImagesOfObject(o *object.Object) error {
 
 // ListImageNames returns the sorted names of the images in the objects and hooks.
 func ListImageNames(results []Result) []string {
-	var names []string
+	names := sets.New[string]()
+	for _, image := range ListImages(results) {
+		names.Insert(override.ParseImageName(image))
+	}
+	return sets.List(names)
+}
+
+// ListImages returns the images in the objects and hooks, in any order.
+func ListImages(results []Result) []string {
+	var images []string
 	for _, r := range results {
 		objects := listTemplated(r.Objects, nil)
 		for _, release := range r.Releases {
 			objects = append(objects, listTemplated(nil, release.Hooks)...)
 		}
 		for _, o := range objects {
-			names = append(names, override.ListImageNames(o.Body)...)
+			images = slices.AppendSeq(images, maps.Values(override.ListImages(o.Body)))
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return images
 }

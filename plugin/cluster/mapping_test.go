@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
 
 func groupKind(group, kind string) schema.GroupKind {
@@ -240,6 +241,11 @@ func TestAMissingOptionalKindDownloadsNoDiscovery(t *testing.T) {
 
 		_, err := c.OptionalMapping(t.Context(), groupKind("demo.example", "Widget"))
 		assert.True(t, isMiss(err), "%v", err)
+		assert.Nil(t, c.schemas.paths, "a discovery that was just downloaded needs no check")
+
+		c = reconnect(t, c)
+		_, err = c.OptionalMapping(t.Context(), groupKind("demo.example", "Widget"))
+		assert.True(t, isMiss(err), "%v", err)
 		assert.Zero(t, s.take())
 
 		s.serve(coreGroup, appsGroup, demoGroup)
@@ -249,6 +255,20 @@ func TestAMissingOptionalKindDownloadsNoDiscovery(t *testing.T) {
 		require.NoError(t, err, "the server has the kind now, although the cached discovery lacks it")
 		assert.Equal(t, "widgets", m.GVR.Resource)
 	})
+}
+
+// reconnect returns the client of a later run with the same cache on disk.
+func reconnect(t *testing.T, c *Client) *Client {
+	t.Helper()
+	earlier, ok := c.getter.(*genericclioptions.ConfigFlags)
+	require.True(t, ok)
+	flags := Flags()
+	flags.KubeConfig = earlier.KubeConfig
+	flags.APIServer = earlier.APIServer
+	flags.CacheDir = earlier.CacheDir
+	later, err := Connect(Options{Getter: flags})
+	require.NoError(t, err)
+	return later
 }
 
 func TestOnlyPut(t *testing.T) {

@@ -61,7 +61,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 // addApplyFlags adds the flags that apply and state sync have in common.
 func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	addSourceFlags(cmd, &o.run.Source)
-	addBuildOverrideFlags(cmd, &o.run.Source)
+	addClusterOverrideFlags(cmd, &o.run.Source)
 	o.view.addFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
 	addOverrideFlags(cmd, &o.run.Plan)

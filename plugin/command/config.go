@@ -59,7 +59,7 @@ func newConfigExplain(env *cli.Env) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
 	addSourceFlags(cmd, &o.source)
-	addBuildOverrideFlags(cmd, &o.source)
+	addClusterOverrideFlags(cmd, &o.source)
 	addPlanFlags(cmd, &o.plan)
 	o.output.AddFlag(cmd, &text.ExplanationList{})
 	cmd.Flags().BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")

@@ -50,7 +50,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		},
 	}
 	addSourceFlags(cmd, &o.run.Source)
-	addBuildOverrideFlags(cmd, &o.run.Source) // for the deletion hooks of charts
+	addClusterOverrideFlags(cmd, &o.run.Source) // for the deletion hooks of charts
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
 	hideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply

@@ -90,7 +90,7 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	addPlanFlags(cmd, &o.plan)
 	addChangeNamespaceFlag(cmd, &o.plan)
 	addOverrideFlags(cmd, &o.plan)
-	addBuildOverrideFlags(cmd, &o.source)
+	addClusterOverrideFlags(cmd, &o.source)
 	addBaselineFlags(cmd, &o.against)
 	cmd.Flags().BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences")
 	cli.AddDryRunFlag(cmd, &o.dryRun, "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
@@ -137,6 +137,9 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 	if o.against.IsSet() {
 		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
 			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
+		}
+		if o.source.UsesDeployedImages() {
+			return nil, errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + againstFlags)
 		}
 		return env.Loader().Compare(ctx, o.source, o.against, only)
 	}

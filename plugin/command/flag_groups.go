@@ -20,7 +20,7 @@ func flagOrder() []struct{ title, flags string } {
 	return []struct{ title, flags string }{
 		{"Common flags", `filename kustomize chart manifest environment to revision against-revision from bundle settings
 			follow since previous all watch prune atomic dry-run save plan yes diff:version op-host vault`},
-		{"Input", `recursive chart-version repo create-namespace skip-crds include-hooks image values set set-string set-json set-file set-literal var
+		{"Input", `recursive chart-version repo create-namespace skip-crds include-hooks image keep-images images-from values set set-string set-json set-file set-literal var
 			record-namespace against against-ref against-environment validate lenient
 			allow-empty offline no-cache remote-bases helmfile-program refresh check-latest fix
 			settings-version instance repository platform kube-version platform-version complete upgrade maintenance

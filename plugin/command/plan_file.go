@@ -35,7 +35,7 @@ func planFlagNames() []string {
 	addSourceFlags(c, &input.Source{})
 	addPlanFlags(c, &planner.Policy{})
 	addOverrideFlags(c, &planner.Policy{})
-	names := append(slices.Clone(newerPlanFlags), override.FlagImage, override.FlagValues) // values of --set may be secret
+	names := append(slices.Clone(newerPlanFlags), override.FlagImage, keepImagesFlag, imagesFromFlag, override.FlagValues) // values of --set may be secret
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
 			names = append(names, f.Name)

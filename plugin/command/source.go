@@ -45,6 +45,19 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	f.StringArrayVar(&o.Vars, override.FlagVar, nil, "Set a variable that the environment declares: NAME=VALUE")
 }
 
+const (
+	keepImagesFlag = "keep-images"
+	imagesFromFlag = "images-from"
+)
+
+// addClusterOverrideFlags is addBuildOverrideFlags for a command that reads records.
+func addClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
+	addBuildOverrideFlags(cmd, s)
+	f := cmd.Flags()
+	f.BoolVar(&s.KeepImages, keepImagesFlag, false, "Repeat the --image overrides that are deployed")
+	f.Var((*requiredText)(&s.ImagesFrom), imagesFromFlag, "Take the --image overrides that this environment runs")
+}
+
 // addFileFlags adds the flags for reading a tazuna.yaml.
 func addFileFlags(cmd *cobra.Command, s *input.Source) {
 	f := cmd.Flags()

@@ -115,7 +115,7 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 		},
 	}
 	addSourceFlags(cmd, s)
-	addBuildOverrideFlags(cmd, s)
+	addClusterOverrideFlags(cmd, s)
 	addAllNamespaces(cmd, new(bool))
 	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
 	output.AddFlag(cmd, &record.StateDiff{})

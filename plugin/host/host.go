@@ -90,4 +90,6 @@ func (h *Host) Warn(format string, args ...any) {
 // Defaults has the values that an environment gives --context and -n. Its zero value leaves both to the kubeconfig.
 type Defaults struct {
 	Context, Namespace string
+	// IgnoresFlags says that --context, --server and the credentials in flags are meant for another cluster.
+	IgnoresFlags bool
 }

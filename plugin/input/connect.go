@@ -21,7 +21,7 @@ func (l *Loaded) Defaults() host.Defaults {
 // cluster: then it returns the client with an error. requests is as for Connect.
 func (h *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*cluster.Client, error) {
 	client, err := h.Connect(l.Defaults(), requests)
-	if err != nil && l.Defaults().Context != "" {
+	if err != nil && l.Defaults().Context != "" && l.Source.Environment != l.Source.ImagesFrom {
 		return nil, fmt.Errorf("environment %s: %w; select another context with --context", l.File.Environment.Name, err)
 	}
 	if err != nil {

@@ -3,6 +3,7 @@ package input
 import (
 	"bytes"
 	"errors"
+	"math"
 	"path/filepath"
 	"strings"
 
@@ -62,7 +63,7 @@ func (h *Loader) loadPlainFiles(s Source) (*Loaded, error) {
 	for _, path := range s.Files {
 		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
 		if IsStream(path) {
-			data, err := h.readStream(path)
+			data, err := h.readStream(path, math.MaxInt64)
 			if err != nil {
 				return nil, err
 			}

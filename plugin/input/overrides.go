@@ -3,6 +3,7 @@ package input
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // maxImageNames limits the number of images in an error.
@@ -17,21 +19,33 @@ const maxImageNames = 10
 
 // loadOverrides parses the overrides of the source and reads their files.
 func (h *Loader) loadOverrides(l *Loaded) (err error) {
-	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) {
-		if IsStream(path) {
-			return h.readStream(path)
-		}
-		if strings.Contains(path, "://") {
-			return nil, fmt.Errorf("wanted a file, found the URL %s: download it first", mask.BareURL(path))
-		}
-		return l.Source.readOldOrNew(path)
-	})
+	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) { return h.readValuesFile(l.Source, path) })
 	for _, item := range l.Overrides.Vars.Items() {
 		if mistake := l.File.CheckVar(item.Key); mistake != nil && !l.Source.isBaseline {
 			err = errors.Join(err, fmt.Errorf("%s: %w", item, mistake))
 		}
 	}
 	return err
+}
+
+// readValuesFile reads a file of --values or --set-file. It refuses a large one before that fills the memory.
+func (h *Loader) readValuesFile(s Source, path string) ([]byte, error) {
+	const maxBytes = yamlio.MaxDocumentBytes
+	tooLarge := fmt.Errorf("%s is too large: the limit is %d MiB", streamName(path), maxBytes>>20)
+	if IsStream(path) {
+		data, err := h.readStream(path, maxBytes+1)
+		if len(data) > maxBytes {
+			return nil, tooLarge
+		}
+		return data, err
+	}
+	if strings.Contains(path, "://") {
+		return nil, fmt.Errorf("wanted a file, found the URL %s: download it first", mask.BareURL(path))
+	}
+	if info, err := os.Stat(path); err == nil && info.Size() > maxBytes {
+		return nil, tooLarge
+	}
+	return s.readOldOrNew(path)
 }
 
 // checkChartsBeforeBuild is checkSingleChart for the types that always have charts. Otherwise another

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -88,6 +89,9 @@ type Source struct {
 	Generated []Generated
 	// Overrides change images and the values of charts.
 	Overrides override.Flags
+	// KeepImages adds the deployed overrides of images, and ImagesFrom those of another environment.
+	KeepImages bool
+	ImagesFrom string
 
 	// isBaseline marks the old side of a comparison.
 	isBaseline bool
@@ -96,6 +100,9 @@ type Source struct {
 	// hasNewFile is set if the tazuna.yaml is read from the disk, because the revision lacks it.
 	hasNewFile bool
 }
+
+// UsesDeployedImages reports whether the build needs the history of a cluster.
+func (s Source) UsesDeployedImages() bool { return s.KeepImages || s.ImagesFrom != "" }
 
 // Generated is a manifest with objects that the caller has generated.
 type Generated struct {
@@ -268,18 +275,21 @@ func IsStream(path string) bool {
 	return err == nil && !info.IsDir() && !info.Mode().IsRegular()
 }
 
-// readStream keeps the content, because a run may plan twice.
-func (h *Loader) readStream(path string) ([]byte, error) {
+// readStream keeps the content, because a run may plan twice. It stops after maxBytes.
+func (h *Loader) readStream(path string, maxBytes int64) ([]byte, error) {
 	if data, ok := h.streams[path]; ok {
 		return data, nil
 	}
-	var data []byte
-	var err error
-	if path == "-" {
-		data, err = io.ReadAll(h.In)
-	} else {
-		data, err = os.ReadFile(path)
+	in := h.In
+	if path != "-" {
+		file, err := os.Open(path)
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", path, err)
+		}
+		defer file.Close() //nolint:errcheck // it is only read
+		in = file
 	}
+	data, err := io.ReadAll(io.LimitReader(in, maxBytes))
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", streamName(path), err)
 	}
@@ -298,7 +308,7 @@ type standardInput struct {
 
 func (in *standardInput) Read(p []byte) (int, error) {
 	if in.rest == nil {
-		data, err := in.host.readStream("-")
+		data, err := in.host.readStream("-", math.MaxInt64)
 		if err != nil {
 			return 0, err
 		}

@@ -33,6 +33,10 @@ func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, 
 	if len(charts.Manifests) == 0 {
 		return nil, nil
 	}
+	deployed, err := findImages(ctx, p)
+	if err != nil {
+		return nil, explainUnknownHooks(err)
+	}
 	installed := installedRevisions{}
 	options := input.BuildOptions{Client: p.client, Namespaces: map[string]string{}, Images: map[string]override.Images{}, History: p.releases().History}
 	for _, m := range charts.Manifests {
@@ -43,11 +47,15 @@ func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, 
 		if options.Images[m.Name], err = parseRecordedImages(installed[m.Name][0]); err != nil {
 			return nil, explainUnknownHooks(err)
 		}
+		options.Images[m.Name] = slices.Concat(deployed[m.Name], options.Images[m.Name])
 		options.Namespaces[m.Name] = p.findInput(m.Name).DefaultNamespace
 	}
 	built, err := p.host.BuildEach(ctx, &charts, options)
 	if err != nil {
 		return nil, explainUnknownHooks(err)
+	}
+	if err := checkImages(p, built.Results); err != nil {
+		return nil, err
 	}
 	for _, r := range built.Results {
 		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})

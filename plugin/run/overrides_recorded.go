@@ -22,9 +22,9 @@ const (
 	maxOverridesInText   = 5
 )
 
-// listOverrides returns the overrides that a manifest uses, in the order of the flags.
+// listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
 func (p *Prepared) listOverrides(manifest string) []override.Item {
-	return slices.DeleteFunc(p.loaded.Overrides.Items(), func(item override.Item) bool {
+	return slices.DeleteFunc(append(p.images.listItems(manifest), p.loaded.Overrides.Items()...), func(item override.Item) bool {
 		return !slices.ContainsFunc(p.results, func(r build.Result) bool { return r.Manifest == manifest && slices.Contains(r.Overrides, item) })
 	})
 }
@@ -38,6 +38,7 @@ func (r *Run) describeOverrides(manifest string) (all []history.Override) {
 		o := history.Override{Flag: item.Flag, Key: item.Key}
 		if item.Flag == override.FlagImage {
 			o.Image = item.Value
+			o.Source = r.planned.images.findSource(manifest, item.Key)
 		} else {
 			o.Hash = item.Hash(r.planned.hasher.Key)
 		}
@@ -71,13 +72,26 @@ func (p *Planned) warnAboutMissingOverrides() {
 		for _, item := range p.listOverrides(m.Name) {
 			given = append(given, item.String())
 		}
-		if missing := findMissingOverrides(m.Record.LastRun.Overrides, given); len(missing) > 0 {
-			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
-				"manifest %s: the last run had %s, and this run doesn't. Overrides aren't reused, so the values of the files apply",
-				m.Name, wording.List(missing, maxOverridesInText)))
+		missing := findMissingOverrides(m.Record.LastRun.Overrides, given)
+		if p.loaded.Source.UsesDeployedImages() { // checkImages has explained each image
+			missing = slices.DeleteFunc(missing, isImageOverride)
+		}
+		if len(missing) > 0 {
+			p.Plan.Warnings = append(p.Plan.Warnings, describeMissingOverrides(m.Name, missing))
 		}
 	}
 }
+
+func describeMissingOverrides(manifest string, missing []string) string {
+	text := fmt.Sprintf("manifest %s: the last run had %s, and this run doesn't. Overrides aren't reused, so the values of the files apply",
+		manifest, wording.List(missing, maxOverridesInText))
+	if slices.ContainsFunc(missing, isImageOverride) {
+		text += ". To keep the deployed images, use --keep-images"
+	}
+	return text
+}
+
+func isImageOverride(name string) bool { return override.ParseName(name).Flag == override.FlagImage }
 
 // findMissingOverrides returns the names in last that aren't given.
 func findMissingOverrides(last, given []string) []string {

@@ -46,7 +46,8 @@ type Prepared struct {
 	// ownRules are the rules without the built-in ones.
 	ownRules rules.Config
 	// saved are the releases of a saved plan.
-	saved []saved.Release
+	saved  []saved.Release
+	images deployedImages
 	// recordOnly has the manifests that are planned only from their records, without files.
 	recordOnly []string
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
@@ -92,6 +93,9 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 		return nil, err
 	}
 	p.saved = o.Saved.releases()
+	if o.Saved != nil {
+		p.images = deployedImages{list: o.Saved.File.Images, isSaved: true}
+	}
 	// These requests overlap with those for the records, and with the build.
 	p.readHashKeyAhead(ctx)
 	if willPlan {
@@ -104,6 +108,9 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 		return nil, err
 	}
 	if err := p.checkRecords(); err != nil {
+		return nil, err
+	}
+	if err := checkImages(p, p.results); err != nil {
 		return nil, err
 	}
 	var more rules.Config
@@ -209,7 +216,12 @@ func relevantNotes(rec *state.Record) []string {
 
 // build builds all manifests for their targets.
 func (p *Prepared) build(ctx context.Context) error {
-	built, err := p.host.Build(ctx, p.loaded, input.BuildOptions{Client: p.client, Namespaces: p.targets.listNamespaces(), History: p.releases().History})
+	deployed, err := findImages(ctx, p)
+	if err != nil {
+		return err
+	}
+	options := input.BuildOptions{Client: p.client, Namespaces: p.targets.listNamespaces(), History: p.releases().History, Images: deployed}
+	built, err := p.host.Build(ctx, p.loaded, options)
 	if err != nil {
 		return err
 	}

@@ -87,6 +87,7 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 		return nil, err
 	}
 	f.Values = hashValues(p.loaded.Overrides, key)
+	f.Images = p.images.list
 	return f, nil
 }
 

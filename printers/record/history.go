@@ -192,7 +192,7 @@ func (r Revision) Describe() []string {
 		add("Chart", joinTexts(", ", joinTexts(" ", chart.Name, chart.Version), withPrefix("app version ", chart.AppVersion), "release "+chart.Release))
 	}
 	for _, o := range r.Overrides {
-		add("Override", "--"+o.Flag+" "+joinTexts("=", o.Key, o.Image))
+		add("Override", "--"+o.Flag+" "+joinTexts("=", o.Key, o.Image)+withPrefix(", from ", o.Source.String()))
 	}
 	add("Objects", fmt.Sprintf("%d created, %d updated, %d deleted, %d failed", c.Created, c.Updated, c.Deleted, c.Failed))
 	for _, d := range r.Drift {

@@ -42,10 +42,16 @@ func TestPullRequestGuide(t *testing.T) {
 	b.follow(t, reader{env: asOnTerminal(), prepare: pullRequest}, document)
 	assert.Contains(t, b.read(t, "plan.md"), "web:1.4.2")
 
+	document = strings.ReplaceAll(read("images.md"), "storefront", b.namespace)
+	b.follow(t, reader{prepare: strings.ReplaceAll(stagingContext, "shop", b.namespace)}, document)
+
 	const workflow = "github-actions.yaml"
-	for _, pipeline := range []struct{ file, diff, tag string }{{workflow, "comment.md", "aaaaaaa"}, {"gitlab-ci.yaml", "diff.html", "bbbbbbb"}} {
+	for _, pipeline := range []struct{ file, jobs, diff, tag string }{
+		{workflow, "diff staging plan apply drift", "comment.md", "aaaaaaa"},
+		{"gitlab-ci.yaml", "diff plan apply drift", "diff.html", "bbbbbbb"},
+	} {
 		b.file(t, pipeline.diff, "")
-		for _, job := range []string{"diff", "plan", "apply"} {
+		for job := range strings.FieldsSeq(pipeline.jobs) {
 			script := findPluginSteps(t, read(pipeline.file), job)
 			if job == "diff" {
 				script = "export KUBECONFIG=none\n" + script
@@ -81,11 +87,11 @@ func findPluginSteps(t *testing.T, pipeline, name string) string {
 		Script []string
 	}
 	var file struct {
-		Jobs              map[string]job
-		Diff, Plan, Apply job
+		Jobs                     map[string]job
+		Diff, Plan, Apply, Drift job
 	}
 	require.NoError(t, yamlio.Unmarshal([]byte(pipeline), name, &file))
-	steps := map[string]job{"diff": file.Diff, "plan": file.Plan, "apply": file.Apply}[name].Script
+	steps := map[string]job{"diff": file.Diff, "plan": file.Plan, "apply": file.Apply, "drift": file.Drift}[name].Script
 	for _, step := range file.Jobs[name].Steps {
 		if strings.Contains(step.Run, "kubectl-tazuna ") {
 			steps = append(steps, step.Run)

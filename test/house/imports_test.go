@@ -79,6 +79,7 @@ var mayImport = map[string][]string{
 		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records", "plugin/inspect/logs",
 	},
 	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
+	"plugin/run/images":    {"plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/inspect/records", "plugin/object", "plugin/plan/saved", "plugin/state"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},

@@ -1,10 +1,12 @@
 package override
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/filters/imagetag"
@@ -142,20 +144,44 @@ func (images Images) FindRemains(body map[string]any) (warnings []string) {
 	return slices.Compact(warnings)
 }
 
-// ListImageNames returns the names of the images that Apply can replace in an object.
-func ListImageNames(body map[string]any) []string {
-	var names []string
+// ListImages returns the images that Apply can replace in an object. A key names the same container in other
+// versions of the object.
+func ListImages(body map[string]any) map[string]string {
+	images := map[string]string{}
 	for _, field := range findImageFields(body) {
-		name, _, _ := util.SplitImageName(field.image())
-		names = append(names, name)
+		images[field.path] = field.image()
 	}
-	return names
+	return images
+}
+
+// ParseImageName returns an image without its tag and digest.
+func ParseImageName(image string) string {
+	name, _, _ := util.SplitImageName(image)
+	return name
+}
+
+// HasProduced reports whether an image can be the result of an item of --image.
+func (i Item) HasProduced(image string) bool {
+	name := ParseImageName(i.Value)
+	version := i.Value[len(name):]
+	name = cmp.Or(strings.TrimPrefix(name, "*"), i.Key)
+	return image == name+version || version == "" && ParseImageName(image) == name
+}
+
+// FormatImage returns the shortest argument of --image for the item.
+func (i Item) FormatImage() string {
+	if ParseImageName(i.Value) == i.Key {
+		return i.Value
+	}
+	return i.Key + "=" + i.Value
 }
 
 // imageField is a key of a map whose value is an image.
 type imageField struct {
 	parent map[string]any
 	key    string
+	// path has the names of list items, or their positions if they have none.
+	path string
 }
 
 func (f imageField) image() string {
@@ -168,24 +194,26 @@ func findImageFields(body map[string]any) []imageField {
 	if body["kind"] == "CustomResourceDefinition" {
 		return nil
 	}
-	return slices.DeleteFunc(appendImageFields(nil, "", body), func(f imageField) bool { return f.image() == "" })
+	return slices.DeleteFunc(appendImageFields(nil, nil, "", body), func(f imageField) bool { return f.image() == "" })
 }
 
 // appendImageFields searches a value. key is the nearest key above it.
-func appendImageFields(all []imageField, key string, value any) []imageField {
+func appendImageFields(all []imageField, path []string, key string, value any) []imageField {
 	switch value := value.(type) {
 	case []any:
-		for _, item := range value {
-			all = appendImageFields(all, key, item)
+		for i, item := range value {
+			content, _ := item.(map[string]any)
+			name, _ := content["name"].(string)
+			all = appendImageFields(all, append(path, cmp.Or(name, strconv.Itoa(i))), key, item)
 		}
 	case map[string]any:
 		if volume, isMap := value["image"].(map[string]any); isMap && key == "volumes" {
-			all = append(all, imageField{volume, "reference"})
+			all = append(all, imageField{volume, "reference", strings.Join(path, "/")})
 		} else if key == "containers" || key == "initContainers" {
-			all = append(all, imageField{value, "image"})
+			all = append(all, imageField{value, "image", strings.Join(path, "/")})
 		}
 		for name, child := range value {
-			all = appendImageFields(all, name, child)
+			all = appendImageFields(all, append(path, name), name, child)
 		}
 	}
 	return all

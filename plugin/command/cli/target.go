@@ -18,6 +18,12 @@ func (e *Env) flagsFor(t host.Defaults) *genericclioptions.ConfigFlags {
 		return e.Flags
 	}
 	flags := copyFlags(e.Flags)
+	if t.IgnoresFlags {
+		flags = cluster.Flags()
+		flags.KubeConfig = e.Flags.KubeConfig
+		flags.CacheDir = e.Flags.CacheDir
+		flags.Timeout = e.Flags.Timeout
+	}
 	flags.Context, flags.Namespace = new(cmp.Or(*flags.Context, t.Context)), new(cmp.Or(*flags.Namespace, t.Namespace))
 	return flags
 }

@@ -75,6 +75,15 @@ func (s *stubCluster) List(_ context.Context, m cluster.Mapping, o cluster.ListO
 	return out, nil
 }
 
+func (s *stubCluster) Get(_ context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error) {
+	for _, live := range s.objects {
+		if live.Ref() == newRef(m.GVK.GroupKind(), namespace, name) {
+			return live.Unstructured(), nil
+		}
+	}
+	return nil, apierrors.NewNotFound(schema.GroupResource{}, name)
+}
+
 func (s *stubCluster) Create(_ context.Context, _ cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error) {
 	s.record(fmt.Sprint("create ", object.RefOf(body), " ", o.DryRun))
 	if s.refusal != "" {

@@ -28,6 +28,8 @@ type File struct {
 	Flags map[string][]string `json:"flags,omitempty"`
 	// Values are the keys of --set and --set-string. Apply needs these flags again.
 	Values []Value `json:"values,omitempty"`
+	// Images are those that --keep-images and --images-from have found.
+	Images []Image `json:"images,omitempty"`
 	// KeyedBy is the source of the key for the digests.
 	KeyedBy KeySource `json:"keyedBy,omitempty"`
 	// Manifests and Objects are in the order of the plan.
@@ -66,6 +68,16 @@ type Value struct {
 	// Hash is a keyed hash of the value. It is empty in a plan without a key, where only the digests of
 	// the objects bind the value.
 	Hash string `json:"hash,omitempty"`
+}
+
+// Image stands for --image NAME=IMAGE in one manifest.
+type Image struct {
+	Manifest string `json:"manifest"`
+	Name     string `json:"name"`
+	Image    string `json:"image"`
+	// Revision had the image in Environment, which is empty for the environment of the plan.
+	Environment string `json:"environment,omitempty"`
+	Revision    int    `json:"revision"`
 }
 
 // Release is a release of a chart. Namespace is empty for the namespace of the run.

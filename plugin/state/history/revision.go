@@ -88,6 +88,25 @@ type Override struct {
 	Image string `json:"image,omitempty"`
 	// Hash is a keyed hash of the value or of the file. It is empty if the run couldn't read the cluster's hash key.
 	Hash string `json:"hash,omitempty"`
+	// Source is zero if the user has typed the flag.
+	Source ImageSource `json:"source,omitzero"`
+}
+
+// ImageSource is the revision from which a run has taken an image. Environment is empty for --keep-images.
+type ImageSource struct {
+	Environment string `json:"environment,omitempty"`
+	Revision    int    `json:"revision"`
+}
+
+// String returns a text such as "revision 7 of environment staging", or "" for the zero value.
+func (s ImageSource) String() string {
+	switch {
+	case s.Revision == 0:
+		return ""
+	case s.Environment == "":
+		return fmt.Sprintf("revision %d", s.Revision)
+	}
+	return fmt.Sprintf("revision %d of environment %s", s.Revision, s.Environment)
 }
 
 // Drift is a change in the cluster that a run overwrote. It has no value, because that may be secret.

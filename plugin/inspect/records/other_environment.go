@@ -1,0 +1,39 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// OpenEnvironment returns a Lookup for another environment of the tazuna.yaml. The user's flags are meant for the
+// environment of the run. So they override neither another context nor the namespace of the records.
+func (k *Lookup) OpenEnvironment(ctx context.Context, name string) (*Lookup, error) {
+	if name == k.loaded.Source.Environment {
+		return nil, errors.New("it is the environment of this run: use --keep-images")
+	}
+	l, err := k.LoadEnvironment(name)
+	if err != nil {
+		return nil, err
+	}
+	if l == nil {
+		return nil, fmt.Errorf("wanted an environment of the tazuna.yaml%s", wording.DidYouMean(name, config.Names(k.loaded.File.Declared)))
+	}
+	h := *k.host
+	h.TypedNamespace = ""
+	if l.File.Environment.RecordNamespace != "" {
+		h.RecordNamespace = ""
+	}
+	if wanted := l.Defaults().Context; wanted != "" && wanted != k.loaded.Defaults().Context {
+		h.Connect = func(t host.Defaults, requests int) (*cluster.Client, error) {
+			t.IgnoresFlags = true
+			return k.host.Connect(t, requests)
+		}
+	}
+	return NewLookup(ctx, &h, l, 0)
+}

@@ -1,0 +1,172 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// deployedImages are the images of --keep-images and --images-from.
+type deployedImages struct {
+	list []saved.Image
+	// isSaved is set if a saved plan has the list. The choice is then empty.
+	isSaved bool
+	choice  images.Choice
+}
+
+// findImages returns the images that a build adds to those of --image, by manifest.
+func findImages(ctx context.Context, p *Prepared) (map[string]override.Images, error) {
+	if p.loaded.Source.UsesDeployedImages() && !p.images.isSaved {
+		choice, err := readImageChoice(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		p.images = deployedImages{list: choice.List(), choice: choice}
+	}
+	byManifest := map[string]override.Images{}
+	for _, i := range p.images.list {
+		parsed, err := override.ParseImages([]string{i.Name + "=" + i.Image})
+		if err != nil {
+			return nil, fmt.Errorf("manifest %s: the image of %s: %w", i.Manifest, toImageSource(i), err)
+		}
+		byManifest[i.Manifest] = append(byManifest[i.Manifest], parsed...)
+	}
+	return byManifest, nil
+}
+
+func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err error) {
+	if len(p.recordOnly) == 0 && !p.loaded.IsRecorded {
+		return c, errors.New("--keep-images and --images-from need a record: use --manifest NAME")
+	}
+	c = images.Choice{Typed: sets.New[string](), Keeps: p.loaded.Source.KeepImages, From: p.loaded.Source.ImagesFrom}
+	for _, item := range p.loaded.Overrides.Images.Items() {
+		c.Typed.Insert(item.Key)
+	}
+	if c.From != "" {
+		if c.Source, err = readSourceImages(ctx, p, c.From); err != nil {
+			return c, fmt.Errorf("--images-from %s: %w", c.From, err)
+		}
+	}
+	c.Own, err = readInstallations(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
+	return c, err
+}
+
+func readSourceImages(ctx context.Context, p *Prepared, environment string) (map[string]images.Installation, error) {
+	source, err := p.lookup.OpenEnvironment(ctx, environment)
+	if err != nil {
+		return nil, err
+	}
+	source.Client.ReadKindsAhead(ctx)
+	source.ReadAhead(ctx, slices.Collect(maps.Keys(p.records)))
+	return readInstallations(ctx, p, source, func(name string) (*state.Record, error) {
+		rec, err := source.Reader.Find(ctx, name, environment)
+		if err != nil {
+			return nil, err
+		}
+		return rec, errors.Join(rec.BodiesErr, p.loaded.CheckProject(rec))
+	})
+}
+
+// readInstallations also reads the manifests that aren't selected, since they may share objects with the others.
+// The run doesn't write them, so their errors don't stop it.
+func readInstallations(ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error)) (map[string]images.Installation, error) {
+	names := slices.Sorted(maps.Keys(p.records))
+	found := make([]images.Installation, len(names))
+	failed := forEachHistory(names, func(i int) error {
+		rec, err := find(names[i])
+		if err != nil {
+			return err
+		}
+		found[i], err = images.Read(ctx, k, rec)
+		return err
+	})
+	byManifest := map[string]images.Installation{}
+	for i, name := range names {
+		if failed[i] != nil && p.loaded.Selected[name] {
+			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])
+		}
+		byManifest[name] = found[i]
+	}
+	return byManifest, nil
+}
+
+// checkImages refuses a build that lacks a deployed image. Otherwise it names each image and its origin.
+func checkImages(p *Prepared, results []build.Result) error {
+	if !p.loaded.Source.UsesDeployedImages() {
+		return nil
+	}
+	results = slices.DeleteFunc(slices.Clone(results), func(r build.Result) bool { return !p.loaded.Selected[r.Manifest] })
+	if err := p.images.choice.Check(results); err != nil {
+		return host.Refuse("%w", err)
+	}
+	for _, r := range results {
+		for _, text := range p.images.describe(r, p.loaded.Overrides.Images) {
+			p.remarks.AddNote("manifest %s: %s", r.Manifest, text)
+		}
+	}
+	return nil
+}
+
+func (d deployedImages) describe(r build.Result, typed override.Images) (notes []string) {
+	for _, item := range typed.Items() {
+		if slices.Contains(r.Overrides, item) {
+			notes = append(notes, fmt.Sprintf("image %s is from --image", item.FormatImage()))
+		}
+	}
+	for _, i := range d.list {
+		switch item := toOverride(i); {
+		case i.Manifest != r.Manifest:
+		case slices.Contains(r.Overrides, item):
+			notes = append(notes, fmt.Sprintf("image %s is from %s", item.FormatImage(), toImageSource(i)))
+		default:
+			notes = append(notes, fmt.Sprintf("image %s of %s is dropped, because the files no longer use it", item.FormatImage(), toImageSource(i)))
+		}
+	}
+	for _, name := range images.ListFromFiles(r) {
+		if ended := d.choice.Own[r.Manifest].ByName[name]; ended.Revision > 0 {
+			notes = append(notes, fmt.Sprintf("image %s is from the files, because revision %d has no override for it", name, ended.Revision))
+		}
+	}
+	return notes
+}
+
+// listItems returns the images of a manifest, also those that its files don't use.
+func (d deployedImages) listItems(manifest string) (items []override.Item) {
+	for _, i := range d.list {
+		if i.Manifest == manifest {
+			items = append(items, toOverride(i))
+		}
+	}
+	return items
+}
+
+// findSource returns a zero value for a typed image.
+func (d deployedImages) findSource(manifest, name string) history.ImageSource {
+	for _, i := range d.list {
+		if i.Manifest == manifest && i.Name == name {
+			return toImageSource(i)
+		}
+	}
+	return history.ImageSource{}
+}
+
+func toOverride(i saved.Image) override.Item {
+	return override.Item{Flag: override.FlagImage, Key: i.Name, Value: i.Image}
+}
+
+func toImageSource(i saved.Image) history.ImageSource {
+	return history.ImageSource{Environment: i.Environment, Revision: i.Revision}
+}

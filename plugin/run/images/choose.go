@@ -1,0 +1,130 @@
+package images
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// Choice decides about the images of a run. A typed image wins over a promoted one, and that over a kept one.
+type Choice struct {
+	// Typed has the names of --image, Keeps is --keep-images, and From is the environment of --images-from or "".
+	Typed sets.Set[string]
+	Keeps bool
+	From  string
+	// Own and Source have the installations of the run and of From, by manifest.
+	Own, Source map[string]Installation
+}
+
+// List returns the images to build with, sorted by manifest and name.
+func (c Choice) List() []saved.Image {
+	var all []saved.Image
+	for _, manifest := range sets.List(sets.KeySet(c.Own)) {
+		for _, name := range c.listNames(manifest) {
+			if image, err := c.choose(manifest, name); err == nil && image.Image != "" { // Check reports the error
+				all = append(all, image)
+			}
+		}
+	}
+	return all
+}
+
+func (c Choice) listNames(manifest string) []string {
+	return sets.List(sets.KeySet(c.Own[manifest].ByName).Union(sets.KeySet(c.Source[manifest].ByName)).Difference(c.Typed))
+}
+
+// choose returns a result without an image if the files decide.
+func (c Choice) choose(manifest, name string) (saved.Image, error) {
+	own := c.Own[manifest].ByName[name]
+	source := c.Source[manifest].ByName[name]
+	last := c.Source[manifest].last
+	switch {
+	case source.Unknown != nil:
+		return saved.Image{}, fmt.Errorf("the image %s of environment %s is unknown: %w", name, c.From, source.Unknown)
+	case source.Image != "" && last.isComplete() && source.Revision != last.Number:
+		return saved.Image{}, fmt.Errorf("environment %s runs %s, but its last run had no such override", c.From, source.Image)
+	case source.Image != "":
+		return saved.Image{Manifest: manifest, Name: name, Image: source.Image, Environment: c.From, Revision: source.Revision}, nil
+	case own.Unknown != nil:
+		return saved.Image{}, fmt.Errorf("the deployed image %s is unknown: %w", name, own.Unknown)
+	case own.Image != "" && !c.Keeps:
+		return saved.Image{}, fmt.Errorf("environment %s has no override for %s. Add --keep-images to keep %s", c.From, name, own.Image)
+	}
+	return saved.Image{Manifest: manifest, Name: name, Image: own.Image, Revision: own.Revision}, nil
+}
+
+// Check returns the reasons to refuse the selected manifests, which were built with List. A name that the files
+// don't use is no reason.
+func (c Choice) Check(results []build.Result) error {
+	var failed []error
+	for _, r := range results {
+		if err := c.checkManifest(r); err != nil {
+			failed = append(failed, fmt.Errorf("manifest %s: %w", r.Manifest, err))
+		}
+	}
+	if len(failed) == 0 && c.From != "" && !slices.ContainsFunc(results, c.usesSource) {
+		return fmt.Errorf("environment %s runs no --image override that these files use", c.From)
+	}
+	return errors.Join(failed...)
+}
+
+func (c Choice) checkManifest(r build.Result) error {
+	source := c.Source[r.Manifest]
+	if source.Result != "" && source.Result != history.Done && source.Result != history.Partial {
+		return fmt.Errorf("the last run in environment %s didn't succeed (%s)", c.From, source.Result)
+	}
+	var failed []error
+	for _, name := range ListFromFiles(r) {
+		if err := c.checkName(r, name); err != nil {
+			failed = append(failed, fmt.Errorf("%w\nto choose the image, use --image %s:TAG", err, name))
+		}
+	}
+	return errors.Join(failed...)
+}
+
+// checkName returns an error unless a manifest may get an image from its files.
+func (c Choice) checkName(r build.Result, name string) error {
+	if _, err := c.choose(r.Manifest, name); err != nil {
+		return err
+	}
+	if err := errors.Join(c.Source[r.Manifest].Unknown, c.Own[r.Manifest].Unknown); err != nil {
+		return fmt.Errorf("%s may have an override: %w", name, err)
+	}
+	for _, other := range sets.List(sets.KeySet(c.Own).Delete(r.Manifest)) {
+		former := c.Own[other].ByName[name]
+		hasMoved := slices.ContainsFunc(r.Objects, func(o object.Object) bool { return former.Users.Has(o.Ref()) })
+		if hasMoved && (former.Image != "" || former.Unknown != nil) {
+			return fmt.Errorf("a workload comes from manifest %s, which has an override for %s", other, name)
+		}
+		if c.Source[r.Manifest].Result == "" && c.Source[other].ByName[name].Image != "" {
+			return fmt.Errorf("it has no record in environment %s, where manifest %s has an override for %s", c.From, other, name)
+		}
+	}
+	return nil
+}
+
+func (c Choice) usesSource(r build.Result) bool {
+	return slices.ContainsFunc(r.Overrides, func(item override.Item) bool {
+		return item.Flag == override.FlagImage && c.Source[r.Manifest].ByName[item.Key].Image != ""
+	})
+}
+
+// ListFromFiles returns the sorted names of a manifest's images that no override has set.
+func ListFromFiles(r build.Result) []string {
+	names := sets.New[string]()
+	for _, image := range build.ListImages([]build.Result{r}) {
+		isOverridden := slices.ContainsFunc(r.Overrides, func(item override.Item) bool { return item.Flag == override.FlagImage && item.HasProduced(image) })
+		if !isOverridden {
+			names.Insert(override.ParseImageName(image))
+		}
+	}
+	return sets.List(names)
+}

@@ -1,0 +1,84 @@
+package images
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// buildShop builds a Pod with web:1 and api:1. A typed image has the tag "typed".
+func buildShop(t *testing.T, c Choice) []build.Result {
+	t.Helper()
+	var arguments []string
+	for name := range c.Typed {
+		arguments = append(arguments, name+":typed")
+	}
+	for _, i := range c.List() {
+		if i.Manifest == "shop" {
+			arguments = append(arguments, i.Image)
+		}
+	}
+	parsed, err := override.ParseImages(arguments)
+	require.NoError(t, err)
+	pod, err := object.DecodeJSON([]byte(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"},"spec":{"containers":[{"image":"web:1"},{"image":"api:1"}]}}`))
+	require.NoError(t, err)
+	pod, matched, err := parsed.Apply(pod)
+	require.NoError(t, err)
+	return []build.Result{{Manifest: "shop", Objects: []object.Object{{Body: pod}}, Overrides: matched}}
+}
+
+func TestNoImageFallsBackToTheFiles(t *testing.T) {
+	type manifests = map[string]Installation
+	// A name without a tag is unknown.
+	run := func(result history.Result, images ...string) Installation {
+		found := Installation{Result: result, ByName: map[string]Deployed{}}
+		for _, image := range images {
+			d := Deployed{Image: image, Revision: 1, Users: sets.New(object.Ref{Kind: "Pod", Name: "p"})}
+			if override.ParseImageName(image) == image {
+				d = Deployed{Unknown: errors.New("edited")}
+			}
+			found.ByName[override.ParseImageName(image)] = d
+		}
+		return found
+	}
+	shop := func(images ...string) manifests { return manifests{"shop": run(history.Done, images...)} }
+	undone := run(history.Done, "web:2")
+	undone.last.Revision = history.Revision{Number: 2, Result: history.Done}
+	for name, c := range map[string]struct {
+		Choice
+		want []string // nil is a refusal
+	}{
+		"never an override":       {Choice{Keeps: true, Own: shop()}, []string{"web:1", "api:1"}},
+		"kept":                    {Choice{Keeps: true, Own: shop("web:2")}, []string{"web:2", "api:1"}},
+		"unknown":                 {Choice{Keeps: true, Own: shop("web")}, nil},
+		"unknown, but typed":      {Choice{Keeps: true, Own: shop("web"), Typed: sets.New("web")}, []string{"web:typed", "api:1"}},
+		"unknown, but unused":     {Choice{Keeps: true, Own: shop("old")}, []string{"web:1", "api:1"}},
+		"unknown names":           {Choice{Keeps: true, Own: manifests{"shop": {Unknown: errors.New("forbidden")}}}, nil},
+		"from another manifest":   {Choice{Keeps: true, Own: manifests{"shop": {}, "old": run(history.Done, "web:2")}}, nil},
+		"promoted over a hotfix":  {Choice{From: "s", Own: shop("web"), Source: shop("web:3")}, []string{"web:3", "api:1"}},
+		"typed over promoted":     {Choice{From: "s", Own: shop(), Source: shop("web:3"), Typed: sets.New("web")}, []string{"web:typed", "api:1"}},
+		"the source lacks one":    {Choice{From: "s", Own: shop("api:2"), Source: shop("web:3")}, nil},
+		"promoted and kept":       {Choice{From: "s", Keeps: true, Own: shop("web:2", "api:2"), Source: shop("web:3")}, []string{"web:3", "api:2"}},
+		"the source has none":     {Choice{From: "s", Own: shop(), Source: shop()}, nil},
+		"the source has others":   {Choice{From: "s", Own: shop(), Source: shop("old:2")}, nil},
+		"the source has a hotfix": {Choice{From: "s", Keeps: true, Own: shop("web:2"), Source: shop("web", "api:3")}, nil},
+		"the source is running":   {Choice{From: "s", Own: shop(), Source: manifests{"shop": run(history.Running, "web:3")}}, nil},
+		"the source was undone":   {Choice{From: "s", Own: shop(), Source: manifests{"shop": undone}}, nil},
+	} {
+		results := buildShop(t, c.Choice)
+		if c.want == nil {
+			require.Error(t, c.Check(results), name)
+			continue
+		}
+		require.NoError(t, c.Check(results), name)
+		assert.ElementsMatch(t, c.want, build.ListImages(results), name)
+	}
+}

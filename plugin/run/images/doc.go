@@ -1,0 +1,12 @@
+// Package images finds the overrides of --image that are deployed, for --keep-images and --images-from.
+//
+//	read.go      a record → its history and its live images
+//	deployed.go  these → the deployed override for each name
+//	choose.go    these and the flags → the images of a build, and the reasons to refuse it
+//
+// # Invariants
+//
+//   - An override counts only if all live containers that got one for its name have its image. Hooks and
+//     finished Jobs leave no container, so there the last complete run decides.
+//   - An unknown override is never replaced by the image in the files.
+package images

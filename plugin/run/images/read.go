@@ -1,0 +1,171 @@
+package images
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// Installation has the overrides of a manifest in one environment. Its zero value has no record.
+type Installation struct {
+	// ByName has each name that had an override.
+	ByName map[string]Deployed
+	// Result is that of the last run.
+	Result history.Result
+	// Unknown is set if further names may have an override.
+	Unknown error
+	// last is the newest revision.
+	last revision
+}
+
+// Read returns the overrides of a record.
+func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Installation, error) {
+	if !rec.Exists {
+		return Installation{}, nil
+	}
+	past, err := k.ReadHistory(ctx, rec)
+	switch {
+	case cluster.JudgeRead(err) == cluster.ReadDenied, errors.Is(err, history.ErrDamaged):
+		return describeRecord(rec, err), nil
+	case err != nil:
+		return Installation{}, err
+	}
+	found := describeRecord(rec, errors.New("the history lacks the last run"))
+	all := newTimeline(past)
+	if len(all) == 0 {
+		return found, nil
+	}
+	found.last = all[len(all)-1]
+	if found.last.Imported != history.FromRecord {
+		found.Unknown = nil
+	}
+	if !found.last.IsGood() {
+		found.Result = found.last.Result
+	} else if !past.HasRun(found.last.Revision) {
+		found.Result = history.Failed
+	}
+	live, err := readLiveImages(ctx, k.Client, all.selectUsers(rec))
+	if err != nil {
+		return Installation{}, err
+	}
+	for name := range all.listNames() {
+		found.ByName[name] = all.findDeployed(name, live)
+	}
+	return found, nil
+}
+
+// describeRecord returns what is known without a history. A record has only the names of its last run's overrides.
+func describeRecord(rec *state.Record, reason error) Installation {
+	found := Installation{ByName: map[string]Deployed{}, Result: history.DescribeLastRun(rec).Result}
+	if found.Result != history.Done || rec.LastRun.RecordOnly {
+		found.Unknown = reason
+	}
+	for _, name := range rec.LastRun.Overrides {
+		if item := override.ParseName(name); item.Flag == override.FlagImage {
+			found.ByName[item.Key] = Deployed{Unknown: reason}
+		}
+	}
+	return found
+}
+
+func newTimeline(past *history.History) timeline {
+	var all timeline
+	for _, r := range past.Revisions {
+		all = append(all, revision{r, sync.OnceValues(func() (map[place]string, error) { return listApplied(past, r) })})
+	}
+	return all
+}
+
+// listApplied returns the images in the files of a revision. With an error, it returns the known ones.
+func listApplied(past *history.History, r history.Revision) (map[place]string, error) {
+	entries, err := past.Objects(r.Number)
+	leftover := sets.New(r.Leftover...)
+	applied := map[place]string{}
+	for _, e := range entries {
+		ref := e.Key.Ref()
+		if leftover.Has(ref) {
+			continue
+		}
+		if e.Body == nil && (kinds.IsWorkload(ref) || !kinds.IsBuiltIn(ref.Group)) {
+			err = fmt.Errorf("revision %d lacks the content of %s", r.Number, ref.Brief())
+		}
+		for field, image := range override.ListImages(e.Body) {
+			applied[place{ref, field}] = image
+		}
+	}
+	return applied, err
+}
+
+func (all timeline) listNames() sets.Set[string] {
+	names := sets.New[string]()
+	for _, r := range all {
+		for _, o := range r.Overrides {
+			if o.Flag == override.FlagImage {
+				names.Insert(o.Key)
+			}
+		}
+	}
+	return names
+}
+
+// selectUsers returns the entries of the objects that got an override.
+func (all timeline) selectUsers(rec *state.Record) []state.Entry {
+	users := sets.New[object.Ref]()
+	for name := range all.listNames() {
+		places, _ := all.findPlaces(name) // findDeployed reports the error
+		for at := range places {
+			users.Insert(at.ref)
+		}
+	}
+	var entries []state.Entry
+	for _, e := range rec.Entries {
+		if users.Has(e.Key.Ref()) {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+func readLiveImages(ctx context.Context, c inventory.Client, entries []state.Entry) (map[place]string, error) {
+	objects, err := inventory.Live(ctx, c, entries)
+	if err != nil {
+		return nil, err
+	}
+	live := map[place]string{}
+	for _, e := range entries {
+		found := objects[e.Key]
+		if found.Err != nil {
+			return nil, found.Err
+		}
+		if found.Object == nil {
+			continue
+		}
+		applied := override.ListImages(e.LastApplied())
+		for field, image := range override.ListImages(found.Object.Object) {
+			if len(e.Admitted) > 0 && isRewritten(applied[field], image) {
+				image = applied[field]
+			}
+			live[place{e.Key.Ref(), field}] = image
+		}
+	}
+	return live, nil
+}
+
+// isRewritten reports whether a live image differs only as admission often changes it: by a mirror or by a digest.
+func isRewritten(applied, live string) bool {
+	return strings.HasPrefix(path.Base(live)+"@", path.Base(applied)+"@")
+}
