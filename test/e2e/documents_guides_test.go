@@ -1,5 +1,7 @@
 package e2e
 
+import "strings"
+
 // The guides share one cluster with the other documents, so each guide has its own namespaces.
 const (
 	// inProd names the context prod, and gives it the new namespace $1.
@@ -61,6 +63,10 @@ kubectl config set-context staging --cluster "$(kubectl config view --minify -o 
 for name in settings worker banner; do
 	kubectl create configmap $name --dry-run=client -o yaml >web/$name.yaml
 done
+`
+	// overlayWithSettings writes the directory overlay.
+	overlayWithSettings = `mkdir overlay
+echo 'configMapGenerator: [{name: settings, literals: [mode=fast]}]' >overlay/kustomization.yaml
 `
 	// sopsKey sets sops up with a new key.
 	sopsKey = `age-keygen -o key.txt
@@ -132,6 +138,9 @@ func guideReaders() map[string]reader {
 		"docs/guides/incidents.md": {
 			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
 			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
+		},
+		"docs/recipes.md": {
+			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings,
 		},
 		"docs/guides/previews.md":      {env: asOnTerminal(), prepare: inProd + "site\n" + webChart},
 		"docs/guides/one-namespace.md": {env: asOnTerminal(), prepare: inProd + "team\n" + threeConfigMaps},
