@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -157,11 +156,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 		if err := planned.Save(ctx, o.save, o.flags()); err != nil {
 			return nil, err
 		}
-		if obstacle := planned.DescribeObstacle(); obstacle != "" {
-			env.Note("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
-		} else {
-			env.Note("Saved the plan. To apply it, run: %s apply --plan %s%s", env.Name, host.QuoteArgument(o.save), env.Host().ClusterFlags(host.Defaults{}))
-		}
+		env.Note("%s", describeSavedPlan(env, planned, o.save))
 	}
 	return planned.Plan, nil
 }

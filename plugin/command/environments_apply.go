@@ -30,7 +30,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		if runs[i], err = run.PlanApply(ctx, env.Loader(), options); err != nil {
 			return err
 		}
-		return host.Shorten(runs[i].Obstacle(), showsReasons, false)
+		return host.Shorten(runs[i].Obstacle(), host.Seen{Reasons: showsReasons})
 	})
 	if err := o.showEach(ctx, env, all, runs); err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -68,6 +69,20 @@ func flagValue(f *pflag.Flag) []string {
 		return list.GetSlice()
 	}
 	return []string{f.Value.String()}
+}
+
+// describeSavedPlan says how to go on. It prints no value of a flag, since that may be secret.
+func describeSavedPlan(env *cli.Env, planned *run.Planned, path string) string {
+	if obstacle := planned.DescribeObstacle(); obstacle != "" {
+		return fmt.Sprintf("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
+	}
+	words := []string{env.Name, "apply --plan", host.QuoteArgument(path) + env.Host().ClusterFlags(host.Defaults{})}
+	advice := "run"
+	for _, v := range planned.ListUnsavedValues() {
+		words = append(words, "--"+v.Flag, host.QuoteArgument(v.Key+"=VALUE"))
+		advice = "fill in the same values, and run"
+	}
+	return fmt.Sprintf("Saved the plan. To apply it, %s: %s", advice, strings.Join(words, " "))
 }
 
 // readPlan reads a saved plan and sets the flags with which it was created. If the user

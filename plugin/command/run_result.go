@@ -20,7 +20,12 @@ import (
 func (d *display) execute(ctx context.Context, r *run.Run) error {
 	result, err := r.Execute(ctx, d)
 	d.printResult(result)
-	err = errors.Join(host.Shorten(err, d.view.showsReasons(d.env), d.drawsTable()), d.streamEnd(result.LastEvents))
+	seen := host.Seen{
+		Reasons: d.view.showsReasons(d.env),
+		Causes:  d.drawsTable(),
+		Details: !d.streamsEvents() && d.progress.progress != progressNone,
+	}
+	err = errors.Join(host.Shorten(err, seen), d.streamEnd(result.LastEvents))
 	if lines := formatNext(result, d.drawsTable()); err != nil && len(lines) > 0 {
 		return fmt.Errorf("%w\n%s", err, strings.Join(lines, "\n"))
 	}

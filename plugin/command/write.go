@@ -152,6 +152,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 		return err
 	}
 	isWatched := cli.IsTerminal(env.ErrOut) && o.progress.progress != progressNone // a stored log could keep a token for ever
+	o.run.StreamsEvents = o.view.output.Value == outputEvents
 	o.run.FollowsHookLogs = o.logs != nil && o.run.Apply.CollectLogs && (o.logs.Changed || isWatched)
 	defer delayGC()()
 	r, err := plan(env.Loader())

@@ -47,8 +47,9 @@ func IsRefused(ctx context.Context, err error) bool {
 type RepeatError struct {
 	Err error
 	// Brief is the text for a user who has seen them.
-	Brief   string
-	IsCause bool
+	Brief string
+	// Cause is the cause without its events and log. It is empty for the reasons of a plan.
+	Cause string
 }
 
 // Error returns the complete text.
@@ -57,13 +58,29 @@ func (e *RepeatError) Error() string { return e.Err.Error() }
 // Unwrap returns the wrapped error.
 func (e *RepeatError) Unwrap() error { return e.Err }
 
+// Seen says what the user has seen before an error.
+type Seen struct {
+	// Reasons are those of the plan.
+	Reasons bool
+	// Causes stay on the screen right above the error. Details were printed somewhere in a log.
+	Causes, Details bool
+}
+
 // Shorten returns an error whose text omits what the user has seen.
-func Shorten(err error, sawReasons, sawCauses bool) error {
+func Shorten(err error, seen Seen) error {
 	repeat, ok := errors.AsType[*RepeatError](err)
-	if !ok || repeat.IsCause && !sawCauses || !repeat.IsCause && !sawReasons {
+	var text string
+	switch {
+	case !ok:
+		return err
+	case repeat.Cause == "" && seen.Reasons, repeat.Cause != "" && seen.Causes:
+		text = repeat.Brief
+	case repeat.Cause != "" && seen.Details:
+		text = repeat.Cause
+	default:
 		return err
 	}
-	return shortenedError{err, strings.Replace(err.Error(), repeat.Error(), repeat.Brief, 1)}
+	return shortenedError{err, strings.Replace(err.Error(), repeat.Error(), text, 1)}
 }
 
 type shortenedError struct {

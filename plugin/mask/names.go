@@ -1,6 +1,7 @@
 package mask
 
 import (
+	"encoding/base64"
 	"net/url"
 	"regexp"
 	"slices"
@@ -62,7 +63,16 @@ var (
 	// harmlessKey matches the keys of --set that only look secret, or that name a Secret.
 	harmlessKey  = regexp.MustCompile(`(?i)^existing|^author$|(passthrough|tag|ttl|name|enabled|pullsecrets?)$`)
 	secretParent = regexp.MustCompile(`(?i)^secrets$|passwords?$`)
+	// tlsKey matches the last two steps of a path.
+	tlsKey     = regexp.MustCompile(`(?i)(tls|ssl)[._-]?key$`)
+	privateKey = regexp.MustCompile(`-----BEGIN [A-Z0-9 ]*PRIVATE KEY|AGE-SECRET-KEY-1|PuTTY-User-Key-File`)
 )
+
+// hasPrivateKey reports whether a text has a private key, also in base64.
+func hasPrivateKey(text string) bool {
+	decoded, _ := base64.StdEncoding.DecodeString(text) // after an error, it has the valid start
+	return privateKey.MatchString(text) || privateKey.Match(decoded)
+}
 
 // FindInFlags returns the secret values among those of --set and similar flags.
 func FindInFlags(values map[string]any) (found []string) {
@@ -73,7 +83,10 @@ func FindInFlags(values map[string]any) (found []string) {
 		case map[string]any:
 			name, _ := v["name"].(string)
 			for _, child := range sortedKeys(v) {
-				visit(child, v[child], (isSecret || secretParent.MatchString(key)) && child != "name" || child == "value" && isSecretKey(name))
+				inherits := (isSecret || secretParent.MatchString(key)) && child != "name"
+				_, isText := v[child].(string)
+				isNamed := child == "value" && isSecretKey(name) || isText && tlsKey.MatchString(key+"."+child)
+				visit(child, v[child], inherits || isNamed)
 			}
 		case []any:
 			for _, item := range v {
@@ -81,7 +94,8 @@ func FindInFlags(values map[string]any) (found []string) {
 			}
 		default:
 			texts := leafTexts(value)
-			if found = append(found, findURLPasswords(strings.Join(texts, ""))...); isSecret || isSecretKey(key) {
+			found = append(found, findURLPasswords(strings.Join(texts, ""))...)
+			if isSecret || isSecretKey(key) || slices.ContainsFunc(texts, hasPrivateKey) {
 				found = append(found, texts...)
 			}
 		}

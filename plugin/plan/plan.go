@@ -23,6 +23,8 @@ const DefaultFieldManager = "tazuna"
 // Plan describes the operations of a run and the bodies to send. It holds secrets, so it can't be
 // marshalled. Use package report for any output.
 type Plan struct {
+	// Actor has read the cluster for the plan.
+	Actor     Actor
 	Context   cluster.ContextInfo
 	Manifests []Manifest
 	// Objects are in input order, with deletions last.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -36,4 +37,15 @@ func (p *Plan) PrependRemarks(r Remarks) {
 		return out
 	}
 	p.Warnings, p.Notes = append(scrub(r.Warnings), p.Warnings...), append(scrub(r.Notes), p.Notes...)
+}
+
+// Actor names the owner of the rights with which a plan is made. Its zero value is the reader of the plan.
+type Actor string
+
+// Controller is the Actor for applications.
+const Controller Actor = "the controller"
+
+// DescribeDenial returns a text such as "you may not list Pods".
+func (a Actor) DescribeDenial(request string) string {
+	return cmp.Or(string(a), "you") + " may not " + request
 }

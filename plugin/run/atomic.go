@@ -25,6 +25,8 @@ func (r *Run) undo(ctx context.Context, held locks, failure error) error {
 	switch {
 	case r.outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
+	case len(written)+len(r.interrupted) == 0 && len(r.planned.releases().ListHookObjects(r.planned.Plan)) > 0:
+		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", failure)
 	case len(written)+len(r.interrupted) == 0:
 		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
 	}

@@ -45,6 +45,8 @@ type Options struct {
 	ShowSecrets bool
 	// FollowsHookLogs passes the logs of hooks to the Observer while they run.
 	FollowsHookLogs bool
+	// StreamsEvents says that a program reads the events. They then have the log of a failed hook in any case.
+	StreamsEvents bool
 	// Saved is the only plan that the run may apply; nil allows any plan.
 	Saved *SavedPlan
 	// Message is stored with the revisions of the run.

@@ -158,6 +158,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	runner.Spared = r.planned.Plan.SparedHooks
 	if r.options.FollowsHookLogs {
 		runner.FollowLog = r.followHookLog
+		runner.Policy.CollectLogs = r.options.StreamsEvents
 	}
 	for _, h := range list {
 		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)

@@ -1,6 +1,8 @@
 package override
 
 import (
+	"encoding/base64"
+	"encoding/pem"
 	"strings"
 	"testing"
 
@@ -10,9 +12,9 @@ import (
 
 func TestKeysOfSetDecideAboutSecrets(t *testing.T) {
 	for isSecret, arguments := range map[bool]string{
-		true: "PGPASSWORD=% dbpass=% authorization=% x.secrets.db=% secrets.username=% x.password.value=% env[0].name=DB_PASSWORD,env[0].value=% " +
+		true: "tls.key=% sslKey=% PGPASSWORD=% dbpass=% authorization=% x.secrets.db=% secrets.username=% x.password.value=% env[0].name=DB_PASSWORD,env[0].value=% " +
 			"url=jdbc:postgresql://db/shop?password=% url=jdbc:sqlserver://db;password=%;a=b hostname=redis://:%@db",
-		false: "author=% sslPassthrough=% authTag=% tokenTTL=% secretName=% authEnabled=% auth.image=% existingSecret=% imagePullSecrets[0].name=% " +
+		false: "tls.crt=% tolerations[0].key=% author=% sslPassthrough=% authTag=% tokenTTL=% secretName=% authEnabled=% auth.image=% existingSecret=% imagePullSecrets[0].name=% " +
 			"env[0].name=MODE,env[0].value=% url=https://db/?user=% chart=oci://r.example:5000/%@sha256:1",
 	} {
 		for argument := range strings.FieldsSeq(arguments) {
@@ -20,6 +22,16 @@ func TestKeysOfSetDecideAboutSecrets(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, map[bool]string{true: "marker"}[isSecret], strings.Join(o.Values.Secrets(), " "), argument)
 		}
+	}
+}
+
+func TestPrivateKeyIsSecretUnderAnyName(t *testing.T) {
+	for block, isSecret := range map[string]bool{"PRIVATE KEY": true, "OPENSSH PRIVATE KEY": true, "CERTIFICATE": false, "PUBLIC KEY": false} {
+		text := pem.EncodeToMemory(&pem.Block{Type: block, Bytes: []byte("not a real key")})
+		flags := Flags{SetFile: []string{"existingName=file"}, SetLiteral: []string{"blob=" + base64.StdEncoding.EncodeToString(text)}}
+		o, err := Parse(flags, func(string) ([]byte, error) { return text, nil })
+		require.NoError(t, err)
+		assert.Len(t, o.Values.Secrets(), map[bool]int{true: 2}[isSecret], block)
 	}
 }
 

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,19 @@ import (
 type credentialStore struct {
 	file  string
 	store credentials.Store
+	// err is set instead of store if the file is invalid.
+	err error
+}
+
+func (s credentialStore) find(ctx context.Context, host string) (auth.Credential, error) {
+	if s.err != nil {
+		return auth.EmptyCredential, fmt.Errorf("read registry credentials: %w", s.err)
+	}
+	found, err := s.store.Get(ctx, serverAddress(host))
+	if err != nil {
+		return auth.EmptyCredential, fmt.Errorf("credentials for %s from %s: %w", host, s.file, err)
+	}
+	return found, nil
 }
 
 // openStores reads the docker configuration in config and the credential files that
@@ -35,10 +49,7 @@ func openStores(config []byte, files []string) ([]credentialStore, error) {
 			continue
 		}
 		store, err := credentials.NewStore(file, credentials.StoreOptions{})
-		if err != nil {
-			return nil, fmt.Errorf("read registry credentials: %w", err)
-		}
-		stores = append(stores, credentialStore{file: file, store: store})
+		stores = append(stores, credentialStore{file: file, store: store, err: err})
 	}
 	return stores, nil
 }
@@ -60,6 +71,7 @@ func (c *Client) credential(ctx context.Context, host string, position int) (aut
 }
 
 // findCredential reads only as many sources as it needs, because a credential helper may ask the user.
+// A broken source is only an error if no later one has a login.
 func (c *Client) findCredential(ctx context.Context, host string, position int) (auth.Credential, error) {
 	var all []auth.Credential
 	given := c.options.Credentials
@@ -73,11 +85,10 @@ func (c *Client) findCredential(ctx context.Context, host string, position int) 
 	if err != nil {
 		return auth.EmptyCredential, err
 	}
+	var unread error
 	for _, s := range stores {
-		found, err := s.store.Get(ctx, serverAddress(host))
-		if err != nil {
-			return auth.EmptyCredential, fmt.Errorf("credentials for %s from %s: %w", host, s.file, err)
-		}
+		found, err := s.find(ctx, host)
+		unread = cmp.Or(unread, err)
 		if found != auth.EmptyCredential && !slices.Contains(all, found) {
 			all = append(all, found)
 		}
@@ -85,7 +96,7 @@ func (c *Client) findCredential(ctx context.Context, host string, position int) 
 			return found, nil
 		}
 	}
-	return auth.EmptyCredential, nil
+	return auth.EmptyCredential, unread
 }
 
 // serverAddress returns the key of a host in credential files.

@@ -81,11 +81,11 @@ func (l *logins) send(r *http.Request, position int) (*http.Response, error) {
 	return client.Do(r)
 }
 
-// isRefused reports whether a registry or its token service has refused a login. Some token services
-// answer an expired login with 403.
+// isRefused reports whether a registry or its token service has refused a login. Some answer an expired
+// login with 403, and OAuth answers an expired refresh token with 400.
 func isRefused(response *http.Response, err error) bool {
 	if token, ok := errors.AsType[*errcode.ErrorResponse](err); ok {
-		return errors.Is(kindOfStatus(token.StatusCode), ErrDenied)
+		return errors.Is(kindOfStatus(token.StatusCode), ErrDenied) || token.StatusCode == http.StatusBadRequest
 	}
-	return err == nil && response.StatusCode == http.StatusUnauthorized
+	return err == nil && errors.Is(kindOfStatus(response.StatusCode), ErrDenied)
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -54,4 +56,35 @@ func TestNextLoginAfterTheTokenServiceRefuses(t *testing.T) {
 	require.NoError(t, err)
 	checkSample(t, c, ref, mustDigest(t, sample(t)))
 	assert.EqualValues(t, 1, refused.Load(), "later requests begin with the accepted login")
+}
+
+func TestBadDockerLoginDoesNotHideTheNext(t *testing.T) {
+	inner := newRegistry()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch _, secret, _ := r.BasicAuth(); secret {
+		case password:
+			inner.ServeHTTP(w, r)
+		case "":
+			w.Header().Set("WWW-Authenticate", `Basic realm="test"`)
+			w.WriteHeader(http.StatusUnauthorized)
+		default:
+			w.WriteHeader(http.StatusForbidden)
+		}
+	}))
+	t.Cleanup(server.Close)
+	host := strings.TrimPrefix(server.URL, "http://")
+	write := func(text string) string {
+		file := filepath.Join(t.TempDir(), "config.json")
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		return file
+	}
+	for name, docker := range map[string]string{
+		"expired":        credentialsFile(t, host, user, "expired"),
+		"missing-helper": write(`{"credsStore":"not-installed"}`),
+		"invalid-file":   write("{"),
+	} {
+		c := newClient(t, Options{PlainHTTP: true, CredentialFiles: []string{docker, credentialsFile(t, host, user, password)}})
+		_, err := c.Push(t.Context(), reference(t, host+"/app:"+name), sample(t), PushOptions{})
+		assert.NoError(t, err, name)
+	}
 }

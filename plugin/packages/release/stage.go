@@ -37,6 +37,7 @@ func newPolicy(id identity, st *stage) planner.Policy {
 	p.FindAdded, p.RemoveAdded = true, new(st.removesAdded)
 	p.FieldManager = fieldManager
 	p.Selector = api.LabelInstance + "=" + id.instance
+	p.Actor = plan.Controller
 	p.Guards = append(id.ownerGuards(), prune.DefaultAnnotations())
 	p.Strategies = nelm.Strategies(st.rules)
 	p.Foreign = func(o *plan.Object) string { return id.explainForeign(o, st.rules[o.Ref]) }

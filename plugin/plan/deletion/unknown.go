@@ -21,7 +21,7 @@ func (c *check) reportUnknown(o *plan.Object, question string, unread ...error) 
 		case cluster.ReadAnswered:
 		case cluster.ReadDenied:
 			if question != "" {
-				c.noteOnce("not checked: " + question + ", because you may not list them")
+				c.noteOnce("not checked: " + question + ", because " + c.plan.Actor.DescribeDenial("list them"))
 			}
 		case cluster.ReadFailed:
 			c.hold(o, err)

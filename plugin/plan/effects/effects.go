@@ -107,7 +107,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 			}
 			stopped[found.ref] = stopped[found.ref] || found.stopsPods
 			e := w.newEffect(c.name, found)
-			if key := [2]string{e.Type, e.Message}; !seen[key] && !errors.Is(found.err, errNoCluster) {
+			if key := [2]string{e.Type, e.Message}; !seen[key] && !errors.Is(cmp.Or(found.errs...), errNoCluster) {
 				seen[key], out = true, append(out, e)
 			}
 		}
@@ -131,8 +131,8 @@ type finding struct {
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
 	stopsPods, mayRepeat bool
-	// err is the reason for SeverityNotChecked, and hasFailed is that of plan.Effect.
-	err       error
+	// errs are the reasons for SeverityNotChecked, and hasFailed is that of plan.Effect.
+	errs      []error
 	hasFailed bool
 }
 
@@ -153,6 +153,11 @@ func cannotStart(ref object.Ref, why string) finding {
 
 // notChecked reports that errors prevent the search for a risk, such as "lost endpoints". It needs at least one.
 func notChecked(ref object.Ref, risk string, all ...error) finding {
+	hasFailed := slices.ContainsFunc(all, cluster.IsFailedRead)
+	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk, errs: all, hasFailed: hasFailed}
+}
+
+func describeErrors(actor plan.Actor, all []error) string {
 	reasons, denied, verb := sets.New[string](), sets.New[string](), ""
 	for _, err := range all {
 		if request := (*cluster.Error)(nil); errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
@@ -165,11 +170,9 @@ func notChecked(ref object.Ref, risk string, all ...error) finding {
 		}
 	}
 	if len(denied) > 0 {
-		reasons.Insert("you may not " + verb + " " + wording.List(sets.List(denied), maxNames))
+		reasons.Insert(actor.DescribeDenial(verb + " " + wording.List(sets.List(denied), maxNames)))
 	}
-	why := strings.Join(wording.Shorten(sets.List(reasons), maxNames), "; ")
-	hasFailed := slices.ContainsFunc(all, cluster.IsFailedRead)
-	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk + ": " + why, err: all[0], hasFailed: hasFailed}
+	return strings.Join(wording.Shorten(sets.List(reasons), maxNames), "; ")
 }
 
 // noteIf turns a warning into a note.
@@ -189,6 +192,9 @@ func (f finding) causedBy(causes ...*change) finding {
 func (w *world) newEffect(name string, f finding) plan.Effect {
 	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
 	e.Message, e.Accepted = e.Object.String()+" "+f.text, len(f.causes) > 0
+	if len(f.errs) > 0 {
+		e.Message += ": " + describeErrors(w.plan.Actor, f.errs)
+	}
 	for _, c := range f.causes {
 		e.Sources = append(e.Sources, c.Object)
 		e.Accepted = e.Accepted && slices.Contains(readAccepted(c.Object), name)

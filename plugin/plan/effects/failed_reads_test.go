@@ -3,6 +3,7 @@ package effects
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -40,4 +41,12 @@ func TestAFailedListIsReportedEvenIfTheCheckIgnoresIt(t *testing.T) {
 		}
 		assert.NoError(t, plan.CheckFindings([]string{"rights"}, 0, nil, found))
 	}
+}
+
+func TestMissingRightNamesTheController(t *testing.T) {
+	p := planner.Against(parse(t, "Service web spec: {selector: {app: new}}"), parse(t, "Service web spec: {selector: {app: old}}"), nil, nil)
+	p.Actor = plan.Controller
+	stub := &stubCluster{forbidden: "Pod"}
+	found := Finder{Cluster: stub, Pods: pods.NewReader(stub)}.Find(t.Context(), p)
+	assert.Contains(t, fmt.Sprint(found), "the controller may not list Pods")
 }

@@ -41,7 +41,7 @@ func findAutoscaler(ctx context.Context, t *target, scalers []schema.GroupKind) 
 		case cluster.ReadFailed:
 			return false, false, fmt.Errorf("find its autoscaler: %w", err)
 		case cluster.ReadDenied:
-			t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because you may not list them"
+			t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because " + t.planner.Actor.DescribeDenial("list them")
 			return false, false, nil
 		}
 		if scaled[t.Ref] {

@@ -68,6 +68,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	d.plan.Actor = p.Actor
 	if err := readLive(ctx, d); err != nil {
 		return nil, err
 	}

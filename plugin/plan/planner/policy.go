@@ -19,6 +19,8 @@ import (
 // Policy has all choices of the user about a plan. Manifests and packages share one planner and differ in
 // their policies.
 type Policy struct {
+	// Actor is that of the plan.
+	Actor plan.Actor
 	// FieldManager is the manager of our server-side applies.
 	FieldManager string
 	// ForceConflicts overwrites conflicting fields of other managers.

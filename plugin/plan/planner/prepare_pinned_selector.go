@@ -31,7 +31,7 @@ func pinsToNoPod(ctx context.Context, t *target, m grownMap) (bool, error) {
 	case cluster.ReadFailed:
 		return false, fmt.Errorf("find the Pods that its selector is pinned to: %w", err)
 	case cluster.ReadDenied:
-		t.unchecked = "not checked: whether the Services in namespace " + t.Ref.Namespace + " keep their Pods, because you may not list Pods or their owners"
+		t.unchecked = "not checked: whether the Services in namespace " + t.Ref.Namespace + " keep their Pods, because " + t.planner.Actor.DescribeDenial("list Pods or their owners")
 		return false, nil
 	}
 	isPinned := kinds.ReadLabels(m.added).AsSelectorPreValidated()

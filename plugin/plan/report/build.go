@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -103,6 +105,7 @@ func (b builder) object(o *plan.Object) Object {
 		APIVersion: o.Key.APIVersion(), Op: o.Op, Created: creationTime(o),
 		Missing: o.Missing, Untracked: o.Untracked, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
 		LostClaims: o.NameLostClaims(),
+		orphans:    o.Strategy.Propagation == metav1.DeletePropagationOrphan,
 	}
 	for _, w := range o.Handover.Waits {
 		if wait := (Wait{plan.EffectObject(w.For), w.Until}); !slices.Contains(out.WaitsFor, wait) {

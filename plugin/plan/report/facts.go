@@ -110,7 +110,7 @@ func (o Object) LossByReplacement() Loss {
 		return LossOfContents
 	case o.Kind == "PersistentVolumeClaim":
 		return LossOfData
-	case o.Kind != "Pod" && findContainers(o.After) != nil:
+	case o.Kind != "Pod" && !o.orphans && findContainers(o.After) != nil:
 		return LossOfPods
 	}
 	return NoLoss

@@ -85,6 +85,8 @@ type Object struct {
 	After  map[string]any `json:"after,omitempty"`
 	// Predecessor is set for a generated or versioned object that takes the place of another one.
 	Predecessor *Predecessor `json:"predecessor,omitempty"`
+	// orphans is set if the deletion of the object leaves its Pods behind. Notes say what becomes of them.
+	orphans bool
 	// allLabels includes the masked labels, which selections need. It is nil in a report from a file.
 	allLabels map[string]string
 	// names are the cluster's other names for the kind.

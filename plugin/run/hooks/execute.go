@@ -100,7 +100,7 @@ func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted, o.Outcome == apply.OutcomeKept:
 		return nil
 	default:
-		return &host.RepeatError{Err: errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")), Brief: string(o.Outcome), IsCause: true}
+		return &host.RepeatError{Err: errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")), Brief: "see above", Cause: o.Reason}
 	}
 }
 
