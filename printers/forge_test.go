@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -55,9 +56,9 @@ func hostile(s string) *report.Plan {
 }
 
 func hostileState(s string) []interface{ Print(printers.Options) error } {
-	r := record.StateResource{Group: s, Version: s, Kind: s, Namespace: s, Name: s}
-	drifted := record.StateDrifted{
-		StateResource: r, Status: s, LiveHash: s, StoredHash: s,
+	r := facts.Resource{Group: s, Version: s, Kind: s, Namespace: s, Name: s}
+	drifted := facts.DriftedObject{
+		Resource: r, Status: s, LiveHash: s, StoredHash: s,
 		Differences: []plan.Difference{{Path: s, Verdict: plan.VerdictDrift, Live: s, HasLive: true, Authors: []compare.Author{{Manager: s}}}},
 	}
 	added := []report.AddedField{{
@@ -68,12 +69,12 @@ func hostileState(s string) []interface{ Print(printers.Options) error } {
 		&record.Status{Added: added},
 		record.NewStateList([]record.StateManifest{{
 			Manifest: s, LastSyncedAt: s, GitCommitHash: s, Notes: []string{s},
-			Entries: []record.StateEntry{{StateResource: r, ContentHash: s}, {RawKey: s}},
+			Entries: []record.StateEntry{{Resource: r, ContentHash: s}, {RawKey: s}},
 		}}),
 		record.NewStateDiff([]record.StateDiffManifest{{Manifest: s, Notes: []string{s}, Changes: []record.StateChange{
-			{StateResource: r, Status: s, ContentHash: s, Was: s}, {StateResource: r, Status: s, Was: s},
+			{Resource: r, Status: s, ContentHash: s, Was: s}, {Resource: r, Status: s, Was: s},
 		}}}),
-		record.NewStateDrift([]record.StateDriftManifest{{Manifest: s, Notes: []string{s}, Objects: []record.StateDrifted{drifted}}}),
+		record.NewStateDrift([]record.StateDriftManifest{{Manifest: s, Notes: []string{s}, Objects: []facts.DriftedObject{drifted}}}),
 	}
 }
 

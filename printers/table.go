@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -9,8 +10,7 @@ import (
 	"github.com/fatih/color"
 )
 
-// Cell is one cell of a table. Its text must already be escaped. Colours don't affect
-// its width.
+// Cell is one cell of a table. The table escapes its text.
 type Cell struct {
 	Text  string
 	Color *color.Color
@@ -24,12 +24,10 @@ type Table struct {
 	Wrap map[int]int
 }
 
-// Add appends a row. An empty cell is printed as a dash.
+// Add escapes a row and appends it. An empty cell is printed as a dash.
 func (t *Table) Add(cells ...Cell) {
 	for i := range cells {
-		if cells[i].Text == "" {
-			cells[i].Text = "-"
-		}
+		cells[i].Text = cmp.Or(CleanCell(cells[i].Text), "-")
 	}
 	t.Rows = append(t.Rows, cells)
 }

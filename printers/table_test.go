@@ -57,3 +57,9 @@ func TestWrapText(t *testing.T) {
 		require.Equal(t, want, wrapText(text, 5), text)
 	}
 }
+
+func TestTableEscapesItsCells(t *testing.T) {
+	var table Table
+	table.Add(Cell{Text: "a\x1b[2J\n\tb"})
+	require.Equal(t, `a\x1b[2J\n\tb`, table.Rows[0][0].Text)
+}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
 )
 
 func TestVariablesKeepTheirValueOrWarn(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -87,13 +88,9 @@ func toStateManifest(rec *state.Record) record.StateManifest {
 		m.LastSyncedAt = rec.LastSyncedAt.UTC().Format(time.RFC3339)
 	}
 	for _, e := range rec.Entries {
-		m.Entries = append(m.Entries, record.StateEntry{StateResource: toStateResource(e.Key), ContentHash: e.ContentHash})
+		m.Entries = append(m.Entries, record.StateEntry{Resource: facts.NewResource(e.Key), ContentHash: e.ContentHash})
 	}
 	return m
-}
-
-func toStateResource(k state.Key) record.StateResource {
-	return record.StateResource{Group: k.Group, Version: k.Version, Kind: k.Kind, Namespace: k.Namespace, Name: k.Name}
 }
 
 func newStateDiff(env *cli.Env) *cobra.Command {
@@ -134,7 +131,7 @@ func stateDiff(ctx context.Context, env *cli.Env, s *input.Source, output cli.Ou
 		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {
 			m.Changes = append(m.Changes, record.StateChange{
-				StateResource: toStateResource(c.Key), Status: string(c.Type), ContentHash: c.Hash, Was: c.Was,
+				Resource: facts.NewResource(c.Key), Status: string(c.Type), ContentHash: c.Hash, Was: c.Was,
 			})
 		}
 		differs = differs || len(m.Changes) > 0

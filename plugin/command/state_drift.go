@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -131,14 +132,9 @@ func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *records.S
 
 // addDrift adds the drift of one record to the output for its manifest.
 func addDrift(m *record.StateDriftManifest, drift inventory.Drift, rec *state.Record) {
-	for _, o := range drift.Objects {
-		m.Objects = append(m.Objects, record.StateDrifted{
-			StateResource: toStateResource(o.Key), Status: o.Status, Reason: o.Reason,
-			StoredHash: o.StoredHash, LiveHash: o.LiveHash, Differences: o.Planned.Differences, Planned: o.Planned,
-		})
-	}
-	slices.SortStableFunc(m.Objects, func(a, b record.StateDrifted) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StateResource.String(), b.StateResource.String()))
+	m.Objects = drift.Objects
+	slices.SortStableFunc(m.Objects, func(a, b facts.DriftedObject) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Resource.String(), b.Resource.String()))
 	})
 	if drift.HashOnly > 0 {
 		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object")))

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -77,7 +78,7 @@ func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, w
 
 func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.ShownEntry {
 	out := record.ShownEntry{
-		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{StateResource: toStateResource(e.Key), ContentHash: e.ContentHash},
+		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{Resource: facts.NewResource(e.Key), ContentHash: e.ContentHash},
 		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
 	}
 	if body := e.LastApplied(); body != nil {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -205,16 +203,7 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 		out.LastRun = record.NewLastRun(env.Name, out.Flags, out.Name, m.LastRun)
 		out.DriftUnknown, out.Notes, out.Record, out.Locked = m.DriftUnknown, m.Notes, m.Record, m.Record.Freeze
 		for _, s := range m.Objects {
-			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause, Note: s.Note}
-			shown.Failed, shown.Summary, shown.Drift = s.Failed, s.Summary, record.ObjectDrift{Planned: s.Drift.Planned, IsDeleted: s.Drift.IsDeleted, Unknown: s.Drift.Unknown}
-			addFindings(&shown, s)
-			if o.object != "" {
-				shown.Since, shown.Details, shown.Next = s.Since, s.Details, s.Next
-				for _, step := range s.Steps {
-					shown.Steps = append(shown.Steps, report.Step(step))
-				}
-			}
-			out.Objects = append(out.Objects, shown)
+			out.Objects = append(out.Objects, s.ObjectStatus)
 		}
 		list = append(list, out)
 	}
@@ -224,23 +213,4 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 		status.Added = append(status.Added, m.Added...)
 	}
 	return status
-}
-
-// addFindings adds the facts from around an object: its cause, warnings, recent change and dependents.
-func addFindings(shown *record.ObjectStatus, s *records.ObjectStatus) {
-	shown.HasCause = s.HasCause
-	shown.Inspection = slices.Concat(s.Details, []string{"Next: " + s.Next})
-	for _, w := range s.Warnings {
-		shown.Warnings = append(shown.Warnings, record.Warning{Type: w.Type, Message: w.Message, Time: w.Time, Next: w.Next})
-	}
-	if c := s.Change; c != nil {
-		shown.Change = &record.Change{Kind: c.Object.Kind, Name: c.Object.Name, Time: c.Time, Manager: c.Manager, Revision: c.Revision}
-	}
-	for _, d := range s.Dependents {
-		dependent := record.Dependent{Depth: d.Depth, Kind: d.Kind, Name: d.Name, Status: d.Status}
-		if d.Pod != nil {
-			dependent.PodFacts = &record.PodFacts{Restarts: d.Restarts, Created: d.Pod.GetCreationTimestamp().Time, Node: d.Node, Reason: d.Reason}
-		}
-		shown.Dependents = append(shown.Dependents, dependent)
-	}
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"text/template/parse"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 

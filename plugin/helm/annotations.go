@@ -1,6 +1,9 @@
 package helm
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+)
 
 // Helm sets these annotations, and the label with this value, on every object of a release.
 const (
@@ -14,7 +17,7 @@ const (
 const (
 	// ResourcePolicyAnnotation has one valid value, "keep".
 	ResourcePolicyAnnotation = "helm.sh/resource-policy"
-	HookAnnotation           = "helm.sh/hook"
+	HookAnnotation           = links.HookAnnotation
 	HookWeightAnnotation     = "helm.sh/hook-weight"
 	DeletePolicyAnnotation   = "helm.sh/hook-delete-policy"
 )

@@ -32,6 +32,9 @@ type Effect struct {
 	Accepted bool `json:"accepted,omitempty"`
 	// HasFailed is set if the cause of SeverityNotChecked is a failed read, and not a missing right.
 	HasFailed bool `json:"failed,omitempty"`
+	// IsPlainRestart is set for an ordinary rollout. RestartedPods is 0 if their number is unknown.
+	IsPlainRestart bool `json:"-"`
+	RestartedPods  int  `json:"-"`
 	// Sources are the objects whose values Message may quote. A report doesn't have them.
 	Sources []*Object `json:"-"`
 }
@@ -60,11 +63,6 @@ const (
 	StaleConfigEffect = "stale-config"
 	NewObjectEffect   = "new-object"
 )
-
-// IsPlainRestart reports whether an effect only counts the Pods of an ordinary rollout.
-func (e Effect) IsPlainRestart() bool {
-	return e.Type == RestartEffect && strings.HasPrefix(e.Predicate(), "restarts ") && !strings.Contains(e.Predicate(), ":")
-}
 
 // The values of --fail-on besides the types of effects.
 const (

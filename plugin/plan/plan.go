@@ -64,6 +64,8 @@ type Manifest struct {
 	// Gone lists the entries that the next write removes from the record. Their objects are missing
 	// or no longer tracked.
 	Gone []state.Key
+	// Kept has the reason for each object of Gone that a guard leaves in the cluster.
+	Kept map[object.Ref]string
 	// Moved counts the entries of Gone whose objects move to other manifests.
 	Moved int
 	// Shared has the entries of Gone that another record lists too.
@@ -72,6 +74,14 @@ type Manifest struct {
 	DefaultNamespace string
 	// OnlyNamespace is that of planner.Input.
 	OnlyNamespace string
+}
+
+// NoteKept adds an object to Kept.
+func (m *Manifest) NoteKept(ref object.Ref, reason string) {
+	if m.Kept == nil {
+		m.Kept = map[object.Ref]string{}
+	}
+	m.Kept[ref] = reason
 }
 
 // RepairForMoves is the Repair of a record that only loses objects to other manifests.

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -95,6 +96,13 @@ func (p *Planned) describeOtherSources() (texts []string) {
 // manifest of the same name. Once the record lists the objects in the new namespace too, the old
 // ones can be deleted. It also refuses the results of describeOtherSources.
 func (p *Planned) refuseMoves() error {
+	if err := p.checkMoves(); err != nil {
+		return host.Refuse("%w\nnothing was written", err)
+	}
+	return nil
+}
+
+func (p *Planned) checkMoves() error {
 	if p.result.Planner.ChangeNamespace {
 		return nil
 	}
@@ -113,7 +121,7 @@ func (p *Planned) refuseMoves() error {
 	if len(texts) == 0 {
 		return nil
 	}
-	return host.Refuse("%s\nnothing was written", strings.Join(texts, "\n"))
+	return errors.New(strings.Join(texts, "\n"))
 }
 
 // countMoved counts the deletions in a namespace whose objects are new to the record in the default

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -15,14 +14,14 @@ import (
 )
 
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
-func (r *Run) askForRights(ctx context.Context) func() ([]string, error) {
+func (r *Run) askForRights(ctx context.Context) func() ([]cluster.Right, error) {
 	needed := append(recordRights(r.manifestsToLock()), objectRights(r.planned.Plan.Objects)...)
-	return cluster.ReadAhead(func() ([]string, error) { return r.planned.lookup.FindMissingRights(ctx, needed) })
+	return cluster.ReadAhead(func() ([]cluster.Right, error) { return r.planned.lookup.FindMissingRights(ctx, needed) })
 }
 
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
 // a dry run, or if the run itself may grant the rights.
-func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]string, error)) error {
+func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Right, error)) error {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
 		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
@@ -31,10 +30,11 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]string, err
 	if err != nil || len(missing) == 0 {
 		return err
 	}
-	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):\n  cannot " + strings.Join(missing, "\n  cannot ")
-	if slices.ContainsFunc(missing, func(right string) bool {
-		return strings.HasSuffix(strings.ReplaceAll(right, `"`, ""), "namespace "+state.Namespace)
-	}) {
+	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):"
+	for _, right := range missing {
+		text += "\n  cannot " + right.String()
+	}
+	if slices.ContainsFunc(missing, func(right cluster.Right) bool { return right.Namespace == state.Namespace }) {
 		text += "\n" + state.HomeAdvice
 	}
 	if r.options.DryRun || r.mayGrantRights(ctx) {

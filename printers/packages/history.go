@@ -35,8 +35,8 @@ func (h *History) Print(o printers.Options) error {
 	}
 	t := &printers.Table{Header: []string{"REVISION", "VERSION", "TIME", "RESULT"}}
 	for _, r := range h.Items {
-		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: printers.CleanCell(r.Version)},
-			printers.Cell{Text: r.Time.UTC().Format("2006-01-02 15:04Z")}, printers.Cell{Text: printers.CleanCell(r.Result)})
+		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: r.Version},
+			printers.Cell{Text: r.Time.UTC().Format("2006-01-02 15:04Z")}, printers.Cell{Text: r.Result})
 	}
 	p.Table(t)
 	if h.Command != "" {

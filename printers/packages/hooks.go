@@ -24,8 +24,8 @@ func Hooks(l *report.HookList, o printers.Options) error {
 			if b.Order != nil {
 				order = strconv.FormatInt(*b.Order, 10)
 			}
-			t.Add(printers.Cell{Text: printers.CleanCell(h.ID)}, printers.Cell{Text: printers.CleanCell(h.Type)}, printers.Cell{Text: printers.CleanCell(b.Type)},
-				printers.Cell{Text: printers.CleanCell(b.Name)}, printers.Cell{Text: order}, printers.Cell{Text: printers.CleanCell(b.Queue)}, printers.Cell{Text: printers.CleanCell(describeBinding(h, b))})
+			t.Add(printers.Cell{Text: h.ID}, printers.Cell{Text: h.Type}, printers.Cell{Text: b.Type},
+				printers.Cell{Text: b.Name}, printers.Cell{Text: order}, printers.Cell{Text: b.Queue}, printers.Cell{Text: describeBinding(h, b)})
 		}
 	}
 	t.Ditto()

@@ -18,11 +18,11 @@ func Instances(all *report.Instances, o printers.Options) error {
 	t := &printers.Table{Header: []string{"KIND", "NAME", "VERSION", "RUNNING", "ISSUES"}}
 	for _, name := range slices.Sorted(maps.Keys(all.Apps)) {
 		i := all.Apps[name]
-		wrong := printers.Cell{Text: printers.CleanCell(strings.Join(issues(i), ", "))}
+		wrong := printers.Cell{Text: strings.Join(issues(i), ", ")}
 		if wrong.Text != "" {
 			wrong.Color = p.Paint.Bad
 		}
-		t.Add(printers.Cell{Text: "Application"}, printers.Cell{Text: printers.CleanCell(name)}, printers.Cell{Text: printers.CleanCell(i.Definition.Version)},
+		t.Add(printers.Cell{Text: "Application"}, printers.Cell{Text: name}, printers.Cell{Text: i.Definition.Version},
 			printers.Cell{Text: strconv.FormatBool(i.Running)}, wrong)
 	}
 	if len(t.Rows) == 0 {
@@ -111,9 +111,9 @@ func (p *printer) printBriefState(i *report.Instance) {
 	t := &printers.Table{Header: []string{"PATH", "FROM", "VALUE"}}
 	for _, v := range shown {
 		t.Add(
-			printers.Cell{Text: printers.CleanCell(v.Path)},
-			printers.Cell{Text: printers.CleanCell(v.From)},
-			printers.Cell{Text: printers.CleanCell(shortenValue(v.Value))},
+			printers.Cell{Text: v.Path},
+			printers.Cell{Text: v.From},
+			printers.Cell{Text: shortenValue(v.Value)},
 		)
 	}
 	p.below("values", t)

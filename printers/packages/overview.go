@@ -15,8 +15,8 @@ func Applications(all *report.Applications, o printers.Options) error {
 	p := newPrinter(o)
 	t := &printers.Table{Header: []string{"NAMESPACE", "NAME", "PACKAGE", "VERSION", "INSTALLED", "STATE", "AGE", "MESSAGE"}}
 	for _, a := range all.Items {
-		t.Add(printers.Cell{Text: printers.CleanCell(a.Namespace)}, printers.Cell{Text: printers.CleanCell(a.Name)}, printers.Cell{Text: printers.CleanCell(a.Package)}, printers.Cell{Text: printers.CleanCell(a.Version)},
-			printers.Cell{Text: printers.CleanCell(a.Installed)}, p.state(a.State), printers.Cell{Text: a.Age}, printers.Cell{Text: printers.CleanCell(headline(a.Message))})
+		t.Add(printers.Cell{Text: a.Namespace}, printers.Cell{Text: a.Name}, printers.Cell{Text: a.Package}, printers.Cell{Text: a.Version},
+			printers.Cell{Text: a.Installed}, p.state(a.State), printers.Cell{Text: a.Age}, printers.Cell{Text: headline(a.Message)})
 	}
 	if len(t.Rows) == 0 {
 		p.Line("No applications.")
@@ -35,7 +35,7 @@ func Applications(all *report.Applications, o printers.Options) error {
 
 // state returns a table cell for the state of an application.
 func (p *printer) state(state string) printers.Cell {
-	c := printers.Cell{Text: printers.CleanCell(state), Color: p.Paint.Warn}
+	c := printers.Cell{Text: state, Color: p.Paint.Warn}
 	switch state {
 	case "Ready":
 		c.Color = p.Paint.Good
@@ -100,11 +100,11 @@ func (p *printer) conditionTable(conditions []report.Condition, printed string) 
 	var more []paragraph
 	t := &printers.Table{Header: []string{"CONDITION", "STATUS", "REASON", "SINCE", "MESSAGE"}}
 	for _, c := range conditions {
-		status := printers.Cell{Text: printers.CleanCell(c.Status), Color: p.Paint.Good}
+		status := printers.Cell{Text: c.Status, Color: p.Paint.Good}
 		if isIssue(c) {
 			status.Color = p.Paint.Bad
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(c.Type)}, status, printers.Cell{Text: printers.CleanCell(c.Reason)}, printers.Cell{Text: printers.CleanCell(c.LastTransitionTime)}, printers.Cell{Text: printers.CleanCell(headline(c.Message))})
+		t.Add(printers.Cell{Text: c.Type}, status, printers.Cell{Text: c.Reason}, printers.Cell{Text: c.LastTransitionTime}, printers.Cell{Text: headline(c.Message)})
 		more = append(more, paragraph{c.Type, c.Message})
 	}
 	p.below("", t)
@@ -193,14 +193,14 @@ func (p *printer) hookTable(v *report.Overview) {
 	for _, name := range v.Hooks {
 		run, ran := v.LastRuns[name]
 		if !ran {
-			t.Add(printers.Cell{Text: printers.CleanCell(name)}, printers.Cell{Text: "-"}, printers.Cell{Text: "-"}, printers.Cell{Text: "-"}, printers.Cell{Text: "0"}, printers.Cell{Text: "0"}, printers.Cell{Text: "-"})
+			t.Add(printers.Cell{Text: name}, printers.Cell{Text: "-"}, printers.Cell{Text: "-"}, printers.Cell{Text: "-"}, printers.Cell{Text: "0"}, printers.Cell{Text: "0"}, printers.Cell{Text: "-"})
 			continue
 		}
 		problem := printers.Cell{Text: "-"}
 		if run.Error != "" {
-			problem = printers.Cell{Text: printers.CleanCell(headline(run.Error)), Color: p.Paint.Bad}
+			problem = printers.Cell{Text: headline(run.Error), Color: p.Paint.Bad}
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(name)}, printers.Cell{Text: printers.CleanCell(run.Began)}, printers.Cell{Text: printers.CleanCell(run.Why)}, printers.Cell{Text: printers.CleanCell(run.Took)},
+		t.Add(printers.Cell{Text: name}, printers.Cell{Text: run.Began}, printers.Cell{Text: run.Why}, printers.Cell{Text: run.Took},
 			printers.Cell{Text: strconv.Itoa(run.Runs)}, printers.Cell{Text: strconv.Itoa(run.Failures)}, problem)
 	}
 	p.below("", t)
@@ -223,8 +223,8 @@ func (p *printer) queueTable(tasks []report.QueuedTask, printed string) {
 		} else if task.Attempts > 0 {
 			try += fmt.Sprintf(" (failed %d×)", task.Attempts)
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(task.Queue)}, printers.Cell{Text: printers.CleanCell(task.Name)}, printers.Cell{Text: printers.CleanCell(task.Enqueued)},
-			printers.Cell{Text: printers.CleanCell(try)}, printers.Cell{Text: printers.CleanCell(headline(task.Error)), Color: p.Paint.Bad})
+		t.Add(printers.Cell{Text: task.Queue}, printers.Cell{Text: task.Name}, printers.Cell{Text: task.Enqueued},
+			printers.Cell{Text: try}, printers.Cell{Text: headline(task.Error), Color: p.Paint.Bad})
 		more = append(more, paragraph{task.Name, task.Error})
 	}
 	p.below("queue", t)
@@ -234,11 +234,11 @@ func (p *printer) queueTable(tasks []report.QueuedTask, printed string) {
 func (p *printer) eventTable(namespace string, events []report.EventLine) {
 	t := &printers.Table{Header: []string{"LAST", "TYPE", "REASON", "OBJECT", "MESSAGE"}}
 	for _, e := range events {
-		kind := printers.Cell{Text: printers.CleanCell(e.Type)}
+		kind := printers.Cell{Text: e.Type}
 		if e.Type == "Warning" {
 			kind.Color = p.Paint.Warn
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(e.Last)}, kind, printers.Cell{Text: printers.CleanCell(e.Reason)}, printers.Cell{Text: p.objectName(namespace, e.Object)}, printers.Cell{Text: printers.CleanCell(e.Message)})
+		t.Add(printers.Cell{Text: e.Last}, kind, printers.Cell{Text: e.Reason}, printers.Cell{Text: p.objectName(namespace, e.Object)}, printers.Cell{Text: e.Message})
 	}
 	p.below("events", t)
 }

@@ -20,10 +20,10 @@ func RecordedRuns(all *report.RecordedRuns, o printers.Options) error {
 	for _, r := range all.Items {
 		result := printers.Cell{Text: wording.Count(len(r.Result.Values), "changed value") + ", " + wording.Count(len(r.Result.Operations), "operation")}
 		if r.Result.Error != "" {
-			result = printers.Cell{Text: printers.CleanCell(headline(r.Result.Error)), Color: p.Paint.Bad}
+			result = printers.Cell{Text: headline(r.Result.Error), Color: p.Paint.Bad}
 		}
-		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: r.Began.Format(time.RFC3339)}, printers.Cell{Text: printers.CleanCell(r.Hook)},
-			printers.Cell{Text: printers.CleanCell(r.Binding)}, printers.Cell{Text: printers.CleanCell(r.Version)}, printers.Cell{Text: printers.CleanCell(r.Took)}, result)
+		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: r.Began.Format(time.RFC3339)}, printers.Cell{Text: r.Hook},
+			printers.Cell{Text: r.Binding}, printers.Cell{Text: r.Version}, printers.Cell{Text: r.Took}, result)
 	}
 	if p.below("", t); len(t.Rows) == 0 {
 		p.Line("No hook runs.")
@@ -59,7 +59,7 @@ func PrintValues(all *report.Values, o printers.Options) error {
 	p := newPrinter(o)
 	t := &printers.Table{Header: []string{"PATH", "FROM", "VALUE"}}
 	for _, v := range all.Items {
-		t.Add(printers.Cell{Text: printers.CleanCell(v.Path)}, printers.Cell{Text: printers.CleanCell(v.From)}, printers.Cell{Text: printers.CleanCell(report.ValueText(v.Value))})
+		t.Add(printers.Cell{Text: v.Path}, printers.Cell{Text: v.From}, printers.Cell{Text: report.ValueText(v.Value)})
 	}
 	if p.below("", t); len(t.Rows) == 0 {
 		p.Line("No values.")

@@ -20,13 +20,13 @@ func Scheduler(s *report.Scheduler, o printers.Options) error {
 	t := &printers.Table{Header: []string{"NAME", "VERSION", "STATE", "ORDER", "EFFECTIVE", "DECISION", "SCHEDULE", "REASON"}}
 	for _, name := range names {
 		n := s.Nodes[name]
-		decision := printers.Cell{Text: printers.CleanCell(n.Decision.Kind), Color: p.Paint.Good}
+		decision := printers.Cell{Text: n.Decision.Kind, Color: p.Paint.Good}
 		if n.Decision.Kind != "enable" {
 			decision.Color = p.Paint.Bad
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(name)}, printers.Cell{Text: printers.CleanCell(n.Version)}, printers.Cell{Text: printers.CleanCell(n.State)},
+		t.Add(printers.Cell{Text: name}, printers.Cell{Text: n.Version}, printers.Cell{Text: n.State},
 			printers.Cell{Text: strconv.Itoa(n.Order)}, printers.Cell{Text: strconv.Itoa(n.EffectiveOrder)}, decision,
-			printers.Cell{Text: printers.CleanCell(n.ScheduleReason)}, printers.Cell{Text: printers.CleanCell(decisionReason(n.Decision))})
+			printers.Cell{Text: n.ScheduleReason}, printers.Cell{Text: decisionReason(n.Decision)})
 	}
 	if len(t.Rows) == 0 {
 		p.Line("No nodes.")
@@ -59,7 +59,7 @@ func Convergence(c *report.Convergence, o printers.Options) error {
 		} else if one.WaitsFor != "" {
 			state.Text = "waiting"
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(name)}, state, printers.Cell{Text: printers.CleanCell(one.WaitsFor)}, printers.Cell{Text: printers.CleanCell(headline(one.Error))})
+		t.Add(printers.Cell{Text: name}, state, printers.Cell{Text: one.WaitsFor}, printers.Cell{Text: headline(one.Error)})
 	}
 	p.below("", t)
 	return p.Flush()

@@ -86,7 +86,7 @@ func (h *History) Print(o printers.Options, isNamed bool) error {
 	for _, r := range h.Revisions {
 		cells := make([]printers.Cell, len(columns))
 		for i, c := range columns {
-			if cells[i].Text = printers.CleanCell(c.text(r)); c.title == "RESULT" {
+			if cells[i].Text = c.text(r); c.title == "RESULT" {
 				cells[i].Color = p.resultColor(r.Result)
 			}
 		}

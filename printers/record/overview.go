@@ -8,6 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -28,7 +29,7 @@ type Overview struct {
 	// Lost is the reason why a live screen is out of date, or empty.
 	Lost string
 	// cursor is the selected object of a Watch.
-	cursor StateResource
+	cursor facts.Resource
 }
 
 // These limit the lists of an overview without All.
@@ -51,7 +52,7 @@ const (
 	urgencyNone
 )
 
-func (o ObjectStatus) urgency() urgency {
+func judgeUrgency(o facts.ObjectStatus) urgency {
 	switch {
 	case o.Status == statusError:
 		return urgencyUnchecked
@@ -69,20 +70,14 @@ func (o ObjectStatus) urgency() urgency {
 	return urgencyNone
 }
 
-func (o ObjectStatus) ref() object.Ref {
-	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
-}
-
 // withSummary returns the object with its Summary as reason and cause, and with the conditions and
 // events that the summary doesn't have.
-func (o ObjectStatus) withSummary() ObjectStatus {
+func withSummary(o facts.ObjectStatus) facts.ObjectStatus {
 	if o.Summary == nil { // the details of a warning have its log
 		return o
 	}
 	o.Reason, o.Cause = o.Summary[0], o.Summary[1:]
-	o.Details = slices.DeleteFunc(slices.Clone(o.Details), func(line string) bool {
-		return slices.Contains(o.Cause, line) || !strings.HasPrefix(line, "condition ") && !strings.HasPrefix(line, "event ")
-	})
+	o.Details = slices.DeleteFunc(slices.Clone(o.Observations), func(line string) bool { return slices.Contains(o.Cause, line) })
 	return o
 }
 
@@ -124,7 +119,7 @@ func (v Overview) newPrinter(o printers.Options) *printer {
 	var refs []object.Ref
 	for _, m := range v.Manifests {
 		for _, object := range m.Objects {
-			refs = append(refs, object.ref())
+			refs = append(refs, object.Ref())
 		}
 	}
 	o.Names = o.Names.With(refs...)
@@ -142,7 +137,7 @@ func (v Overview) explain(p *printer) {
 				o.Next = v.driftCommand(m)
 			}
 			p.Part()
-			p.explainObject(m.title(), p.Options.Names.Object(o.ref()), o.withSummary())
+			p.explainObject(m.title(), p.Options.Names.Object(o.Ref()), withSummary(o))
 			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
 				p.Part()
 				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
@@ -168,9 +163,9 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	var byUrgency [urgencyNone + 1][]printers.ObjectRow
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
-			if u := o.urgency(); u != urgencyNone || v.All || o.Note != "" {
+			if u := judgeUrgency(o); u != urgencyNone || v.All || o.Note != "" {
 				row := p.objectRow(o, v.All)
-				if o.StateResource == v.cursor {
+				if o.Resource == v.cursor {
 					row.Mark = progress.MarkCursor
 				}
 				byUrgency[u] = append(byUrgency[u], row)
@@ -210,12 +205,12 @@ func listNotes(manifests []StatusManifest) []printers.ObjectRow {
 	return rows
 }
 
-func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
-	o = o.withSummary()
-	row := printers.ObjectRow{Name: p.Options.Names.Object(o.ref())}
+func (p *printer) objectRow(o facts.ObjectStatus, all bool) printers.ObjectRow {
+	o = withSummary(o)
+	row := printers.ObjectRow{Name: p.Options.Names.Object(o.Ref())}
 	reason := p.Options.Names.Shorten(printers.CleanCell(o.Reason))
-	remarks := o.listRemarks(p.Options.Now)
-	switch u := o.urgency(); {
+	remarks := listRemarks(o, p.Options.Now)
+	switch u := judgeUrgency(o); {
 	case o.Status == statusError:
 		row.Mark, row.Facts = printers.MarkUnknown, "not checked: "+reason
 	case u == urgencyFailed:
@@ -237,28 +232,28 @@ func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
 	for _, line := range slices.Concat(omitLog(o.Cause), remarks) {
 		row.Details = append(row.Details, p.Options.Names.Shorten(printers.CleanCell(line)))
 	}
-	if o.urgency() <= urgencyWarned && o.Drift.Planned != nil {
+	if judgeUrgency(o) <= urgencyWarned && o.Drift.Planned != nil {
 		for _, line := range p.driftRow(o, all).Details {
 			row.Details = append(row.Details, p.Paint.Mark(printers.MarkDrift)+" drift: "+line)
 		}
 	}
 	for _, d := range o.Dependents {
-		name := printers.CleanCell(d.Kind + " " + StateResource{Namespace: o.Namespace, Name: d.Name}.place())
+		name := printers.CleanCell(d.Kind + " " + facts.Resource{Namespace: o.Namespace, Name: d.Name}.Place())
 		row.Details = append(row.Details, strings.Repeat("  ", d.Depth-1)+"└ "+name+"  "+printers.Paint(p.statusColor(d.Status), printers.CleanCell(d.Status))+
-			withPrefix("  ", printers.CleanCell(d.describe(p.Options.Now))))
+			withPrefix("  ", printers.CleanCell(describePod(d.PodFacts, p.Options.Now))))
 	}
 	return row
 }
 
 // driftRow shows an object that has drifted, or whose drift is unknown.
-func (p *printer) driftRow(o ObjectStatus, all bool) printers.ObjectRow {
-	row := printers.ObjectRow{Mark: printers.MarkUnknown, Name: p.Options.Names.Object(o.ref())}
+func (p *printer) driftRow(o facts.ObjectStatus, all bool) printers.ObjectRow {
+	row := printers.ObjectRow{Mark: printers.MarkUnknown, Name: p.Options.Names.Object(o.Ref())}
 	if o.Drift.Planned == nil {
 		row.Facts = "drift not checked: " + p.Options.Names.Shorten(printers.CleanCell(o.Drift.Unknown))
 		return row
 	}
 	row.Mark = printers.MarkDrift
-	row.Facts = printers.Paint(p.Paint.ForMark(row.Mark), wording.Count(o.Drift.countFields(), "field")+" drifted")
+	row.Facts = printers.Paint(p.Paint.ForMark(row.Mark), wording.Count(o.Drift.CountFields(), "field")+" drifted")
 	fields, width := review.ListDriftedFields(*o.Drift.Planned, p.Options), 0
 	for i, f := range fields {
 		if end := ansi.StringWidth(f.Path); end <= p.Options.TerminalColumns()/2 && (all || i < maxDriftedFields) {
@@ -313,10 +308,10 @@ func (v Overview) suggestCommand() string {
 			return m.LastRun.Next
 		}
 		for _, o := range m.Objects {
-			if o.urgency() >= best {
+			if judgeUrgency(o) >= best {
 				continue
 			}
-			if best, next = o.urgency(), v.driftCommand(m); best != urgencyDrifted {
+			if best, next = judgeUrgency(o), v.driftCommand(m); best != urgencyDrifted {
 				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
 			}
 		}
@@ -335,7 +330,7 @@ func (m StatusManifest) urgency() urgency {
 		u = urgencyDrifted
 	}
 	for _, o := range m.Objects {
-		u = min(u, o.urgency())
+		u = min(u, judgeUrgency(o))
 	}
 	return u
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -16,7 +17,7 @@ import (
 // counts sums up objects. fields and warnings count those, and the others count objects.
 type counts struct{ ready, failed, missing, deleted, drifted, fields, warnings, unchecked int }
 
-func (c *counts) add(objects []ObjectStatus) {
+func (c *counts) add(objects []facts.ObjectStatus) {
 	count := func(n *int, is bool) {
 		if is {
 			*n++
@@ -30,7 +31,7 @@ func (c *counts) add(objects []ObjectStatus) {
 		count(&c.drifted, o.Drift.Planned != nil)
 		count(&c.unchecked, o.Status == statusError || o.Drift.Unknown != "")
 		c.warnings += len(o.Warnings)
-		c.fields += o.Drift.countFields()
+		c.fields += o.Drift.CountFields()
 	}
 }
 
@@ -45,7 +46,7 @@ func (v Overview) newTable(p *printer, manifests []StatusManifest) *printers.Tab
 				c.fields++
 			}
 		}
-		t.Add(append([]printers.Cell{{Text: printers.CleanCell(m.title())}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
+		t.Add(append([]printers.Cell{{Text: m.title()}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
 	}
 	fitTable(t, p.Options.TerminalColumns())
 	return t
@@ -107,8 +108,8 @@ func (p *printer) runCells(m StatusManifest) []printers.Cell {
 	}
 	return []printers.Cell{
 		{Text: joinTexts(" ", number, result), Color: p.resultColor(r.Result)},
-		{Text: printers.CleanCell(joinTexts(" by ", formatAge(r.Time, p.Options.Now), r.User))},
-		{Text: printers.CleanCell(formatCommit(r.Commit, r.Uncommitted, "+"))},
+		{Text: joinTexts(" by ", formatAge(r.Time, p.Options.Now), r.User)},
+		{Text: formatCommit(r.Commit, r.Uncommitted, "+")},
 	}
 }
 
@@ -154,7 +155,7 @@ func measureColumns(t *printers.Table) []int {
 
 // hasField reports whether an added field belongs to an object of the record.
 func (m StatusManifest) hasField(f report.AddedField) bool {
-	return f.Manifest == m.Manifest && (m.Environment == "" || slices.ContainsFunc(m.Objects, func(o ObjectStatus) bool {
+	return f.Manifest == m.Manifest && (m.Environment == "" || slices.ContainsFunc(m.Objects, func(o facts.ObjectStatus) bool {
 		return o.Kind == f.Kind && o.Namespace == f.Namespace && o.Name == f.Name
 	}))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -18,12 +19,12 @@ import (
 
 var overviewTime = time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
 
-func newWorkload(name, status string) ObjectStatus {
-	return ObjectStatus{StateResource: StateResource{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: name}, Status: status}
+func newWorkload(name, status string) facts.ObjectStatus {
+	return facts.ObjectStatus{Resource: facts.Resource{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: name}, Status: status}
 }
 
 // sampleObjects has an object for each kind of problem.
-func sampleObjects() map[string]ObjectStatus {
+func sampleObjects() map[string]facts.ObjectStatus {
 	failed, waiting := newWorkload("api", statusNotReady), newWorkload("slow", statusNotReady)
 	failed.Failed, failed.Summary = true, []string{"1 of 3 Pods ready", "panic: timeout\x1b[2J\nforged line", "other lines in the log:", "  started"}
 	waiting.Reason = "Updated: 1/2"
@@ -32,7 +33,7 @@ func sampleObjects() map[string]ObjectStatus {
 	unchecked.Drift.Unknown = "the record has only its hash"
 	missing, unreadable := newWorkload("gone", statusMissing), newWorkload("closed", statusError)
 	missing.Drift.IsDeleted, unreadable.Reason = true, "forbidden"
-	return map[string]ObjectStatus{
+	return map[string]facts.ObjectStatus{
 		"ready": newWorkload("fine", statusReady), "failed": failed, "waiting": waiting, "drifted": drifted, "unchecked": unchecked,
 		"missing": missing, "unreadable": unreadable,
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -18,28 +19,9 @@ const (
 	StateDriftKind = "StateDrift"
 )
 
-// StateResource identifies a recorded object. It is the state key without the manifest.
-type StateResource struct {
-	Group     string `json:"group"`
-	Version   string `json:"version"`
-	Kind      string `json:"kind"`
-	Namespace string `json:"namespace,omitempty"`
-	Name      string `json:"name"`
-}
-
-// String returns group/version/kind/namespace/name, or group/version/kind/name for a
-// cluster-scoped object. For the core group, the text begins with a slash.
-func (r StateResource) String() string {
-	parts := []string{r.Group, r.Version, r.Kind}
-	if r.Namespace != "" {
-		parts = append(parts, r.Namespace)
-	}
-	return strings.Join(append(parts, r.Name), "/")
-}
-
 // StateEntry is one recorded object of a manifest.
 type StateEntry struct {
-	StateResource
+	facts.Resource
 	// ContentHash is empty if the object was planned but isn't known to be applied.
 	ContentHash string `json:"contentHash"`
 	// RawKey is the data key of an entry whose key can't be parsed. The other fields
@@ -102,7 +84,7 @@ func (l *StateList) Names() []string {
 
 // StateChange is one difference between the files and the record.
 type StateChange struct {
-	StateResource
+	facts.Resource
 	// Status is added, modified, removed, always-sync or unknown.
 	Status string `json:"status"`
 	// ContentHash is the hash of the built object. It is empty if the files no longer
@@ -146,35 +128,6 @@ func (d *StateDiff) Names() []string {
 	return names
 }
 
-// These values of StateDrifted.Status don't count as drift.
-const (
-	// DriftUnknown means that the object couldn't be compared.
-	DriftUnknown = "unknown"
-	// DriftAnnounced means that a run planned to create the object, but the object
-	// doesn't exist and no apply of it is known.
-	DriftAnnounced = "announced"
-)
-
-// StateDrifted is one recorded object that differs from its record.
-type StateDrifted struct {
-	StateResource
-	// Status is live-drifted, live-missing, announced or unknown. Reason explains the
-	// last two.
-	Status string `json:"status"`
-	Reason string `json:"reason,omitempty"`
-	// LiveHash is empty if the object is missing or its hash can't be compared.
-	// StoredHash is empty if no apply of the object is known.
-	LiveHash   string `json:"liveHash,omitempty"`
-	StoredHash string `json:"storedHash"`
-	// Differences are the drifted fields with their authors. Secret values are masked.
-	Differences []plan.Difference `json:"differences,omitempty"`
-	// Planned has both versions of a drifted object, for Review.
-	Planned report.Object `json:"-"`
-}
-
-// Drifts reports whether the object certainly differs from its last applied state.
-func (o StateDrifted) Drifts() bool { return o.Status != DriftUnknown && o.Status != DriftAnnounced }
-
 // StateDriftManifest contains the drift of one manifest in output order.
 type StateDriftManifest struct {
 	Manifest string `json:"manifest"`
@@ -183,9 +136,9 @@ type StateDriftManifest struct {
 	Orphan      bool   `json:"orphan,omitempty"`
 	// Failed is set if some objects couldn't be compared. Objects that aren't listed
 	// may have drifted too.
-	Failed  bool           `json:"failed,omitempty"`
-	Objects []StateDrifted `json:"objects"`
-	Notes   []string       `json:"notes,omitempty"`
+	Failed  bool                  `json:"failed,omitempty"`
+	Objects []facts.DriftedObject `json:"objects"`
+	Notes   []string              `json:"notes,omitempty"`
 }
 
 // StateDrift is the result of state drift, which compares the records with the cluster.

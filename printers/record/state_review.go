@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
 
-// driftMissing is the StateDrifted.Status of a deleted object.
+// driftMissing is the facts.DriftedObject.Status of a deleted object.
 const driftMissing = "live-missing"
 
 // Review prints the drift in the changes view. context is the name of the kubeconfig context.
@@ -32,15 +31,11 @@ func (d *StateDrift) Review(context string, o printers.Options) error {
 	return review.PrintDrift(out, o)
 }
 
-func (r StateResource) ref() object.Ref {
-	return object.Ref{Group: r.Group, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
-}
-
 // review prints the records for a terminal.
 func (l *StateList) review(o printers.Options) error {
 	for _, m := range l.Manifests {
 		for _, e := range m.Entries {
-			o.Names = o.Names.With(e.ref())
+			o.Names = o.Names.With(e.Ref())
 		}
 	}
 	p := newPrinter(o)
@@ -48,7 +43,7 @@ func (l *StateList) review(o printers.Options) error {
 		p.Manifest(formatTitle(m.Manifest, m.Environment))
 		table := &printers.Table{Header: []string{"  OBJECT", "HASH"}}
 		for _, e := range m.Entries {
-			table.Add(printers.Cell{Text: "  " + p.entryName(e)}, printers.Cell{Text: printers.CleanCell(e.hash())})
+			table.Add(printers.Cell{Text: "  " + p.entryName(e)}, printers.Cell{Text: e.hash()})
 		}
 		if len(m.Entries) == 0 {
 			p.Line("  No recorded objects")
@@ -70,7 +65,7 @@ func (p *printer) entryName(e StateEntry) string {
 	if e.RawKey != "" {
 		return printers.CleanCell(e.RawKey)
 	}
-	return p.Options.Names.Object(e.ref())
+	return p.Options.Names.Object(e.Ref())
 }
 
 // changeMarks has the marks for StateChange.Status.
@@ -85,7 +80,7 @@ func (d *StateDiff) review(o printers.Options) error {
 	counts := map[string]int{}
 	for _, m := range d.Manifests {
 		for _, c := range m.Changes {
-			o.Names = o.Names.With(c.ref())
+			o.Names = o.Names.With(c.Ref())
 			counts[c.Status]++
 		}
 	}
@@ -96,7 +91,7 @@ func (d *StateDiff) review(o printers.Options) error {
 		}
 		var rows []printers.ObjectRow
 		for _, c := range m.Changes {
-			rows = append(rows, printers.ObjectRow{Mark: c.mark(), Name: o.Names.Object(c.ref()), Facts: printers.CleanCell(c.Status)})
+			rows = append(rows, printers.ObjectRow{Mark: c.mark(), Name: o.Names.Object(c.Ref()), Facts: printers.CleanCell(c.Status)})
 		}
 		p.Manifest(m.Manifest)
 		p.Objects(rows)

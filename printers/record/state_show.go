@@ -59,7 +59,7 @@ func (s *StateShow) Names() []string {
 // applied object as YAML.
 func (s *StateShow) Print(o printers.Options) error {
 	for _, e := range s.Entries {
-		o.Names = o.Names.With(e.ref())
+		o.Names = o.Names.With(e.Ref())
 	}
 	p := newPrinter(o)
 	for _, e := range s.Entries {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -19,10 +20,10 @@ const (
 )
 
 var (
-	nginx     = StateResource{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "default", Name: "nginx"}
-	config    = StateResource{Version: "v1", Kind: "ConfigMap", Namespace: "default", Name: "my-cm"}
-	admin     = StateResource{Group: "rbac.authorization.k8s.io", Version: "v1", Kind: "ClusterRole", Name: "cert-manager:leaderelection-and-more"}
-	generated = StateResource{Version: "v1", Kind: "Secret", Namespace: "default", Name: "generated"}
+	nginx     = facts.Resource{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "default", Name: "nginx"}
+	config    = facts.Resource{Version: "v1", Kind: "ConfigMap", Namespace: "default", Name: "my-cm"}
+	admin     = facts.Resource{Group: "rbac.authorization.k8s.io", Version: "v1", Kind: "ClusterRole", Name: "cert-manager:leaderelection-and-more"}
+	generated = facts.Resource{Version: "v1", Kind: "Secret", Namespace: "default", Name: "generated"}
 )
 
 func TestStateResourceIsTheStateKeyWithoutManifest(t *testing.T) {
@@ -36,15 +37,15 @@ func sampleStateList() *StateList {
 		{
 			Manifest: "web", LastSyncedAt: "2026-03-01T10:00:00Z", GitCommitHash: "0123abc",
 			Entries: []StateEntry{
-				{StateResource: nginx, ContentHash: hashA},
-				{StateResource: config},
-				{StateResource: admin, ContentHash: hashB},
+				{Resource: nginx, ContentHash: hashA},
+				{Resource: config},
+				{Resource: admin, ContentHash: hashB},
 				{RawKey: "not__a__key"},
 			},
 			Notes: []string{"no access to Secrets: fields were taken from managedFields"},
 		},
 		{Manifest: "empty"},
-		{Manifest: "old", Orphan: true, Entries: []StateEntry{{StateResource: config, ContentHash: hashA}}},
+		{Manifest: "old", Orphan: true, Entries: []StateEntry{{Resource: config, ContentHash: hashA}}},
 	})
 }
 
@@ -84,9 +85,9 @@ func TestHashesAreAligned(t *testing.T) {
 }
 
 func TestResultsDoNotReorderTheirInput(t *testing.T) {
-	manifests := []StateManifest{{Entries: []StateEntry{{StateResource: nginx}, {StateResource: config}}}}
-	require.Equal(t, config, NewStateList(manifests).Manifests[0].Entries[0].StateResource)
-	require.Equal(t, nginx, manifests[0].Entries[0].StateResource)
+	manifests := []StateManifest{{Entries: []StateEntry{{Resource: nginx}, {Resource: config}}}}
+	require.Equal(t, config, NewStateList(manifests).Manifests[0].Entries[0].Resource)
+	require.Equal(t, nginx, manifests[0].Entries[0].Resource)
 }
 
 func sampleStateDiff() *StateDiff {
@@ -110,9 +111,9 @@ func TestStateDiffGolden(t *testing.T) {
 }
 
 func sampleStateDrift() *StateDrift {
-	return NewStateDrift([]StateDriftManifest{{Manifest: "web", Objects: []StateDrifted{
+	return NewStateDrift([]StateDriftManifest{{Manifest: "web", Objects: []facts.DriftedObject{
 		{
-			StateResource: nginx, Status: "live-drifted", LiveHash: hashB, StoredHash: hashA,
+			Resource: nginx, Status: "live-drifted", LiveHash: hashB, StoredHash: hashA,
 			Differences: []plan.Difference{
 				{
 					Path: ".spec.replicas", Verdict: plan.VerdictDrift, Authors: []compare.Author{printertest.Author("kubectl-edit")},
@@ -121,9 +122,9 @@ func sampleStateDrift() *StateDrift {
 				{Path: ".spec.paused", Verdict: plan.VerdictRemove, HasLive: true, Live: true},
 			},
 		},
-		{StateResource: config, Status: "live-missing", StoredHash: hashA},
-		{StateResource: admin, Status: DriftAnnounced, Reason: "a run was to make it"},
-		{StateResource: generated, Status: DriftUnknown, Reason: "an apply of it was begun"},
+		{Resource: config, Status: "live-missing", StoredHash: hashA},
+		{Resource: admin, Status: facts.DriftAnnounced, Reason: "a run was to make it"},
+		{Resource: generated, Status: facts.DriftUnknown, Reason: "an apply of it was begun"},
 	}}, {Manifest: "same"}})
 }
 

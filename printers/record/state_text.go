@@ -7,6 +7,7 @@ import (
 
 	"github.com/fatih/color"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -90,10 +91,10 @@ func (d *StateDiff) Print(o printers.Options) error {
 			continue
 		}
 		p.manifest(m.Manifest, "", m.Orphan)
-		width := resourceWidth(m.Changes, func(c StateChange) string { return c.StateResource.String() })
+		width := resourceWidth(m.Changes, func(c StateChange) string { return c.Resource.String() })
 		p.statusHeader(len(m.Changes), width)
 		for _, c := range m.Changes {
-			p.statusRow(p.Paint.ForMark(c.mark()), c.Status, c.StateResource, c.hash(), width)
+			p.statusRow(p.Paint.ForMark(c.mark()), c.Status, c.Resource, c.hash(), width)
 		}
 		p.stateNotes(m.Notes)
 		p.Line()
@@ -126,7 +127,7 @@ func (d *StateDrift) Print(o printers.Options) error {
 			continue
 		}
 		p.manifest(m.Manifest, m.Environment, m.Orphan)
-		width := resourceWidth(m.Objects, func(d StateDrifted) string { return d.StateResource.String() })
+		width := resourceWidth(m.Objects, func(d facts.DriftedObject) string { return d.Resource.String() })
 		p.statusHeader(len(m.Objects), width)
 		for _, object := range m.Objects {
 			p.drifted(object, width)
@@ -148,7 +149,7 @@ func (d *StateDrift) empty() bool {
 	return len(d.Added) == 0 && !slices.ContainsFunc(d.Manifests, func(m StateDriftManifest) bool { return m.Failed || len(m.Objects) > 0 })
 }
 
-func (p *printer) drifted(o StateDrifted, width int) {
+func (p *printer) drifted(o facts.DriftedObject, width int) {
 	hash := "(stored: " + shortHash(o.StoredHash) + ")"
 	if o.StoredHash == "" {
 		hash = notApplied
@@ -163,7 +164,7 @@ func (p *printer) drifted(o StateDrifted, width int) {
 	if !o.Drifts() {
 		c = p.Paint.Bad
 	}
-	p.statusRow(c, o.Status, o.StateResource, hash, width)
+	p.statusRow(c, o.Status, o.Resource, hash, width)
 	if o.Reason != "" {
 		p.Line("    ", printers.Paint(p.Paint.Comment, "# "+printers.CleanCell(o.Reason)))
 	}
@@ -194,7 +195,7 @@ func (p *printer) statusHeader(rows, width int) {
 	}
 }
 
-func (p *printer) statusRow(c *color.Color, status string, r StateResource, hash string, width int) {
+func (p *printer) statusRow(c *color.Color, status string, r facts.Resource, hash string, width int) {
 	p.Line("  ", printers.Paint(c, fmt.Sprintf("%-14s", printers.CleanCell(status))), " ",
 		fmt.Sprintf("%-*s %s", width, printers.CleanCell(r.String()), printers.CleanCell(hash)))
 }

@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/fatih/color"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -28,68 +27,11 @@ const (
 	statusError    = "Error"
 )
 
-// ObjectStatus is the status of one recorded object.
-type ObjectStatus struct {
-	StateResource
-	// Status is Ready, NotReady, Missing, or Error if the object can't be read.
-	Status string `json:"status"`
-	// Reason explains the status. A ready object may also have one.
-	Reason string `json:"reason,omitempty"`
-	// Note describes a replica count that a person has set, or names the owner of a Pod.
-	Note string `json:"note,omitempty"`
-	// Cause has a few lines from the object's Pod, its log or its events.
-	Cause []string `json:"cause,omitempty"`
-	// HasCause is set if the first line of Cause says more than Reason.
-	HasCause bool `json:"-"`
-	// Warnings are only set for a ready object.
-	Warnings []Warning `json:"warnings,omitempty"`
-	Change   *Change   `json:"recentChange,omitempty"`
-	// Inspection has the lines that Enter shows on a live screen.
-	Inspection []string `json:"-"`
-	// Dependents are only set with --tree.
-	Dependents []Dependent `json:"dependents,omitempty"`
-	// These are for the Overview. Failed is set if waiting won't make the object ready. Summary replaces
-	// Reason and Cause: it begins with the most telling line, and ends with the log.
-	Failed  bool        `json:"-"`
-	Summary []string    `json:"-"`
-	Drift   ObjectDrift `json:"-"`
-	// The other fields are only set if the user has named the object.
-	Since   time.Time     `json:"since,omitzero"`
-	Steps   []report.Step `json:"steps,omitempty"`
-	Details []string      `json:"details,omitempty"`
-	Next    string        `json:"next,omitempty"`
-}
-
-// ObjectDrift is the difference between a live object and its last apply. The zero value is no drift.
-type ObjectDrift struct {
-	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
-	Planned   *planreport.Object
-	IsDeleted bool
-	// Unknown is the reason why the object isn't compared.
-	Unknown string
-}
-
-func (d ObjectDrift) countFields() int {
-	if d.Planned == nil {
-		return 0
-	}
-	return max(len(d.Planned.Changes()), 1)
-}
-
-// Dependent is an object that another one owns. It follows its owner, whose Depth is one less.
-type Dependent struct {
-	Depth  int    `json:"depth"`
-	Kind   string `json:"kind"`
-	Name   string `json:"name"`
-	Status string `json:"status"`
-	*PodFacts
-}
-
-func (p *printer) dependents(all []Dependent) {
+func (p *printer) dependents(all []facts.Dependent) {
 	for _, d := range all {
 		p.Line("  ", printers.Paint(p.statusColor(d.Status), fmt.Sprintf("%-9s", printers.CleanCell(d.Status))),
 			fmt.Sprintf(" %-20s %s", strings.Repeat("  ", d.Depth-1)+"└ "+printers.CleanCell(d.Kind), printers.CleanCell(d.Name)),
-			withPrefix("  ", printers.CleanCell(d.describe(p.Options.Now))))
+			withPrefix("  ", printers.CleanCell(describePod(d.PodFacts, p.Options.Now))))
 	}
 }
 
@@ -101,10 +43,10 @@ type StatusManifest struct {
 	// RecordNamespace is only set for a record that -n or -A has found in a team's namespace.
 	RecordNamespace string `json:"recordNamespace,omitempty"`
 	// Name and Flags select the record and the cluster in a suggested command. Name defaults to Manifest.
-	Name    string         `json:"-"`
-	Flags   string         `json:"-"`
-	Orphan  bool           `json:"orphan,omitempty"`
-	Objects []ObjectStatus `json:"objects"`
+	Name    string               `json:"-"`
+	Flags   string               `json:"-"`
+	Orphan  bool                 `json:"orphan,omitempty"`
+	Objects []facts.ObjectStatus `json:"objects"`
 	// Locked is the mark of "state lock".
 	Locked *state.Freeze `json:"locked,omitempty"`
 	// Record is for PrintWide.
@@ -170,7 +112,7 @@ func (s *Status) Print(o printers.Options) error {
 				if len(object.Details) <= len(object.Cause) {
 					object.Details = nil
 				}
-				p.explainObject(m.title(), printers.CleanCell(object.Kind+" "+object.place()), object.withCauseFirst())
+				p.explainObject(m.title(), printers.CleanCell(object.Kind+" "+object.Place()), withCauseFirst(object))
 			}
 			continue
 		}
@@ -200,15 +142,15 @@ func (s *Status) Print(o printers.Options) error {
 	return p.Flush()
 }
 
-func (p *printer) objectStatus(o ObjectStatus) string {
-	o = o.withCauseFirst()
+func (p *printer) objectStatus(o facts.ObjectStatus) string {
+	o = withCauseFirst(o)
 	text := printers.Paint(p.statusColor(o.Status), fmt.Sprintf("%-9s", printers.CleanCell(o.Status))) +
-		fmt.Sprintf(" %-20s %s", printers.CleanCell(o.Kind), printers.CleanCell(o.place()))
+		fmt.Sprintf(" %-20s %s", printers.CleanCell(o.Kind), printers.CleanCell(o.Place()))
 	if o.Reason != "" {
 		text += "  " + printers.Paint(p.Paint.Comment, "# "+printers.CleanCell(o.Reason))
 	}
 	lines := []string{text}
-	for _, line := range slices.Concat(o.Cause, o.listRemarks(p.Options.Now)) {
+	for _, line := range slices.Concat(o.Cause, listRemarks(o, p.Options.Now)) {
 		lines = append(lines, printers.CleanCell(line))
 	}
 	if o.Note != "" {
@@ -220,25 +162,18 @@ func (p *printer) objectStatus(o ObjectStatus) string {
 func (m StatusManifest) isExplanation() bool { return len(m.Objects) > 0 && m.Objects[0].Steps != nil }
 
 // explainObject prints the steps of an object, why it isn't ready, and what to do next. name is escaped.
-func (p *printer) explainObject(manifest, name string, o ObjectStatus) {
+func (p *printer) explainObject(manifest, name string, o facts.ObjectStatus) {
 	status := printers.Paint(p.statusColor(o.Status), printers.CleanCell(o.Status))
 	if !o.Since.IsZero() {
 		status += " for " + duration.HumanDuration(max(p.Options.Now.Sub(o.Since), 0))
 	}
 	p.Text(printers.Paint(p.Paint.Header, name), "  ", status, "  (manifest ", printers.CleanCell(manifest), ")")
-	why := slices.Concat([]string{o.Reason}, o.Cause, o.listRemarks(p.Options.Now), []string{o.Note})
+	why := slices.Concat([]string{o.Reason}, o.Cause, listRemarks(o, p.Options.Now), []string{o.Note})
 	p.Steps(o.Steps, strings.TrimSpace(strings.Join(why, "\n")), o.Next)
 	p.dependents(o.Dependents)
 	if len(o.Details) > 0 {
 		p.Labelled("More: ", strings.Join(o.Details, "\n"))
 	}
-}
-
-func (r StateResource) place() string {
-	if r.Namespace == "" {
-		return r.Name
-	}
-	return r.Namespace + "/" + r.Name
 }
 
 func (p *printer) statusColor(status string) *color.Color {
@@ -256,18 +191,18 @@ func (p *printer) statusColor(status string) *color.Color {
 func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	type key struct {
 		manifest string
-		StateResource
+		facts.Resource
 	}
-	former := map[key]ObjectStatus{}
+	former := map[key]facts.ObjectStatus{}
 	for _, m := range before.Manifests {
 		for _, object := range m.Objects {
-			former[key{m.title(), object.StateResource}] = object
+			former[key{m.title(), object.Resource}] = object
 		}
 	}
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
-			at := key{m.title(), object.StateResource}
+			at := key{m.title(), object.Resource}
 			if line := p.objectStatus(object); line != p.objectStatus(former[at]) {
 				p.Line(printers.CleanCell(m.title()), ": ", line)
 			}
@@ -276,8 +211,8 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	}
 	for _, m := range before.Manifests {
 		for _, object := range m.Objects {
-			if _, hasLeft := former[key{m.title(), object.StateResource}]; hasLeft {
-				p.Line(printers.CleanCell(m.title() + ": " + object.Kind + " " + object.place() + " is no longer recorded"))
+			if _, hasLeft := former[key{m.title(), object.Resource}]; hasLeft {
+				p.Line(printers.CleanCell(m.title() + ": " + object.Kind + " " + object.Place() + " is no longer recorded"))
 			}
 		}
 	}

@@ -51,5 +51,5 @@ func (s *Status) PrintWide(o printers.Options) error {
 }
 
 func listCell(texts ...string) printers.Cell {
-	return printers.Cell{Text: printers.CleanCell(strings.Join(texts, ","))}
+	return printers.Cell{Text: strings.Join(texts, ",")}
 }

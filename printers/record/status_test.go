@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
@@ -14,11 +15,11 @@ import (
 
 func sampleStatus() *Status {
 	return NewStatus([]StatusManifest{
-		{Manifest: "web", Objects: []ObjectStatus{
-			{StateResource: config, Status: "Ready"},
-			{StateResource: nginx, Status: "NotReady", Reason: "Available: 0/1\nforged line"},
-			{StateResource: admin, Status: "Missing"},
-			{StateResource: generated, Status: "Error", Reason: "forbidden"},
+		{Manifest: "web", Objects: []facts.ObjectStatus{
+			{Resource: config, Status: "Ready"},
+			{Resource: nginx, Status: "NotReady", Reason: "Available: 0/1\nforged line"},
+			{Resource: admin, Status: "Missing"},
+			{Resource: generated, Status: "Error", Reason: "forbidden"},
 		}},
 		{Manifest: "empty"},
 	})
@@ -35,7 +36,7 @@ func TestStatusGolden(t *testing.T) {
 
 func TestStatusPrintsChanges(t *testing.T) {
 	next := sampleStatus()
-	next.Manifests[0].Objects[1] = ObjectStatus{StateResource: nginx, Status: "Ready"}
+	next.Manifests[0].Objects[1] = facts.ObjectStatus{Resource: nginx, Status: "Ready"}
 	var out bytes.Buffer
 	require.NoError(t, next.PrintChanged(printers.Options{Out: &out}, sampleStatus()))
 	require.Equal(t, "web: Ready     Deployment           default/nginx\n", out.String())
@@ -48,12 +49,12 @@ func TestStateShowGolden(t *testing.T) {
 	at := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
 	show := NewStateShow([]ShownEntry{
 		{
-			Manifest: "web", StateEntry: StateEntry{StateResource: config, ContentHash: hashA}, UID: "u-1", ResourceVersion: "7", Order: 2,
+			Manifest: "web", StateEntry: StateEntry{Resource: config, ContentHash: hashA}, UID: "u-1", ResourceVersion: "7", Order: 2,
 			Live:        "present, resource version 8",
 			Authors:     []compare.Author{{Manager: "tazuna", Operation: "Apply", Time: &at}, {Manager: "some\none", Operation: "Update", Subresource: "status"}},
 			LastApplied: map[string]any{"kind": "ConfigMap", "data": map[string]any{"a": "x\ny", "b": "\x1b[31m"}},
 		},
-		{Manifest: "web", StateEntry: StateEntry{StateResource: admin}, Live: "missing"},
+		{Manifest: "web", StateEntry: StateEntry{Resource: admin}, Live: "missing"},
 	})
 	printertest.GoldenPlainAndColored(t, "state-show", show.Print)
 	printertest.Golden(t, "state-show-json", []byte(structured(t, "json", show)))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
@@ -33,10 +34,10 @@ func (w *Watch) Lines(o printers.Options, rows int, hasKeys bool) []string {
 	case !hasKeys:
 		return v.screen(o, rows, "Ctrl-C quits.")
 	case len(problems) == 0:
-		v.cursor = StateResource{}
+		v.cursor = facts.Resource{}
 		return v.screen(o, rows, "q quits.")
 	default:
-		v.cursor = problems[at].StateResource
+		v.cursor = problems[at].Resource
 		return v.screen(o, rows, progress.KeysHint+". q quits.")
 	}
 }
@@ -50,7 +51,7 @@ func (w *Watch) Press(key progress.Key, o printers.Options) string {
 		return ""
 	}
 	selected := problems[key.Move(at, len(problems))]
-	w.view.cursor = selected.StateResource
+	w.view.cursor = selected.Resource
 	if key != progress.KeyEnter {
 		return ""
 	}
@@ -59,14 +60,14 @@ func (w *Watch) Press(key progress.Key, o printers.Options) string {
 }
 
 // findCursor returns the objects with a problem in the order of the screen, and the position of the selected one.
-func (v Overview) findCursor() (problems []ObjectStatus, at int) {
+func (v Overview) findCursor() (problems []facts.ObjectStatus, at int) {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
-			if o.urgency() <= urgencyWarned {
+			if judgeUrgency(o) <= urgencyWarned {
 				problems = append(problems, o)
 			}
 		}
 	}
-	slices.SortStableFunc(problems, func(a, b ObjectStatus) int { return cmp.Compare(a.urgency(), b.urgency()) })
-	return problems, max(0, slices.IndexFunc(problems, func(o ObjectStatus) bool { return o.StateResource == v.cursor }))
+	slices.SortStableFunc(problems, func(a, b facts.ObjectStatus) int { return cmp.Compare(judgeUrgency(a), judgeUrgency(b)) })
+	return problems, max(0, slices.IndexFunc(problems, func(o facts.ObjectStatus) bool { return o.Resource == v.cursor }))
 }

@@ -7,15 +7,16 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 func TestCursorReachesEveryProblem(t *testing.T) {
-	m := StatusManifest{Manifest: "shop", Objects: []ObjectStatus{newWorkload("fine", statusReady)}}
+	m := StatusManifest{Manifest: "shop", Objects: []facts.ObjectStatus{newWorkload("fine", statusReady)}}
 	for i := range 30 {
 		o := newWorkload(fmt.Sprint("w", i), statusReady)
-		o.Warnings = []Warning{{Message: "restarted"}}
+		o.Warnings = []facts.Warning{{Message: "restarted"}}
 		o.Inspection = []string{fmt.Sprint("log of ", i, "\x1b[2J")}
 		m.Objects = append(m.Objects, o)
 	}

@@ -42,8 +42,8 @@ type entry struct {
 	attention    attention
 	items        []item
 	drift        int
-	// restart is a text such as "restarts 3 Pods", or "".
-	restart string
+	// restartedPods is 0 if their number is unknown.
+	restartedPods int
 }
 
 // item is a changed field of an entry. Without a label, it is only a remark.
@@ -177,8 +177,9 @@ func (o layout) head(e *entry, changes []report.Change) {
 		set(attentionChange, unstyled(wording.Count(len(changes), "change")))
 		e.countDrift(" (%d drifted)")
 		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Difference.RestartsPods }) {
-			e.restart = o.restarts[printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)]
-			e.facts = append(e.facts, piece{Text: ", " + cmp.Or(e.restart, "restarts Pods")})
+			restart := o.restarts[printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)]
+			e.restartedPods = restart.RestartedPods
+			e.facts = append(e.facts, piece{Text: ", " + cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")})
 		}
 		if n := conflicts(r); n > 0 {
 			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})

@@ -28,13 +28,13 @@ type layout struct {
 	// column is where facts and values start. See alignedFor.
 	column int
 	// restarts has the effects that the line of their object shows, and effects the others.
-	restarts map[object.Ref]string
+	restarts map[object.Ref]plan.Effect
 	effects  []plan.Effect
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {
 	o.Names = o.Names.With(printers.ListRefs(r)...)
-	l := layout{Options: o, restarts: map[object.Ref]string{}}
+	l := layout{Options: o, restarts: map[object.Ref]plan.Effect{}}
 	hasLine := map[object.Ref]bool{}
 	for _, shown := range r.Objects {
 		if shown.Op == plan.OpUpdate && len(r.Effects) > 0 {
@@ -42,8 +42,8 @@ func newLayout(r *report.Plan, o printers.Options) layout {
 		}
 	}
 	for _, e := range r.Effects {
-		if e.IsPlainRestart() && hasLine[object.Ref(e.Object)] {
-			l.restarts[object.Ref(e.Object)] = printers.CleanCell(e.Predicate())
+		if e.IsPlainRestart && hasLine[object.Ref(e.Object)] {
+			l.restarts[object.Ref(e.Object)] = e
 		} else {
 			l.effects = append(l.effects, e)
 		}

@@ -123,11 +123,10 @@ func (g sharing) entry(all []entry) entry {
 func (g sharing) countPods(all []entry) string {
 	sum := 0
 	for i := range g.restarted {
-		var n int
-		if _, err := fmt.Sscanf(all[i].restart, "restarts %d", &n); err != nil {
+		if all[i].restartedPods == 0 {
 			return "the Pods"
 		}
-		sum += n
+		sum += all[i].restartedPods
 	}
 	return "the " + wording.Count(sum, "Pod")
 }

@@ -57,7 +57,7 @@ func selectTableRows(objects []report.Object) []report.Object {
 }
 
 func (p *printer) summaryCells(o report.Object) []printers.Cell {
-	namespace := printers.CleanCell(o.Namespace)
+	namespace := o.Namespace
 	if namespace == "" && !o.ScopeUnknown {
 		namespace = "(cluster)"
 	}
@@ -65,20 +65,20 @@ func (p *printer) summaryCells(o report.Object) []printers.Cell {
 	if o.Created != nil {
 		age = duration.HumanDuration(p.Options.Now.Sub(*o.Created))
 	}
-	state := printers.Cell{Text: printers.CleanCell(o.State)}
+	state := printers.Cell{Text: o.State}
 	if o.State != "" && o.State != "ok" {
 		state.Color = p.Paint.Bad
 	}
 	return []printers.Cell{
 		{Text: namespace},
-		{Text: printers.CleanCell(o.Name)},
-		{Text: printers.CleanCell(o.Kind)},
+		{Text: o.Name},
+		{Text: o.Kind},
 		{Text: age},
-		{Text: printers.CleanCell(string(o.Op)), Color: p.Paint.ForOp(o.Op)},
-		{Text: printers.CleanCell(o.OpStrategy)},
-		{Text: printers.CleanCell(o.WaitTo)},
+		{Text: string(o.Op), Color: p.Paint.ForOp(o.Op)},
+		{Text: o.OpStrategy},
+		{Text: o.WaitTo},
 		state,
-		{Text: printers.CleanCell(o.Info)},
+		{Text: o.Info},
 	}
 }
 

@@ -35,11 +35,11 @@ var mayImport = map[string][]string{
 	"plugin/text/wording":     {},
 	"plugin/text/manual":      {},
 	"plugin/object/openapi":   {},
-	"plugin/input/gitref":     {},
+	"plugin/text/gitref":      {},
 	"plugin/input/repository": {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster":             {"plugin/object", "plugin/mask"},
-	"plugin/cluster/pods":        {"plugin/helm", "plugin/cluster", "plugin/object/fields", "plugin/readiness"},
+	"plugin/cluster/pods":        {"plugin/cluster", "plugin/object/fields", "plugin/readiness"},
 	"plugin/cluster/podlog":      {"plugin/cluster", "plugin/mask", "plugin/cluster/pods"},
 	"plugin/inspect/cause":       {"plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/inspect/warnings":    {"plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
@@ -53,9 +53,9 @@ var mayImport = map[string][]string{
 	"plugin/object/fields": {"plugin/object"},
 	"plugin/rules":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/object/fields", "plugin/rules/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
-	"plugin/input/tfstate": {"plugin/object", "plugin/mask"},
-	"plugin/config":        {"plugin/object", "plugin/mask", "plugin/input/tfstate", "plugin/rules"},
-	"plugin/build":         {"plugin/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/rules", "plugin/config", "plugin/input/tfstate"},
+	"plugin/config/tfstate": {"plugin/object", "plugin/mask"},
+	"plugin/config":         {"plugin/object", "plugin/mask", "plugin/config/tfstate", "plugin/rules"},
+	"plugin/build":          {"plugin/helm", "plugin/object", "plugin/object/fields", "plugin/mask", "plugin/rules", "plugin/config", "plugin/config/tfstate"},
 	// Plans and their execution.
 	"plugin/plan":          {"plugin/cluster/pods", "plugin/text/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/object/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/object/fields"},
@@ -68,10 +68,11 @@ var mayImport = map[string][]string{
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
-	"plugin/inspect/inventory": {"plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/inspect/inventory": {"plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/inspect/facts":     {"plugin/plan", "plugin/state", "plugin/packages/report"},
 	"plugin/inspect/logs":      {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
 	"plugin/host":              {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
-	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/input/tfstate"},
+	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/config/tfstate"},
 	"plugin/target":            {"plugin/config", "plugin/state"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
@@ -79,13 +80,13 @@ var mayImport = map[string][]string{
 		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records", "plugin/inspect/logs",
 	},
 	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
-	"plugin/run/images":    {"plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/inspect/records", "plugin/object", "plugin/plan/saved", "plugin/state"},
+	"plugin/run/images":    {"plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/inspect/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/inspect/records":    {"plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/inspect/records":    {"plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
@@ -111,12 +112,12 @@ var mayImport = map[string][]string{
 		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/packages/report"},
+	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/packages/report", "plugin/inspect/facts"},
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/inspect/records", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "plugin/inspect/cause", "printers",
+		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "plugin/inspect/cause", "plugin/inspect/facts", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},
@@ -133,11 +134,11 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/input/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+var shared = []string{"plugin/text/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
 
 // separate lists packages that their folder only groups. The right to import the folder doesn't include them.
 var separate = []string{
-	"plugin/input/repository", "plugin/input/tfstate", "plugin/input/secretexport", "plugin/cluster/pods", "plugin/cluster/podlog",
+	"plugin/input/repository", "plugin/config/tfstate", "plugin/input/secretexport", "plugin/cluster/pods", "plugin/cluster/podlog",
 	"plugin/object/fields", "plugin/rules/expression", "plugin/state/history", "plugin/host/trace",
 }
 

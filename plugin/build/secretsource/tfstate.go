@@ -3,7 +3,7 @@ package secretsource
 import (
 	"context"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
 )
 
 // terraform reads a Terraform state. The fields of a source are addresses.

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -98,7 +97,7 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 		}
 		seen.Insert(listed)
 		for _, u := range items {
-			if u.GetDeletionTimestamp() == nil && fields.TextAt(u.Object, "metadata", "annotations", helm.HookAnnotation) == "" {
+			if u.GetDeletionTimestamp() == nil && fields.TextAt(u.Object, "metadata", "annotations", links.HookAnnotation) == "" {
 				sources[object.Ref{Group: scope.Kind.Group, Kind: scope.Kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = u
 			}
 		}

@@ -42,6 +42,8 @@ type Cause struct {
 	Brief []string
 	// Details are the conditions and warnings of the object, then the Headline, the warnings and the log of its Pod.
 	Details []string
+	// Observations are the conditions and warnings among the Details.
+	Observations []string
 	// Summary is for people. It starts with the most telling line, and repeats nothing.
 	Summary []string
 	// Trouble is that of the most telling Pod. It isn't masked.
@@ -82,6 +84,7 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		warnings = f.listWarnings(ctx, live, reported+strings.Join(own, "\n"), false)
 	}
 	own = append(own, warnings...)
+	observed := slices.Clone(own)
 	c := Cause{subject: live}
 	switch {
 	case len(troubles) > 0:
@@ -98,7 +101,8 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
 	}
 	f.addRoot(&c, f.findRoot(ctx, live, troubles, all))
-	f.scrub(c.Brief, c.Details, c.Summary)
+	c.Observations = append(observed, c.Observations...)
+	f.scrub(c.Brief, c.Details, c.Summary, c.Observations)
 	return c
 }
 

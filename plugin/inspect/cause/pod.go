@@ -71,6 +71,7 @@ func (f Finder) ExplainPod(ctx context.Context, live *unstructured.Unstructured,
 		remarks = append(remarks, "log "+t.Pod.GetName()+"/"+t.Container+": "+line)
 	}
 	c.Log = remarks
+	c.Observations = warnings
 	if !strings.HasSuffix(readiness.Of(live).Reason, c.Headline) { // the verdict on a bare Pod may have it
 		c.Brief = []string{c.Headline}
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -33,27 +34,13 @@ type Comparison struct {
 // Drift is the difference between a record and the live objects.
 type Drift struct {
 	// Objects are the objects that have drifted, and objects that couldn't be compared.
-	Objects []DriftedObject
+	Objects []facts.DriftedObject
 	// Added has the fields that people added.
 	Added []report.AddedField
 	// HashOnly is the number of applied objects for which the record only has a hash.
 	HashOnly int
 	// Notes name the facts that couldn't be checked.
 	Notes []string
-}
-
-// DriftedObject is an object that differs from its last applied state.
-type DriftedObject struct {
-	Key state.Key
-	// Status is Drifted, Gone, Announced or Undecided. Reason explains the last two.
-	Status, Reason string
-	// StoredHash is the content hash in the record. LiveHash is the content hash of the
-	// live object.
-	StoredHash, LiveHash string
-	// Planned is the object in a plan that restores it. It is empty if the record only has a hash.
-	Planned report.Object
-	// Added has the added fields that this plan keeps.
-	Added []report.AddedField
 }
 
 // Drift compares one record with the live objects. If some objects can't be compared,
@@ -137,12 +124,14 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
-		found := DriftedObject{Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added, LiveHash: c.liveHash(entry, o.Live)}
+		found := facts.DriftedObject{Key: o.Key, Resource: facts.NewResource(o.Key), Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added}
+		found.LiveHash = c.liveHash(entry, o.Live)
 		if isUnrecordedWrite(rec, o) {
 			found.Status = Undecided
 			found.Reason = UnrecordedRun
 			found.Planned = report.Object{}
 		}
+		found.Differences = found.Planned.Differences
 		out.Objects = append(out.Objects, found)
 	}
 	return errors.Join(current.Failed()...)
@@ -183,7 +172,7 @@ func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entrie
 	hashed := c.newHashed(rec)
 	for _, e := range entries {
 		found := live[e.Key]
-		o := DriftedObject{Key: e.Key, Status: Undecided, StoredHash: e.ContentHash}
+		o := facts.DriftedObject{Key: e.Key, Resource: facts.NewResource(e.Key), Status: Undecided, StoredHash: e.ContentHash}
 		switch {
 		case found.Err != nil:
 			o.Reason = found.Err.Error()

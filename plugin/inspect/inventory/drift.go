@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -133,9 +134,9 @@ const (
 	Drifted = "live-drifted"
 	Gone    = "live-missing"
 	// Announced is the status of a missing object that a run had planned to create.
-	Announced = "announced"
+	Announced = facts.DriftAnnounced
 	// Undecided is the status of an object that can't be compared.
-	Undecided = "unknown"
+	Undecided = facts.DriftUnknown
 )
 
 // DriftOf returns the drift status of a planned object, or "" if it equals its last

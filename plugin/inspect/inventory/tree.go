@@ -10,24 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
-
-// Dependent is an object that the cluster has created for a recorded object. Depth is 1 if that
-// object owns it directly.
-type Dependent struct {
-	Depth              int
-	Kind, Name, Status string
-	// Pod is nil for other kinds. The caller fills in its Reason, which needs masking.
-	Pod      *unstructured.Unstructured
-	Reason   string
-	Node     string
-	Restarts int
-}
 
 // Tree holds objects by the UID of their owners.
 type Tree map[types.UID][]*unstructured.Unstructured
@@ -70,9 +59,9 @@ func ReadTree(ctx context.Context, c *cluster.Client, namespaces []string) (t Tr
 	return t, slices.Compact(unread), err
 }
 
-// Below lists the dependents of an object, each followed by its own.
-func (t Tree) Below(owner types.UID) []Dependent {
-	var all []Dependent
+// Below lists the dependents of an object, each followed by its own. The caller adds the masked reason of a Pod.
+func (t Tree) Below(owner types.UID) []facts.Dependent {
+	var all []facts.Dependent
 	seen := map[types.UID]bool{owner: true}
 	var walk func(types.UID, int)
 	walk = func(owner types.UID, depth int) {
@@ -83,9 +72,9 @@ func (t Tree) Below(owner types.UID) []Dependent {
 			if !seen[u.GetUID()] {
 				seen[u.GetUID()] = true
 				status := Judge(state.Entry{}, Found{Object: u}, nil).Status // its reason isn't masked
-				d := Dependent{Depth: depth, Kind: u.GetKind(), Name: u.GetName(), Status: status}
+				d := facts.Dependent{Depth: depth, Kind: u.GetKind(), Name: u.GetName(), Status: status}
 				if u.GroupVersionKind().GroupKind() == kinds.Pod {
-					d.Pod = u
+					d.PodFacts = &facts.PodFacts{Live: u, Created: u.GetCreationTimestamp().Time}
 					d.Node = fields.TextAt(u.Object, "spec", "nodeName")
 					d.Restarts = readiness.Pod{Unstructured: u}.CountRestarts()
 				}

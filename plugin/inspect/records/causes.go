@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -94,7 +95,7 @@ func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder,
 
 // describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
 // do. Its own reason names a step of the rollout, such as "Updated: 1/2".
-func describeState(live *unstructured.Unstructured, v inventory.Verdict) string {
+func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string {
 	desired, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
 	ready, _, _ := unstructured.NestedInt64(live.Object, "status", "readyReplicas")
 	if live.GroupVersionKind().GroupKind().String() != "Deployment.apps" || ready >= desired || v.Failed || live.GetDeletionTimestamp() != nil {
@@ -102,9 +103,6 @@ func describeState(live *unstructured.Unstructured, v inventory.Verdict) string 
 	}
 	return fmt.Sprintf("%d of %d Pods ready", ready, desired)
 }
-
-// Step is a step on the way to a ready object. State is done, failed, underway or waiting.
-type Step struct{ Name, State string }
 
 // explain adds the steps of an object, its cause and the advice. c may be nil.
 func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, commands cause.Commands) {
@@ -118,8 +116,9 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, c
 	case c != nil:
 		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(commands)
 		o.HasCause = c.IsKnown() && slices.Contains(c.Brief, c.Headline) // the reason of a bare Pod may have it
+		o.Observations = c.Observations
 		o.Since = c.Since(live)
-		o.Summary = c.Summarize(describeState(live, o.Verdict))
+		o.Summary = c.Summarize(describeState(live, o.ObjectStatus))
 		if c.Summary == nil {
 			o.Summary = append(o.Summary, c.Brief...)
 		}
@@ -135,7 +134,7 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, c
 	o.Next = cmp.Or(advice.Next, commands.Plugin+" status KIND/NAME")
 	rest := "done"
 	for _, name := range names {
-		step := Step{name, rest}
+		step := facts.Step{Name: name, State: rest}
 		if name == advice.Step {
 			step.State, rest = "underway", "waiting"
 			if advice.Failed {

@@ -9,30 +9,18 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Drift is the difference between a live object and its last apply. The zero value is no drift.
-type Drift struct {
-	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
-	Planned *report.Object
-	// added has the fields that people added, and that this plan keeps.
-	added []report.AddedField
-	// IsDeleted is set if the object was applied and is missing.
-	IsDeleted bool
-	// Unknown is the reason why the object isn't compared.
-	Unknown string
-}
-
 // foundDrift is the drift of a record, with the objects that were compared.
 type foundDrift struct {
-	objects map[object.Ref]Drift
+	objects map[object.Ref]facts.ObjectDrift
 	// unknown is set if the comparison has failed or can't be made.
 	unknown string
 	notes   []string
@@ -71,16 +59,16 @@ func isSameSpec(a, b *unstructured.Unstructured) bool {
 
 // compareRecord only sends requests for objects that were written since the record found them unchanged.
 func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
-	out := &foundDrift{objects: map[object.Ref]Drift{}}
+	out := &foundDrift{objects: map[object.Ref]facts.ObjectDrift{}}
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.host.Version, ShowAdded: r.ShowAdded}
 	decided := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref, found := e.Key.Ref(), live[e.Key]
 		switch {
 		case found.Err != nil:
-			out.objects[ref] = Drift{Unknown: found.Err.Error()}
+			out.objects[ref] = facts.ObjectDrift{Unknown: found.Err.Error()}
 		case found.Object == nil:
-			out.objects[ref] = Drift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
+			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
 		case planner.IsUntouched(e, found.Object, &r.Rules):
 		case inventory.HasHashedValues(e):
 			var err error
@@ -88,7 +76,7 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 			if err == nil || e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey) { // the original tool hashes without a key
 				continue
 			}
-			out.objects[ref] = Drift{Unknown: err.Error()}
+			out.objects[ref] = facts.ObjectDrift{Unknown: err.Error()}
 		default:
 			continue
 		}
@@ -104,18 +92,18 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 	return out
 }
 
-func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager string) map[object.Ref]Drift {
-	out := map[object.Ref]Drift{}
+func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager string) map[object.Ref]facts.ObjectDrift {
+	out := map[object.Ref]facts.ObjectDrift{}
 	for _, o := range drift.Objects {
 		switch {
 		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
-			out[o.Key.Ref()] = Drift{Unknown: inventory.UnrecordedRun}
+			out[o.Key.Ref()] = facts.ObjectDrift{Unknown: inventory.UnrecordedRun}
 		case o.Status == inventory.Drifted:
-			out[o.Key.Ref()] = Drift{Planned: &o.Planned, added: o.Added}
+			out[o.Key.Ref()] = facts.ObjectDrift{Planned: &o.Planned, Added: o.Added}
 		case o.Status == inventory.Gone:
-			out[o.Key.Ref()] = Drift{IsDeleted: true}
+			out[o.Key.Ref()] = facts.ObjectDrift{IsDeleted: true}
 		default:
-			out[o.Key.Ref()] = Drift{Unknown: o.Reason}
+			out[o.Key.Ref()] = facts.ObjectDrift{Unknown: o.Reason}
 		}
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -94,16 +95,16 @@ func (r *Set) indexOwners(records []*state.Record) (map[object.Ref]*state.Record
 }
 
 // describePods adds the masked trouble of each Pod in a tree, or else its last restart.
-func describePods(ctx context.Context, l look, all []inventory.Dependent) error {
+func describePods(ctx context.Context, l look, all []facts.Dependent) error {
 	for i, d := range all {
-		if d.Pod == nil || d.Status == inventory.Ready && d.Restarts == 0 {
+		if d.PodFacts == nil || d.Status == inventory.Ready && d.Restarts == 0 {
 			continue
 		}
 		finder, err := l.newFinder()
 		if err != nil {
 			return err
 		}
-		all[i].Reason = finder.DescribePod(ctx, d.Pod)
+		all[i].Reason = finder.DescribePod(ctx, d.Live)
 	}
 	return nil
 }

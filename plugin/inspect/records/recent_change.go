@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -26,18 +27,9 @@ const (
 	maxClockSkew = 2 * time.Second
 )
 
-// Change is the last write to a workload or its configuration before its trouble began. It needn't be the cause.
-type Change struct {
-	Object object.Ref
-	Time   time.Time
-	// Manager is the field manager. Revision is 0 unless a run of the same manifest made the change.
-	Manager  string
-	Revision int
-}
-
 // foundChange is the change before a trouble that began at some time. It may be nil.
 type foundChange struct {
-	*Change
+	*facts.Change
 	began time.Time
 }
 
@@ -70,7 +62,7 @@ func (r *Set) addChanges(ctx context.Context, l look, m ManifestStatus) {
 
 // listChanges returns the last write of each manager. It leaves out the objects that can't be read, and the
 // controllers of the workload.
-func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstructured, own string) []Change {
+func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstructured, own string) []facts.Change {
 	workload := live.Object
 	if r.pod != nil {
 		if owner, err := l.pods.Get(ctx, r.pod.owner); err == nil && owner != nil {
@@ -90,19 +82,20 @@ func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstru
 }
 
 // listWrites leaves out the managers that only have metadata or a status.
-func listWrites(body map[string]any, counts func(compare.Author) bool) (all []Change) {
+func listWrites(body map[string]any, counts func(compare.Author) bool) (all []facts.Change) {
 	owners, _ := compare.Owners(body) // the search for added fields reports an error
+	ref := object.RefOf(body)
 	for _, o := range owners {
 		hasContent := slices.ContainsFunc([]string{"spec", "data", "binaryData"}, func(key string) bool { return !o.Fields.WithPrefix(fields.Name(key)).Empty() })
 		if hasContent && o.Author.Time != nil && counts(o.Author) {
-			all = append(all, Change{Object: object.RefOf(body), Time: *o.Author.Time, Manager: o.Author.Manager})
+			all = append(all, facts.Change{Object: ref, Kind: ref.Kind, Name: ref.Name, Time: *o.Author.Time, Manager: o.Author.Manager})
 		}
 	}
 	return all
 }
 
 // pickChange returns the last change shortly before a time, or nil.
-func pickChange(all []Change, began time.Time) (last *Change) {
+func pickChange(all []facts.Change, began time.Time) (last *facts.Change) {
 	for i, c := range all {
 		lead := began.Sub(c.Time)
 		if lead >= -maxClockSkew && lead <= maxChangeLead && (last == nil || c.Time.After(last.Time)) {

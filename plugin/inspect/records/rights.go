@@ -38,9 +38,9 @@ func (k *Lookup) checkNames(ctx context.Context, at state.Address) error {
 	return nil
 }
 
-// FindMissingRights describes the rights that the user lacks, one for each verb, resource and
+// FindMissingRights returns the rights that the user lacks, one for each verb, resource and
 // namespace. It asks for wide rights first, so an administrator needs one request.
-func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) ([]string, error) {
+func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) ([]cluster.Right, error) {
 	var groups []cluster.Right
 	byGroup := map[cluster.Right][]cluster.Right{}
 	for _, right := range needed {
@@ -50,7 +50,7 @@ func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) 
 		}
 		byGroup[group] = append(byGroup[group], right)
 	}
-	missing := make([]string, len(groups))
+	missing := make([]cluster.Right, len(groups))
 	var questions errgroup.Group
 	questions.SetLimit(maxParallelQuestions)
 	for i, group := range groups {
@@ -62,24 +62,24 @@ func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) 
 	if err := questions.Wait(); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(missing, func(text string) bool { return text == "" }), nil
+	return slices.DeleteFunc(missing, func(r cluster.Right) bool { return r == cluster.Right{} }), nil
 }
 
 const maxParallelQuestions = 16
 
-// findMissingRight describes the first right that the user lacks, or returns "". group includes all of them.
-func (k *Lookup) findMissingRight(ctx context.Context, group cluster.Right, needed []cluster.Right) (string, error) {
+// findMissingRight returns the first right that the user lacks, or a zero one. group includes all of them.
+func (k *Lookup) findMissingRight(ctx context.Context, group cluster.Right, needed []cluster.Right) (cluster.Right, error) {
 	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
 	for _, right := range needed {
 		isAllowed, err := k.hasAnyRight(ctx, everything, group, right)
 		if err != nil {
-			return "", err
+			return cluster.Right{}, err
 		}
 		if !isAllowed {
-			return right.String(), nil
+			return right, nil
 		}
 	}
-	return "", nil
+	return cluster.Right{}, nil
 }
 
 func (k *Lookup) hasAnyRight(ctx context.Context, rights ...cluster.Right) (bool, error) {

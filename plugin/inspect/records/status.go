@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -37,32 +38,28 @@ type ManifestStatus struct {
 	Notes []string
 }
 
-// ObjectStatus is the status of a recorded object, see inventory.Judge.
+// ObjectStatus is the status of a recorded object, with the object itself.
 type ObjectStatus struct {
-	Key state.Key
-	inventory.Verdict
-	// Note describes a replica count that a person has set, or names the owner of a Pod.
-	Note string
-	// Cause and Details are the short and the long explanation, see cause.Cause.
-	Cause, Details []string
-	// HasCause is set if the first line of Cause says more than Reason.
-	HasCause bool
-	Warnings []Warning
-	// Change may be nil.
-	Change *Change
-	// Summary replaces Reason and Cause for people. It is nil unless the status is NotReady.
-	Summary []string
-	// Since is the time when the object stopped being ready. It may be zero.
-	Since time.Time
-	Steps []Step
-	// Next is the next thing to do.
-	Next string
-	// Drift is only set with Set.Drift.
-	Drift Drift
-	// Dependents are set by AddDependents.
-	Dependents []inventory.Dependent
-
+	facts.ObjectStatus
+	Key  state.Key
 	live *unstructured.Unstructured
+}
+
+func newObjectStatus(key state.Key, live *unstructured.Unstructured, v inventory.Verdict) *ObjectStatus {
+	status := facts.ObjectStatus{Resource: facts.NewResource(key), Status: v.Status, Reason: v.Reason, Failed: v.Failed}
+	return &ObjectStatus{ObjectStatus: status, Key: key, live: live}
+}
+
+// limitDetails leaves the long explanation only to an object that the user has named, and to the key Enter.
+func (o *ObjectStatus) limitDetails(isNamed bool) {
+	o.Inspection = slices.Concat(o.Details, []string{"Next: " + o.Next})
+	if !isNamed {
+		o.Since = time.Time{}
+		o.Steps = nil
+		o.Details = nil
+		o.Observations = nil
+		o.Next = ""
+	}
 }
 
 // Status returns the status of the live objects in the records.
@@ -119,7 +116,9 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 		drift, scaled := r.findDrift(ctx, rec, live), comparison.FindScaled(ctx, rec, live)
 		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {
-			o := &ObjectStatus{Key: e.Key, Note: scaled[e.Key], Verdict: inventory.Judge(e, live[e.Key], r.Rules.WaitRules), Drift: drift.objects[e.Key.Ref()], live: live[e.Key].Object}
+			o := newObjectStatus(e.Key, live[e.Key].Object, inventory.Judge(e, live[e.Key], r.Rules.WaitRules))
+			o.Note = scaled[e.Key]
+			o.Drift = drift.objects[e.Key.Ref()]
 			m.Objects = append(m.Objects, o)
 			if r.pod != nil {
 				o.Note = "a Pod of " + r.pod.owner.Brief()
@@ -127,7 +126,7 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 			}
 			added, err := comparison.Added(ctx, rec, e, live[e.Key])
 			if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
-				added = o.Drift.added
+				added = o.Drift.Added
 			}
 			if m.Added = append(m.Added, added...); err != nil {
 				m.Unchecked, o.Drift.Unknown = append(m.Unchecked, err), cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
@@ -144,6 +143,9 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 			r.addWarnings(o, commands)
 		}
 		r.addChanges(ctx, l, m)
+	}
+	for _, o := range all {
+		o.limitDetails(r.Filter.Object != "")
 	}
 	return out
 }

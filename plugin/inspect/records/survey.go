@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/warnings"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -60,12 +61,6 @@ func (r *Set) findWarnings(ctx context.Context, objects []*ObjectStatus) look {
 	return l
 }
 
-// Warning is trouble in an object that counts as ready.
-type Warning struct {
-	warnings.Warning
-	Next string
-}
-
 // WarningsUnchecked explains why the last status may lack warnings, or is empty.
 func (r *Set) WarningsUnchecked() string { return r.host.Masker(false).Scrub(r.survey.Unchecked) }
 
@@ -74,11 +69,12 @@ func (r *Set) addWarnings(o *ObjectStatus, commands cause.Commands) {
 	if o.live == nil || o.Status != inventory.Ready {
 		return
 	}
-	for _, w := range r.survey.Warnings[object.RefOf(o.live.Object)] {
-		o.Warnings = append(o.Warnings, Warning{w, w.Advise(commands)})
+	found := r.survey.Warnings[object.RefOf(o.live.Object)]
+	for _, w := range found {
+		o.Warnings = append(o.Warnings, facts.Warning{Type: w.Type, Message: w.Message, Time: w.Time, Next: w.Advise(commands)})
 	}
 	if len(o.Warnings) > 0 {
-		o.Details = o.Warnings[0].Details
+		o.Details = found[0].Details
 		o.Next = o.Warnings[0].Next
 	}
 }

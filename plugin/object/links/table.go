@@ -147,3 +147,6 @@ func isHiddenByClaimTemplate(l Link) bool {
 		return fields.TextAt(t, "metadata", "name") == l.Holder["name"]
 	})
 }
+
+// HookAnnotation marks the hook of a chart. Its links don't count, since it only runs during a release.
+const HookAnnotation = "helm.sh/hook"

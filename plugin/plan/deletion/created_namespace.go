@@ -2,7 +2,6 @@ package deletion
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -82,17 +81,19 @@ func checkCreatedNamespaces(_ context.Context, c *check) {
 			}
 		}
 		if reason := c.explainKeptNamespace(o, namespace.Remnants); reason != "" {
-			c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because %s", o.Ref, reason))
+			c.forget(o, "is kept and dropped from the record, because "+reason)
 		}
 	}
 }
 
-func (c *check) forget(o *plan.Object, warning string) {
+// forget leaves an object in the cluster. predicate continues a sentence that begins with the object.
+func (c *check) forget(o *plan.Object, predicate string) {
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(other *plan.Object) bool { return other == o })
-	c.plan.Warnings = append(c.plan.Warnings, warning)
+	c.plan.Warnings = append(c.plan.Warnings, o.Ref.String()+" "+predicate)
 	for i := range c.plan.Manifests {
 		if m := &c.plan.Manifests[i]; m.Name == o.Manifest {
 			m.Gone = append(m.Gone, o.Key)
+			m.NoteKept(o.Ref, "it "+predicate)
 		}
 	}
 }

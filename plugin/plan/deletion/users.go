@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -134,11 +133,15 @@ func describeUsage(o *plan.Object, used object.Ref, users []object.Ref) string {
 	if used == o.Ref {
 		return describeUsers(users)
 	}
-	return fmt.Sprintf("it owns %s, which %s", used, strings.TrimPrefix(describeUsers(users), "it ")) + dependentsAdvice
+	return fmt.Sprintf("it owns %s, which is still used by %s", used, listUsers(users)) + dependentsAdvice
 }
 
 func describeUsers(users []object.Ref) string {
-	return "it is still used by " + wording.List(slices.Compact(slices.SortedFunc(slices.Values(users), object.CompareRefs)), maxNames)
+	return "it is still used by " + listUsers(users)
+}
+
+func listUsers(users []object.Ref) string {
+	return wording.List(slices.Compact(slices.SortedFunc(slices.Values(users), object.CompareRefs)), maxNames)
 }
 
 // userIndex maps objects to the objects that keep them.

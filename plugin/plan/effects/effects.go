@@ -131,6 +131,9 @@ type finding struct {
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
 	stopsPods, mayRepeat bool
+	// isPlainRestart and restartedPods are those of plan.Effect.
+	isPlainRestart bool
+	restartedPods  int
 	// errs are the reasons for SeverityNotChecked, and hasFailed is that of plan.Effect.
 	errs      []error
 	hasFailed bool
@@ -192,6 +195,8 @@ func (f finding) causedBy(causes ...*change) finding {
 func (w *world) newEffect(name string, f finding) plan.Effect {
 	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
 	e.Message, e.Accepted = e.Object.String()+" "+f.text, len(f.causes) > 0
+	e.IsPlainRestart = f.isPlainRestart
+	e.RestartedPods = f.restartedPods
 	if len(f.errs) > 0 {
 		e.Message += ": " + describeErrors(w.plan.Actor, f.errs)
 	}

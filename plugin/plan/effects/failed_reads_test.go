@@ -44,9 +44,10 @@ func TestAFailedListIsReportedEvenIfTheCheckIgnoresIt(t *testing.T) {
 }
 
 func TestMissingRightNamesTheController(t *testing.T) {
-	p := planner.Against(parse(t, "Service web spec: {selector: {app: new}}"), parse(t, "Service web spec: {selector: {app: old}}"), nil, nil)
+	p := planner.Against(nil, parse(t, "Service web"), nil, nil)
 	p.Actor = plan.Controller
-	stub := &stubCluster{forbidden: "Pod"}
+	stub := &stubCluster{}
+	stub.forbidden = "Ingress"
 	found := Finder{Cluster: stub, Pods: pods.NewReader(stub)}.Find(t.Context(), p)
-	assert.Contains(t, fmt.Sprint(found), "the controller may not list Pods")
+	assert.Contains(t, fmt.Sprint(found), "the controller may not list Ingresses")
 }

@@ -37,7 +37,7 @@ func findRestarts(ctx context.Context, w *world) []finding {
 			out = append(out, warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
 		case !c.RestartsPods() || restarted <= 0:
 		case isUncounted && !c.isRecreated() && !stopsAtOnce(running, restarted, unavailable):
-			out = append(out, inform(c.Ref, "restarts its Pods"))
+			out = append(out, inform(c.Ref, "restarts its Pods").asPlainRestart(0))
 		case c.isRecreated():
 			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all).noteIf(!c.differsAt("spec", "strategy", "type")))
 		case c.is(statefulSetKind) && running == 1 && c.countPodsAfter() == 1:
@@ -49,10 +49,16 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		case c.isRollingOut(): // its old Pods stay if the plan returns to their template
 			out = append(out, inform(c.Ref, "restarts up to %s: its last rollout is unfinished", wording.Count(restarted, "Pod")))
 		default:
-			out = append(out, inform(c.Ref, "restarts %s", wording.Count(restarted, "Pod")))
+			out = append(out, inform(c.Ref, "restarts %s", wording.Count(restarted, "Pod")).asPlainRestart(restarted))
 		}
 	}
 	return out
+}
+
+func (f finding) asPlainRestart(pods int) finding {
+	f.isPlainRestart = true
+	f.restartedPods = pods
+	return f
 }
 
 func stopsAtOnce(running, restarted, unavailable int) bool {

@@ -71,6 +71,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			d.plan.Objects = append(d.plan.Objects, o)
 		case kept.Forget:
 			e.whyForgotten = kept.Reason
+			m.NoteKept(e.ref, kept.Reason)
 			d.plan.Warnings = append(d.plan.Warnings, describeKept(e.ref, kept.Reason))
 			m.Gone = append(m.Gone, e.entry.Key)
 			if e.movedTo != "" {

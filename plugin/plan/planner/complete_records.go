@@ -33,7 +33,9 @@ func dropForeignEntries(d *draft) {
 		if t.recorded && t.Strategy.Exists && t.Err == nil {
 			m := d.manifest(t.Manifest)
 			m.Gone = append(m.Gone, t.entry.Key)
-			d.plan.Warnings = append(d.plan.Warnings, fmt.Sprintf("%s has another owner according to its annotation %s: it is dropped from the record", t.Ref, rules.KappExists))
+			reason := fmt.Sprintf("it has another owner according to its annotation %s: it is dropped from the record", rules.KappExists)
+			m.NoteKept(t.Ref, reason)
+			d.plan.Warnings = append(d.plan.Warnings, describeKept(t.Ref, reason))
 		}
 	}
 }

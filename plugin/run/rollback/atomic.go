@@ -238,10 +238,9 @@ func (b *Rollback) Restrict(p *plan.Plan) {
 			if b.unwritten[k.Ref()] {
 				continue
 			}
-			name := k.Ref().String() + " "
 			_, isRestored := b.hidden[k.Ref()]
-			if i := slices.IndexFunc(p.Warnings, func(text string) bool { return strings.HasPrefix(text, name) }); i >= 0 && !isRestored { // a guard keeps it
-				b.lose(k.Ref(), "it "+strings.TrimPrefix(p.Warnings[i], name))
+			if reason := m.Kept[k.Ref()]; reason != "" && !isRestored {
+				b.lose(k.Ref(), reason)
 			}
 		}
 	}

@@ -269,10 +269,8 @@ func why(o *report.Overview, s step) string {
 	if c, _ := find(o.Conditions, string(s.condition)); c.Reason == status.ReasonUninstalling {
 		return c.Message
 	}
-	if t := head(o, s); t.Name != "" && t.Error == "" {
-		if hook := cmp.Or(runningHook(o, api.InstanceName(o.Namespace, o.Name)), runningHook(o, "/sync")); hook != nil {
-			return hook.String()
-		}
+	if hook := findBlockingHook(o, s); hook != nil {
+		return hook.String()
 	}
 	if s.condition == status.ManifestsApplied {
 		if names := unfinished(o.Operations); len(names) > 0 && head(o, s).Error == "" {
@@ -340,7 +338,7 @@ func next(o *report.Overview, e *report.Explanation, s step) string {
 		return `The application is in maintenance: nothing is applied until spec.maintenance is removed. "PROGRAM packages diff NAME" shows the pending changes.`
 	case e.Stands == "":
 		return nothing
-	case failedOf(e) == Underway && s.condition == status.ManifestsApplied && strings.Contains(e.Why, "last warning"):
+	case failedOf(e) == Underway && s.condition == status.ManifestsApplied && awaitsWarnedObjects(o, s):
 		return `Fix the cause of the last warning if it persists. "PROGRAM packages logs NAME --workloads" shows the logs of the Pods.`
 	case failedOf(e) == Underway:
 		return "Wait. " + follow
@@ -358,6 +356,20 @@ func next(o *report.Overview, e *report.Explanation, s step) string {
 		text += " Declare an installed module with \"PROGRAM packages module enable MODULE --version VERSION\"."
 	}
 	return text
+}
+
+// awaitsWarnedObjects reports whether the step waits for objects while there is a warning among the events.
+func awaitsWarnedObjects(o *report.Overview, s step) bool {
+	c, _ := find(o.Conditions, string(s.condition))
+	return c.Reason != status.ReasonUninstalling && findBlockingHook(o, s) == nil && len(unfinished(o.Operations)) > 0 && warning(o) != ""
+}
+
+// findBlockingHook returns the running hook that the task of a step waits for, or nil.
+func findBlockingHook(o *report.Overview, s step) *report.Activity {
+	if t := head(o, s); t.Name == "" || t.Error != "" {
+		return nil
+	}
+	return cmp.Or(runningHook(o, api.InstanceName(o.Namespace, o.Name)), runningHook(o, "/sync"))
 }
 
 // failedOf returns the state of the first step that isn't done.

@@ -1,0 +1,108 @@
+package facts
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	packages "github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// ObjectStatus is the status of one recorded object.
+type ObjectStatus struct {
+	Resource
+	// Status is Ready, NotReady, Missing, or Error if the object can't be read.
+	Status string `json:"status"`
+	// Reason explains the status. A ready object may also have one.
+	Reason string `json:"reason,omitempty"`
+	// Note describes a replica count that a person has set, or names the owner of a Pod.
+	Note string `json:"note,omitempty"`
+	// Cause has a few lines from the object's Pod, its log or its events.
+	Cause []string `json:"cause,omitempty"`
+	// HasCause is set if the first line of Cause says more than Reason.
+	HasCause bool `json:"-"`
+	// Warnings are only set for a ready object.
+	Warnings []Warning `json:"warnings,omitempty"`
+	Change   *Change   `json:"recentChange,omitempty"`
+	// Observations are the conditions and events among the Details.
+	Observations []string `json:"-"`
+	// Inspection has the lines that Enter shows on a live screen.
+	Inspection []string `json:"-"`
+	// Dependents are only set with --tree.
+	Dependents []Dependent `json:"dependents,omitempty"`
+	// These are for the overview. Failed is set if waiting won't make the object ready. Summary replaces
+	// Reason and Cause: it begins with the most telling line, and ends with the log.
+	Failed  bool        `json:"-"`
+	Summary []string    `json:"-"`
+	Drift   ObjectDrift `json:"-"`
+	// The other fields are only set if the user has named the object.
+	Since   time.Time `json:"since,omitzero"`
+	Steps   []Step    `json:"steps,omitempty"`
+	Details []string  `json:"details,omitempty"`
+	Next    string    `json:"next,omitempty"`
+}
+
+// ObjectDrift is the difference between a live object and its last apply. The zero value is no drift.
+type ObjectDrift struct {
+	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
+	Planned *report.Object
+	// Added has the fields that people added, and that this plan keeps.
+	Added []report.AddedField
+	// IsDeleted is set if the object was applied and is missing.
+	IsDeleted bool
+	// Unknown is the reason why the object isn't compared.
+	Unknown string
+}
+
+// CountFields returns the number of drifted fields.
+func (d ObjectDrift) CountFields() int {
+	if d.Planned == nil {
+		return 0
+	}
+	return max(len(d.Planned.Changes()), 1)
+}
+
+// Dependent is an object that another one owns. It follows its owner, whose Depth is one less.
+type Dependent struct {
+	Depth  int    `json:"depth"`
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	Status string `json:"status"`
+	*PodFacts
+}
+
+// Warning is trouble in an object that counts as ready.
+type Warning struct {
+	// Type is restarts, job, link or autoscaler.
+	Type    string    `json:"type"`
+	Message string    `json:"message"`
+	Time    time.Time `json:"time,omitzero"`
+	Next    string    `json:"next"`
+}
+
+// Change is the last write to a workload or its configuration before its trouble began. It needn't be the cause.
+type Change struct {
+	// Object has Kind and Name.
+	Object  object.Ref `json:"-"`
+	Kind    string     `json:"kind"`
+	Name    string     `json:"name"`
+	Time    time.Time  `json:"time"`
+	Manager string     `json:"manager"`
+	// Revision is set if a run of the same manifest made the change.
+	Revision int `json:"revision,omitempty"`
+}
+
+// PodFacts describe a Pod in a tree.
+type PodFacts struct {
+	// Live is the unmasked Pod, from which Reason is made.
+	Live     *unstructured.Unstructured `json:"-"`
+	Restarts int                        `json:"restarts"`
+	Created  time.Time                  `json:"created"`
+	Node     string                     `json:"node,omitempty"`
+	Reason   string                     `json:"reason,omitempty"`
+}
+
+// Step is a step on the way to a ready object. Applications have the same.
+type Step = packages.Step
