@@ -257,6 +257,26 @@ func TestAMissingOptionalKindDownloadsNoDiscovery(t *testing.T) {
 	})
 }
 
+func TestOnlyCachedKindsAreDownloadedAgain(t *testing.T) {
+	bothFormats(t, func(t *testing.T, s *groupServer) {
+		listServed := func(c *Client) []string {
+			c.ForgetCachedKinds(t.Context())
+			served, _, err := c.ListServed(t.Context())
+			require.NoError(t, err)
+			return served
+		}
+		s.serve(coreGroup, appsGroup)
+		c := connectTo(t, s)
+		listServed(c)
+		s.take()
+		listServed(c)
+		assert.Zero(t, s.take())
+
+		s.serve(coreGroup, appsGroup, demoGroup)
+		assert.Contains(t, listServed(reconnect(t, c)), "demo.example/v1/Widget")
+	})
+}
+
 // reconnect returns the client of a later run with the same cache on disk.
 func reconnect(t *testing.T, c *Client) *Client {
 	t.Helper()

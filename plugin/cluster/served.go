@@ -41,3 +41,14 @@ func (c *Client) ListServed(ctx context.Context) (served, missing []string, err 
 	slices.Sort(missing)
 	return slices.Compact(served), missing, nil
 }
+
+// ForgetCachedKinds is like ForgetKinds, unless this run has downloaded all kinds itself.
+func (c *Client) ForgetCachedKinds(ctx context.Context) {
+	if c.loadGroups(ctx) {
+		_, _, err := c.ListServed(ctx) // the disk may still have the kinds of a group
+		if err == nil && c.loadGroups(ctx) {
+			return
+		}
+	}
+	c.ForgetKinds(ctx)
+}

@@ -32,7 +32,7 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 	if err != nil {
 		return chart.Capabilities{}, err
 	}
-	c.client.ForgetKinds(ctx)
+	c.client.ForgetCachedKinds(ctx)
 	served, missing, err := c.client.ListServed(ctx)
 	if err != nil {
 		return chart.Capabilities{}, err

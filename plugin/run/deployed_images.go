@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
@@ -55,12 +56,15 @@ func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err err
 	for _, item := range p.loaded.Overrides.Images.Items() {
 		c.Typed.Insert(item.Key)
 	}
+	awaitOwn := cluster.ReadAhead(func() (map[string]images.Installation, error) {
+		return readInstallations(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
+	})
 	if c.From != "" {
 		if c.Source, err = readSourceImages(ctx, p, c.From); err != nil {
 			return c, fmt.Errorf("--images-from %s: %w", c.From, err)
 		}
 	}
-	c.Own, err = readInstallations(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
+	c.Own, err = awaitOwn()
 	return c, err
 }
 

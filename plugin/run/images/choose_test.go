@@ -51,7 +51,7 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 	}
 	shop := func(images ...string) manifests { return manifests{"shop": run(history.Done, images...)} }
 	undone := run(history.Done, "web:2")
-	undone.last.Revision = history.Revision{Number: 2, Result: history.Done}
+	undone.last.Revision = history.Revision{Number: 2, Operation: "apply", Result: history.Done}
 	for name, c := range map[string]struct {
 		Choice
 		want []string // nil is a refusal

@@ -41,18 +41,12 @@ type revision struct {
 }
 
 // findImage returns the revision's override for a name, or "".
-func (r revision) findImage(name string) string {
-	for _, o := range r.Overrides {
-		if o.Flag == override.FlagImage && o.Key == name {
-			return o.Image
-		}
-	}
-	return ""
-}
+func (r revision) findImage(name string) string { return r.ListImages()[name] }
 
-// isComplete reports whether the run has written all objects of the revision.
+// isComplete reports whether the run has written all objects of the revision. An adoption and a destroy build no files.
 func (r revision) isComplete() bool {
-	return r.Result == history.Done || r.IsGood() && r.RollbackTo > 0
+	hasFiles := r.FilesDigest != "" || r.Imported != "" || r.Operation == "apply" // a chart may have only hooks
+	return r.Result == history.Done && hasFiles || r.IsGood() && r.RollbackTo > 0
 }
 
 // timeline starts with the oldest revision.

@@ -25,6 +25,7 @@ func placeImages(words string) map[place]string {
 func newRun(result history.Result, given, applied string) revision {
 	r := revision{listImages: func() (map[place]string, error) { return placeImages(applied), nil }}
 	r.Result = result
+	r.Operation = "apply"
 	r.Counts.Updated = 1
 	if given != "" {
 		r.Overrides = []history.Override{{Flag: "image", Key: "web", Image: given}}
@@ -39,6 +40,8 @@ func TestLiveWorkloadsConfirmAnOverride(t *testing.T) {
 	three := done("web:3", "web:3 web:3")
 	imported := done("", "web:9 web:9")
 	imported.Imported = history.FromRecord
+	adoption := done("", "")
+	adoption.Operation = "state adopt"
 	lost := done("web:2", "")
 	lost.listImages = func() (map[place]string, error) { return nil, errors.New("lost") }
 	for name, c := range map[string]struct {
@@ -66,6 +69,7 @@ func TestLiveWorkloadsConfirmAnOverride(t *testing.T) {
 		"only in a hook":                  {timeline{done("web:2", ""), newRun(history.RolledBack, "web:3", "")}, "", "web:2", 1},
 		"in the hook of a half-done run":  {timeline{done("web:2", ""), newRun(history.Failed, "web:3", "")}, "", unknown, 0},
 		"in the hook of a failed install": {timeline{newRun(history.Failed, "web:2", "")}, "", unknown, 0},
+		"in a hook, then an adoption":     {timeline{done("web:2", ""), adoption}, "", "web:2", 1},
 		"lost bodies":                     {timeline{lost}, "web:2", unknown, 0},
 	} {
 		for i := range c.runs {

@@ -113,11 +113,7 @@ func listApplied(past *history.History, r history.Revision) (map[place]string, e
 func (all timeline) listNames() sets.Set[string] {
 	names := sets.New[string]()
 	for _, r := range all {
-		for _, o := range r.Overrides {
-			if o.Flag == override.FlagImage {
-				names.Insert(o.Key)
-			}
-		}
+		names = names.Union(sets.KeySet(r.ListImages()))
 	}
 	return names
 }

@@ -149,6 +149,17 @@ type Unfinished struct {
 // IsGood reports whether the run succeeded.
 func (r Revision) IsGood() bool { return r.Result == Done || r.Result == Partial }
 
+// ListImages returns the overrides of images by name.
+func (r Revision) ListImages() map[string]string {
+	images := map[string]string{}
+	for _, o := range r.Overrides {
+		if o.Image != "" {
+			images[o.Key] = o.Image
+		}
+	}
+	return images
+}
+
 // Digest identifies a set of objects by their content hashes.
 func Digest(hashes map[object.Ref]string) string {
 	sum := sha256.New()

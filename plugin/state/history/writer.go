@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -91,13 +92,13 @@ func (w *Writer) Import(r Revision, entries []state.Entry) {
 }
 
 // Begin stores a running revision before the first write of a run. planned are the entries that the
-// record will have. If the run writes no object, and has the objects and charts of the last revision,
+// record will have. If the run writes no object, and has the objects, charts and images of the last revision,
 // it gets no revision, unless that revision isn't good. After an error Finish can still store the revision.
 func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) error {
 	h := w.history
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
-	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r)) {
+	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r)) {
 		r.Number, r.Result = w.record.Record().LastRun.Revision+1, Running
 		h.add(r, planned)
 		w.number = h.Revisions[len(h.Revisions)-1].Number
@@ -110,6 +111,11 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 func hasOtherCharts(last, next Revision) bool {
 	a, b := last.Settings.Renderings, next.Settings.Renderings
 	return len(a) > 0 && len(b) > 0 && !slices.EqualFunc(a, b, func(x, y state.Rendering) bool { return x.Inputs == y.Inputs })
+}
+
+// hasOtherImages reports whether the overrides of images differ. They may only concern a hook.
+func hasOtherImages(last, next Revision) bool {
+	return !maps.Equal(last.ListImages(), next.ListImages())
 }
 
 // MarkEnd makes the current entries the objects of the revision. Later changes of the record, such as
