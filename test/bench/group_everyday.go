@@ -101,7 +101,7 @@ func (w *world) everyday(t *table, rounds int) error {
 	for _, one := range tasks {
 		t.add(one.toRow(delay))
 	}
-	return nil
+	return w.all(tazuna("destroy", "day", "--yes")) // state list would read its record
 }
 
 // installEveryday writes the charts 1 and 2, which differ in one tag, and installs the first with each program.
