@@ -179,9 +179,13 @@ func joinFailures(ctx context.Context, all []outcome) error {
 		if slices.Index(order, code) > slices.Index(order, worst.Code) {
 			worst.Code = code
 		}
-		if prefix := "environment " + o.name + ": "; message != "" {
-			messages = append(messages, prefix+strings.TrimPrefix(message, prefix))
+		if message == "" {
+			continue
 		}
+		if _, namesEnvironment := errors.AsType[*input.ContextError](o.err); !namesEnvironment {
+			message = "environment " + o.name + ": " + message
+		}
+		messages = append(messages, message)
 	}
 	if len(messages) > 0 {
 		worst.Err = errors.New(strings.Join(messages, "\n"))

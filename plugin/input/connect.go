@@ -17,12 +17,24 @@ func (l *Loaded) Defaults() host.Defaults {
 	return host.Defaults{Context: l.File.Environment.Context, Namespace: l.File.Environment.Namespace}
 }
 
+// ContextError means that the context of an environment can't be used.
+type ContextError struct {
+	Environment string
+	Err         error
+}
+
+func (e *ContextError) Error() string {
+	return fmt.Sprintf("environment %s: %v; select another context with --context", e.Environment, e.Err)
+}
+
+func (e *ContextError) Unwrap() error { return e.Err }
+
 // ConnectFor returns a client for the selected environment, unless the tazuna.yaml doesn't allow its
 // cluster: then it returns the client with an error. requests is as for Connect.
 func (h *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*cluster.Client, error) {
 	client, err := h.Connect(l.Defaults(), requests)
-	if err != nil && l.Defaults().Context != "" && l.Source.Environment != l.Source.ImagesFrom {
-		return nil, fmt.Errorf("environment %s: %w; select another context with --context", l.File.Environment.Name, err)
+	if err != nil && l.Defaults().Context != "" {
+		return nil, &ContextError{Environment: l.File.Environment.Name, Err: err}
 	}
 	if err != nil {
 		return nil, err

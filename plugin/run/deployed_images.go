@@ -14,6 +14,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -85,7 +87,7 @@ func readSourceImages(ctx context.Context, p *Prepared, environment string) (map
 }
 
 // readInstallations also reads the manifests that aren't selected, since they may share objects with the others.
-// The run doesn't write them, so their errors don't stop it.
+// The run doesn't write them, so an error only makes their overrides unknown.
 func readInstallations(ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error)) (map[string]images.Installation, error) {
 	names := slices.Sorted(maps.Keys(p.records))
 	found := make([]images.Installation, len(names))
@@ -101,6 +103,9 @@ func readInstallations(ctx context.Context, p *Prepared, k *records.Lookup, find
 	for i, name := range names {
 		if failed[i] != nil && p.loaded.Selected[name] {
 			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])
+		}
+		if failed[i] != nil {
+			found[i].Unknown = failed[i]
 		}
 		byManifest[name] = found[i]
 	}
@@ -122,6 +127,35 @@ func checkImages(p *Prepared, results []build.Result) error {
 		}
 	}
 	return nil
+}
+
+// checkMovedImages refuses a plan that gives the image of the files to a workload of another manifest.
+func checkMovedImages(p *Planned) error {
+	if !p.loaded.Source.UsesDeployedImages() || len(p.recordOnly) > 0 {
+		return nil
+	}
+	overrides := map[string][]override.Item{}
+	for _, r := range p.results {
+		overrides[r.Manifest] = r.Overrides
+	}
+	for _, o := range p.Plan.Objects {
+		if o.Op == plan.OpNone || !hasMovedTo(p.records[o.Manifest], o) {
+			continue
+		}
+		if err := images.CheckMoved(o.Live, o.Desired.Body, overrides[o.Manifest]); err != nil {
+			return host.Refuse("manifest %s: %s: %w", o.Manifest, o.Ref, err)
+		}
+	}
+	return nil
+}
+
+// hasMovedTo reports whether an object is new to a record, and has the label of a manifest.
+func hasMovedTo(rec *state.Record, o *plan.Object) bool {
+	if rec == nil || fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) == "" {
+		return false
+	}
+	_, isRecorded := rec.Find(o.Ref)
+	return !isRecorded
 }
 
 func (d deployedImages) describe(r build.Result, typed override.Images) (notes []string) {

@@ -80,6 +80,9 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 		return nil, err
 	}
 	planned, current := &Planned{Prepared: p, Plan: result.Plan, result: *result}, result.Plan
+	if err := checkMovedImages(planned); err != nil {
+		return nil, err
+	}
 
 	// Add the work on records.
 	p.announceStrays(current, prunes)

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -35,5 +36,9 @@ func (k *Lookup) OpenEnvironment(ctx context.Context, name string) (*Lookup, err
 			return k.host.Connect(t, requests)
 		}
 	}
-	return NewLookup(ctx, &h, l, 0)
+	other, err := NewLookup(ctx, &h, l, 0)
+	if unusable, ok := errors.AsType[*input.ContextError](err); ok {
+		return nil, unusable.Err // --context wouldn't help
+	}
+	return other, err
 }

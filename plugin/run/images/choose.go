@@ -9,7 +9,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -71,7 +70,7 @@ func (c Choice) Check(results []build.Result) error {
 		}
 	}
 	if len(failed) == 0 && c.From != "" && !slices.ContainsFunc(results, c.usesSource) {
-		return fmt.Errorf("environment %s runs no --image override that these files use", c.From)
+		return fmt.Errorf("environment %s runs no --image override that these files use: deploy there with --image first, or omit --images-from", c.From)
 	}
 	return errors.Join(failed...)
 }
@@ -79,12 +78,12 @@ func (c Choice) Check(results []build.Result) error {
 func (c Choice) checkManifest(r build.Result) error {
 	source := c.Source[r.Manifest]
 	if source.Result != "" && source.Result != history.Done && source.Result != history.Partial {
-		return fmt.Errorf("the last run in environment %s didn't succeed (%s)", c.From, source.Result)
+		return fmt.Errorf("the last run in environment %s didn't succeed (%s): repeat it or roll it back first", c.From, source.Result)
 	}
 	var failed []error
 	for _, name := range ListFromFiles(r) {
 		if err := c.checkName(r, name); err != nil {
-			failed = append(failed, fmt.Errorf("%w\nto choose the image, use --image %s:TAG", err, name))
+			failed = append(failed, suggestImageFlag(err, name))
 		}
 	}
 	return errors.Join(failed...)
@@ -98,14 +97,13 @@ func (c Choice) checkName(r build.Result, name string) error {
 	if err := errors.Join(c.Source[r.Manifest].Unknown, c.Own[r.Manifest].Unknown); err != nil {
 		return fmt.Errorf("%s may have an override: %w", name, err)
 	}
-	for _, other := range sets.List(sets.KeySet(c.Own).Delete(r.Manifest)) {
-		former := c.Own[other].ByName[name]
-		hasMoved := slices.ContainsFunc(r.Objects, func(o object.Object) bool { return former.Users.Has(o.Ref()) })
-		if hasMoved && (former.Image != "" || former.Unknown != nil) {
-			return fmt.Errorf("a workload comes from manifest %s, which has an override for %s", other, name)
-		}
-		if c.Source[r.Manifest].Result == "" && c.Source[other].ByName[name].Image != "" {
-			return fmt.Errorf("it has no record in environment %s, where manifest %s has an override for %s", c.From, other, name)
+	if c.Source[r.Manifest].Result != "" {
+		return nil
+	}
+	for _, other := range sets.List(sets.KeySet(c.Source)) {
+		found := c.Source[other].ByName[name]
+		if found.Image != "" || found.Unknown != nil || c.Source[other].Unknown != nil {
+			return fmt.Errorf("it has no record in environment %s, where manifest %s may have an override for %s", c.From, other, name)
 		}
 	}
 	return nil
@@ -121,10 +119,17 @@ func (c Choice) usesSource(r build.Result) bool {
 func ListFromFiles(r build.Result) []string {
 	names := sets.New[string]()
 	for _, image := range build.ListImages([]build.Result{r}) {
-		isOverridden := slices.ContainsFunc(r.Overrides, func(item override.Item) bool { return item.Flag == override.FlagImage && item.HasProduced(image) })
-		if !isOverridden {
+		if !isOverridden(image, r.Overrides) {
 			names.Insert(override.ParseImageName(image))
 		}
 	}
 	return sets.List(names)
+}
+
+func isOverridden(image string, overrides []override.Item) bool {
+	return slices.ContainsFunc(overrides, func(item override.Item) bool { return item.Flag == override.FlagImage && item.HasProduced(image) })
+}
+
+func suggestImageFlag(err error, name string) error {
+	return fmt.Errorf("%w\nto choose the image, use --image %s:TAG", err, name)
 }

@@ -41,7 +41,7 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 	run := func(result history.Result, images ...string) Installation {
 		found := Installation{Result: result, ByName: map[string]Deployed{}}
 		for _, image := range images {
-			d := Deployed{Image: image, Revision: 1, Users: sets.New(object.Ref{Kind: "Pod", Name: "p"})}
+			d := Deployed{Image: image, Revision: 1}
 			if override.ParseImageName(image) == image {
 				d = Deployed{Unknown: errors.New("edited")}
 			}
@@ -62,7 +62,6 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 		"unknown, but typed":      {Choice{Keeps: true, Own: shop("web"), Typed: sets.New("web")}, []string{"web:typed", "api:1"}},
 		"unknown, but unused":     {Choice{Keeps: true, Own: shop("old")}, []string{"web:1", "api:1"}},
 		"unknown names":           {Choice{Keeps: true, Own: manifests{"shop": {Unknown: errors.New("forbidden")}}}, nil},
-		"from another manifest":   {Choice{Keeps: true, Own: manifests{"shop": {}, "old": run(history.Done, "web:2")}}, nil},
 		"promoted over a hotfix":  {Choice{From: "s", Own: shop("web"), Source: shop("web:3")}, []string{"web:3", "api:1"}},
 		"typed over promoted":     {Choice{From: "s", Own: shop(), Source: shop("web:3"), Typed: sets.New("web")}, []string{"web:typed", "api:1"}},
 		"the source lacks one":    {Choice{From: "s", Own: shop("api:2"), Source: shop("web:3")}, nil},
@@ -81,4 +80,13 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 		require.NoError(t, c.Check(results), name)
 		assert.ElementsMatch(t, c.want, build.ListImages(results), name)
 	}
+}
+
+func TestUnreadSourceMayHaveTheOverrideOfANewManifest(t *testing.T) {
+	c := Choice{From: "s", Source: map[string]Installation{"old": {Result: history.Done}}}
+	shop := buildShop(t, c)[0]
+	require.NoError(t, c.checkManifest(shop))
+
+	c.Source["old"] = Installation{Unknown: errors.New("timeout")}
+	require.Error(t, c.checkManifest(shop))
 }

@@ -22,8 +22,6 @@ type Deployed struct {
 	// Image is empty if Revision was applied without the override.
 	Image    string
 	Revision int
-	// Users are the objects that got the override.
-	Users sets.Set[object.Ref]
 	// Unknown is the reason why the image can't be determined, or nil.
 	Unknown error
 }
@@ -82,24 +80,22 @@ func (all timeline) findDeployed(name string, live map[place]string) Deployed {
 	if err != nil {
 		return Deployed{Unknown: err}
 	}
-	users := sets.New[object.Ref]()
 	witnesses := map[place]string{}
 	lacksWorkload := false
 	for at := range places {
-		users.Insert(at.ref)
 		if live[at] != "" {
 			witnesses[at] = live[at]
 		} else if !kinds.IsWorkload(at.ref) || !kinds.FindWorkload(at.ref.GroupKind()).Ends {
 			lacksWorkload = true
 		}
 	}
-	var found Deployed
 	if len(witnesses) > 0 {
-		found = all.findConfirmed(name, witnesses)
-	} else if found = all.findLastComplete(name); found.Image != "" && lacksWorkload {
-		found = Deployed{Unknown: errors.New("its workloads are missing")}
+		return all.findConfirmed(name, witnesses)
 	}
-	found.Users = users
+	found := all.findLastComplete(name)
+	if found.Image != "" && lacksWorkload {
+		return Deployed{Unknown: errors.New("its workloads are missing")}
+	}
 	return found
 }
 

@@ -3,6 +3,7 @@
 //	read.go      a record → its history and its live images
 //	deployed.go  these → the deployed override for each name
 //	choose.go    these and the flags → the images of a build, and the reasons to refuse it
+//	moved.go     a live object of another manifest → the reason to refuse its new image
 //
 // # Invariants
 //
