@@ -74,7 +74,7 @@ func hostileState(s string) []interface{ Print(printers.Options) error } {
 		record.NewStateDiff([]record.StateDiffManifest{{Manifest: s, Notes: []string{s}, Changes: []record.StateChange{
 			{Resource: r, Status: s, ContentHash: s, Was: s}, {Resource: r, Status: s, Was: s},
 		}}}),
-		record.NewStateDrift([]record.StateDriftManifest{{Manifest: s, Notes: []string{s}, Objects: []facts.DriftedObject{drifted}}}),
+		record.NewStateDrift([]facts.ManifestDrift{{Manifest: s, Notes: []string{s}, Objects: []facts.DriftedObject{drifted}}}),
 	}
 }
 

@@ -1,10 +1,8 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -16,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -101,11 +98,10 @@ func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *records.S
 		keyErr = nil
 	}
 	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version, ShowAdded: o.show}
-	var added []report.AddedField
-	var list []record.StateDriftManifest
+	var list []facts.ManifestDrift
 	var failed []error
 	for _, at := range set.Records {
-		m := record.StateDriftManifest{Manifest: at.Manifest, Environment: set.ShownEnvironment(at)}
+		var m facts.ManifestDrift
 		rec, err := set.Read(ctx, at)
 		if err == nil && set.IsFilteredOut(rec) {
 			continue
@@ -114,30 +110,15 @@ func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *records.S
 			if keyErr != nil && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
 				env.Note("note: manifest %s: values of Secrets can't be compared: %v", at.Manifest, keyErr)
 			}
-			var drift inventory.Drift
-			drift, err = comparison.Drift(ctx, rec)
-			addDrift(&m, drift, rec)
-			added = append(added, drift.Added...)
+			m, err = comparison.Drift(ctx, rec)
 		}
 		if err != nil {
 			m.Failed = true
 			failed = append(failed, err)
 		}
+		m.Manifest = at.Manifest
+		m.Environment = set.ShownEnvironment(at)
 		list = append(list, m)
 	}
-	result := record.NewStateDrift(list)
-	result.Added = added
-	return result, errors.Join(failed...)
-}
-
-// addDrift adds the drift of one record to the output for its manifest.
-func addDrift(m *record.StateDriftManifest, drift inventory.Drift, rec *state.Record) {
-	m.Objects = drift.Objects
-	slices.SortStableFunc(m.Objects, func(a, b facts.DriftedObject) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Resource.String(), b.Resource.String()))
-	})
-	if drift.HashOnly > 0 {
-		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object")))
-	}
-	m.Notes = append(m.Notes, drift.Notes...)
+	return record.NewStateDrift(list), errors.Join(failed...)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
@@ -109,7 +110,7 @@ func (o *statusOptions) validate() error {
 }
 
 // read returns the records and their first status. set.Drift says that the view is the overview.
-func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*records.Set, []records.ManifestStatus, error) {
+func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*records.Set, []facts.ManifestStatus, error) {
 	isOverview, err := isChangesView(env, o.view)
 	if err = cmp.Or(err, o.validate()); err != nil {
 		return nil, nil, err
@@ -146,7 +147,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 		warnAboutUnchecked(env, found)
 	}
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
-	result := o.statusOf(env, set, found)
+	result := newStatusResult(set, found)
 	for _, h := range set.ListPreviews(ctx) {
 		if o.object == "" {
 			result.Previews = append(result.Previews, record.Preview{Environment: h.Environment, Created: h.Created})
@@ -167,7 +168,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // warnAboutUnchecked prints one line for each manifest with objects whose added fields are unknown.
-func warnAboutUnchecked(env *cli.Env, found []records.ManifestStatus) {
+func warnAboutUnchecked(env *cli.Env, found []facts.ManifestStatus) {
 	for _, m := range found {
 		switch n := len(m.Unchecked); {
 		case n == 1:
@@ -192,25 +193,8 @@ func (o *statusOptions) newOverview(env *cli.Env, set *records.Set, s *record.St
 	return record.Overview{Status: s, Context: set.Client.Context().Context, Program: env.Name, All: o.all || o.tree}
 }
 
-func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records.ManifestStatus) *record.Status {
-	var list []record.StatusManifest
-	for _, m := range found {
-		out := record.StatusManifest{Manifest: m.Manifest, Environment: set.ShownEnvironment(m.Address), Flags: set.Flags(m.Address)}
-		out.Name = set.Name(m.Address)
-		if set.IsOfTeam(m.Address) {
-			out.RecordNamespace = m.Home.String()
-		}
-		out.LastRun = record.NewLastRun(env.Name, out.Flags, out.Name, m.LastRun)
-		out.DriftUnknown, out.Notes, out.Record, out.Locked = m.DriftUnknown, m.Notes, m.Record, m.Record.Freeze
-		for _, s := range m.Objects {
-			out.Objects = append(out.Objects, s.ObjectStatus)
-		}
-		list = append(list, out)
-	}
-	status := record.NewStatus(list)
+func newStatusResult(set *records.Set, found []facts.ManifestStatus) *record.Status {
+	status := record.NewStatus(found)
 	status.WarningsNotChecked = set.WarningsUnchecked()
-	for _, m := range found {
-		status.Added = append(status.Added, m.Added...)
-	}
 	return status
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -19,13 +20,13 @@ func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *recor
 	err := o.print(env, set, last)
 	wasLost := false
 	if set.Drift = false; err == nil && !o.isOver(last) {
-		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus, lost error) (bool, error) {
+		err = set.FollowStatus(ctx, o.timeout, func(found []facts.ManifestStatus, lost error) (bool, error) {
 			noteConnection(env, wasLost, lost)
 			if wasLost = lost != nil; wasLost {
 				return false, nil
 			}
 			before := last
-			last = o.statusOf(env, set, found)
+			last = newStatusResult(set, found)
 			options, err := env.PrintOptions()
 			if err == nil {
 				err = last.PrintChanged(options, before)
@@ -62,9 +63,9 @@ func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *reco
 	err := screen.Show(watch)
 	var lastLost error
 	if err == nil {
-		err = set.FollowStatus(watching, o.timeout, func(found []records.ManifestStatus, lost error) (bool, error) {
+		err = set.FollowStatus(watching, o.timeout, func(found []facts.ManifestStatus, lost error) (bool, error) {
 			if lastLost = lost; lost == nil {
-				last = o.statusOf(env, set, found)
+				last = newStatusResult(set, found)
 			}
 			view := o.newOverview(env, set, last)
 			if lost != nil {

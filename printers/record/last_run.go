@@ -3,43 +3,15 @@ package record
 import (
 	"cmp"
 	"fmt"
-	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 const uncommittedMark = " with uncommitted changes"
 
-// LastRun is the last run that wrote a record. The fields are those of a Revision.
-type LastRun struct {
-	// Revision is 0 if the run stored none.
-	Revision    int            `json:"revision,omitempty"`
-	Time        time.Time      `json:"time"`
-	Result      history.Result `json:"result"`
-	Operation   string         `json:"operation,omitempty"`
-	User        string         `json:"user,omitempty"`
-	Commit      string         `json:"commit,omitempty"`
-	Uncommitted bool           `json:"uncommitted,omitempty"`
-	// Next is the command that shows the changes of a run that didn't succeed.
-	Next string `json:"-"`
-}
-
-// NewLastRun returns nil if the record names no run. program is the name of this program, and flags
-// select the cluster.
-func NewLastRun(program, flags, manifest string, r history.Revision) *LastRun {
-	if r.Time.IsZero() {
-		return nil
-	}
-	run := &LastRun{Revision: r.Number, Time: r.Time, Result: r.Result, Operation: r.Operation, User: r.User, Commit: r.Commit, Uncommitted: r.Uncommitted}
-	if !r.IsGood() && r.Number > 0 {
-		run.Next = fmt.Sprintf("%s history --manifest %s --revision %d%s", program, manifest, r.Number, flags)
-	}
-	return run
-}
-
 // lastRun prints the run below the objects of its manifest. r may be nil.
-func (p *printer) lastRun(r *LastRun) {
+func (p *printer) lastRun(r *facts.LastRun) {
 	if r == nil {
 		return
 	}

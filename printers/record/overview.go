@@ -127,7 +127,7 @@ func (v Overview) newPrinter(o printers.Options) *printer {
 }
 
 func (v Overview) isExplanation() bool {
-	return slices.ContainsFunc(v.Manifests, StatusManifest.isExplanation)
+	return slices.ContainsFunc(v.Manifests, hasSteps)
 }
 
 func (v Overview) explain(p *printer) {
@@ -137,7 +137,7 @@ func (v Overview) explain(p *printer) {
 				o.Next = v.driftCommand(m)
 			}
 			p.Part()
-			p.explainObject(m.title(), p.Options.Names.Object(o.Ref()), withSummary(o))
+			p.explainObject(formatManifest(m), p.Options.Names.Object(o.Ref()), withSummary(o))
 			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
 				p.Part()
 				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
@@ -189,10 +189,10 @@ func (v Overview) listAllNotes() []printers.ObjectRow {
 }
 
 // listNotes returns rows for locked manifests, and for their facts that aren't checked.
-func listNotes(manifests []StatusManifest) []printers.ObjectRow {
+func listNotes(manifests []facts.ManifestStatus) []printers.ObjectRow {
 	var rows []printers.ObjectRow
 	for _, m := range manifests {
-		name := "Manifest " + printers.CleanCell(m.title())
+		name := "Manifest " + printers.CleanCell(formatManifest(m))
 		if m.Locked != nil {
 			rows = append(rows, printers.ObjectRow{Mark: printers.MarkProblem, Name: name, Facts: printers.CleanCell(m.Locked.String())})
 		}
@@ -300,11 +300,11 @@ func (v Overview) summarize(p *printer) string {
 // first, since it is the likely cause of the others.
 func (v Overview) suggestCommand() string {
 	next, best := "", urgencyUnchecked
-	if i := slices.IndexFunc(v.Manifests, func(m StatusManifest) bool { return slices.ContainsFunc(v.Added, m.hasField) }); i >= 0 {
+	if i := slices.IndexFunc(v.Manifests, func(m facts.ManifestStatus) bool { return len(m.Added) > 0 }); i >= 0 {
 		next = v.driftCommand(v.Manifests[i])
 	}
 	for _, m := range sortByUrgency(v.Manifests) {
-		if m.LastRun != nil && m.LastRun.Next != "" && m.urgency() <= best {
+		if m.LastRun != nil && m.LastRun.Next != "" && rateManifest(m) <= best {
 			return m.LastRun.Next
 		}
 		for _, o := range m.Objects {
@@ -319,12 +319,12 @@ func (v Overview) suggestCommand() string {
 	return next
 }
 
-func (v Overview) driftCommand(m StatusManifest) string {
+func (v Overview) driftCommand(m facts.ManifestStatus) string {
 	return v.Program + " state drift --manifest " + cmp.Or(m.Name, m.Manifest) + m.Flags
 }
 
-// urgency is that of the most urgent object. A run that didn't succeed counts like drift.
-func (m StatusManifest) urgency() urgency {
+// rateManifest returns the urgency of the most urgent object. A run that didn't succeed counts like drift.
+func rateManifest(m facts.ManifestStatus) urgency {
 	u := urgencyNone
 	if m.LastRun != nil && m.LastRun.Next != "" {
 		u = urgencyDrifted
@@ -335,6 +335,6 @@ func (m StatusManifest) urgency() urgency {
 	return u
 }
 
-func sortByUrgency(manifests []StatusManifest) []StatusManifest {
-	return slices.SortedStableFunc(slices.Values(manifests), func(a, b StatusManifest) int { return cmp.Compare(a.urgency(), b.urgency()) })
+func sortByUrgency(manifests []facts.ManifestStatus) []facts.ManifestStatus {
+	return slices.SortedStableFunc(slices.Values(manifests), func(a, b facts.ManifestStatus) int { return cmp.Compare(rateManifest(a), rateManifest(b)) })
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -36,23 +35,19 @@ func (c *counts) add(objects []facts.ObjectStatus) {
 }
 
 // newTable returns a row for each manifest. The table fits the terminal.
-func (v Overview) newTable(p *printer, manifests []StatusManifest) *printers.Table {
+func (v Overview) newTable(p *printer, manifests []facts.ManifestStatus) *printers.Table {
 	t := &printers.Table{Header: []string{"MANIFEST", "READY", "DRIFT", "REVISION", "APPLIED", "COMMIT"}}
 	for _, m := range manifests {
 		var c counts
 		c.add(m.Objects)
-		for _, f := range v.Added {
-			if m.hasField(f) {
-				c.fields++
-			}
-		}
-		t.Add(append([]printers.Cell{{Text: m.title()}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
+		c.fields += len(m.Added)
+		t.Add(append([]printers.Cell{{Text: formatManifest(m)}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
 	}
 	fitTable(t, p.Options.TerminalColumns())
 	return t
 }
 
-func (p *printer) readyCell(m StatusManifest, c counts) printers.Cell {
+func (p *printer) readyCell(m facts.ManifestStatus, c counts) printers.Cell {
 	cell := printers.Cell{Text: fmt.Sprintf("%d/%d", c.ready, len(m.Objects))}
 	switch {
 	case c.failed+c.missing > 0:
@@ -64,7 +59,7 @@ func (p *printer) readyCell(m StatusManifest, c counts) printers.Cell {
 }
 
 // driftCell is only empty if all objects were compared and none has drifted.
-func (p *printer) driftCell(m StatusManifest, c counts) printers.Cell {
+func (p *printer) driftCell(m facts.ManifestStatus, c counts) printers.Cell {
 	var found []string
 	if c.fields > 0 {
 		found = append(found, wording.Count(c.fields, "field"))
@@ -91,7 +86,7 @@ func (p *printer) driftCell(m StatusManifest, c counts) printers.Cell {
 }
 
 // runCells returns the revision, the time and user, and the commit of the last run.
-func (p *printer) runCells(m StatusManifest) []printers.Cell {
+func (p *printer) runCells(m facts.ManifestStatus) []printers.Cell {
 	r := m.LastRun
 	if r == nil {
 		if len(m.Objects) == 0 {
@@ -151,11 +146,4 @@ func measureColumns(t *printers.Table) []int {
 		}
 	}
 	return widths
-}
-
-// hasField reports whether an added field belongs to an object of the record.
-func (m StatusManifest) hasField(f report.AddedField) bool {
-	return f.Manifest == m.Manifest && (m.Environment == "" || slices.ContainsFunc(m.Objects, func(o facts.ObjectStatus) bool {
-		return o.Kind == f.Kind && o.Namespace == f.Namespace && o.Name == f.Name
-	}))
 }

@@ -39,8 +39,8 @@ func sampleObjects() map[string]facts.ObjectStatus {
 	}
 }
 
-func newManifest(name string, result history.Result, kinds ...string) StatusManifest {
-	m := StatusManifest{Manifest: name, LastRun: NewLastRun("tazuna", "", name, history.Revision{
+func newManifest(name string, result history.Result, kinds ...string) facts.ManifestStatus {
+	m := facts.ManifestStatus{Manifest: name, LastRun: facts.NewLastRun("tazuna", "", name, history.Revision{
 		Number: 14, Result: result, Time: overviewTime.Add(-12 * time.Minute), User: "system:serviceaccount:pipelines:deployer", Commit: "3f9a1c2ffff",
 	})}
 	for _, kind := range kinds {
@@ -49,7 +49,7 @@ func newManifest(name string, result history.Result, kinds ...string) StatusMani
 	return m
 }
 
-func newOverview(manifests ...StatusManifest) Overview {
+func newOverview(manifests ...facts.ManifestStatus) Overview {
 	return Overview{Status: NewStatus(manifests), Context: "prod", Program: "tazuna"}
 }
 
@@ -57,7 +57,7 @@ func TestOverviewGolden(t *testing.T) {
 	v := newOverview(
 		newManifest("platform", history.Done, "ready", "unchecked", "unreadable"),
 		newManifest("shop", history.Failed, "ready", "drifted", "waiting", "failed", "missing"),
-		StatusManifest{Manifest: "new"},
+		facts.ManifestStatus{Manifest: "new"},
 	)
 	printertest.GoldenPlainAndColored(t, "overview", func(o printers.Options) error {
 		o.Now, o.Columns, o.Terminal = overviewTime, 80, true
@@ -70,7 +70,7 @@ func TestOverviewShowsDriftAndTheNextCommand(t *testing.T) {
 	running.DriftUnknown = "a run is underway"
 	const status, drift, revision = "tazuna status deployment/", "tazuna state drift --manifest shop", "tazuna history --manifest shop --revision 14"
 	tests := map[string]struct {
-		manifest   StatusManifest
+		manifest   facts.ManifestStatus
 		cell, next string
 	}{
 		"no problem":            {newManifest("shop", history.Done, "ready"), "-", ""},
@@ -107,7 +107,7 @@ func TestOverviewListsEveryObjectOnlyWithAll(t *testing.T) {
 }
 
 func TestScreenFitsAndStartsWithFailures(t *testing.T) {
-	var manifests []StatusManifest
+	var manifests []facts.ManifestStatus
 	for i := range 30 {
 		manifests = append(manifests, newManifest(fmt.Sprintf("a-manifest-with-quite-a-long-name-%d", i), history.Done, "ready", "waiting"))
 	}

@@ -44,7 +44,7 @@ type StateManifest struct {
 	GitCommitHash string       `json:"gitCommitHash,omitempty"`
 	Entries       []StateEntry `json:"entries"`
 	// LastRun is nil if the record names no run.
-	LastRun *LastRun `json:"lastRun,omitempty"`
+	LastRun *facts.LastRun `json:"lastRun,omitempty"`
 	// Notes report parts of the record that couldn't be read or used.
 	Notes []string `json:"notes,omitempty"`
 }
@@ -128,33 +128,21 @@ func (d *StateDiff) Names() []string {
 	return names
 }
 
-// StateDriftManifest contains the drift of one manifest in output order.
-type StateDriftManifest struct {
-	Manifest string `json:"manifest"`
-	// Environment is only set if the manifest has several.
-	Environment string `json:"environment,omitempty"`
-	Orphan      bool   `json:"orphan,omitempty"`
-	// Failed is set if some objects couldn't be compared. Objects that aren't listed
-	// may have drifted too.
-	Failed  bool                  `json:"failed,omitempty"`
-	Objects []facts.DriftedObject `json:"objects"`
-	Notes   []string              `json:"notes,omitempty"`
-}
-
 // StateDrift is the result of state drift, which compares the records with the cluster.
 type StateDrift struct {
-	APIVersion string               `json:"apiVersion"`
-	Kind       string               `json:"kind"`
-	Manifests  []StateDriftManifest `json:"manifests"`
+	APIVersion string                `json:"apiVersion"`
+	Kind       string                `json:"kind"`
+	Manifests  []facts.ManifestDrift `json:"manifests"`
 	// Added has the fields that people added to the objects.
 	Added []report.AddedField `json:"added,omitempty"`
 }
 
 // NewStateDrift creates a result from drifted objects.
-func NewStateDrift(manifests []StateDriftManifest) *StateDrift {
+func NewStateDrift(manifests []facts.ManifestDrift) *StateDrift {
 	d := &StateDrift{APIVersion: plan.APIVersion, Kind: StateDriftKind, Manifests: printers.OrEmpty(manifests)}
 	for i := range d.Manifests {
 		d.Manifests[i].Objects = printers.OrEmpty(d.Manifests[i].Objects)
+		d.Added = append(d.Added, d.Manifests[i].Added...)
 	}
 	return d
 }

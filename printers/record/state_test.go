@@ -111,7 +111,7 @@ func TestStateDiffGolden(t *testing.T) {
 }
 
 func sampleStateDrift() *StateDrift {
-	return NewStateDrift([]StateDriftManifest{{Manifest: "web", Objects: []facts.DriftedObject{
+	return NewStateDrift([]facts.ManifestDrift{{Manifest: "web", Objects: []facts.DriftedObject{
 		{
 			Resource: nginx, Status: "live-drifted", LiveHash: hashB, StoredHash: hashA,
 			Differences: []plan.Difference{
@@ -143,10 +143,10 @@ func TestEmptyStateResults(t *testing.T) {
 		"no state":          {NewStateList([]StateManifest{{Manifest: "a"}}), "Manifest: a\n  No state found\n\n"},
 		"no changes":        {NewStateDiff(nil), "No changes detected.\n"},
 		"no changes of any": {NewStateDiff([]StateDiffManifest{{Manifest: "a"}}), "No changes detected.\n"},
-		"no drift":          {NewStateDrift([]StateDriftManifest{{Manifest: "a"}}), "No drift detected.\n"},
-		"not compared":      {NewStateDrift([]StateDriftManifest{{Manifest: "a"}, {Manifest: "b", Failed: true}}), ""},
+		"no drift":          {NewStateDrift([]facts.ManifestDrift{{Manifest: "a"}}), "No drift detected.\n"},
+		"not compared":      {NewStateDrift([]facts.ManifestDrift{{Manifest: "a"}, {Manifest: "b", Failed: true}}), ""},
 		"no drift, with a note": {
-			NewStateDrift([]StateDriftManifest{{Manifest: "a", Notes: []string{"one\ntwo"}}}),
+			NewStateDrift([]facts.ManifestDrift{{Manifest: "a", Notes: []string{"one\ntwo"}}}),
 			"Manifest: a\n  note: one\n    two\n\nNo drift detected.\n",
 		},
 	}

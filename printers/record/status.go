@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
@@ -35,35 +34,11 @@ func (p *printer) dependents(all []facts.Dependent) {
 	}
 }
 
-// StatusManifest contains the objects of one manifest, sorted by state key.
-type StatusManifest struct {
-	Manifest string `json:"manifest"`
-	// Environment is only set if the manifest has several.
-	Environment string `json:"environment,omitempty"`
-	// RecordNamespace is only set for a record that -n or -A has found in a team's namespace.
-	RecordNamespace string `json:"recordNamespace,omitempty"`
-	// Name and Flags select the record and the cluster in a suggested command. Name defaults to Manifest.
-	Name    string               `json:"-"`
-	Flags   string               `json:"-"`
-	Orphan  bool                 `json:"orphan,omitempty"`
-	Objects []facts.ObjectStatus `json:"objects"`
-	// Locked is the mark of "state lock".
-	Locked *state.Freeze `json:"locked,omitempty"`
-	// Record is for PrintWide.
-	Record *state.Record `json:"-"`
-	// LastRun is nil if the record names no run.
-	LastRun *LastRun `json:"lastRun,omitempty"`
-	// DriftUnknown is the reason why more objects may have drifted. Notes name other facts that
-	// aren't checked. Both are for the Overview.
-	DriftUnknown string   `json:"-"`
-	Notes        []string `json:"-"`
-}
-
 // Status is the result of status.
 type Status struct {
-	APIVersion string           `json:"apiVersion"`
-	Kind       string           `json:"kind"`
-	Manifests  []StatusManifest `json:"manifests"`
+	APIVersion string                 `json:"apiVersion"`
+	Kind       string                 `json:"kind"`
+	Manifests  []facts.ManifestStatus `json:"manifests"`
 	// Previews are those of the tazuna.yaml, the oldest first.
 	Previews []Preview `json:"previews,omitempty"`
 	// Added has the fields that people added to the objects.
@@ -76,10 +51,11 @@ type Status struct {
 }
 
 // NewStatus creates a result and counts the objects.
-func NewStatus(manifests []StatusManifest) *Status {
+func NewStatus(manifests []facts.ManifestStatus) *Status {
 	s := &Status{APIVersion: plan.APIVersion, Kind: StatusKind, Manifests: printers.OrEmpty(manifests)}
 	for i := range s.Manifests {
 		s.Manifests[i].Objects = printers.OrEmpty(s.Manifests[i].Objects)
+		s.Added = append(s.Added, s.Manifests[i].Added...)
 		for _, o := range s.Manifests[i].Objects {
 			s.Total++
 			if o.Status == statusReady {
@@ -107,12 +83,12 @@ func (s *Status) Names() []string {
 func (s *Status) Print(o printers.Options) error {
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
-		if m.isExplanation() {
+		if hasSteps(m) {
 			for _, object := range m.Objects {
 				if len(object.Details) <= len(object.Cause) {
 					object.Details = nil
 				}
-				p.explainObject(m.title(), printers.CleanCell(object.Kind+" "+object.Place()), withCauseFirst(object))
+				p.explainObject(formatManifest(m), printers.CleanCell(object.Kind+" "+object.Place()), withCauseFirst(object))
 			}
 			continue
 		}
@@ -159,7 +135,7 @@ func (p *printer) objectStatus(o facts.ObjectStatus) string {
 	return strings.Join(lines, "\n            ")
 }
 
-func (m StatusManifest) isExplanation() bool { return len(m.Objects) > 0 && m.Objects[0].Steps != nil }
+func hasSteps(m facts.ManifestStatus) bool { return len(m.Objects) > 0 && m.Objects[0].Steps != nil }
 
 // explainObject prints the steps of an object, why it isn't ready, and what to do next. name is escaped.
 func (p *printer) explainObject(manifest, name string, o facts.ObjectStatus) {
@@ -196,23 +172,23 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	former := map[key]facts.ObjectStatus{}
 	for _, m := range before.Manifests {
 		for _, object := range m.Objects {
-			former[key{m.title(), object.Resource}] = object
+			former[key{formatManifest(m), object.Resource}] = object
 		}
 	}
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
-			at := key{m.title(), object.Resource}
+			at := key{formatManifest(m), object.Resource}
 			if line := p.objectStatus(object); line != p.objectStatus(former[at]) {
-				p.Line(printers.CleanCell(m.title()), ": ", line)
+				p.Line(printers.CleanCell(formatManifest(m)), ": ", line)
 			}
 			delete(former, at)
 		}
 	}
 	for _, m := range before.Manifests {
 		for _, object := range m.Objects {
-			if _, hasLeft := former[key{m.title(), object.Resource}]; hasLeft {
-				p.Line(printers.CleanCell(m.title() + ": " + object.Kind + " " + object.Place() + " is no longer recorded"))
+			if _, hasLeft := former[key{formatManifest(m), object.Resource}]; hasLeft {
+				p.Line(printers.CleanCell(formatManifest(m) + ": " + object.Kind + " " + object.Place() + " is no longer recorded"))
 			}
 		}
 	}
@@ -222,7 +198,7 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	return p.Flush()
 }
 
-// title tells a manifest from those of the same name.
-func (m StatusManifest) title() string {
+// formatManifest tells a manifest from those of the same name.
+func formatManifest(m facts.ManifestStatus) string {
 	return formatTitle(m.Manifest, m.Environment) + withPrefix(" in ", m.RecordNamespace)
 }

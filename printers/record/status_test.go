@@ -14,7 +14,7 @@ import (
 )
 
 func sampleStatus() *Status {
-	return NewStatus([]StatusManifest{
+	return NewStatus([]facts.ManifestStatus{
 		{Manifest: "web", Objects: []facts.ObjectStatus{
 			{Resource: config, Status: "Ready"},
 			{Resource: nginx, Status: "NotReady", Reason: "Available: 0/1\nforged line"},

@@ -13,7 +13,7 @@ import (
 )
 
 func TestCursorReachesEveryProblem(t *testing.T) {
-	m := StatusManifest{Manifest: "shop", Objects: []facts.ObjectStatus{newWorkload("fine", statusReady)}}
+	m := facts.ManifestStatus{Manifest: "shop", Objects: []facts.ObjectStatus{newWorkload("fine", statusReady)}}
 	for i := range 30 {
 		o := newWorkload(fmt.Sprint("w", i), statusReady)
 		o.Warnings = []facts.Warning{{Message: "restarted"}}

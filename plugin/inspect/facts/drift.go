@@ -15,6 +15,25 @@ const (
 	DriftAnnounced = "announced"
 )
 
+// ManifestDrift is the difference between a record and the live objects.
+type ManifestDrift struct {
+	Manifest string `json:"manifest"`
+	// Environment is only set if the manifest has several.
+	Environment string `json:"environment,omitempty"`
+	Orphan      bool   `json:"orphan,omitempty"`
+	// Failed is set if some objects couldn't be compared. Objects that aren't listed
+	// may have drifted too.
+	Failed bool `json:"failed,omitempty"`
+	// Objects are the objects that have drifted, and objects that couldn't be compared.
+	Objects []DriftedObject `json:"objects"`
+	// Notes name the facts that couldn't be checked.
+	Notes []string `json:"notes,omitempty"`
+	// Added has the fields that people added.
+	Added []report.AddedField `json:"-"`
+	// HashOnly is the number of applied objects for which the record only has a hash.
+	HashOnly int `json:"-"`
+}
+
 // DriftedObject is one recorded object that differs from its record.
 type DriftedObject struct {
 	Resource

@@ -8,11 +8,42 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	packages "github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
+
+// ManifestStatus has the status of all objects in a record, sorted by state key.
+type ManifestStatus struct {
+	Manifest string `json:"manifest"`
+	// Environment is only set if the manifest has several.
+	Environment string `json:"environment,omitempty"`
+	// RecordNamespace is only set for a record that -n or -A has found in a team's namespace.
+	RecordNamespace string `json:"recordNamespace,omitempty"`
+	// Name and Flags select the record and the cluster in a suggested command. Name defaults to Manifest.
+	Name    string         `json:"-"`
+	Flags   string         `json:"-"`
+	Orphan  bool           `json:"orphan,omitempty"`
+	Objects []ObjectStatus `json:"objects"`
+	// Locked is the mark of "state lock".
+	Locked *state.Freeze `json:"locked,omitempty"`
+	Record *state.Record `json:"-"`
+	// LastRun is nil if the record names no run.
+	LastRun *LastRun `json:"lastRun,omitempty"`
+	// Added has the fields that people added. Unchecked has an error for each object whose added
+	// fields are unknown.
+	Added     []report.AddedField `json:"-"`
+	Unchecked []error             `json:"-"`
+	// DriftUnknown is the reason why objects may have drifted although their Drift is empty.
+	DriftUnknown string `json:"-"`
+	// Notes name other facts that the comparison couldn't check.
+	Notes []string `json:"-"`
+}
 
 // ObjectStatus is the status of one recorded object.
 type ObjectStatus struct {
 	Resource
+	Key state.Key `json:"-"`
+	// Live is the unmasked object, or nil. It is never printed.
+	Live *unstructured.Unstructured `json:"-"`
 	// Status is Ready, NotReady, Missing, or Error if the object can't be read.
 	Status string `json:"status"`
 	// Reason explains the status. A ready object may also have one.

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Comparison compares records with live objects.
@@ -31,31 +33,26 @@ type Comparison struct {
 	ShowAdded bool
 }
 
-// Drift is the difference between a record and the live objects.
-type Drift struct {
-	// Objects are the objects that have drifted, and objects that couldn't be compared.
-	Objects []facts.DriftedObject
-	// Added has the fields that people added.
-	Added []report.AddedField
-	// HashOnly is the number of applied objects for which the record only has a hash.
-	HashOnly int
-	// Notes name the facts that couldn't be checked.
-	Notes []string
-}
-
 // Drift compares one record with the live objects. If some objects can't be compared,
 // it returns an error that lists them, together with the result for the others.
-func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error) {
+func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.ManifestDrift, error) {
 	untouched, err := Untouched(ctx, c.Client, rec, c.Rules)
 	if err != nil {
-		return Drift{}, err
+		return facts.ManifestDrift{}, err
 	}
 	rest := rec.Without(untouched)
 	live, err := Live(ctx, c.Client, append(entriesToRead(rest), listUncounted(rec)...))
 	if err != nil {
-		return Drift{}, err
+		return facts.ManifestDrift{}, err
 	}
 	drift, err := c.DriftFrom(ctx, rest, live)
+	slices.SortStableFunc(drift.Objects, func(a, b facts.DriftedObject) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Resource.String(), b.Resource.String()))
+	})
+	if drift.HashOnly > 0 {
+		note := fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object"))
+		drift.Notes = slices.Concat(rec.Notes, []string{note}, drift.Notes)
+	}
 	scaled := c.FindScaled(ctx, rec, live)
 	for _, e := range rec.Entries {
 		if text := scaled[e.Key]; text != "" {
@@ -66,12 +63,12 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error)
 }
 
 // DriftFrom is Drift for a caller that has read live objects. They aren't read again.
-func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (Drift, error) {
+func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (facts.ManifestDrift, error) {
 	desired, hashed := Wanted(rec, live, c.Hasher)
-	var out Drift
+	var out facts.ManifestDrift
 	failed := c.compareBodies(ctx, rec, desired, live, &out)
 	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
-		return Drift{}, err
+		return facts.ManifestDrift{}, err
 	}
 	for _, e := range hashed {
 		if e.ContentHash != "" {
@@ -101,7 +98,7 @@ func HasHashedValues(e state.Entry) bool {
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if
 // the plan would change it. The error lists objects that couldn't be compared.
-func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *Drift) error {
+func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *facts.ManifestDrift) error {
 	policy := planner.ManifestPolicy()
 	policy.Rules, policy.Refresh = c.Rules, true
 	policy.FieldManager = fieldManager(rec)
@@ -168,7 +165,7 @@ func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state
 }
 
 // compareHashes compares the objects for which the record only has a hash.
-func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found, out *Drift) error {
+func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found, out *facts.ManifestDrift) error {
 	hashed := c.newHashed(rec)
 	for _, e := range entries {
 		found := live[e.Key]

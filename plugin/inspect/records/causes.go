@@ -37,12 +37,12 @@ type foundCause struct {
 }
 
 // findCauses updates the causes of the objects that aren't ready.
-func (r *Set) findCauses(ctx context.Context, l look, objects []*ObjectStatus) {
+func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectStatus) {
 	known, now := r.causes, r.host.Clock.Now()
 	r.causes = map[state.Key]*foundCause{}
 	var searches sync.WaitGroup
 	for _, o := range objects {
-		u, c := o.live, known[o.Key]
+		u, c := o.Live, known[o.Key]
 		if o.Status != inventory.NotReady {
 			continue
 		}
@@ -104,10 +104,10 @@ func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string
 	return fmt.Sprintf("%d of %d Pods ready", ready, desired)
 }
 
-// explain adds the steps of an object, its cause and the advice. c may be nil.
-func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, commands cause.Commands) {
+// explainObject adds the steps of an object, its cause and the advice. c may be nil.
+func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands) {
 	const exists = "exists"
-	names, advice := append([]string{"recorded", exists}, cause.Steps(live)...), cause.Advice{Next: "nothing to do"}
+	names, advice := append([]string{"recorded", exists}, cause.Steps(o.Live)...), cause.Advice{Next: "nothing to do"}
 	switch {
 	case o.Status == inventory.Missing:
 		advice = cause.Advice{Step: exists, Failed: true, Next: commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
@@ -117,8 +117,8 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, c
 		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(commands)
 		o.HasCause = c.IsKnown() && slices.Contains(c.Brief, c.Headline) // the reason of a bare Pod may have it
 		o.Observations = c.Observations
-		o.Since = c.Since(live)
-		o.Summary = c.Summarize(describeState(live, o.ObjectStatus))
+		o.Since = c.Since(o.Live)
+		o.Summary = c.Summarize(describeState(o.Live, *o))
 		if c.Summary == nil {
 			o.Summary = append(o.Summary, c.Brief...)
 		}

@@ -92,7 +92,7 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 	return out
 }
 
-func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager string) map[object.Ref]facts.ObjectDrift {
+func toDrifts(drift facts.ManifestDrift, live map[state.Key]inventory.Found, manager string) map[object.Ref]facts.ObjectDrift {
 	out := map[object.Ref]facts.ObjectDrift{}
 	for _, o := range drift.Objects {
 		switch {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -17,7 +18,7 @@ const debounceTime = 200 * time.Millisecond
 // FollowStatus calls show with the current status, and again after each change of an object or a
 // record. It ends when show returns done or an error, or after the timeout. A timeout of 0 means no
 // limit. While the cluster can't be read, show gets that error instead of a status.
-func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func(found []ManifestStatus, lost error) (done bool, err error)) error {
+func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func(found []facts.ManifestStatus, lost error) (done bool, err error)) error {
 	timedOut := make(<-chan time.Time)
 	if timeout > 0 {
 		timer := r.host.Clock.NewTimer(timeout)
@@ -30,7 +31,7 @@ func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func
 		var lost error
 		followed, lost = r.follow(ctx, followed)
 		var changed <-chan struct{}
-		var found []ManifestStatus
+		var found []facts.ManifestStatus
 		switch {
 		case lost == nil:
 			changed = followed.follower.Changed()

@@ -34,11 +34,11 @@ type foundChange struct {
 }
 
 // addChanges names the recent change of each workload in trouble.
-func (r *Set) addChanges(ctx context.Context, l look, m ManifestStatus) {
-	readHistory := sync.OnceValues(func() (*history.History, error) { return r.readHistory(ctx, m.Address, mask.Hasher{}) })
+func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
+	readHistory := sync.OnceValues(func() (*history.History, error) { return r.readHistory(ctx, m.Record.Address(), mask.Hasher{}) })
 	own := cmp.Or(m.Record.FieldManager, plan.DefaultFieldManager)
 	searches := 0
-	for _, o := range m.Objects {
+	for _, o := range listObjects(m) {
 		began := o.Since
 		if len(o.Warnings) > 0 {
 			began = o.Warnings[0].Time
@@ -50,7 +50,7 @@ func (r *Set) addChanges(ctx context.Context, l look, m ManifestStatus) {
 			if searches++; searches > maxCauses {
 				return
 			}
-			change := pickChange(r.listChanges(ctx, l, o.live, own), began)
+			change := pickChange(r.listChanges(ctx, l, o.Live, own), began)
 			if change != nil && change.Manager == own {
 				change.Revision = findRevision(readHistory, change.Object)
 			}

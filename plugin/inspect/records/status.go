@@ -9,49 +9,16 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// ManifestStatus has the status of all objects in a record.
-type ManifestStatus struct {
-	state.Address
-	Objects []*ObjectStatus
-	Record  *state.Record
-	// LastRun has no time if the run is unknown.
-	LastRun history.Revision
-	// Added has the fields that people added. Unchecked has an error for each object whose added
-	// fields are unknown.
-	Added     []report.AddedField
-	Unchecked []error
-	// DriftUnknown is the reason why objects may have drifted although their Drift is empty.
-	DriftUnknown string
-	// Notes name other facts that the comparison couldn't check.
-	Notes []string
-}
-
-// ObjectStatus is the status of a recorded object, with the object itself.
-type ObjectStatus struct {
-	facts.ObjectStatus
-	Key  state.Key
-	live *unstructured.Unstructured
-}
-
-func newObjectStatus(key state.Key, live *unstructured.Unstructured, v inventory.Verdict) *ObjectStatus {
-	status := facts.ObjectStatus{Resource: facts.NewResource(key), Status: v.Status, Reason: v.Reason, Failed: v.Failed}
-	return &ObjectStatus{ObjectStatus: status, Key: key, live: live}
-}
-
 // limitDetails leaves the long explanation only to an object that the user has named, and to the key Enter.
-func (o *ObjectStatus) limitDetails(isNamed bool) {
+func limitDetails(o *facts.ObjectStatus, isNamed bool) {
 	o.Inspection = slices.Concat(o.Details, []string{"Next: " + o.Next})
 	if !isNamed {
 		o.Since = time.Time{}
@@ -63,7 +30,7 @@ func (o *ObjectStatus) limitDetails(isNamed bool) {
 }
 
 // Status returns the status of the live objects in the records.
-func (r *Set) Status(ctx context.Context) ([]ManifestStatus, error) {
+func (r *Set) Status(ctx context.Context) ([]facts.ManifestStatus, error) {
 	records, err := r.readShown(ctx)
 	if err != nil {
 		return nil, err
@@ -107,58 +74,85 @@ func (r *Set) preferNamespace(ctx context.Context, records []*state.Record) {
 // maxNamespaces limits the namespaces in a message.
 const maxNamespaces = 5
 
-func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
-	var out []ManifestStatus
-	var all []*ObjectStatus
-	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
+func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []facts.ManifestStatus {
+	var out []facts.ManifestStatus
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
-		m := ManifestStatus{Address: rec.Address(), Record: rec, LastRun: r.DescribeLastRun(ctx, rec)}
-		drift, scaled := r.findDrift(ctx, rec, live), comparison.FindScaled(ctx, rec, live)
-		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
-		for _, e := range rec.Entries {
-			o := newObjectStatus(e.Key, live[e.Key].Object, inventory.Judge(e, live[e.Key], r.Rules.WaitRules))
-			o.Note = scaled[e.Key]
-			o.Drift = drift.objects[e.Key.Ref()]
-			m.Objects = append(m.Objects, o)
-			if r.pod != nil {
-				o.Note = "a Pod of " + r.pod.owner.Brief()
-				continue
-			}
-			added, err := comparison.Added(ctx, rec, e, live[e.Key])
-			if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
-				added = o.Drift.Added
-			}
-			if m.Added = append(m.Added, added...); err != nil {
-				m.Unchecked, o.Drift.Unknown = append(m.Unchecked, err), cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
-			}
-		}
-		out, all = append(out, m), append(all, m.Objects...)
+		out = append(out, r.judgeRecord(ctx, rec, live))
 	}
+	all := listObjects(out...)
 	l := r.findWarnings(ctx, all)
 	r.findCauses(ctx, l, all)
 	for _, m := range out {
-		commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Defaults()), PluginFlags: r.clusterFlagsAt(m.Address)}
-		for _, o := range m.Objects {
-			o.explain(live[o.Key].Object, r.causes[o.Key], commands)
+		commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Defaults()), PluginFlags: r.clusterFlagsAt(m.Record.Address())}
+		for _, o := range listObjects(m) {
+			explainObject(o, r.causes[o.Key], commands)
 			r.addWarnings(o, commands)
 		}
 		r.addChanges(ctx, l, m)
 	}
 	for _, o := range all {
-		o.limitDetails(r.Filter.Object != "")
+		limitDetails(o, r.Filter.Object != "")
 	}
 	return out
 }
 
-// AddDependents adds the objects that the cluster has created for each object.
-func (r *Set) AddDependents(ctx context.Context, manifests []ManifestStatus) error {
-	var all []*ObjectStatus
-	namespaces := map[string]bool{}
+// judgeRecord returns the readiness and the drift of a record's objects, without causes and warnings.
+func (r *Set) judgeRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) facts.ManifestStatus {
+	at := rec.Address()
+	m := facts.ManifestStatus{Manifest: at.Manifest, Environment: r.ShownEnvironment(at), Name: r.Name(at), Flags: r.Flags(at), Record: rec, Locked: rec.Freeze}
+	if r.IsOfTeam(at) {
+		m.RecordNamespace = at.Home.String()
+	}
+	m.LastRun = facts.NewLastRun(r.host.Program, m.Flags, m.Name, r.DescribeLastRun(ctx, rec))
+	drift := r.findDrift(ctx, rec, live)
+	m.DriftUnknown = drift.unknown
+	m.Notes = drift.notes
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
+	scaled := comparison.FindScaled(ctx, rec, live)
+	m.Objects = make([]facts.ObjectStatus, len(rec.Entries))
+	for i, e := range rec.Entries {
+		v := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
+		m.Objects[i] = facts.ObjectStatus{
+			Resource: facts.NewResource(e.Key), Key: e.Key, Live: live[e.Key].Object,
+			Status: v.Status, Reason: v.Reason, Failed: v.Failed, Note: scaled[e.Key], Drift: drift.objects[e.Key.Ref()],
+		}
+		o := &m.Objects[i]
+		if r.pod != nil {
+			o.Note = "a Pod of " + r.pod.owner.Brief()
+			continue
+		}
+		added, err := comparison.Added(ctx, rec, e, live[e.Key])
+		if err != nil {
+			m.Unchecked = append(m.Unchecked, err)
+			o.Drift.Unknown = cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
+		}
+		if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
+			added = o.Drift.Added
+		}
+		m.Added = append(m.Added, added...)
+	}
+	return m
+}
+
+// listObjects returns pointers, so that later steps can add their findings.
+func listObjects(manifests ...facts.ManifestStatus) []*facts.ObjectStatus {
+	var all []*facts.ObjectStatus
 	for _, m := range manifests {
-		for _, o := range m.Objects {
-			if o.live != nil {
-				all, namespaces[o.live.GetNamespace()] = append(all, o), true
-			}
+		for i := range m.Objects {
+			all = append(all, &m.Objects[i])
+		}
+	}
+	return all
+}
+
+// AddDependents adds the objects that the cluster has created for each object.
+func (r *Set) AddDependents(ctx context.Context, manifests []facts.ManifestStatus) error {
+	var all []*facts.ObjectStatus
+	namespaces := map[string]bool{}
+	for _, o := range listObjects(manifests...) {
+		if o.Live != nil {
+			all = append(all, o)
+			namespaces[o.Live.GetNamespace()] = true
 		}
 	}
 	delete(namespaces, "")
@@ -171,7 +165,7 @@ func (r *Set) AddDependents(ctx context.Context, manifests []ManifestStatus) err
 	}
 	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)))
 	for _, o := range all {
-		o.Dependents = tree.Below(o.live.GetUID())
+		o.Dependents = tree.Below(o.Live.GetUID())
 		if err := describePods(ctx, l, o.Dependents); err != nil {
 			return err
 		}

@@ -36,15 +36,15 @@ func (r *Set) newLook(ctx context.Context, reader *pods.Reader) look {
 }
 
 // findWarnings renews the survey if it is due. The search for causes then shares its lists.
-func (r *Set) findWarnings(ctx context.Context, objects []*ObjectStatus) look {
+func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) look {
 	subjects := map[object.Ref]warnings.Subject{}
 	namespaces := sets.New[string]()
 	isAllReady := true
 	for _, o := range objects {
 		isAllReady = isAllReady && o.Status == inventory.Ready
-		if o.live != nil {
-			subjects[object.RefOf(o.live.Object)] = warnings.Subject{Live: o.live, IsReady: o.Status == inventory.Ready}
-			namespaces.Insert(o.live.GetNamespace())
+		if o.Live != nil {
+			subjects[object.RefOf(o.Live.Object)] = warnings.Subject{Live: o.Live, IsReady: o.Status == inventory.Ready}
+			namespaces.Insert(o.Live.GetNamespace())
 		}
 	}
 	start := r.host.Clock.Now()
@@ -65,11 +65,11 @@ func (r *Set) findWarnings(ctx context.Context, objects []*ObjectStatus) look {
 func (r *Set) WarningsUnchecked() string { return r.host.Masker(false).Scrub(r.survey.Unchecked) }
 
 // addWarnings gives a ready object its warnings, and the details and the advice of the first one.
-func (r *Set) addWarnings(o *ObjectStatus, commands cause.Commands) {
-	if o.live == nil || o.Status != inventory.Ready {
+func (r *Set) addWarnings(o *facts.ObjectStatus, commands cause.Commands) {
+	if o.Live == nil || o.Status != inventory.Ready {
 		return
 	}
-	found := r.survey.Warnings[object.RefOf(o.live.Object)]
+	found := r.survey.Warnings[object.RefOf(o.Live.Object)]
 	for _, w := range found {
 		o.Warnings = append(o.Warnings, facts.Warning{Type: w.Type, Message: w.Message, Time: w.Time, Next: w.Advise(commands)})
 	}
