@@ -21,8 +21,12 @@ const (
 
 // addOverrideFlags adds the flags that override settings of a tazuna.yaml.
 func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
-	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects (default spec.removeAdded)").NoOptDefVal = "true"
+	addRemoveAddedFlag(cmd, o, " (default spec.removeAdded)")
 	addFailOnFlag(cmd, &o.FailOn, " (default spec.failOn)")
+}
+
+func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
+	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects"+defaultText).NoOptDefVal = "true"
 }
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {

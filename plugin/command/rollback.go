@@ -3,7 +3,6 @@ package command
 import (
 	"fmt"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -53,7 +52,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	addRecordFlags(cmd, &o.run.Source)
 	o.view.addFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
-	addOverrideFlags(cmd, &o.run.Plan)
+	addRemoveAddedFlag(cmd, &o.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
+	addFailOnFlag(cmd, &o.run.Plan.FailOn, "")
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	o.addUpdateFlags(cmd)
@@ -69,9 +69,6 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		"prune":    "Delete recorded objects that the revision doesn't have",
 	} {
 		cmd.Flag(name).Usage = usage
-	}
-	for _, name := range []string{"remove-added", failOnFlag} { // a rollback ignores the settings of a tazuna.yaml
-		cmd.Flag(name).Usage, _, _ = strings.Cut(cmd.Flag(name).Usage, " (default spec.")
 	}
 	hideFlags(cmd, "tags", "refresh")
 	return cmd

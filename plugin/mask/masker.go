@@ -9,11 +9,10 @@ import (
 )
 
 // Masker hides secret values before an object is printed, logged or added to an error.
-// Values that can't be parsed are hidden completely. The zero value only hides values
-// that an object marks as sensitive itself. Use [Default] instead.
+// Values that can't be parsed are hidden completely. The built-in rules apply
+// to the zero value too, so a caller that forgets to pass its masker reveals no Secret.
 type Masker struct {
-	// Rules select the values to hide. A user's rules are appended to DefaultRules and
-	// never replace them.
+	// Rules select values to hide, in addition to the built-in rules.
 	Rules []Rule
 	// Secrets are values that are hidden wherever they occur.
 	Secrets *Secrets
@@ -21,8 +20,10 @@ type Masker struct {
 	Show bool
 }
 
-// Default returns a Masker with the rules of DefaultRules.
-func Default() Masker { return Masker{Rules: DefaultRules()} }
+// Default returns a Masker that knows only the built-in rules. A process makes one and passes it on.
+func Default() Masker { return Masker{} }
+
+func (m Masker) listRules() []Rule { return append(builtInRules(), m.Rules...) }
 
 // Pair returns masked copies of two versions of an object. Either may be nil. Keys stay
 // visible.
@@ -66,7 +67,7 @@ func (m Masker) One(body map[string]any) map[string]any {
 // itself as sensitive. The result doesn't depend on Show.
 func (m Masker) HasRuleFor(body map[string]any) bool {
 	gvk := object.GVKOf(body)
-	for _, rule := range m.Rules {
+	for _, rule := range m.listRules() {
 		if rule.Kind != "" && rule.selects(gvk.Group, gvk.Kind) {
 			return true
 		}
@@ -83,7 +84,7 @@ func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...ma
 		}
 	}
 	out, hint := make([]map[string]any, len(sides)), kindHint(sides...)
-	w := walk{rules: m.Rules, replace: replace}
+	w := walk{rules: m.listRules(), replace: replace}
 	seen := make([]map[string]bool, len(sides))
 	for i, side := range sides {
 		if side != nil {

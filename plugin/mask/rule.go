@@ -20,9 +20,9 @@ type Rule struct {
 	Open []string
 }
 
-// DefaultRules returns the rules that always apply. They mask the content of Secrets,
+// builtInRules returns the rules that always apply. They mask the content of Secrets,
 // and annotations in which tools store a previous version of the whole object.
-func DefaultRules() []Rule {
+func builtInRules() []Rule {
 	return append(secretRules(), Rule{Paths: formerObjects()})
 }
 

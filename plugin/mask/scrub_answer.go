@@ -36,7 +36,7 @@ func (m Masker) Hides(body map[string]any) bool {
 	if body == nil || m.HasRuleFor(body) {
 		return body != nil
 	}
-	w := walk{rules: m.Rules, seen: map[string]bool{}}
+	w := walk{rules: m.listRules(), seen: map[string]bool{}}
 	w.object(body, kindOr(body, kindHint(body)), nil, nil)
 	return w.hasHidden || len(m.Secrets.paths(body)) > 0
 }

@@ -78,3 +78,9 @@ func TestLookedUpValues(t *testing.T) {
 	}
 	assert.Empty(t, FindInLookups([]map[string]any{{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"password": "Kq7vXw2L"}}}, nil))
 }
+
+func TestBuiltInRulesApplyToEveryMasker(t *testing.T) {
+	for _, m := range []Masker{{}, {Rules: []Rule{{Kind: "Other"}}}} {
+		assert.Equal(t, "got "+Hidden, m.Scrub("got open-sesame", AsSecret("open-sesame")))
+	}
+}

@@ -9,7 +9,7 @@ import (
 )
 
 // MaskRules converts the diffMaskRules to rules for a masker of any objects, which are added to
-// mask.DefaultRules. A masker selects objects only by group and kind. So if a matcher has more
+// the built-in rules. A masker selects objects only by group and kind. So if a matcher has more
 // criteria, such as a namespace, an annotation or a negation, the result hides more than the rule
 // asks for, but never less.
 func MaskRules(c *Config) []mask.Rule {

@@ -69,7 +69,7 @@ var mayImport = map[string][]string{
 	"plugin/apply":         {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inspect/inventory": {"plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/inspect/facts":     {"plugin/plan", "plugin/state", "plugin/packages/report"},
+	"plugin/inspect/facts":     {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/packages/report"},
 	"plugin/inspect/logs":      {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
 	"plugin/host":              {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
 	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/config/tfstate"},
@@ -255,19 +255,19 @@ func TestRunPrintsNothing(t *testing.T) {
 	}
 }
 
-// The controller of packages has no run. Each application has its own secrets there.
 func TestRunPassesItsMaskerOn(t *testing.T) {
+	shortcut := regexp.MustCompile(`\bmask\.(Scrub(Error|Answer)?\(|Masker\{)`)
 	var found []string
 	for name, text := range textFiles(t) {
-		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !within(name, "plugin/packages") && strings.Contains(text, "mask.Default()") {
+		makesMasker := strings.Contains(text, "mask.Default()") || within(name, "plugin/packages") && shortcut.MatchString(text)
+		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && makesMasker {
 			found = append(found, name)
 		}
 	}
 	assert.ElementsMatch(t, []string{
-		"plugin/command/cli/env.go",           // makes it
-		"plugin/plan/masking.go",              // a plan carries the rules and secrets of its run
-		"plugin/state/storable.go",            // a second check, which must not depend on the run
-		"plugin/build/registry/client.go",     // hides its own logins, before the run's masker sees the text
-		"plugin/cluster/podlog/controller.go", // the log of the packages controller
+		"plugin/command/cli/env.go",       // makes it
+		"plugin/plan/masking.go",          // a plan carries the rules and secrets of its run
+		"plugin/state/storable.go",        // a second check, which must not depend on the run
+		"plugin/build/registry/client.go", // hides its own logins, before the run's masker sees the text
 	}, found, "use Host.Masker or Plan.Masker")
 }

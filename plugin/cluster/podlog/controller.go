@@ -24,6 +24,8 @@ type ControllerLog struct {
 	Last int
 	// ReadSecrets is only called if there are lines. Its error withholds them.
 	ReadSecrets func() ([]map[string]any, error)
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 // Record is a masked line of a ControllerLog. A line that isn't JSON has only the field msg.
@@ -56,13 +58,13 @@ func (l ControllerLog) Read(ctx context.Context, c Client) (records []Record, en
 	if err != nil {
 		return nil, end, err
 	}
-	records, err = maskRecords(lines[max(len(lines)-cmp.Or(l.Last, len(lines)), 0):], secrets)
+	records, err = l.maskRecords(lines[max(len(lines)-cmp.Or(l.Last, len(lines)), 0):], secrets)
 	return records, end, err
 }
 
 // maskRecords also hides the values of keys that look like secrets in any line, because a line may be
 // older than the current secrets.
-func maskRecords(lines []Line, secrets []map[string]any) ([]Record, error) {
+func (l ControllerLog) maskRecords(lines []Line, secrets []map[string]any) ([]Record, error) {
 	decoded := make([]map[string]any, len(lines))
 	var named []any
 	for i, line := range lines {
@@ -72,7 +74,7 @@ func maskRecords(lines []Line, secrets []map[string]any) ([]Record, error) {
 		}
 		named = append(named, mask.FindByName(decoded[i])...)
 	}
-	masker := mask.Default().With(append(slices.Clone(secrets), mask.AsSecret(named...))...)
+	masker := l.Masker.With(append(slices.Clone(secrets), mask.AsSecret(named...))...)
 	records := make([]Record, len(lines))
 	for i, line := range lines {
 		records[i] = Record{line.Time, map[string]string{}}

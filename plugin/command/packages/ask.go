@@ -80,7 +80,7 @@ func (o *askOptions) clients(ctx context.Context, env *cli.Env, name string) ([]
 	if err != nil {
 		return nil, err
 	}
-	return append([]debug.Client{{Transport: transport, Secrets: o.secrets}}, devs...), nil
+	return append([]debug.Client{{Transport: transport, Masker: env.Masker(o.secrets)}}, devs...), nil
 }
 
 // findDevClients returns clients for "packages dev", unless a flag selects a controller.
@@ -94,7 +94,7 @@ func (o *askOptions) findDevClients(ctx context.Context, env *cli.Env, name stri
 	}
 	var all []debug.Client
 	for _, socket := range sockets.Find(ctx, name) {
-		all = append(all, debug.Client{Transport: socket, Secrets: o.secrets})
+		all = append(all, debug.Client{Transport: socket, Masker: env.Masker(o.secrets)})
 	}
 	return all, nil
 }
@@ -154,7 +154,7 @@ func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transpo
 	}
 	config.UserAgent = env.UserAgent()
 	return remote.Finder{
-		Client: client, Runner: remote.Streams{Config: config}, SystemNamespace: o.systemNamespace,
+		Client: client, Runner: remote.Streams{Config: config}, SystemNamespace: o.systemNamespace, Masker: env.Masker(false),
 		Socket: func(ctx context.Context) (string, error) { return socketPath(ctx, env) },
 	}.Find(ctx, way)
 }

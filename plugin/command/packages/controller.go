@@ -226,7 +226,7 @@ func (o *controllerOptions) options(ctx context.Context, env *cli.Env, log *slog
 		LeaderElection: o.leaderElect, InstallDefinitions: o.definitions, MetricsAddress: o.metrics, HealthAddress: o.health,
 		DriftInterval: o.drift, Timing: o.election,
 		Admission: admission, ApplyLimit: o.applyTimeout, UserAgent: env.UserAgent(), Version: env.Version, Pod: env.Getenv(controller.PodVariable), Log: log,
-		Render: o.resources.renderer(), SettingsLimit: o.resources.settings.Value(),
+		Render: o.resources.renderer(), SettingsLimit: o.resources.settings.Value(), Masker: env.Masker(false),
 		Hooks: instance.HookOptions{
 			Namespaces: rule, Env: hook.BaseEnv(env.Environ()), LogLevel: o.logLevel, Limits: limits,
 		},

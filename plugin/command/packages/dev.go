@@ -119,7 +119,7 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 	lines, limits := journal.New(journal.Limits{}), newLimitOptions()
 	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
-		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(),
+		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(), Masker: env.Masker(false),
 		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines, Socket: sockets.Path(o.instance.String()),
 		Hooks: instance.HookOptions{Namespaces: loader.Namespaces, Env: loader.Env, Limits: loader.Limits},
 	}, env.Warn, func(g *serve.Guest) error { return o.watch(ctx, env, client, g) })

@@ -27,7 +27,7 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return err
 			}
-			events, err := apps.Events(cmd.Context(), app)
+			events, err := apps.Events(cmd.Context(), app, env.Masker(false))
 			if err != nil {
 				return err
 			}

@@ -45,5 +45,5 @@ func (o *askOptions) findApplicationsWith(ctx context.Context, env *cli.Env, nam
 	if err != nil {
 		return nil, err
 	}
-	return objects.FindDev(ctx, client, devs[0].Transport, name, env.Clock.Now())
+	return objects.FindDev(ctx, client, devs[0], name, env.Clock.Now())
 }

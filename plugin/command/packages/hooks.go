@@ -130,7 +130,7 @@ func (o *hookOptions) load(ctx context.Context, env *cli.Env, of *packageOptions
 	set, err := loader.Load(ctx, p.Dir)
 	if set != nil {
 		for _, w := range set.Warnings {
-			env.Warn(w)
+			env.Warn(w.String())
 		}
 	}
 	return set, loader, err
@@ -326,7 +326,7 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 	hooks := &trial.Hooks{
 		Output: func(id string) func(hook.Line) { return newProgressPrinter(env, id) }, Given: given,
 		Package: p.Bundle.Definition.Name,
-		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
+		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits, Masker: env.Masker(false)},
 		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: env.Masker(o.in.showSecrets),
 	}
 	hooks.CheckValues = func(values map[string]any) error {

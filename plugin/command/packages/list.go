@@ -76,7 +76,7 @@ func (o *askOptions) instancesAndQueues(ctx context.Context, env *cli.Env) (map[
 	if _, deckhouse := transport.(remote.Platform); deckhouse || err != nil {
 		return nil, nil, err
 	}
-	client := debug.Client{Transport: transport}
+	client := debug.Client{Transport: transport, Masker: env.Masker(false)}
 	all, err := client.Instances(ctx)
 	if err != nil {
 		return nil, nil, err

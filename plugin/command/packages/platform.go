@@ -41,6 +41,7 @@ func (o *platformOptions) request(env *cli.Env, of *packageOptions) (render.Requ
 		Registry:     render.Registry{Repository: o.repository},
 		Capabilities: chart.Capabilities{KubeVersion: o.kubeVersion},
 		Kinds:        build.Builtin{}.Namespaced,
+		Masker:       env.Masker(false),
 	}
 	if o.file == "" {
 		return r, nil

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 )
@@ -21,6 +22,6 @@ func NewClaimsPreview(env *cli.Env) deletion.PreviewClaims {
 		if err != nil {
 			return nil, remote.ExplainNoPreview(err)
 		}
-		return remote.PreviewClaims(ctx, transport, live, desired)
+		return remote.PreviewClaims(ctx, debug.Client{Transport: transport, Masker: env.Masker(false)}, live, desired)
 	}
 }

@@ -160,7 +160,7 @@ func (o *publishOptions) build(ctx context.Context, env *cli.Env, client *regist
 // checkBuilt refuses a source tree whose images or hooks aren't built yet.
 func checkBuilt(ctx context.Context, env *cli.Env, b *bundle.Bundle) error {
 	var missing []string
-	for _, f := range lint.CheckBuilt(ctx, b) {
+	for _, f := range lint.CheckBuilt(ctx, b, env.Masker(false)) {
 		if text := f.Place() + ": " + f.Text; f.Severity == report.Error {
 			missing = append(missing, text)
 		} else {

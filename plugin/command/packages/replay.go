@@ -136,7 +136,7 @@ func (o *replayOptions) replay(ctx context.Context, env *cli.Env, run report.Rec
 		return nil, err
 	}
 	return recording.Replayer{
-		Runner: &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
+		Runner: &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits, Masker: env.Masker(false)},
 		Hooks:  set, Schemas: schemas, Values: values, Output: newProgressPrinter(env, run.Hook),
 	}.Replay(ctx, run)
 }

@@ -107,7 +107,7 @@ func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *ob
 	name := api.InstanceName(app.Namespace, app.Name)
 	f := overview.Facts{Application: app, IsDev: apps.IsDev()}
 	var err error
-	if f.Events, err = apps.Events(ctx, app); err != nil {
+	if f.Events, err = apps.Events(ctx, app, env.Masker(false)); err != nil {
 		f.Without = append(f.Without, "events: "+err.Error())
 	}
 	client, err := o.client(ctx, env, name)

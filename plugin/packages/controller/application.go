@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
@@ -24,6 +25,7 @@ import (
 // applications reconciles Applications: it submits them to the Runtime and writes their
 // status.
 type applications struct {
+	masker mask.Masker
 	client client.Client
 	// uncached reads the schemas of versions, which the cache omits.
 	uncached      client.Reader

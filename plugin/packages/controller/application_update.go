@@ -88,7 +88,7 @@ func (r *applications) skipRefusing(ctx context.Context, app *api.Application, a
 		return v
 	}
 	rest, refused := all.SkipRefusing(app, func(version string) error {
-		return admission.CheckUpdate(ctx, app, read(app.InstalledVersion()), read(version))
+		return admission.CheckUpdate(ctx, r.masker, app, read(app.InstalledVersion()), read(version))
 	})
 	if err != nil {
 		return nil, "", fmt.Errorf("read the schemas of package %s: %w", app.Spec.PackageName, err)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
@@ -56,6 +57,8 @@ type Options struct {
 	Clock                         clock.WithTicker
 	Log                           *slog.Logger
 	Timing                        Timing
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 // Timing holds intervals and timeouts. Zero fields take the values of DefaultTiming.

@@ -45,7 +45,7 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 	c := m.GetClient()
 	o.Changes.pause = o.Timing.StatusPause
 	o.Quota.reader = c
-	l.apps = &applications{client: c, uncached: m.GetAPIReader(), runtime: o.Runtime, store: o.Store, gauge: gauge, quota: o.Quota, findInstalled: o.FindInstalled, clock: o.Clock, log: o.Log}
+	l.apps = &applications{client: c, uncached: m.GetAPIReader(), runtime: o.Runtime, store: o.Store, gauge: gauge, quota: o.Quota, findInstalled: o.FindInstalled, masker: o.Masker, clock: o.Clock, log: o.Log}
 	l.facts = &facts{
 		client: c, discovery: asked, runtime: o.Runtime, platform: o.PlatformVersion, namespace: o.SystemNamespace,
 		every: o.Timing.Look, forgetKinds: o.ForgetKinds, log: o.Log,

@@ -10,6 +10,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // hooksDir is the directory of hooks in a bundle.
@@ -45,7 +47,7 @@ type finder struct {
 	root     string // absolute path of the bundle
 	found    []candidate
 	skipped  []Skipped
-	warnings []string
+	warnings []yamlio.Finding
 	failed   []LoadFailure
 	visited  int
 }
@@ -169,7 +171,7 @@ func (f *finder) file(file, full string, entry fs.DirEntry) error {
 	switch {
 	case info.IsDir():
 		f.skip(file, "link to a directory")
-		f.warnings = append(f.warnings, file+": is a link to a directory, which isn't followed, so hooks in it are ignored")
+		f.warnings = append(f.warnings, yamlio.Finding{File: file, Text: "is a link to a directory, which isn't followed, so hooks in it are ignored"})
 		return nil
 	case !info.Mode().IsRegular():
 		f.fail(file, "wanted a file, found a "+kindOf(info.Mode()))
@@ -184,7 +186,7 @@ func (f *finder) regular(file, full string, info fs.FileInfo) error {
 	if info.Mode().Perm()&0o111 == 0 {
 		f.skip(file, "not executable")
 		if err == nil && (script || isProgram(start)) {
-			f.warnings = append(f.warnings, file+": looks like a hook but is not executable, so it is ignored (use chmod +x)")
+			f.warnings = append(f.warnings, yamlio.Finding{File: file, Text: "looks like a hook but is not executable, so it is ignored (use chmod +x)"})
 		}
 		return nil
 	}

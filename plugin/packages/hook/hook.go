@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Instance names the application instance that hooks belong to.
@@ -70,8 +71,8 @@ type Set struct {
 	Ready []*Hook
 	// Skipped lists every file that isn't a hook, with the reason.
 	Skipped []Skipped
-	// Warnings lists problems that aren't errors. Each begins with the file name.
-	Warnings []string
+	// Warnings lists problems that aren't errors.
+	Warnings []yamlio.Finding
 	// Space limits the objects that the hooks can access. Nil means no limit.
 	Space *confine.Space
 }

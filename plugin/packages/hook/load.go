@@ -238,7 +238,7 @@ func (l Loader) options() binding.Options {
 
 func (s *Set) warn(file string, warnings []yamlio.Finding) {
 	for _, o := range warnings {
-		s.Warnings = append(s.Warnings, file+": "+o.String())
+		s.Warnings = append(s.Warnings, yamlio.Finding{File: file, Text: o.String()})
 	}
 }
 

@@ -67,9 +67,9 @@ func TestLoadFindsHooksAndListsSkippedFiles(t *testing.T) {
 		{"hooks/linked-dir", "link to a directory"},
 		{"hooks/venv", "library directory"},
 	}, set.Skipped)
-	assert.Equal(t, []string{
-		"hooks/forgotten.sh: looks like a hook but is not executable, so it is ignored (use chmod +x)",
-		"hooks/linked-dir: is a link to a directory, which isn't followed, so hooks in it are ignored",
+	assert.Equal(t, []yamlio.Finding{
+		{File: "hooks/forgotten.sh", Text: "looks like a hook but is not executable, so it is ignored (use chmod +x)"},
+		{File: "hooks/linked-dir", Text: "is a link to a directory, which isn't followed, so hooks in it are ignored"},
 	}, set.Warnings)
 	assert.Equal(t, Shell, set.Hooks[0].Kind)
 	assert.Same(t, set.Hooks[3], set.Find("hooks/b.sh"))
@@ -242,7 +242,7 @@ func TestLoadBatch(t *testing.T) {
 		l.Env = append(l.Env, "GOHOOK_MODE=prefix")
 		set := load(t, l, dir)
 		assert.Len(t, set.Hooks, 3)
-		assert.Equal(t, []string{"hooks/batchhooks: 12 bytes of other text precede the configuration on standard output"}, set.Warnings)
+		assert.Equal(t, []yamlio.Finding{{File: "hooks/batchhooks", Text: "12 bytes of other text precede the configuration on standard output"}}, set.Warnings)
 	})
 	t.Run("a bare list", func(t *testing.T) {
 		l := loader()

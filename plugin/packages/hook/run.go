@@ -35,6 +35,8 @@ type Runner struct {
 	Pace *Pace
 	// Now is the clock. Nil means time.Now.
 	Now func() time.Time
+	// Masker hides secrets in the output of hooks. Each run adds its own secrets.
+	Masker mask.Masker
 
 	mu      sync.Mutex
 	running map[*Running]bool
@@ -81,8 +83,10 @@ type Result struct {
 	// Stdout and Stderr are the output of the hook, without values of Secrets.
 	Stdout, Stderr string
 	Took           time.Duration
-	// Secrets are all secrets that the hook received or wrote, as bodies for mask.Scrub.
+	// Secrets are all secrets that the hook received or wrote, as bodies for Masker.
 	Secrets []map[string]any
+	// Masker is that of the Runner.
+	Masker mask.Masker
 	// Dir was the directory with the files of the run.
 	Dir string
 
@@ -95,6 +99,7 @@ type Result struct {
 func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) {
 	h := q.Hook
 	result.Hook = h
+	result.Masker = r.Masker
 	if err := r.Pace.wait(ctx, h, q.Triggers); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
@@ -114,11 +119,11 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	ran, runErr := r.process(ctx, q, f, input, lines)
 	got, readErr := r.collect(f)
 
-	secrets := q.secrets(input, got)
-	q.emit(lines, secrets, false)
+	secrets := q.secrets(r.Masker, input, got)
+	r.emit(q, lines, secrets, false)
 	result.Took, result.Secrets, result.Dir, result.input = ran.Took, secrets, f.dir, input
-	result.Stdout = mask.Scrub(string(ran.Stdout.Bytes()), secrets...)
-	result.Stderr = mask.Scrub(string(ran.Stderr.Bytes()), secrets...)
+	result.Stdout = r.Masker.Scrub(string(ran.Stdout.Bytes()), secrets...)
+	result.Stderr = r.Masker.Scrub(string(ran.Stderr.Bytes()), secrets...)
 	var exit *process.ExitError
 	switch {
 	case errors.As(runErr, &exit):
@@ -163,7 +168,7 @@ func (r *Runner) process(ctx context.Context, q Request, f *files, input *contex
 			if q.Output != nil && lines.due() {
 				// Lines are held back while a file is incomplete, because the file may hold a secret.
 				if got, err := r.collect(f); err == nil {
-					q.emit(lines, q.secrets(input, got), true)
+					r.emit(q, lines, q.secrets(r.Masker, input, got), true)
 				}
 			}
 			return f.tooLarge()
@@ -172,11 +177,11 @@ func (r *Runner) process(ctx context.Context, q Request, f *files, input *contex
 	})
 }
 
-func (q Request) emit(lines *stream, secrets []map[string]any, early bool) {
+func (r *Runner) emit(q Request, lines *stream, secrets []map[string]any, early bool) {
 	if q.Output == nil {
 		return
 	}
-	for _, line := range lines.take(mask.Default().Scrubber(secrets...), early) {
+	for _, line := range lines.take(r.Masker.Scrubber(secrets...), early) {
 		q.Output(line)
 	}
 }
@@ -239,7 +244,7 @@ func (r *Runner) programFailure(q Request, err error, ran process.Result, secret
 	if q.Hook.Kind == Batch {
 		text = cmp.Or(sdkMessage(ran.Stderr.Last(1, len(ran.Stderr.Head)+len(ran.Stderr.Tail))), text)
 	}
-	failure.Stderr = mask.Scrub(text, secrets...)
+	failure.Stderr = r.Masker.Scrub(text, secrets...)
 	return failure
 }
 

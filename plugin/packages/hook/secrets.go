@@ -8,17 +8,17 @@ import (
 
 // secrets lists the content of Secrets that the hook received, as bodies for mask.Scrub. It
 // is needed because hooks may log their input.
-func (c *contexts) secrets() []map[string]any {
+func (c *contexts) secrets(masker mask.Masker) []map[string]any {
 	var bodies []map[string]any
 	for name, entries := range c.snapshots {
 		secret := c.ofSecrets(name)
 		for _, e := range entries {
-			bodies = appendSecrets(bodies, e, secret)
+			bodies = appendSecrets(bodies, masker, e, secret)
 		}
 	}
 	for _, t := range c.triggers {
 		if t.Change != nil {
-			bodies = appendSecrets(bodies, t.Change.Entry, c.ofSecrets(t.Name))
+			bodies = appendSecrets(bodies, masker, t.Change.Entry, c.ofSecrets(t.Name))
 		}
 	}
 	return bodies
@@ -31,8 +31,8 @@ func (c *contexts) ofSecrets(name string) bool {
 
 // appendSecrets adds the secret content of an entry. The whole result of a filter on a Secret
 // counts as secret.
-func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map[string]any {
-	masked := e.Object != nil && mask.Default().HasRuleFor(e.Object)
+func appendSecrets(bodies []map[string]any, masker mask.Masker, e snapshot.Entry, secret bool) []map[string]any {
+	masked := e.Object != nil && masker.HasRuleFor(e.Object)
 	if masked {
 		bodies = append(bodies, e.Object)
 	}
@@ -43,8 +43,8 @@ func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map
 }
 
 // secrets lists the secrets that a run has received, and those that it has written so far.
-func (q Request) secrets(input *contexts, written Result) []map[string]any {
-	all := append(input.secrets(), output.Bodies(written.Operations)...)
+func (q Request) secrets(masker mask.Masker, input *contexts, written Result) []map[string]any {
+	all := append(input.secrets(masker), output.Bodies(written.Operations)...)
 	if q.Secrets == nil {
 		return all
 	}

@@ -67,7 +67,7 @@ func (r Result) Operate(ctx context.Context, sink Sink) error {
 			break
 		}
 		if err := sink.Do(ctx, o); err != nil {
-			failures = append(failures, named(o, err))
+			failures = append(failures, r.nameOperation(o, err))
 		}
 	}
 	if len(failures) == 0 {
@@ -76,25 +76,27 @@ func (r Result) Operate(ctx context.Context, sink Sink) error {
 	return r.fault(errors.Join(failures...))
 }
 
-// named adds the operation to an error that doesn't name it yet.
-func named(o output.Operation, err error) error {
+// nameOperation adds the operation to an error that doesn't name it yet.
+func (r Result) nameOperation(o output.Operation, err error) error {
 	var already *OperationError
 	if errors.As(err, &already) {
 		return err
 	}
-	return &OperationError{Operation: o, Err: err}
+	return &OperationError{Operation: o, Err: err, masker: r.Masker}
 }
 
 // OperationError is an operation that failed.
 type OperationError struct {
 	Operation output.Operation
 	Err       error
+
+	masker mask.Masker
 }
 
 // Error names the operation, the object and the cause. It removes the values of Secrets in the
 // operation, because servers quote requests in their answers.
 func (e *OperationError) Error() string {
-	return e.Operation.String() + ": " + mask.ScrubAnswer(e.Err.Error(), output.Bodies([]output.Operation{e.Operation})...)
+	return e.Operation.String() + ": " + e.masker.ScrubAnswer(e.Err.Error(), output.Bodies([]output.Operation{e.Operation})...)
 }
 
 func (e *OperationError) Unwrap() error { return e.Err }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
@@ -157,4 +158,10 @@ func TestInvalidPatchChangesNothing(t *testing.T) {
 		assert.EqualError(t, err, "hook hooks/outside.sh: invalid values after the patch: undeclared: not declared in values schema")
 		assert.Equal(t, before, taken.Values)
 	})
+}
+
+func TestFailedOperationHidesTheSecretsOfTheProcess(t *testing.T) {
+	result := Result{Masker: mask.Masker{Secrets: mask.NewSecrets("open-sesame")}}
+	err := result.nameOperation(output.Operation{}, errors.New("got open-sesame"))
+	assert.ErrorContains(t, err, "got "+mask.Hidden)
 }

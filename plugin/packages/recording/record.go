@@ -30,7 +30,7 @@ type Run struct {
 
 // Record returns the run without its secrets.
 func (r Run) Record() report.RecordedRun {
-	m := mask.Default().With(r.Result.Secrets...)
+	m := r.Result.Masker.With(r.Result.Secrets...)
 	hideValues := func(values map[string]any) map[string]any { return mask.ScrubValue(m, r.Schemas.Mask(values)) }
 	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: r.tail(r.Result.Stdout), Stderr: r.tail(r.Result.Stderr)}
 	var failed *hook.Error
@@ -43,7 +43,7 @@ func (r Run) Record() report.RecordedRun {
 		result.Values = report.ValueChanges(r.Request.Values, after, hideValues)
 	}
 	for _, o := range r.Result.Operations {
-		result.Operations = append(result.Operations, mask.ScrubValue(m, operation(o)))
+		result.Operations = append(result.Operations, mask.ScrubValue(m, r.describeOperation(o)))
 	}
 	return report.RecordedRun{
 		Hook: r.Request.Hook.ID, Binding: hook.Doing(r.Request.Triggers), Took: r.Result.Took.Round(time.Millisecond).String(),
@@ -56,7 +56,7 @@ func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any
 	in.Contexts = r.Result.Contexts(maxInputBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {
-			masked["object"] = mask.Default().One(body)
+			masked["object"] = r.Result.Masker.One(body)
 		}
 		if result, ok := fields["filterResult"]; ok && ofSecret {
 			masked["filterResult"] = mask.Scalars(result)
@@ -76,12 +76,12 @@ func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any
 	return in
 }
 
-// operation describes an operation. A patch of a Secret is left out.
-func operation(o output.Operation) map[string]any {
+// describeOperation leaves out a patch of a Secret.
+func (r Run) describeOperation(o output.Operation) map[string]any {
 	fields := map[string]any{"operation": string(o.Verb) + " " + o.Ref().String()}
 	switch {
 	case o.Object != nil:
-		fields["object"] = mask.Default().One(o.Object)
+		fields["object"] = r.Result.Masker.One(o.Object)
 	case mask.IsSecretKind(o.Kind):
 	case o.MergePatch != nil:
 		fields["mergePatch"] = o.MergePatch

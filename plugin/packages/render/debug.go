@@ -22,7 +22,7 @@ func (l *debugLog) flush(r Request, result *Result, lookups []map[string]any) {
 			secrets = append(secrets, o.Body)
 		}
 	}
-	masker := mask.Default()
+	masker := r.Masker
 	masker.Show = r.ShowSecrets
 	scrub := masker.Scrubber(secrets...)
 	for _, entry := range l.entries {

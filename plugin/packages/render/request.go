@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 )
@@ -54,6 +55,8 @@ type Request struct {
 	// secrets are masked, unless ShowSecrets is set.
 	Debug       chart.DebugFunc
 	ShowSecrets bool
+	// Masker hides secrets in errors and in the output for Debug.
+	Masker mask.Masker
 }
 
 // maxInstanceName is the maximum length of an application's name.

@@ -98,7 +98,7 @@ func (t *Template) Render(ctx context.Context, r Request) (*Result, error) {
 		err = r.space().Check(result.All())
 	}
 	if err != nil {
-		masker := mask.Default().With(append(answers.Objects(), mask.AsSecret(r.Registry.secrets(), r.Secrets))...)
+		masker := r.Masker.With(append(answers.Objects(), mask.AsSecret(r.Registry.secrets(), r.Secrets))...)
 		return result, fmt.Errorf("render package %s: %w", t.name, scrubbed(err, masker))
 	}
 	return result, nil

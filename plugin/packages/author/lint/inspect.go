@@ -62,7 +62,7 @@ func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Find
 	}
 	i.found = append(i.found, Check(i.looked)...)
 	for n := range i.found {
-		i.found[n].Text = mask.Default().Scrub(i.found[n].Text, i.secrets...)
+		i.found[n].Text = in.Request.Masker.Scrub(i.found[n].Text, i.secrets...)
 	}
 	return report.NewFindings(b.Definition.Name, i.found), nil
 }
@@ -256,8 +256,7 @@ func (i *inspector) checkHooks(ctx context.Context) {
 	}
 	i.looked.Hooks = set.Hooks
 	for _, w := range set.Warnings {
-		file, text, _ := strings.Cut(w, ": ")
-		i.add(report.Warning, "hooks", file, 0, text)
+		i.add(report.Warning, "hooks", w.File, 0, w.Text)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint/flow"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
@@ -41,7 +42,7 @@ func uncompiledText(dir string) string {
 
 // CheckBuilt finds the parts that a package lacks for publishing: digests of images and compiled
 // hooks. A finding is only a Warning if the package may work without the part.
-func CheckBuilt(ctx context.Context, b *bundle.Bundle) []report.Finding {
+func CheckBuilt(ctx context.Context, b *bundle.Bundle, masker mask.Masker) []report.Finding {
 	var all []report.Finding
 	add := func(severity report.Severity, file string, line int, text string) {
 		all = append(all, report.Finding{Severity: severity, Rule: unbuiltRule, File: file, Line: line, Text: text})
@@ -63,7 +64,7 @@ func CheckBuilt(ctx context.Context, b *bundle.Bundle) []report.Finding {
 		}
 	}
 	if len(unbuilt)+len(reads) > 0 {
-		for _, f := range findEmptyImages(ctx, b) {
+		for _, f := range findEmptyImages(ctx, b, masker) {
 			add(f.Severity, f.File, 0, f.Text)
 		}
 	}
@@ -86,11 +87,11 @@ func missingImageReads(b *bundle.Bundle) map[string]flow.Read {
 }
 
 // findEmptyImages renders the package with example settings, and finds containers without an image.
-func findEmptyImages(ctx context.Context, b *bundle.Bundle) []report.Finding {
+func findEmptyImages(ctx context.Context, b *bundle.Bundle, masker mask.Masker) []report.Finding {
 	var rendered *render.Result
 	p, _, err := render.Prepare(ctx, b, render.Inputs{Complete: true})
 	if err == nil {
-		rendered, err = p.Render(ctx, render.Request{Instance: render.Instance{Namespace: "default", Name: "test"}})
+		rendered, err = p.Render(ctx, render.Request{Instance: render.Instance{Namespace: "default", Name: "test"}, Masker: masker})
 	}
 	if rendered == nil { // the package may need real settings
 		return []report.Finding{{Severity: report.Warning, File: bundle.TemplatesDir, Text: "the images of containers aren't checked: " + err.Error()}}

@@ -6,9 +6,8 @@ import (
 
 // Secrets lists the secret content of the current objects and of recorded snapshots, as bodies
 // for mask.Scrub.
-func (c *Cluster) Secrets() []map[string]any {
+func (c *Cluster) Secrets(masker mask.Masker) []map[string]any {
 	var bodies []map[string]any
-	masker := mask.Default()
 	for _, body := range c.Objects() {
 		if masker.HasRuleFor(body) {
 			bodies = append(bodies, body)

@@ -193,7 +193,7 @@ func (t *Hooks) notes(all []string, secrets []map[string]any) []string {
 // secrets lists the content that reports must not contain: data of Secrets, and settings and
 // values that the schemas mark as secret.
 func (t *Hooks) secrets() []map[string]any {
-	return append(t.Cluster.Secrets(), mask.AsSecret(t.findSecretValues(t.Values), t.findSecretValues(t.Settings)))
+	return append(t.Cluster.Secrets(t.Masker), mask.AsSecret(t.findSecretValues(t.Values), t.findSecretValues(t.Settings)))
 }
 
 // findSecretValues returns the secrets among values, except for examples.

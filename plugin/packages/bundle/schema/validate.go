@@ -52,12 +52,15 @@ type InvalidError struct {
 // maxShown limits the number of faults in the text of an error.
 const maxShown = 20
 
-func (e *InvalidError) Error() string {
+func (e *InvalidError) Error() string { return string(e.Kind) + ": " + e.DescribeFaults() }
+
+// DescribeFaults returns the text of the error without its Kind.
+func (e *InvalidError) DescribeFaults() string {
 	lines := wording.Shorten(e.Faults, maxShown)
 	if len(lines) == 1 {
-		return string(e.Kind) + ": " + lines[0]
+		return lines[0]
 	}
-	return fmt.Sprintf("%s: %d problems:\n  %s", e.Kind, len(e.Faults), strings.Join(lines, "\n  "))
+	return fmt.Sprintf("%d problems:\n  %s", len(e.Faults), strings.Join(lines, "\n  "))
 }
 
 // Validate checks values against the schema. Defaults must be filled in. Invalid values are an

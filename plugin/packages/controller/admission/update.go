@@ -10,7 +10,7 @@ import (
 
 // CheckUpdate checks the settings of an installed Application against the published schema of
 // another version. The error contains no setting that one of the versions marks as secret.
-func CheckUpdate(ctx context.Context, app *api.Application, installed, next *api.ApplicationPackageVersion) error {
+func CheckUpdate(ctx context.Context, masker mask.Masker, app *api.Application, installed, next *api.ApplicationPackageVersion) error {
 	given, err := decodeMapping(app.Spec.Settings)
 	if err != nil {
 		return err
@@ -33,5 +33,5 @@ func CheckUpdate(ctx context.Context, app *api.Application, installed, next *api
 	if err != nil {
 		return err
 	}
-	return mask.Default().With(mask.AsSecret(schemas.Secrets(given), former.Secrets(given), former.Secrets(applied))).ScrubError(refusal)
+	return masker.With(mask.AsSecret(schemas.Secrets(given), former.Secrets(given), former.Secrets(applied))).ScrubError(refusal)
 }

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -126,8 +127,8 @@ func (e *NotHeldError) Error() string { return e.Text }
 // shows what is secret.
 type Client struct {
 	Transport Transport
-	// Secrets turns off masking.
-	Secrets bool
+	// Masker masks the answers. If it shows secrets, the client asks the controller for them.
+	Masker mask.Masker
 }
 
 // Instances returns all applications.
@@ -186,7 +187,7 @@ func (c Client) Render(ctx context.Context, name string) (string, error) {
 	return c.guard().Render(string(body))
 }
 
-func (c Client) guard() Guard { return Guard{Show: c.Secrets} }
+func (c Client) guard() Guard { return Guard{Show: c.Masker.Show, Hide: Hide{Masker: c.Masker}} }
 
 // Parameters of packages/diff.
 const (
@@ -248,7 +249,7 @@ func (c Client) get(ctx context.Context, path, name string) ([]byte, error) {
 
 // send sends a query and returns the body of a successful answer.
 func (c Client) send(ctx context.Context, path string, query url.Values) ([]byte, error) {
-	if c.Secrets {
+	if c.Masker.Show {
 		query.Set("secrets", "show")
 	}
 	status, body, err := c.Transport.Get(ctx, Prefix+path, query)
@@ -257,7 +258,7 @@ func (c Client) send(ctx context.Context, path string, query url.Values) ([]byte
 	}
 	text := strings.TrimSpace(string(body))
 	switch {
-	case status == http.StatusNotFound && strings.Contains(text, "application "): // an unknown application, not an unknown path
+	case isUnknownApplication(status, text):
 		return nil, &NotHeldError{text}
 	case status != http.StatusOK:
 		return nil, errors.New(text)

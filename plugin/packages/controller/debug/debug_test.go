@@ -207,7 +207,7 @@ func TestAllQueriesReturnMaskedResults(t *testing.T) {
 			}
 		}
 	}
-	c.Secrets = true
+	c.Masker.Show = true
 	one, err = c.Instance(ctx, "demo.shop")
 	require.NoError(t, err)
 	assert.Equal(t, secret, one.Repository.Password)

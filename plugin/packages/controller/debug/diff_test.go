@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 )
@@ -24,7 +25,7 @@ func TestDiffQueryIsMasked(t *testing.T) {
 	assert.Contains(t, r.Warnings[0], "these changes can't be applied: no order")
 	assert.NotContains(t, r.Warnings[0], "other-secret")
 
-	shown, err := Client{Transport: client.Transport, Secrets: true}.Diff(t.Context(), "demo.shop", wanted, true)
+	shown, err := Client{Transport: client.Transport, Masker: mask.Masker{Show: true}}.Diff(t.Context(), "demo.shop", wanted, true)
 	require.NoError(t, err)
 	assert.Contains(t, shown.Notes[1], secret)
 
@@ -50,7 +51,7 @@ func TestSettingsMustBeAnObject(t *testing.T) {
 }
 
 func TestLogsQueryIsMasked(t *testing.T) {
-	client := Client{Transport: Socket{Path: serve(t, shop{})}, Secrets: true}
+	client := Client{Transport: Socket{Path: serve(t, shop{})}, Masker: mask.Masker{Show: true}}
 	logs, err := client.Logs(t.Context(), "demo.shop", journal.Query{}, 0)
 	require.NoError(t, err)
 	require.Len(t, logs.Items, 2)

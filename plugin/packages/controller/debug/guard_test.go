@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -43,7 +44,7 @@ func (careless) Get(_ context.Context, path string, _ url.Values) (int, []byte, 
 func TestClientMasksResponsesAgain(t *testing.T) {
 	ctx := t.Context()
 	for _, show := range []bool{false, true} {
-		c := Client{Transport: careless{}, Secrets: show}
+		c := Client{Transport: careless{}, Masker: mask.Masker{Show: show}}
 		all, err := c.Instances(ctx)
 		require.NoError(t, err)
 		snapshots, err := c.Snapshots(ctx, "demo.shop")

@@ -22,7 +22,7 @@ type masking struct {
 }
 
 func newMask(show bool, hide Hide) masking {
-	m := mask.Default()
+	m := hide.Masker
 	m.Show = show
 	return masking{masker: m.With(hide.Secrets...), schemas: hide.Values}
 }

@@ -2,6 +2,7 @@ package debug
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 )
@@ -12,7 +13,7 @@ const maxNames = 5
 // Unknown returns the error message for an unknown application, with similar names.
 func Unknown(name string, known []string) string {
 	if len(known) == 0 {
-		return fmt.Sprintf("application %q not found: this controller has no applications", name)
+		return fmt.Sprintf(unknownMark+"%q not found: this controller has no applications", name)
 	}
 	near := findSimilar(name, known)
 	if len(near) == 0 {
@@ -22,7 +23,15 @@ func Unknown(name string, known []string) string {
 	if len(near) > maxNames {
 		near, more = near[:maxNames], ", …"
 	}
-	return fmt.Sprintf("application %q not found; known applications include %s%s", name, strings.Join(near, ", "), more)
+	return fmt.Sprintf(unknownMark+"%q not found; known applications include %s%s", name, strings.Join(near, ", "), more)
+}
+
+// unknownMark is part of the protocol, and must not be reworded. The status 404 also means an unknown path, and
+// released controllers and clients tell the two apart by this word.
+const unknownMark = "application "
+
+func isUnknownApplication(status int, text string) bool {
+	return status == http.StatusNotFound && strings.Contains(text, unknownMark)
 }
 
 // findSimilar returns the known names that resemble name, best match first. It compares the

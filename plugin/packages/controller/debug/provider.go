@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
@@ -74,4 +75,6 @@ type Hide struct {
 	// Secrets hold values that must not appear in any text, such as those that the schemas
 	// mark. They have the form of a Secret's data (mask.AsSecret).
 	Secrets []map[string]any
+	// Masker is that of the process. The other fields add to it.
+	Masker mask.Masker
 }

@@ -16,8 +16,20 @@ import (
 type RefusedError struct{ File, Message string }
 
 // Error names the program and its message.
-func (e *RefusedError) Error() string {
-	return fmt.Sprintf("settings: %s: refused: %s", e.File, e.Message)
+func (e *RefusedError) Error() string { return "settings: " + e.describe() }
+
+func (e *RefusedError) describe() string { return e.File + ": refused: " + e.Message }
+
+// DescribeInvalidSettings returns the text of an error for a sentence that already names the settings. It
+// returns "" if the error says anything else.
+func DescribeInvalidSettings(err error) string {
+	if e, ok := errors.AsType[*RefusedError](err); ok && e.Error() == err.Error() {
+		return e.describe()
+	}
+	if e, ok := errors.AsType[*schema.InvalidError](err); ok && e.Kind == schema.Settings && e.Error() == err.Error() {
+		return e.DescribeFaults()
+	}
+	return ""
 }
 
 // MaxSettings limits the size of settings as JSON with their defaults, in bytes. They are
@@ -122,7 +134,7 @@ func (i *Instance) Judge(ctx context.Context, given map[string]any, change value
 // check runs every check program of the package. It scrubs their output of secrets in the
 // given settings, which the instance doesn't know yet.
 func (i *Instance) check(ctx context.Context, settings map[string]any) (warnings []string, err error) {
-	masker := mask.Default().With(mask.AsSecret(i.shared.Schemas.Secrets(settings)))
+	masker := i.masker.With(mask.AsSecret(i.shared.Schemas.Secrets(settings)))
 	for _, c := range i.set.Checks {
 		verdict, err := i.runner.CheckSettings(ctx, c, settings)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
@@ -25,6 +26,8 @@ type Options struct {
 	Hooks HookOptions
 	// Catalogues list the resources that the project offers, or nil if unknown.
 	Catalogues map[string]schema.Catalogue
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 // HookOptions are passed to hook.Loader and hook.Runner.
@@ -45,6 +48,7 @@ type Instance struct {
 	pace    *hook.Pace
 	sources *values.Sources
 	id      hook.Instance
+	masker  mask.Masker
 
 	// effects is a lock for changes of settings or values.
 	effects chan struct{}
@@ -80,8 +84,9 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 		shared: shared, bundles: bundles, set: set, pace: pace, id: id, effects: make(chan struct{}, 1),
 		runner: &hook.Runner{
 			Instance: id, Namespaces: o.Hooks.Namespaces, Env: o.Hooks.Env, LogLevel: o.Hooks.LogLevel,
-			TempDir: o.Hooks.TempDir, Limits: o.Hooks.Limits, Pace: pace,
+			TempDir: o.Hooks.TempDir, Limits: o.Hooks.Limits, Pace: pace, Masker: o.Masker,
 		},
+		masker:  o.Masker,
 		sources: &values.Sources{Schemas: shared.Schemas, Conversions: shared.Package.Conversions, Static: shared.Static, Catalogues: o.Catalogues},
 	}, nil
 }
@@ -114,7 +119,10 @@ func (i *Instance) Warnings() []string {
 	for _, f := range i.shared.Warnings {
 		all = append(all, f.String())
 	}
-	return append(all, i.set.Warnings...)
+	for _, f := range i.set.Warnings {
+		all = append(all, f.String())
+	}
+	return all
 }
 
 // IsConfigured reports whether Configure has succeeded.

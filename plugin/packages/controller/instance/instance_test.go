@@ -5,6 +5,7 @@ package instance
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
@@ -348,4 +350,17 @@ func TestPackageWithoutTemplates(t *testing.T) {
 	_, err := i.Render(t.Context(), render.Request{})
 	require.ErrorIs(t, err, render.ErrNoChart)
 	assert.False(t, i.HasTemplates())
+}
+
+func TestSummaryNamesTheSettingsOnce(t *testing.T) {
+	refused := &RefusedError{File: "check", Message: "odd"}
+	faults := []schema.Fault{{Text: "odd"}}
+	for err, want := range map[error]string{
+		refused: "check: refused: odd",
+		fmt.Errorf("of the last apply: %w", refused):                "",
+		&schema.InvalidError{Kind: schema.Settings, Faults: faults}: faults[0].String(),
+		&schema.InvalidError{Kind: schema.Values, Faults: faults}:   "",
+	} {
+		assert.Equal(t, want, DescribeInvalidSettings(err))
+	}
 }

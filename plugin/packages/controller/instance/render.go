@@ -44,7 +44,7 @@ func (i *Instance) Secrets() []any {
 }
 
 // Scrub masks secret settings and values in a text.
-func (i *Instance) Scrub(text string) string { return mask.Scrub(text, mask.AsSecret(i.Secrets())) }
+func (i *Instance) Scrub(text string) string { return i.masker.Scrub(text, mask.AsSecret(i.Secrets())) }
 
 // MaskValues returns a copy of settings or values with secrets masked.
 func (i *Instance) MaskValues(of map[string]any) map[string]any { return i.shared.Schemas.Mask(of) }

@@ -158,11 +158,12 @@ func (r *Runtime) Render(ctx context.Context, name string) (*render.Result, erro
 
 // Hide returns the secrets to mask for an application.
 func (r *Runtime) Hide(name string) debug.Hide {
-	v, ok := r.find(name)
-	if !ok {
-		return debug.Hide{}
+	var hide debug.Hide
+	if v, ok := r.find(name); ok {
+		hide = v.hide()
 	}
-	return v.hide()
+	hide.Masker = r.Masker
+	return hide
 }
 
 func (v view) hide() debug.Hide {

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
@@ -59,6 +60,8 @@ type Options struct {
 	Engine render.Engine
 	// Download limits the download of a bundle. It defaults to DefaultDownload.
 	Download time.Duration
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 // DefaultDownload limits the download of a bundle. It ends downloads from a registry that

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
@@ -96,11 +95,13 @@ func (r *Runtime) reportFailure(a *app, t task, err error, next time.Time) {
 	if of == "" {
 		return
 	}
-	message := err.Error()
+	c := status.False(of, reason, err.Error())
 	if a.operations.IsRemoving() {
-		message = fmt.Sprintf("%s: %s; next retry at %s", t.name, message, next.UTC().Format(time.RFC3339))
+		c.Message = fmt.Sprintf("%s: %s; next retry at %s", t.name, c.Message, next.UTC().Format(time.RFC3339))
+	} else if reason == status.ReasonSettingsInvalid {
+		c.Brief = instance.DescribeInvalidSettings(err)
 	}
-	r.Store.Set(a.name, status.False(of, reason, message))
+	r.Store.Set(a.name, c)
 }
 
 // reasonError is an error with its own condition and reason.
@@ -164,5 +165,5 @@ func (r *Runtime) scrubError(a *app, err error) string {
 
 // scrub removes secrets of the package and credentials of the repository from a text.
 func (r *Runtime) scrub(a *app, text string) string {
-	return mask.Scrub(text, r.view(a).hide().Secrets...)
+	return r.Masker.Scrub(text, r.view(a).hide().Secrets...)
 }

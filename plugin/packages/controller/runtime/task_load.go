@@ -45,7 +45,7 @@ func (r *Runtime) load(a *app, register bool) task {
 
 func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) {
 	d := v.desired
-	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{Namespace: d.Namespace, Name: d.Name, Hooks: r.Options.Run})
+	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{Namespace: d.Namespace, Name: d.Name, Hooks: r.Options.Run, Masker: r.Masker})
 	if err != nil {
 		return nil, err
 	}

@@ -85,6 +85,7 @@ func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) 
 			return r.Cluster.Namespaced(ctx, gk, version)
 		},
 		Revision: mode.Revision, Upgrade: mode.Upgrade, Sizes: v.desired.Sizes, Maintenance: v.desired.Maintenance,
+		Masker: r.Masker,
 	}, nil
 }
 

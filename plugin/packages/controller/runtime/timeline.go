@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
@@ -42,7 +41,7 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 		queue.SetActivity(ctx, doing)
 	})
 	if early {
-		r.Lines.Scrub(a.name, doing.Since, mask.Default().Scrubber(ran.Result.Secrets...))
+		r.Lines.Scrub(a.name, doing.Since, r.Masker.Scrubber(ran.Result.Secrets...))
 	}
 	if err != nil && ctx.Err() != nil {
 		r.addToTimeline(a, "hook %s was stopped: %v", id, context.Cause(ctx))

@@ -78,6 +78,8 @@ type Options struct {
 	Lines *journal.Journal
 	// Ready is called once, when this process is the leader and answers. It may be nil.
 	Ready func()
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 // Run runs the controller until the context ends.
@@ -104,7 +106,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Open:   func(spec api.RegistrySpec) (catalog.Catalog, error) { return catalog.Open(spec, catalogs) },
 		Quota:  w.quota, Namespaces: o.Namespaces, PlatformVersion: o.PlatformVersion, SystemNamespace: o.SystemNamespace, Version: o.Version, Pod: o.Pod,
 		LeaderElection: o.LeaderElection, InstallDefinitions: o.InstallDefinitions,
-		MetricsAddress: o.MetricsAddress, HealthAddress: o.HealthAddress, Log: o.Log,
+		MetricsAddress: o.MetricsAddress, HealthAddress: o.HealthAddress, Log: o.Log, Masker: o.Masker,
 	}, nil)
 }
 
@@ -158,7 +160,7 @@ func (w *worker) newRuntime(changed func(name string), bundles runtime.Bundles) 
 		Cluster: &runtime.LiveCluster{Client: o.Client, Warn: w.warn},
 		Engine:  o.Render.Render,
 		Store:   w.store, Changed: changed,
-		Dir: o.Dir, Scratch: w.scratch, Namespaces: o.Namespaces, Run: o.Hooks, Log: o.Log, Lines: o.Lines,
+		Dir: o.Dir, Scratch: w.scratch, Namespaces: o.Namespaces, Run: o.Hooks, Log: o.Log, Lines: o.Lines, Masker: o.Masker,
 	})
 	if err != nil {
 		return err

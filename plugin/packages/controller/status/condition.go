@@ -114,6 +114,8 @@ type Condition struct {
 	Reason string                 `json:"reason,omitempty"`
 	// Message is for users. It contains no secrets.
 	Message string `json:"message,omitempty"`
+	// Brief replaces Message in a summary, whose first words already name the subject. It may be empty.
+	Brief string `json:"-"`
 	// Tip replaces the usual advice for the condition Pending.
 	Tip string `json:"-"`
 	// VersionFound is the status of ExternalVersionFound, for the condition Pending. It may be empty.

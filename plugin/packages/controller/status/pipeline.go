@@ -20,6 +20,8 @@ func reconcileChain() []Type {
 // finding is the reason why an external condition isn't True.
 type finding struct {
 	reason, message string
+	// brief is Condition.Brief.
+	brief string
 	// tip replaces the usual advice for the reason.
 	tip string
 	// internal is the internal condition that caused it, or "".
@@ -47,7 +49,7 @@ func findBlocker(in Internal, pipeline []Type) *finding {
 
 // newFinding returns the finding for a condition that is False.
 func newFinding(c Condition) *finding {
-	f := &finding{reason: externalReason(c), message: findMessage(c), internal: c.Type, failed: true}
+	f := &finding{reason: externalReason(c), message: findMessage(c), brief: c.Brief, internal: c.Type, failed: true}
 	if c.Reason == ReasonInterpreterNotFound {
 		f.tip = InterpreterTip
 	}

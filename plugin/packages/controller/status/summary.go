@@ -1,8 +1,8 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
@@ -71,10 +71,7 @@ func (j *judge) message(state api.State, f *finding) string {
 		}
 		head = fmt.Sprintf("Version %s is not installed yet%s. %s", j.reported.WantedVersion, kept, head)
 	}
-	text := f.message
-	if f.reason == ExternalSettingsInvalid {
-		text = strings.TrimPrefix(text, "settings: ") // the head names them
-	}
+	text := cmp.Or(f.brief, f.message)
 	if text == "" && truncateMessage("", "", f) == unknownHead {
 		text = f.reason
 	}

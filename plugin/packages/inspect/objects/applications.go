@@ -115,7 +115,7 @@ func applicationOf(u *unstructured.Unstructured) (*api.Application, error) {
 
 // Events returns the events about an application and its objects, with the latest event
 // at the end.
-func (a *Applications) Events(ctx context.Context, app *api.Application) ([]report.EventLine, error) {
+func (a *Applications) Events(ctx context.Context, app *api.Application, masker mask.Masker) ([]report.EventLine, error) {
 	m, err := a.Client.Mapping(ctx, schema.GroupKind{Kind: "Event"}, "v1")
 	if err != nil {
 		return nil, err
@@ -142,8 +142,9 @@ func (a *Applications) Events(ctx context.Context, app *api.Application) ([]repo
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("find the secrets to mask in events: %w", err)
 	}
+	scrub := masker.Scrubber(secrets...)
 	for i := range lines {
-		lines[i].Message = mask.Scrub(lines[i].Message, secrets...)
+		lines[i].Message = scrub(lines[i].Message)
 	}
 	return lines, nil
 }

@@ -22,15 +22,17 @@ type devInstance struct {
 }
 
 // FindDev returns a reader whose only application is the instance that "packages dev" runs.
-func FindDev(ctx context.Context, client *cluster.Client, dev debug.Transport, name string, now time.Time) (*Applications, error) {
-	masked, err := debug.Client{Transport: dev}.Instance(ctx, name)
+func FindDev(ctx context.Context, client *cluster.Client, dev debug.Client, name string, now time.Time) (*Applications, error) {
+	dev.Masker.Show = false
+	masked, err := dev.Instance(ctx, name)
 	if _, isUnknown := errors.AsType[*debug.NotHeldError](err); isUnknown {
 		return nil, fmt.Errorf(`"packages dev" hasn't installed %s yet: its output names the lint errors`, name)
 	}
 	if err != nil {
 		return nil, err
 	}
-	plain, err := debug.Client{Transport: dev, Secrets: true}.Instance(ctx, name)
+	dev.Masker.Show = true
+	plain, err := dev.Instance(ctx, name)
 	if err != nil {
 		return nil, err
 	}

@@ -202,18 +202,17 @@ func removal(o *report.Overview, e *report.Explanation, name string) *report.Exp
 			state = Underway
 		}
 		if waits && t.Index == 1 {
-			c, _ := find(o.Conditions, string(status.ManifestsApplied))
-			e.Stands, e.Why = task, t.Error
-			if c.Reason == status.ReasonUninstalling {
-				e.Why = c.Message
-			}
+			e.Stands = task
+			e.Why = t.Error
 		}
 		e.Steps = append(e.Steps, report.Step{Name: task, State: state})
 	}
 	e.Next = "Wait: the application is being removed. " + follow
+	applied, _ := find(o.Conditions, string(status.ManifestsApplied))
 	switch t := tasks[e.Stands]; {
-	case strings.Contains(e.Why, "held by"):
-		e.Next = `Wait. If the controller of the finalizer no longer exists, remove the finalizer with "kubectl edit".`
+	case e.Stands != "" && applied.Reason == status.ReasonUninstalling:
+		e.Why = applied.Message
+		e.Next = `Wait. If a finalizer holds an object and its controller no longer exists, remove the finalizer with "kubectl edit".`
 	case t.Error != "":
 		e.Next = fmt.Sprintf("Fix the cause of the error. The next retry is in %s.", t.NextRetry)
 	}

@@ -159,9 +159,9 @@ func TestExplain(t *testing.T) {
 			"a finalizer blocks the removal",
 			Facts{
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Disable", ""),
-				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonUninstalling, "waiting for the deletion of ConfigMap/c (held by a.b/c)")),
+				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonUninstalling, "waiting for the deletion of ConfigMap/c (in any words)")),
 			},
-			"Disable", Underway, "waiting for the deletion of ConfigMap/c (held by a.b/c)", "remove the finalizer",
+			"Disable", Underway, "waiting for the deletion of ConfigMap/c (in any words)", "remove the finalizer",
 		},
 		{
 			"the readiness hook reports not ready",

@@ -21,6 +21,7 @@ type holdings struct {
 	// secrets has the secrets of all applications and modules. A package that isn't loaded yet
 	// uses the repository of other packages, and its own credentials aren't in the answer.
 	secrets []map[string]any
+	masker  mask.Masker
 }
 
 // names lists the applications, sorted.
@@ -32,7 +33,7 @@ func (h *holdings) holds(name string) bool {
 	return app || slices.Contains(h.modules, name)
 }
 
-func holdingsOf(data []byte) (*holdings, error) {
+func parseHoldings(data []byte, masker mask.Masker) (*holdings, error) {
 	found, err := read(data)
 	if err != nil {
 		return nil, err
@@ -41,7 +42,7 @@ func holdingsOf(data []byte) (*holdings, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := &holdings{apps: map[string]report.Instance{}, secrets: secretsIn(found)}
+	all := &holdings{apps: map[string]report.Instance{}, secrets: secretsIn(found), masker: masker}
 	if modules, ok := found["modules"].(map[string]any); ok {
 		all.modules = slices.Sorted(maps.Keys(modules))
 	}
@@ -116,7 +117,7 @@ func trackingOf(value any) any {
 
 // shown returns an application without secrets.
 func (h *holdings) shown(i report.Instance) (*report.Instance, error) {
-	cleaned, err := clean(guardOf(h.secrets).Instance(i), h)
+	cleaned, err := clean(h.newGuard().Instance(i), h)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +136,7 @@ func clean[T any](value T, held *holdings) (*T, error) {
 	if err != nil {
 		return nil, fmt.Errorf("hide secrets: %w", err)
 	}
-	scrub, names := mask.Default().Scrubber(held.secrets...), held.names()
+	scrub, names := held.masker.Scrubber(held.secrets...), held.names()
 	return decode[T](cleanValue(body, func(text string) string {
 		for _, name := range names {
 			if rest, found := strings.CutPrefix(text, name); found && (rest == "" || rest[0] == '/') {

@@ -22,9 +22,9 @@ import (
 )
 
 // PreviewClaims returns the names of the claims that the controller would delete for a change of an Application.
-func PreviewClaims(ctx context.Context, t debug.Transport, live, desired map[string]any) ([]string, error) {
+func PreviewClaims(ctx context.Context, c debug.Client, live, desired map[string]any) ([]string, error) {
 	differs := func(key string) bool { return fields.TextAt(live, "spec", key) != fields.TextAt(desired, "spec", key) }
-	if _, isDeckhouse := t.(Platform); isDeckhouse {
+	if _, isDeckhouse := c.Transport.(Platform); isDeckhouse {
 		return nil, fmt.Errorf("%w: Deckhouse has no preview", deletion.ErrNoPreview)
 	}
 	if differs("packageName") || differs("packageRepositoryName") {
@@ -36,7 +36,7 @@ func PreviewClaims(ctx context.Context, t debug.Transport, live, desired map[str
 		wanted.Version = installed
 	}
 	app := object.RefOf(live)
-	preview, err := debug.Client{Transport: t}.Diff(ctx, api.InstanceName(app.Namespace, app.Name), wanted, false)
+	preview, err := c.Diff(ctx, api.InstanceName(app.Namespace, app.Name), wanted, false)
 	if err != nil {
 		return nil, ExplainNoPreview(err)
 	}

@@ -29,6 +29,8 @@ type Controller struct {
 	Container Container
 	// Socket is the path of the controller's socket, or "" for the default.
 	Socket string
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 var _ debug.Transport = Controller{}
@@ -48,7 +50,7 @@ func (t Controller) Get(ctx context.Context, path string, query url.Values) (int
 		return 0, nil, err
 	}
 	if out.Code != 0 {
-		return 0, nil, fmt.Errorf("%s: %s", t.Container, strings.TrimPrefix(out.errorLine(mask.Default()), "error: "))
+		return 0, nil, fmt.Errorf("%s: %s", t.Container, strings.TrimPrefix(out.errorLine(t.Masker), "error: "))
 	}
 	status, body, err := readAnswer(out.Stdout)
 	if err != nil {

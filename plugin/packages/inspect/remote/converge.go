@@ -33,7 +33,7 @@ func (p Platform) convergence(ctx context.Context, q question, data []byte) (*re
 	return clean(*out, held)
 }
 
-func globalOf(q question, data []byte) (*report.Global, error) {
+func (p Platform) parseGlobal(q question, data []byte) (*report.Global, error) {
 	found, err := read(data)
 	if err != nil {
 		return nil, err
@@ -50,5 +50,5 @@ func globalOf(q question, data []byte) (*report.Global, error) {
 		return out, err
 	}
 	out.Values = mask.Texts(out.Values)
-	return clean(*out, &holdings{secrets: secretsIn(found)})
+	return clean(*out, &holdings{secrets: secretsIn(found), masker: p.Masker})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 )
@@ -31,6 +32,8 @@ type Finder struct {
 	// controller.DefaultSystemNamespace. No other namespace is searched: any user could create
 	// a Lease in their own namespace, and would then receive the questions.
 	SystemNamespace string
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 // Find finds a controller in the requested way. If wanted is "", it tries all Ways in their order.
@@ -82,7 +85,7 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 			return nil, &AbsentError{Way: Exec, IsDown: true, Why: fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase)}
 		}
 		c := containerOf(pod, "")
-		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name)}, nil
+		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name), Masker: f.Masker}, nil
 	}
 	return nil, newAbsentError(Exec, nil, fmt.Sprintf("%s holds the Lease %s/%s but isn't a Pod in that namespace: it runs outside the cluster or has exited (last renewal %s)",
 		leads.Holder, leads.Namespace, controller.LeaseName, leads.Renewed.UTC().Format(time.RFC3339)))
@@ -174,7 +177,7 @@ func (f Finder) findDeckhouse(ctx context.Context) (debug.Transport, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Platform{Runner: f.Runner, Container: *c, ReadLog: f.readPlatformLog}, nil
+	return Platform{Runner: f.Runner, Container: *c, ReadLog: f.readPlatformLog, Masker: f.Masker}, nil
 }
 
 // readPlatformLog finds the leader again, because a former leader still has a log.

@@ -11,11 +11,11 @@ import (
 // withheld replaces a text whose secrets aren't known.
 const withheld = "the message is hidden because it may contain secrets (use --show-secrets to see it)"
 
-// guardOf masks the data of an application in Deckhouse. Deckhouse doesn't report which values
+// newGuard masks the data of an application in Deckhouse. Deckhouse doesn't report which values
 // are secret, so all texts in values are hidden. Values whose keys look like secrets are also
 // removed from all other texts.
-func guardOf(secrets []map[string]any) debug.Guard {
-	return debug.Guard{Strict: true, Hide: debug.Hide{Values: mask.Texts, Secrets: secrets}}
+func (h *holdings) newGuard() debug.Guard {
+	return debug.Guard{Strict: true, Hide: debug.Hide{Values: mask.Texts, Secrets: h.secrets, Masker: h.masker}}
 }
 
 // hiddenError explains that an answer isn't shown because its secrets aren't known.

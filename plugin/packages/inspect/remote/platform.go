@@ -28,6 +28,8 @@ type Platform struct {
 	Container Container
 	// ReadLog reads a log with the current leader as its source.
 	ReadLog func(ctx context.Context, log podlog.ControllerLog) ([]podlog.Record, time.Time, error)
+	// Masker is that of the process.
+	Masker mask.Masker
 }
 
 var _ debug.Transport = Platform{}
@@ -87,11 +89,11 @@ func (p Platform) get(ctx context.Context, q question) (answer, error) {
 	case converge:
 		value, err = p.convergence(ctx, q, out.Stdout)
 	case global:
-		value, err = globalOf(q, out.Stdout)
+		value, err = p.parseGlobal(q, out.Stdout)
 	case nodes:
 		value, err = p.nodes(ctx, q, out.Stdout)
 	default:
-		value, err = dump(q, out.Stdout)
+		value, err = p.dump(q, out.Stdout)
 	}
 	switch {
 	case err != nil:
@@ -151,7 +153,7 @@ func (p Platform) unknownFormatError(ctx context.Context, q question, unknown *s
 
 // convertFailure converts a failure of the command to an answer or an error.
 func (p Platform) convertFailure(ctx context.Context, q question, out Output) (answer, error) {
-	masker := mask.Default()
+	masker := p.Masker
 	masker.Show = q.show
 	held, hidden := &holdings{}, error(nil)
 	if !q.show {
@@ -195,13 +197,13 @@ func (p Platform) listAll(ctx context.Context) (*holdings, error) {
 	if out.Code != 0 {
 		return nil, fmt.Errorf("list the applications: exit code %d", out.Code) // the output may contain secrets
 	}
-	return holdingsOf(out.Stdout)
+	return parseHoldings(out.Stdout, p.Masker)
 }
 
 // dump returns all applications, or the one in the question. It returns nil if that doesn't
 // exist.
-func dump(q question, data []byte) (any, error) {
-	held, err := holdingsOf(data)
+func (p Platform) dump(q question, data []byte) (any, error) {
+	held, err := parseHoldings(data, p.Masker)
 	if err != nil {
 		return nil, err
 	}
@@ -286,7 +288,7 @@ func (p Platform) snapshots(ctx context.Context, q question, data []byte) (any, 
 	case q.show:
 		return found, nil
 	}
-	return clean(guardOf(held.secrets).Snapshots(*found), held)
+	return clean(held.newGuard().Snapshots(*found), held)
 }
 
 func (p Platform) rendered(ctx context.Context, q question, data []byte) (answer, error) {
@@ -296,7 +298,7 @@ func (p Platform) rendered(ctx context.Context, q question, data []byte) (answer
 		if err != nil {
 			return answer{}, hiddenError(err)
 		}
-		guard = guardOf(held.secrets)
+		guard = held.newGuard()
 	}
 	text, err := guard.Render(string(bytes.TrimLeft(data, "\n")))
 	return answer{http.StatusOK, []byte(text)}, err

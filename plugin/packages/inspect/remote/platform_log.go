@@ -48,7 +48,7 @@ func (p Platform) logs(ctx context.Context, q question) (answer, error) {
 		return held.secrets, nil
 	})
 	records, last, err := p.ReadLog(ctx, podlog.ControllerLog{
-		After: after, Last: query.Last, ReadSecrets: readSecrets,
+		After: after, Last: query.Last, ReadSecrets: readSecrets, Masker: p.Masker,
 		Pattern: regexp.MustCompile(`(^|[^a-z0-9-]|\\[nt])` + regexp.QuoteMeta(q.name) + `($|[^a-z0-9-])`),
 	})
 	if err == nil && wait == 0 { // a wrong name must not look like an empty log

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
@@ -303,7 +304,7 @@ func checkShapes(t *testing.T, data []byte) {
 			assert.NotContains(t, string(text), `"`+list+`":null`)
 		}
 	}
-	held, err := holdingsOf(data)
+	held, err := parseHoldings(data, mask.Default())
 	if err != nil {
 		check(nil, err)
 	} else {
