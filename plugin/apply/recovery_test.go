@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -143,4 +144,27 @@ func TestInquiryTellsWhetherTheRunOnlyWaits(t *testing.T) {
 			assert.Equal(t, want, answer)
 		})
 	}
+}
+
+func TestInterruptedWaitHidesSecretValues(t *testing.T) {
+	const secret = "Kq7v-secret-Zp2m"
+	synctest.Test(t, func(t *testing.T) {
+		h := newHarness(t)
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		time.AfterFunc(time.Second, func() {
+			h.cluster.change("Deployment x/d", func(u *unstructured.Unstructured) {
+				u.Object["status"] = map[string]any{"observedGeneration": u.GetGeneration(), "conditions": []any{
+					map[string]any{"type": "ReplicaFailure", "status": "True", "reason": "FailedCreate", "message": "a policy refuses " + secret},
+				}}
+			})
+		})
+		p := &plan.Plan{Objects: creates(t, aDeployment), Secrets: mask.NewSecrets(secret)}
+		graph, err := order.ForPlan(p.Objects, nil)
+		require.NoError(t, err)
+		r, err := h.exec.Run(ctx, p, graph)
+		require.NoError(t, err)
+		assert.Contains(t, of(r, "d").Reason, "a policy refuses")
+		assert.NotContains(t, of(r, "d").Reason, secret)
+	})
 }

@@ -231,14 +231,11 @@ func leftReason(n *node) string {
 // interruptWaiting ends the wait for an object after an interrupt.
 func (r *run) interruptWaiting(n *node) {
 	n.interrupted = true
-	switch {
-	case n.step == stepGone:
+	if n.step == stepGone {
 		r.setOutcome(n, OutcomeLeft, explanation{reason: "interrupted while it was being deleted"})
-	case !n.planned.Op.Writes():
-		r.setOutcome(n, OutcomeUnchanged, explanation{reason: "interrupted while waiting: " + n.waitReason})
-	default:
-		r.setOutcome(n, OutcomeApplied, explanation{reason: "interrupted while waiting: " + n.waitReason})
+		return
 	}
+	r.setOutcome(n, n.successOutcome(), explanation{reason: "interrupted while waiting: " + r.scrub(n.planned, n.waitReason)})
 }
 
 // expire ends the run when Policy.Timeout is reached.
