@@ -16,7 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// classGrace lets an operator or a driver of the same run create a storage class.
+// classGrace lets an operator or a driver of the same run create a storage class. It also lets a claim bind to
+// a new volume, which the cluster only retries every 15 seconds.
 const classGrace = time.Minute
 
 // watchCreation fails a new object if the cluster keeps refusing what it needs: Pods because of a quota, or a
@@ -100,10 +101,14 @@ func (r *run) findMissingClass(claim *unstructured.Unstructured) readiness.Fault
 		return readiness.Fault{}
 	}
 	fault := readiness.Fault{Text: "claim " + claim.GetName() + " gets no volume: StorageClass " + class + " doesn't exist"}
-	if slices.ContainsFunc(r.plan.Objects, mayCreateClasses) {
+	if slices.ContainsFunc(r.plan.Objects, mayCreateClasses) || slices.ContainsFunc(r.plan.Objects, writesVolume) {
 		fault.Grace = classGrace
 	}
 	return fault
+}
+
+func writesVolume(o *plan.Object) bool {
+	return o.Ref.Kind == "PersistentVolume" && o.Op.Writes() && !o.IsRemovedFromFiles()
 }
 
 func mayCreateClasses(o *plan.Object) bool {
