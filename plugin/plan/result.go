@@ -19,6 +19,8 @@ func (o *Object) PredictResult() map[string]any {
 		return nil
 	case o.Send == nil: // files are compared with files
 		return o.Diff.After
+	case o.Op == OpAdopt: // the request lacks the fields of other managers, such as the replicas of an autoscaler
+		return o.Live
 	case o.Op != OpUpdate:
 		return o.Send
 	case o.Diff.FullAfter != nil:
