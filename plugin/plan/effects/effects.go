@@ -95,7 +95,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 	results := make([][]finding, len(checks))
 	var running sync.WaitGroup
 	for i, c := range checks {
-		running.Go(func() { results[i] = runCheck(ctx, w, c.find) })
+		running.Go(func() { results[i] = runCheck(ctx, w, c) })
 	}
 	running.Wait()
 	var out []plan.Effect

@@ -51,3 +51,12 @@ func TestMissingRightNamesTheController(t *testing.T) {
 	found := Finder{Cluster: stub, Pods: pods.NewReader(stub)}.Find(t.Context(), p)
 	assert.Contains(t, fmt.Sprint(found), "the controller may not list Ingresses")
 }
+
+func TestAnotherObjectDoesNotAcceptAFailedList(t *testing.T) {
+	p := planner.Against(parse(t, "Namespace shop meta: {labels: {pod-security.kubernetes.io/enforce: restricted}}"), parse(t, "Namespace shop"), nil, nil)
+	accepting := planner.Against(parse(t, "Namespace other meta: {annotations: {"+plan.AcceptAnnotation+": pods-refused}}"), nil, nil, nil)
+	p.Objects = append(accepting.Objects, p.Objects...)
+	broken := brokenCluster{&stubCluster{}, apierrors.NewInternalError(errors.New("broken"))}
+	found := Finder{Cluster: broken, Pods: pods.NewReader(broken)}.Find(t.Context(), p)
+	assert.Error(t, plan.CheckFindings([]string{"pods-refused"}, 0, nil, found))
+}
