@@ -42,12 +42,21 @@ func DescribeConflicts(list []Difference) string {
 	}
 	if tools := OwnersToAdopt(list); len(tools) > 0 {
 		separator := ": "
-		if strings.Contains(owners, "\n") {
+		if countConflicts(list) > 1 {
 			separator = "\n"
 		}
 		owners += separator + "use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side"
 	}
 	return "conflict" + owners
+}
+
+func countConflicts(list []Difference) (count int) {
+	for _, d := range list {
+		if d.Verdict == VerdictConflict {
+			count++
+		}
+	}
+	return count
 }
 
 // ListConflicts returns the end of a sentence that names the conflicting fields with their managers.

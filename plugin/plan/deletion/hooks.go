@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -47,10 +46,10 @@ func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (re
 	describeCascades(ctx, c)
 	checkClaims(ctx, c)
 	protected := c.censuses[&alone].describeProtected(false)
-	usage := strings.TrimSuffix(findUsage(ctx, c)[&alone], dependentsAdvice)
+	used := findUsage(ctx, c)[&alone].describe()
 	run.Notes = c.plan.Notes
 	o.Dependents = alone.Dependents
-	return cmp.Or(alone.Reason, protected, usage, c.explainUsedNamespace(&alone)), c.failures[&alone]
+	return cmp.Or(alone.Reason, protected, used, c.explainUsedNamespace(&alone)), c.failures[&alone]
 }
 
 // explainUsedNamespace returns why a hook's Namespace is in use, or "".

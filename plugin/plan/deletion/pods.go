@@ -75,7 +75,8 @@ func Recheck(c pods.Client, p *plan.Plan, policy Policy, now func() time.Time) f
 		for _, ref := range needable {
 			switch users, err := owners.findUsingPods(ctx, ref); {
 			case len(users) > 0:
-				return &prune.Kept{Filter: "in-use", Reason: describeUsage(o, ref, users)}
+				found := usage{deleted: o.Ref, used: ref, users: users}
+				return &prune.Kept{Filter: "in-use", Reason: found.describeWithRemedy()}
 			case cluster.IsFailedRead(err): // the plan has reported a missing right
 				read = now() // the other deletions needn't wait for the same failure
 				return &prune.Kept{Filter: "in-use", Reason: describeFailure(err) + ". " + plan.HeldAdvice, Unread: err}

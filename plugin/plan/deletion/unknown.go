@@ -81,11 +81,11 @@ func needsController(o *plan.Object) bool {
 }
 
 // settle takes the used and the held objects out of the run. It reports whether there were any.
-func settle(c *check, usage map[*plan.Object]string) (hasChanged bool) {
+func settle(c *check, usages map[*plan.Object]*usage) (hasChanged bool) {
 	spreadHolds(c)
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(o *plan.Object) bool {
 		failure := c.failures[o]
-		if !o.Op.Writes() || failure == nil && usage[o] == "" {
+		if !o.Op.Writes() || failure == nil && usages[o] == nil {
 			return false
 		}
 		hasChanged = true
@@ -94,8 +94,8 @@ func settle(c *check, usage map[*plan.Object]string) (hasChanged bool) {
 			return false
 		}
 		stays := plan.NewLeftover(o.Manifest, o.Key)
-		stays.Reason = usage[o]
-		if stays.InUse = stays.Reason != ""; !stays.InUse {
+		stays.Reason = usages[o].describeWithRemedy()
+		if stays.InUse = usages[o] != nil; !stays.InUse {
 			stays.Reason = describeFailure(failure)
 			stays.Unchecked = true
 			stays.IsHeld = true

@@ -26,20 +26,20 @@ func keepUsed(ctx context.Context, c *check) {
 	}
 }
 
-// findUsage returns the reason for each deletion that would remove a needed object.
-func findUsage(ctx context.Context, c *check) map[*plan.Object]string {
+// findUsage returns the usage for each deletion that would remove a needed object.
+func findUsage(ctx context.Context, c *check) map[*plan.Object]*usage {
 	listNeedable := newNeedableLister(c.plan, c.Policy)
 	search := sync.OnceValue(func() *userSearch { return newUserSearch(c) })
-	usage := map[*plan.Object]string{}
+	found := map[*plan.Object]*usage{}
 	for _, o := range c.plan.Objects {
 		for _, ref := range listNeedable(o) {
 			if users := search().find(ctx, o, ref); len(users) > 0 {
-				usage[o] = describeUsage(o, ref, users)
+				found[o] = &usage{deleted: o.Ref, used: ref, users: users}
 				break
 			}
 		}
 	}
-	return usage
+	return found
 }
 
 // userSearch finds the users of objects, for one state of the plan.
@@ -127,13 +127,29 @@ func findDeletedNamespaces(p *plan.Plan) map[string]bool {
 	return isDeleted
 }
 
-const dependentsAdvice = "; allow it with --prune-dependents"
+// usage says who needs a deleted object, or an object that it owns.
+type usage struct {
+	deleted, used object.Ref
+	users         []object.Ref
+}
 
-func describeUsage(o *plan.Object, used object.Ref, users []object.Ref) string {
-	if used == o.Ref {
-		return describeUsers(users)
+// describe returns the reason to keep the deleted object. It is "" for nil.
+func (u *usage) describe() string {
+	switch {
+	case u == nil:
+		return ""
+	case u.used == u.deleted:
+		return describeUsers(u.users)
 	}
-	return fmt.Sprintf("it owns %s, which is still used by %s", used, listUsers(users)) + dependentsAdvice
+	return fmt.Sprintf("it owns %s, which is still used by %s", u.used, listUsers(u.users))
+}
+
+// describeWithRemedy adds the flag that allows the deletion, if there is one.
+func (u *usage) describeWithRemedy() string {
+	if u == nil || u.used == u.deleted {
+		return u.describe()
+	}
+	return u.describe() + "; allow it with " + string(plan.PruneDependents)
 }
 
 func describeUsers(users []object.Ref) string {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -72,7 +71,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 		case kept.Forget:
 			e.whyForgotten = kept.Reason
 			m.NoteKept(e.ref, kept.Reason)
-			d.plan.Warnings = append(d.plan.Warnings, describeKept(e.ref, kept.Reason))
+			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(e.ref))
 			m.Gone = append(m.Gone, e.entry.Key)
 			if e.movedTo != "" {
 				m.Moved++
@@ -123,14 +122,6 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 		o.Added[i].Overwritten = true // they go with the object, so only their values matter
 	}
 	return o
-}
-
-// describeKept joins the name of an object and the reason of a filter.
-func describeKept(ref object.Ref, reason string) string {
-	if rest, ok := strings.CutPrefix(reason, "it "); ok {
-		return ref.String() + " " + rest
-	}
-	return ref.String() + " is not deleted: " + reason
 }
 
 // describeLeftovers adds the facts of the run to the left-over objects.

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -24,6 +25,6 @@ func TestDeletionsFollowReverseApplyOrder(t *testing.T) {
 
 func TestSentence(t *testing.T) {
 	ref := object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "a"}
-	require.Equal(t, "ConfigMap x/a moves from manifest a to manifest b", describeKept(ref, "it moves from manifest a to manifest b"))
-	require.Equal(t, "ConfigMap x/a is not deleted: its annotation protects it", describeKept(ref, "its annotation protects it"))
+	require.Equal(t, "ConfigMap x/a moves from manifest a to manifest b", prune.Forget("moves from manifest a to manifest b").Describe(ref))
+	require.Equal(t, "ConfigMap x/a is not deleted: its annotation protects it", (&prune.Kept{Reason: "its annotation protects it"}).Describe(ref))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -33,9 +34,9 @@ func dropForeignEntries(d *draft) {
 		if t.recorded && t.Strategy.Exists && t.Err == nil {
 			m := d.manifest(t.Manifest)
 			m.Gone = append(m.Gone, t.entry.Key)
-			reason := fmt.Sprintf("it has another owner according to its annotation %s: it is dropped from the record", rules.KappExists)
-			m.NoteKept(t.Ref, reason)
-			d.plan.Warnings = append(d.plan.Warnings, describeKept(t.Ref, reason))
+			kept := prune.Forget(fmt.Sprintf("has another owner according to its annotation %s: it is dropped from the record", rules.KappExists))
+			m.NoteKept(t.Ref, kept.Reason)
+			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(t.Ref))
 		}
 	}
 }

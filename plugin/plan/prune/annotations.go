@@ -48,7 +48,7 @@ func (f Annotations) Keep(c Candidate) *Kept {
 		}
 		for _, value := range strings.Split(strings.ToLower(text), ",") {
 			if value = strings.TrimSpace(value); slices.Contains(keepValues, value) {
-				return &Kept{Reason: fmt.Sprintf("it has the annotation %s: %s, so it is kept and dropped from the record", key, value), Forget: true}
+				return Forget(fmt.Sprintf("has the annotation %s: %s, so it is kept and dropped from the record", key, value))
 			}
 		}
 	}

@@ -30,8 +30,7 @@ func TestAnnotationsDropTheEntryWithAReason(t *testing.T) {
 	got := First([]Filter{DefaultAnnotations()}, candidate(t,
 		`{apiVersion: v1, kind: A, metadata: {name: a, annotations: {helm.sh/resource-policy: keep}}}`))
 	require.NotNil(t, got)
-	assert.Equal(t, Kept{
-		Filter: "keep-annotation", Forget: true,
-		Reason: "it has the annotation helm.sh/resource-policy: keep, so it is kept and dropped from the record",
-	}, *got)
+	assert.Equal(t, "keep-annotation", got.Filter)
+	assert.True(t, got.Forget)
+	assert.Equal(t, "it has the annotation helm.sh/resource-policy: keep, so it is kept and dropped from the record", got.Reason)
 }

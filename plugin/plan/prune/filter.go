@@ -59,6 +59,21 @@ type Kept struct {
 	// Unread is set if the filter couldn't read what it needs. A run that should delete the
 	// object has then failed.
 	Unread error
+	// predicate is Reason without its subject, if the subject is the object.
+	predicate string
+}
+
+// Forget keeps an object and drops it from the record. predicate continues a sentence that begins with the object.
+func Forget(predicate string) *Kept {
+	return &Kept{Reason: "it " + predicate, Forget: true, predicate: predicate}
+}
+
+// Describe returns the reason as a sentence that names the object.
+func (k *Kept) Describe(ref object.Ref) string {
+	if k.predicate != "" {
+		return ref.String() + " " + k.predicate
+	}
+	return ref.String() + " is not deleted: " + k.Reason
 }
 
 // Filter is one reason to keep objects.

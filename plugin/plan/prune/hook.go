@@ -28,5 +28,5 @@ func (f Hook) Keep(c Candidate) *Kept {
 	if !isHook {
 		return nil
 	}
-	return &Kept{Reason: "it is now a hook of its chart: it is kept and dropped from the record", Forget: true}
+	return Forget("is now a hook of its chart: it is kept and dropped from the record")
 }

@@ -18,6 +18,6 @@ func (Moved) Keep(c Candidate) *Kept {
 	case e.Elsewhere:
 		return &Kept{Reason: fmt.Sprintf("it moved to manifest %s, which is not part of this run: it stays with manifest %s until then", e.MovedTo, e.Manifest)}
 	default:
-		return &Kept{Reason: fmt.Sprintf("it moves from manifest %s to manifest %s", e.Manifest, e.MovedTo), Forget: true}
+		return Forget(fmt.Sprintf("moves from manifest %s to manifest %s", e.Manifest, e.MovedTo))
 	}
 }

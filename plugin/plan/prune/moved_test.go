@@ -9,7 +9,7 @@ import (
 
 func TestMoved(t *testing.T) {
 	assert.Nil(t, Moved{}.Keep(Candidate{Entry: Entry{Manifest: "a"}}))
-	assert.Equal(t, &Kept{Reason: "it moves from manifest a to manifest b", Forget: true},
+	assert.Equal(t, Forget("moves from manifest a to manifest b"),
 		Moved{}.Keep(Candidate{Entry: Entry{Manifest: "a", MovedTo: "b"}}))
 	assert.Equal(t, &Kept{Reason: "it moved to manifest b, which is not part of this run: it stays with manifest a until then"},
 		Moved{}.Keep(Candidate{Entry: Entry{Manifest: "a", MovedTo: "b", Elsewhere: true}}), "the entry stays in the record")

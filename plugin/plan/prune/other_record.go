@@ -26,7 +26,7 @@ func (f OtherRecord) Keep(c Candidate) *Kept {
 	case err != nil:
 		return &Kept{Reason: "the check for other records that list it failed: " + err.Error(), Unread: err}
 	case manifest != "":
-		return &Kept{Reason: fmt.Sprintf("it is in the record of manifest %s too: it is kept and dropped from the record of %s", manifest, c.Entry.Manifest), Forget: true}
+		return Forget(fmt.Sprintf("is in the record of manifest %s too: it is kept and dropped from the record of %s", manifest, c.Entry.Manifest))
 	default:
 		return nil
 	}

@@ -14,7 +14,7 @@ func TestOtherRecord(t *testing.T) {
 	}
 	assert.Nil(t, OtherRecord{}.Keep(c))
 	assert.Nil(t, claim("", nil).Keep(c))
-	assert.Equal(t, &Kept{Reason: "it is in the record of manifest b too: it is kept and dropped from the record of a", Forget: true}, claim("b", nil).Keep(c))
+	assert.Equal(t, Forget("is in the record of manifest b too: it is kept and dropped from the record of a"), claim("b", nil).Keep(c))
 	got := claim("", errors.New("no access")).Keep(c)
 	assert.False(t, got.Forget, "the entry stays in the record")
 	assert.Contains(t, got.Reason, "no access")

@@ -22,5 +22,5 @@ func (Recreated) Keep(c Candidate) *Kept {
 		return &Kept{Reason: "it has the record's label but a new uid, as after a restore from a backup: apply files that have it to confirm it, " +
 			"or delete it with kubectl, or keep it with state forget --keep-objects"}
 	}
-	return &Kept{Reason: "it was deleted and recreated by another user: it is kept and dropped from the record", Forget: true}
+	return Forget("was deleted and recreated by another user: it is kept and dropped from the record")
 }

@@ -24,5 +24,5 @@ func (f StillDesired) Keep(c Candidate) *Kept {
 	if !ok || c.UID == "" {
 		return nil
 	}
-	return &Kept{Reason: fmt.Sprintf("it is the same object as %s, which the files still contain", ref), Forget: true}
+	return Forget(fmt.Sprintf("is the same object as %s, which the files still contain", ref))
 }

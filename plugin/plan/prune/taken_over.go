@@ -40,7 +40,7 @@ func (f TakenOver) Keep(c Candidate) *Kept {
 	if tool == "" {
 		return nil
 	}
-	return &Kept{Reason: fmt.Sprintf("it belongs to %s now (%s): it is kept and dropped from the record", tool, mark), Forget: true}
+	return Forget(fmt.Sprintf("belongs to %s now (%s): it is kept and dropped from the record", tool, mark))
 }
 
 // Owner returns the other tool that has marked an object, and its mark. Both are empty if there is

@@ -34,7 +34,7 @@ func (f Unmarked) Keep(c Candidate) *Kept {
 			return nil
 		}
 	}
-	return &Kept{Reason: "it was never applied successfully by this tool: it is kept and dropped from the record", Forget: true}
+	return Forget("was never applied successfully by this tool: it is kept and dropped from the record")
 }
 
 // isMarked reports whether marks isn't empty and all marks are in annotations.
