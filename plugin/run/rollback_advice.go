@@ -10,6 +10,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
@@ -87,12 +88,14 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 func (r *Run) findRetryFlags() string {
 	p, user := r.planned, r.options.Plan
 	secrets := p.restoration.AdviseOnSecrets(p.Plan)
+	isRefused := func(ref object.Ref) bool { return p.restoration.Refused[ref] != "" }
+	staysWithCurrent := r.back.KeepSecrets && !slices.ContainsFunc(secrets.Restorable, isRefused) // the earlier values may be revoked
 	flags := map[string]bool{
 		"--prune":                   user.Prune,
 		string(plan.ForceConflicts): user.ForceConflicts,
 		string(plan.Recreate):       user.Recreate,
-		"--restore-secrets":         r.back.RestoreSecrets || len(secrets.Restorable) > 0,
-		"--keep-current-secrets":    len(secrets.Kept) > 0,
+		"--restore-secrets":         r.back.RestoreSecrets || len(secrets.Restorable) > 0 && !staysWithCurrent,
+		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
 	var wanted, impossible []string
 	for _, o := range p.Plan.Objects {
