@@ -135,20 +135,24 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 		return err
 	}
 	r.planned = next
+	obstacle := r.findObstacle() // ApplyHolds would hide the held writes
 	next.releases().ApplyHolds(next.Plan)
 	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan)); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
-		return nil
+		return obstacle
 	case r.target != nil && shown.CoversWrites(next.Plan): // an interrupted run has recorded the writes that the plan showed
-		return nil
+		return obstacle
 	case r.options.Saved != nil:
 		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
 	case !r.options.Agreed:
 		return changed
 	}
-	return r.observer.Replanned(ctx, next.Plan)
+	if err := r.observer.Replanned(ctx, next.Plan); err != nil {
+		return err
+	}
+	return obstacle
 }
 
 // describeRecords adds the known facts about the run to the locked records.

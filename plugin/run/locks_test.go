@@ -1,0 +1,53 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+type acceptingObserver struct{ Observer }
+
+func (acceptingObserver) Replanned(context.Context, *plan.Plan) error { return nil }
+
+func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
+	newPlan := func(op plan.Op, err error, failOn ...string) *plan.Plan {
+		return &plan.Plan{FailOn: failOn, Objects: []*plan.Object{
+			{Ref: object.Ref{Kind: "ConfigMap", Name: "a"}, Op: plan.OpUpdate},
+			{Ref: object.Ref{Kind: "ConfigMap", Name: "b"}, Op: op, Err: err},
+		}}
+	}
+	for name, c := range map[string]struct {
+		next     *plan.Plan
+		isAtomic bool
+		fails    string
+	}{
+		"the same changes":             {next: newPlan(plan.OpUpdate, nil), isAtomic: true},
+		"a conflict":                   {next: newPlan(plan.OpRefuse, nil)},
+		"a conflict with --atomic":     {next: newPlan(plan.OpRefuse, nil), isAtomic: true, fails: "--atomic needs a plan"},
+		"a failed read with --fail-on": {next: newPlan(plan.OpError, errors.New("timeout"), "data"), fails: "--fail-on can't check"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			prepared := &Prepared{loaded: input.Source{}.WithoutFiles()}
+			r := &Run{
+				options:  Options{Agreed: true, Atomic: c.isAtomic},
+				observer: acceptingObserver{},
+				planned:  &Planned{Prepared: prepared, Plan: newPlan(plan.OpUpdate, nil)},
+				plan:     func(context.Context, *Run) (*Planned, error) { return &Planned{Prepared: prepared, Plan: c.next}, nil },
+			}
+			err := r.planAgain(t.Context(), &records.ChangedError{IsExpected: true})
+			if c.fails == "" {
+				require.NoError(t, err)
+				return
+			}
+			require.ErrorContains(t, err, c.fails)
+		})
+	}
+}
