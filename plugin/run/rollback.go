@@ -6,17 +6,20 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -255,8 +258,27 @@ func (p *Prepared) restore(ctx context.Context, target rollback.Target) (*rollba
 		return nil, err
 	}
 	maps.Copy(live, followers)
+	if err := findFailedRead(live); err != nil {
+		return nil, err
+	}
 	target.Earlier = p.readEarlierValues(ctx, target.Record.Manifest, namespaces.Delete(""), &p.remarks)
 	return target.Restore(live), nil
+}
+
+// findFailedRead returns an error if the request for a built-in object has failed. Without that object, a caBundle or
+// a checksum might not match its Secret. Other kinds don't count, since the rollback may repair their API.
+func findFailedRead(live map[object.Ref]rollback.Live) error {
+	for _, ref := range slices.SortedFunc(maps.Keys(live), object.CompareRefs) {
+		if err := live[ref].Err; kinds.IsBuiltIn(ref.Group) && isFailedRequest(err) {
+			return fmt.Errorf("read %s: %w\nnothing was written: run the command again", ref, err)
+		}
+	}
+	return nil
+}
+
+// isFailedRequest reports whether an error is that of a request which may succeed the next time.
+func isFailedRequest(err error) bool {
+	return errors.As(err, new(*cluster.Error)) && cluster.IsFailedRead(err)
 }
 
 func (p *Prepared) readSecret(ctx context.Context, ref object.Ref) rollback.Live {
