@@ -95,8 +95,9 @@ func checkMayDestroy(h *input.Loader, l *input.Loaded) error {
 // readRecordsToDestroy adds each record to the plan without desired objects. The manifests are
 // destroyed in reverse order.
 func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, coversMixed bool) error {
-	key, err := p.store.HashKey(ctx, false)
-	if err != nil { // a deletion compares no values
+	p.readHashKeyAhead(ctx)
+	key, err := p.hashKey()
+	if err != nil { // only checkDeletionHooks compares values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
 	p.hasher, p.claimOwners = mask.Hasher{Key: key}, map[object.Ref]object.Ref{}

@@ -123,6 +123,9 @@ func checkDeletionHooks(p *Planned, installed installedRevisions) error {
 		if len(changed) == 0 {
 			continue
 		}
+		if _, err := p.hashKey(); isFailedRequest(err) { // a changed value would pass by its name
+			return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again", r.Manifest, err)
+		}
 		text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s", r.Manifest, wording.List(changed, maxRefusals))
 		listUnmatched := func(revision history.Revision) []string {
 			return listUnmatchedOverrides(revision.Overrides, p.loaded.Overrides.Items(), p.hasher.Key)
