@@ -148,3 +148,8 @@ func TestIsMixed(t *testing.T) {
 		assert.Equal(t, c.want, IsMixed(rec, c.namespace, leftover), name)
 	}
 }
+
+func TestTargetOfARenamedInstallationHasTheNewName(t *testing.T) {
+	q := Request{Use: Build, Manifest: "shop", File: &config.File{}}
+	assert.Equal(t, "shop/staging", q.Describe(newFurther("staging", "staging")).Name)
+}

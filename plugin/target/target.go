@@ -93,6 +93,7 @@ func (q Request) Describe(h state.Header) Target {
 	t.Namespace, t.FormerNamespace = q.chooseNamespace(h.DefaultNamespace)
 	switch {
 	case t.IsFurtherInstallation(), t.IsInstallation && q.Suffix != nil && !q.Moves:
+		h.Manifest = q.Manifest // the run renames the record of a former name
 		t.Name = FormatName(h)
 	case t.IsInstallation:
 		t.NeedsNamespace = q.Namespace != "" && q.mayFollowNamespace()
