@@ -1,11 +1,13 @@
 package build
 
 import (
+	"encoding/json"
 	"errors"
 	"regexp"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // explain shortens kustomize's error and removes secrets. If kustomize reports a
@@ -24,7 +26,22 @@ func (r *reading) scrubError(err error) error {
 	text := regexp.MustCompile("(?s)with config: `.*`").ReplaceAllString(err.Error(), "(config not shown)")
 	// kustomize prints such a line as a list of numbers, which no mask recognises.
 	text = regexp.MustCompile(`(?s)line \[[0-9 ]*\] has invalid utf8 bytes.*`).ReplaceAllString(text, "a line isn't valid UTF-8: save the file as UTF-8")
-	return errors.New(mask.Scrub(text, r.secrets...))
+	return errors.New(mask.Scrub(shortenConflict(text), r.secrets...))
+}
+
+// shortenConflict replaces the objects that kustomize prints after a conflict of names. They may have fields
+// that a rule masks.
+func shortenConflict(text string) string {
+	before, objects, isConflict := strings.Cut(text, "namespace transformation produces ID conflict: [")
+	if !isConflict {
+		return text
+	}
+	name := "the same object"
+	var first map[string]any
+	if json.NewDecoder(strings.NewReader(objects)).Decode(&first) == nil {
+		name = object.RefOf(first).String()
+	}
+	return before + "with the new namespace, two objects become " + name + ": rename or remove one of them"
 }
 
 // dropFailedAttempts removes the messages about kustomize's failed attempts. kustomize tries each
