@@ -35,6 +35,7 @@ func (r *reading) loadOutput(built resmap.ResMap) (object.Set, error) {
 func (r *reading) load(res *resource.Resource) (object.Set, error) {
 	root := res.YNode()
 	quoteWords(root)
+	quoteLeadingTabs(root)
 	text, err := yaml.String(root)
 	if err != nil {
 		return object.Set{}, r.scrubError(err)
@@ -62,6 +63,16 @@ func quoteWords(n *yaml.Node) {
 		quoteWords(c)
 	}
 	if _, isWord := yamlio.BoolWord(n.Value); isWord && len(n.Value) <= len("off") && n.Kind == yaml.ScalarNode && n.Style == 0 {
+		n.Style = yaml.DoubleQuotedStyle
+	}
+}
+
+// quoteLeadingTabs quotes texts that begin with a tab. kustomize would write them as invalid blocks.
+func quoteLeadingTabs(n *yaml.Node) {
+	for _, c := range n.Content {
+		quoteLeadingTabs(c)
+	}
+	if n.Kind == yaml.ScalarNode && strings.HasPrefix(n.Value, "\t") {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 }

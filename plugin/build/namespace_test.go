@@ -1,0 +1,21 @@
+package build
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+func TestNewNamespaceKeepsTexts(t *testing.T) {
+	for _, text := range []string{"\ta\nb", "\ta", "\n\ta\n", "a\n\tb\n", " a\nb", "\n a\n", "yes", "0123"} {
+		file := fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {key: %q}}", text)
+		r, err := Builder{}.Build(t.Context(), Manifest{Type: TypeYAML, Path: "file", Inline: strings.NewReader(file), Namespace: "shop"})
+		require.NoError(t, err, "%q", text)
+		assert.Equal(t, text, object.Field(r.Objects[0].Body, "data", "key"))
+	}
+}
