@@ -7,11 +7,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
 )
 
-// IsUnavailable reports whether a build failed because of a server, a login or a program, and not because of its files.
+// IsUnavailable reports whether a build failed because of a server, a login, a program or an unreadable
+// Terraform state, and not because of its files.
 func IsUnavailable(err error) bool {
 	return errors.As(err, new(chartsource.UnavailableError)) || errors.As(err, new(*exec.Error)) || errors.As(err, new(*secretsource.ExitError)) ||
+		errors.As(err, new(tfstate.ReadError)) ||
 		errors.As(err, new(*registry.Error)) && !errors.Is(err, registry.ErrNotFound)
 }
 

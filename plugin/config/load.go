@@ -27,7 +27,7 @@ func Load(path string, o LoadOptions) (*File, error) {
 func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 	l, err := load(data, path, o)
 	if err != nil {
-		return nil, l.file.SuggestEnvironment(err)
+		return nil, l.file.SuggestEnvironment(l.markUnreadState(err))
 	}
 	for i := range l.file.Tazuna.Spec.Providers {
 		l.file.Tazuna.Spec.Providers[i].Files = o.Files
@@ -83,6 +83,8 @@ type loader struct {
 	vars     map[string]any
 	// previewFaults are the mistakes that keep the environments from being read.
 	previewFaults []yamlio.Finding
+	// hasUnreadState is set if a template needs a Terraform state that can't be read.
+	hasUnreadState bool
 }
 
 // document reads one file. within is the including file, or nil for the root.

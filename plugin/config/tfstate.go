@@ -3,6 +3,7 @@ package config
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -38,7 +39,19 @@ func stateFunctions(lookUp func(name, address string) (any, error), inserted fun
 func (l *loader) lookUp(name, address string) (any, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), stateTime)
 	defer cancel()
-	return l.file.States.Lookup(ctx, name, address)
+	value, err := l.file.States.Lookup(ctx, name, address)
+	if errors.As(err, new(tfstate.ReadError)) {
+		l.hasUnreadState = true
+	}
+	return value, err
+}
+
+// markUnreadState restores the type of a failed read, because findings only keep its text.
+func (l *loader) markUnreadState(err error) error {
+	if l.hasUnreadState {
+		return tfstate.ReadError{Err: err}
+	}
+	return err
 }
 
 func noLookUp(_, _ string) (any, error) { return "", nil }

@@ -113,7 +113,7 @@ func overrideVars(declared map[string]any, given map[string]string) map[string]a
 	return declared
 }
 
-// CheckVar returns an error unless --var may set a variable. f may be nil.
+// CheckVar returns an error unless --var may set a variable.
 func (f *File) CheckVar(name string) error {
 	if f.Environment.Name == "" {
 		return errors.New("variables belong to an environment of a tazuna.yaml: use -e")

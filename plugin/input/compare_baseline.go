@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -177,7 +176,7 @@ func (b *baseline) checkRevision(ctx context.Context, old side, failure error) e
 	if len(b.shared) > 0 {
 		b.notes = append(b.notes, "the same on both sides, because git doesn't track them: "+wording.List(b.shared, maxSharedNames))
 	}
-	if failure == nil || build.IsUnavailable(failure) || strings.Contains(failure.Error(), tfstate.ReadFailure) {
+	if failure == nil || build.IsUnavailable(failure) {
 		return failure
 	}
 	b.warnings = append(b.warnings, fmt.Sprintf("%s doesn't build, so all objects are shown as new: %v", b.name, failure))

@@ -35,8 +35,14 @@ type States struct {
 	sensitive []string
 }
 
-// ReadFailure begins the error for an unreadable state. The findings about a tazuna.yaml keep only its text.
-const ReadFailure = "read tfstate"
+// ReadError marks an error that an unreadable state has caused.
+type ReadError struct{ Err error }
+
+// Error returns the text of the wrapped error.
+func (e ReadError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the wrapped error.
+func (e ReadError) Unwrap() error { return e.Err }
 
 // Check validates the name of a state and an address, without reading the state.
 func (s *States) Check(name, address string) error {
@@ -61,7 +67,7 @@ func (s *States) Lookup(ctx context.Context, name, address string) (any, error) 
 		if one.Name == name && s.read[name] == nil {
 			var err error
 			if s.read[name], err = s.load(ctx, one); err != nil {
-				return nil, fmt.Errorf("%s %s: %w", ReadFailure, name, err)
+				return nil, ReadError{fmt.Errorf("read tfstate %s: %w", name, err)}
 			}
 		}
 	}
