@@ -2,6 +2,7 @@ package input
 
 import (
 	"io"
+	"os"
 	"strings"
 	"testing"
 
@@ -19,5 +20,16 @@ func TestStandardInputCanBeLoadedTwice(t *testing.T) {
 		data, err := io.ReadAll(io.MultiReader(l.Manifests[0].Inline, &standardInput{host: h}))
 		require.NoError(t, err)
 		assert.Equal(t, "kind: Akind: A", string(data))
+	}
+}
+
+func TestLenientIsNotSuggestedForATypo(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for field, isSuggested := range map[string]bool{"recursiv": false, "dependsOn": false, "unheardOfField": true} {
+		file := "apiVersion: tazuna.pepabo.com/v1\nkind: Tazuna\nspec: {manifests: [{name: a, type: yaml, path: ., yaml: {" + field + ": x}}]}"
+		require.NoError(t, os.WriteFile(DefaultFile, []byte(file), 0o600))
+		_, err := (&Loader{}).Load(Source{})
+		require.ErrorContains(t, err, "unknown field")
+		assert.Equal(t, isSuggested, strings.Contains(err.Error(), "--lenient"), field)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Finding is one mistake in an input, or a warning about it.
@@ -29,15 +28,15 @@ type Finding struct {
 	Lenient bool
 	// TooLarge marks a document that exceeds a limit.
 	TooLarge bool
+
+	isTypo bool
 }
 
 // Severity is "error" or "warning".
 type Severity string
 
-// IsTypo reports whether the finding suggests a similar known word or another place.
-func (f Finding) IsTypo() bool {
-	return strings.Contains(f.Text, wording.Suggestion) || strings.Contains(f.Text, misplacement)
-}
+// IsTypo reports whether the mistake is a field that is probably misspelt or misplaced.
+func (f Finding) IsTypo() bool { return f.isTypo }
 
 // String returns the finding in one line: "file:line: key: text".
 func (f Finding) String() string {

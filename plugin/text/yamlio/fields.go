@@ -39,7 +39,7 @@ func (r *Reader) Mapping(n *Node, at string, fields ...Field) bool {
 		case i < 0 && r.Unknown != nil:
 			r.Unknown(p.Key, at, Keys(fields))
 		case i < 0:
-			r.Loose(p.Key, at, "unknown field %q%s", p.Key.Value, r.advise(p.Key.Value, at, fields))
+			r.reportUnknownField(p.Key, at, fields)
 		case fields[i].Null || !IsNull(p.Value):
 			fields[i].Read(p.Value, Join(at, p.Key.Value))
 		}
