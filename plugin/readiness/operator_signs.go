@@ -139,6 +139,9 @@ func listCountSigns(live *unstructured.Unstructured) (all []sign) {
 // describeState quotes the most telling part of a status that isn't ready. The result may be empty.
 func describeState(live *unstructured.Unstructured) string {
 	status := fields.MapAt(live.Object, "status")
+	if message := readMessage(status); message != "" && status["phase"] == "Paused" { // Verdict.Describe names the pause
+		return message
+	}
 	for _, key := range mainKeys {
 		if s := readFieldSign(status, "", key); s.meaning != success && fields.TextAt(status, key) != "" {
 			return s.text

@@ -1,7 +1,6 @@
 package readiness
 
 import (
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -92,7 +91,7 @@ func failed(reason string) Verdict { return Verdict{State: Failed, Reason: reaso
 func (v Verdict) Describe() string {
 	switch {
 	case v.IsPaused:
-		return "paused: " + strings.TrimPrefix(v.Reason, "phase Paused: ")
+		return "paused: " + v.Reason
 	case v.IsUnchecked && v.Source == FromRule: // the reasons of operators are facts, even if a run doesn't act on them
 		return "not checked: " + v.Reason
 	default:

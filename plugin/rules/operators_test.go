@@ -205,3 +205,8 @@ func TestRuleOfTheUserWinsOverTheTable(t *testing.T) {
 		assert.Equal(t, readiness.FromRule, verdict.Source)
 	}
 }
+
+func TestPauseIsNamedOnce(t *testing.T) {
+	live := newCustom(t, "Rollout.argoproj.io", "status: {phase: Paused, message: CanaryPauseStep}")
+	assert.Equal(t, "paused: CanaryPauseStep", readiness.Of(live, ReadinessRules(Strategy{}, nil)...).Describe())
+}
