@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -84,7 +85,7 @@ func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[
 	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), cure: cure}
 	for _, kind := range kinds.ListLastingWorkloads() {
 		all, err := s.Pods.ListKind(ctx, kind, ref.Namespace)
-		if s.hasFailed(kind.Kind, err) && kind.Kind == "Deployment" { // roles often lack the rarer kinds
+		if s.hasFailed(kind.Kind, err) && (kind.Kind == "Deployment" || cluster.IsFailedRead(err)) { // roles often lack the rarer kinds
 			return nil
 		}
 		if i := slices.IndexFunc(all, isSelected); i >= 0 {

@@ -66,7 +66,7 @@ func reportJob(job *unstructured.Unstructured, state string) []finding {
 		kind:    "job",
 		text:    "Job " + job.GetName() + " " + state,
 		time:    job.GetCreationTimestamp().Time,
-		cure:    cause.Cure{Advice: "its Pods are deleted, so read its events", Command: cause.SpellDescribe(job)},
+		cure:    cause.Cure{Advice: "read its events", Command: cause.SpellDescribe(job)},
 		explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, job, "") },
 	}}
 }
