@@ -41,7 +41,7 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 		return failed(message)
 	case main.Status == "True" && (state == "Ready" || state == ""):
 		return confirmApplied(live.Object, main)
-	case strings.HasPrefix(main.Message, "NoWorkloads"),
+	case kinds.ReadReason(main.Message) == kinds.ReasonNoWorkloads,
 		FindCondition(live.Object, "Scaled").Status == "Unknown" && FindCondition(live.Object, "ConfigurationApplied").Status == "True":
 		return notChecked("its package has no Deployments or StatefulSets", 0)
 	case hasCause, main.Status == "True", main.Reason == "Pending": // a scan or a retry may still help

@@ -70,3 +70,16 @@ func IsDowngrade(live, desired map[string]any) bool {
 func UpdatesItself(body map[string]any) bool {
 	return strings.HasPrefix(fields.TextAt(body, "spec", "update", "mode"), "Auto")
 }
+
+// ReasonNoWorkloads is the controller's code for a package without Deployments and StatefulSets.
+const ReasonNoWorkloads = "NoWorkloads"
+
+// JoinReason returns the message of an Application's condition. Deckhouse fixes the reasons of these conditions, so
+// a more specific code begins the message. Released controllers write this form too.
+func JoinReason(code, text string) string { return code + ": " + text }
+
+// ReadReason returns the code in a result of JoinReason.
+func ReadReason(message string) string {
+	code, _, _ := strings.Cut(message, ": ")
+	return code
+}

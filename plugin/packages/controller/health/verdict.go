@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -102,9 +103,6 @@ func statefulSet(u *unstructured.Unstructured, n numbers) string {
 	}
 }
 
-// reasonNoWorkloads means that the application has no workloads.
-const reasonNoWorkloads = "NoWorkloads"
-
 // maxNames limits how many workloads a message names.
 const maxNames = 5
 
@@ -113,7 +111,7 @@ const maxNames = 5
 // none has failed.
 func Sum(workloads map[string]readiness.Verdict) status.Condition {
 	if len(workloads) == 0 {
-		return status.Unknown(status.Scaled, reasonNoWorkloads, "the application has no Deployments or StatefulSets")
+		return status.Unknown(status.Scaled, kinds.ReasonNoWorkloads, "the application has no Deployments or StatefulSets")
 	}
 	if failed := describeWorkloads(workloads, readiness.Failed); failed != "" {
 		return status.False(status.Scaled, status.ReasonDegraded, failed)

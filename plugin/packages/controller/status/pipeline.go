@@ -1,6 +1,10 @@
 package status
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
 
 // Pipelines list internal conditions in the order in which they become True.
 func installPipeline() []Type {
@@ -151,5 +155,5 @@ func findMessage(c Condition) string {
 	case c.Reason == "" || c.Reason == externalReason(c):
 		return c.Message
 	}
-	return c.Reason + ": " + c.Message
+	return kinds.JoinReason(c.Reason, c.Message)
 }
