@@ -91,6 +91,8 @@ func (r *Run) findRetryFlags() string {
 	isRefused := func(ref object.Ref) bool { return p.restoration.Refused[ref] != "" }
 	staysWithCurrent := r.back.KeepSecrets && !slices.ContainsFunc(secrets.Restorable, isRefused) // the earlier values may be revoked
 	flags := map[string]bool{
+		"--interrupt":               r.options.Interrupts,
+		string(plan.Adopt):          user.AdoptApplied,
 		"--prune":                   user.Prune,
 		string(plan.ForceConflicts): user.ForceConflicts,
 		string(plan.Recreate):       user.Recreate,
