@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
@@ -96,7 +97,7 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 	case o.revision == 0:
 		return o.list(ctx, env, set)
 	case len(set.Records) > 1 && set.Records[0].Manifest == set.Records[len(set.Records)-1].Manifest:
-		rec, err := set.FindByName(ctx, set.Records[0].Manifest)
+		rec, err := set.FindByName(ctx, target.Examine, set.Records[0].Manifest)
 		if err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // recordOptions select records, and the entries of one namespace.
@@ -125,12 +126,12 @@ func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*
 }
 
 // findExisting returns the record that an argument names, and fails if it doesn't exist.
-func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word string) (*records.Lookup, *state.Record, error) {
+func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, use target.Use, word string) (*records.Lookup, *state.Record, error) {
 	k, err := o.connect(ctx, env, word)
 	if err != nil {
 		return nil, nil, err
 	}
-	rec, err := k.FindByName(ctx, word)
+	rec, err := k.FindByName(ctx, use, word)
 	if err == nil && !rec.Exists {
 		err = cmp.Or(k.RefuseIfElsewhere(ctx, rec, ""), explainMissing(rec))
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -58,7 +59,7 @@ may have written them.`,
 }
 
 func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, words []string) error {
-	k, rec, err := o.findExisting(ctx, env, manifest)
+	k, rec, err := o.findExisting(ctx, env, target.Edit, manifest)
 	if err != nil {
 		return err
 	}

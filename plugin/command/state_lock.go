@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 func newStateLock(env *cli.Env) *cobra.Command {
@@ -38,7 +39,7 @@ func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message 
 	if message = strings.Join(strings.Fields(message), " "); message == "" || len(message) > maxMessageBytes {
 		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", maxMessageBytes, len(message))
 	}
-	k, rec, err := o.findExisting(ctx, env, manifest)
+	k, rec, err := o.findExisting(ctx, env, target.Edit, manifest)
 	if err == nil {
 		err = k.Freeze(ctx, rec, message)
 	}
@@ -83,7 +84,7 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 		return err
 	}
 	at := state.Address{Manifest: manifest} // the record may be too damaged to be read
-	rec, err := k.FindByName(ctx, manifest)
+	rec, err := k.FindByName(ctx, target.Edit, manifest)
 	isFrozen := err == nil && rec.Freeze != nil
 	if err == nil {
 		at = rec.Address()

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -81,7 +82,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 
 // search returns a record and the objects that it lacks. The label tells which name a lost record had.
 func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *records.Lookup, manifest string) (*state.Record, []state.Found, error) {
-	rec, err := k.FindByName(ctx, manifest)
+	rec, err := k.FindByName(ctx, target.Examine, manifest)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -56,7 +57,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if from == to {
 		return o.move(ctx, env, from, yes, same)
 	}
-	k, old, err := o.findExisting(ctx, env, from)
+	k, old, err := o.findExisting(ctx, env, target.Edit, from)
 	if err != nil {
 		return err
 	}

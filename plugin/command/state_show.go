@@ -48,7 +48,7 @@ func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, w
 	if allNamespaces {
 		namespace = ""
 	}
-	k, rec, err := o.findExisting(ctx, env, manifest)
+	k, rec, err := o.findExisting(ctx, env, target.Examine, manifest)
 	if several, ok := errors.AsType[*target.AmbiguousError](err); ok { // the command only reads
 		rec, err = joinEnvironments(ctx, k, several)
 	}

@@ -93,7 +93,7 @@ func (q Request) chooseBySuffix(records, installations []state.Header) (state.He
 		return q.newInstallation(records)
 	case q.Use == Build && acceptsEnvironment && len(installations) == 0:
 		return h, nil
-	case q.Use == Edit, q.Use != Build && len(records) == 0: // the command reports the missing record
+	case q.Use == Examine, q.Use == Edit, q.Use != Build && len(records) == 0: // the command reports the missing record
 		return h, nil
 	}
 	return h, q.explainUnknownSuffix(records)
@@ -119,8 +119,8 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 	if q.Namespace == "" || len(h.Namespaces) == 0 || slices.Contains(h.Namespaces, q.Namespace) {
 		return nil
 	}
-	if q.Use == Undo {
-		return fmt.Errorf("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment",
+	if q.Use == Undo || q.Use == Edit && q.meansOtherInstallation(h) {
+		return fmt.Errorf("manifest %s has no objects in namespace %s, only in %s: check -n, or select another manifest or environment",
 			h.Address, q.Namespace, wording.List(h.Namespaces, maxNames))
 	}
 	if q.Built == nil || !q.Built.FollowsNamespace || !q.isInstallation(h) || findNamespace(h) == q.Namespace {
@@ -133,6 +133,11 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 		return fmt.Errorf("installation %s can't move to namespace %s, which has the installation %s", FormatName(h), q.Namespace, FormatName(others[0]))
 	}
 	return nil
+}
+
+// meansOtherInstallation reports whether only -n names the installation, and h was applied with another one.
+func (q Request) meansOtherInstallation(h state.Header) bool {
+	return q.Suffix == nil && q.Environment == "" && q.isInstallation(h) && h.DefaultNamespace != q.Namespace
 }
 
 func filter(all []state.Header, keeps func(state.Header) bool) []state.Header {

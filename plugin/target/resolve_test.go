@@ -98,6 +98,9 @@ func TestResolve(t *testing.T) {
 		"an empty -e, declared":      {q: Request{Use: Undo, IsEnvironmentEmpty: true, File: file}, records: one, fails: "-e is empty"},
 		"an empty -e, harmless":      {q: Request{Use: Undo, IsEnvironmentEmpty: true}, records: one, want: "first in prod"},
 		"an empty suffix":            {q: Request{Use: Undo, Suffix: new("")}, records: one, fails: "empty environment"},
+		"an edit with another -n":    {q: Request{Use: Edit, Namespace: "staging"}, records: one, fails: "no objects in namespace staging"},
+		"an edit with its name":      {q: Request{Use: Edit, Namespace: "staging", Suffix: new("prod")}, records: one, want: "first in prod"},
+		"a look with another -n":     {q: Request{Use: Examine, Namespace: "staging"}, records: one, want: "first in prod"},
 		"an empty suffix for state":  {q: Request{Use: Edit, Suffix: new("")}, records: two, want: "first in prod"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -14,6 +14,8 @@ type Use int
 const (
 	// Show reads any number of records.
 	Show Use = iota
+	// Examine needs one record, whatever -n is. It reads the record or completes it.
+	Examine
 	// Edit needs one record, and changes no values of objects.
 	Edit
 	// Build compares or applies files. Its record may be new.

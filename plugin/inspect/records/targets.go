@@ -104,9 +104,9 @@ func (k *Lookup) listCandidates(ctx context.Context, q target.Request, only *sta
 
 // FindByName returns the record for the argument of a state command. MANIFEST/ENVIRONMENT overrides -e, and
 // MANIFEST/ is the record without an environment.
-func (k *Lookup) FindByName(ctx context.Context, word string) (*state.Record, error) {
+func (k *Lookup) FindByName(ctx context.Context, use target.Use, word string) (*state.Record, error) {
 	manifest, suffix, hasSuffix := strings.Cut(word, "/")
-	q := k.NewRequest(target.Edit, manifest)
+	q := k.NewRequest(use, manifest)
 	if hasSuffix && (suffix == "" || suffix != q.Environment) {
 		q.Environment = ""
 		q.Suffix = &suffix
