@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,6 +16,8 @@ import (
 
 // renameRuns is the number of renames in a row.
 const renameRuns = 5
+
+var failedRequest = regexp.MustCompile(`(?m)^failed$`)
 
 // shop has the names of an application that answers requests through an Ingress.
 type shop struct {
@@ -113,7 +116,7 @@ func (s *scenario) startClient(app shop) func() (failed, all int) {
 		time.Sleep(2 * time.Second)
 		log := s.kubectl("logs", "client")[seen:]
 		seen += len(log)
-		failed = strings.Count("\n"+log, "\nfailed\n")
+		failed = len(failedRequest.FindAllString(log, -1))
 		return failed, strings.Count(log, "ok\n") + failed
 	}
 }

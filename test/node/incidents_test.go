@@ -119,11 +119,11 @@ func TestStatusExplainsIncidents(t *testing.T) {
 	}
 }
 
-// waitForOverview repeats status until it matches. Line breaks count as blanks.
+// waitForOverview repeats status until it succeeds and matches. Line breaks count as blanks.
 func (s *scenario) waitForOverview(pattern string) {
 	for start := time.Now(); ; time.Sleep(3 * time.Second) {
-		out, _ := s.run("", "kubectl-tazuna", "status", "--manifest", s.namespace, "--view=changes")
-		if regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(out), " ")) {
+		out, code := s.run("", "kubectl-tazuna", "status", "--manifest", s.namespace, "--view=changes")
+		if code == 0 && regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(out), " ")) {
 			s.Log(out)
 			return
 		}
