@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 )
 
@@ -31,7 +32,7 @@ func TestCheckBuilt(t *testing.T) {
 		})
 		require.NoError(t, err)
 		var got []string
-		for _, f := range CheckBuilt(t.Context(), b) {
+		for _, f := range CheckBuilt(t.Context(), b, mask.Default()) {
 			got = append(got, string(f.Severity)+" "+f.Place())
 		}
 		assert.Equal(t, c.want, strings.Join(got, ", "), name)
