@@ -308,15 +308,12 @@ func (o *oracle) editLive(t *testing.T) {
 // server would then refuse the files.
 func (o *oracle) editOne(t *testing.T, s *subject, edits int) {
 	t.Helper()
-	options := metav1.UpdateOptions{FieldManager: "other-user"}
-	if s.body["kind"] == "ServiceAccount" {
-		options.FieldManager = "kubectl-edit" // an injection rule keeps the items of any other manager
-	}
 	for tries := 0; edits > 0; tries++ {
 		live, err := o.resource(s).Get(t.Context(), s.name, metav1.GetOptions{})
 		require.NoError(t, err)
 		before := live.DeepCopy()
 		done := "live: " + s.kind.edit(s.random, live.Object)
+		options := metav1.UpdateOptions{FieldManager: chooseManager(s, done)}
 		_, err = o.resource(s).Update(t.Context(), live, options)
 		// A controller may have written the object in the meantime.
 		if (apierrors.IsConflict(err) || apierrors.IsInvalid(err)) && tries < 20 {
@@ -331,6 +328,18 @@ func (o *oracle) editOne(t *testing.T, s *subject, edits int) {
 		_, err = o.resource(s).Update(t.Context(), before, options)
 		require.NoError(t, err, "%s: undo %v", s.name, done)
 	}
+}
+
+// atomicMaps matches the edits of maps that the server replaces as a whole.
+var atomicMaps = regexp.MustCompile(`/(selector|nodeSelector|podSelector|whole)[/=]`)
+
+// chooseManager returns a person's tool for the edits that the plugin would leave to a controller: injected
+// items, and keys in atomic maps.
+func chooseManager(s *subject, edit string) string {
+	if s.body["kind"] == "ServiceAccount" || atomicMaps.MatchString(edit) {
+		return "kubectl-edit"
+	}
+	return "other-user"
 }
 
 // takes reports whether the server would accept the file of an object.
