@@ -20,7 +20,7 @@ type Masker struct {
 	Show bool
 }
 
-// Default returns a Masker that knows only the built-in rules. A process makes one and passes it on.
+// Default returns a Masker that knows only the built-in rules. Prefer the masker of the run.
 func Default() Masker { return Masker{} }
 
 func (m Masker) listRules() []Rule { return append(builtInRules(), m.Rules...) }

@@ -62,7 +62,7 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.Manifes
 	return drift, err
 }
 
-// DriftFrom is Drift for a caller that has read live objects. They aren't read again.
+// DriftFrom compares a record with live objects that the caller has read. Its result isn't sorted.
 func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (facts.ManifestDrift, error) {
 	desired, hashed := Wanted(rec, live, c.Hasher)
 	var out facts.ManifestDrift
