@@ -20,7 +20,7 @@ func CheckMoved(live, desired map[string]any, overrides []override.Item) error {
 		if current == "" { // the container may have had another name
 			current = findByName(running, name)
 		}
-		if current != "" && !isRewritten(image, current) && !isOverridden(image, overrides) {
+		if current != "" && current != image && !isOverridden(image, overrides) {
 			return suggestImageFlag(fmt.Errorf("it comes from another manifest, and its image %s may be an override", current), name)
 		}
 	}

@@ -19,7 +19,8 @@ func TestMovedWorkloadKeepsItsImage(t *testing.T) {
 		isRefused     bool
 	}{
 		"the same image":      {pod("a", "web:1"), pod("a", "web:1"), false},
-		"a mirror of it":      {pod("a", "mirror.example/web:1"), pod("a", "web:1"), false},
+		"another registry":    {pod("a", "mirror.example/web:1"), pod("a", "web:1"), true},
+		"a digest":            {pod("a", "web:1@sha256:ab"), pod("a", "web:1"), true},
 		"an override":         {pod("a", "web:2"), pod("a", "web:3"), false},
 		"a new container":     {pod("a", "web:2"), pod("b", "api:1"), false},
 		"another tag":         {pod("a", "web:2"), pod("a", "web:1"), true},
