@@ -61,6 +61,7 @@ type Instance struct {
 	checked    string // digest of the settings that the check programs accepted
 	configured bool
 	started    bool
+	hookLocks  map[*hook.Hook]chan struct{}
 }
 
 // Load reads the bundle in a directory and runs its hooks to get their configuration. If a
@@ -86,8 +87,9 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 			Instance: id, Namespaces: o.Hooks.Namespaces, Env: o.Hooks.Env, LogLevel: o.Hooks.LogLevel,
 			TempDir: o.Hooks.TempDir, Limits: o.Hooks.Limits, Pace: pace, Masker: o.Masker,
 		},
-		masker:  o.Masker,
-		sources: &values.Sources{Schemas: shared.Schemas, Conversions: shared.Package.Conversions, Static: shared.Static, Catalogues: o.Catalogues},
+		masker:    o.Masker,
+		hookLocks: map[*hook.Hook]chan struct{}{},
+		sources:   &values.Sources{Schemas: shared.Schemas, Conversions: shared.Package.Conversions, Static: shared.Static, Catalogues: o.Catalogues},
 	}, nil
 }
 
@@ -144,14 +146,4 @@ func (i *Instance) Values() map[string]any {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.values
-}
-
-// lock waits until the caller may change settings or values.
-func (i *Instance) lock(ctx context.Context) (unlock func(), err error) {
-	select {
-	case i.effects <- struct{}{}:
-		return func() { <-i.effects }, nil
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -283,6 +284,27 @@ func TestConcurrentRunsLoseNothing(t *testing.T) {
 	}
 	wg.Wait()
 	assert.Equal(t, map[string]any{"count": int64(1), "other": int64(2)}, i.Values()["internal"])
+}
+
+func TestLockOfAHookBlocksOnlyThatHook(t *testing.T) {
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{
+		"hooks/a.sh": shell("beforeHelm: 1", ""),
+		"hooks/b.sh": shell("beforeHelm: 1", ""),
+	}), "a")
+	hooks := i.Hooks().Hooks
+	unlock, err := i.LockHook(t.Context(), hooks[0])
+	require.NoError(t, err)
+	_, err = i.LockHook(t.Context(), hooks[1])
+	require.NoError(t, err)
+
+	short, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	_, err = i.LockHook(short, hooks[0])
+	require.ErrorIs(t, err, context.DeadlineExceeded)
+
+	unlock()
+	_, err = i.LockHook(t.Context(), hooks[0])
+	require.NoError(t, err)
 }
 
 // TestFailingOperationKeepsValues: if an operation on an object fails, the patch of the

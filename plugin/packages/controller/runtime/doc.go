@@ -34,7 +34,7 @@
 // # Invariants
 //
 //   - All tasks of an application run in its own queue, so a failing application doesn't
-//     block others. Hooks for events have sub-queues.
+//     block others. Hooks for events have sub-queues. A hook runs in only one of them at a time.
 //   - A task reads the settings, the maintenance mode and the platform values when it
 //     starts. So one run covers several changes.
 //   - A removal starts once. Remove reports it as done only when nothing is left. If this

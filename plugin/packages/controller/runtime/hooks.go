@@ -239,6 +239,11 @@ func merge(payload any, waiting []any) (any, []int) {
 
 // hookTask runs a hook outside the application's main queue.
 func (r *Runtime) hookTask(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, reason string) (changed bool, err error) {
+	unlock, err := r.lockHook(ctx, loaded, call.Hook)
+	if err != nil {
+		return false, err
+	}
+	defer unlock()
 	monitor := r.view(a).monitor
 	if monitor == nil {
 		return false, nil // the hooks have been stopped
@@ -254,6 +259,14 @@ func (r *Runtime) hookTask(ctx context.Context, a *app, loaded *instance.Instanc
 	err = r.withoutSecrets(a, err)
 	r.Store.Set(a.name, status.False(status.HooksProcessed, reason, err.Error()))
 	return false, err
+}
+
+// lockHook waits for a run of the same hook in another sub-queue, and shows that wait in dumps. Runs before
+// and after an apply don't need the lock, because new values repeat them.
+func (r *Runtime) lockHook(ctx context.Context, loaded *instance.Instance, h *hook.Hook) (unlock func(), err error) {
+	waiting := report.Activity{What: "the wait for another run of hook " + h.ID, Hook: h.ID, Since: r.Clock.Now()}
+	defer queue.SetActivity(ctx, waiting)()
+	return loaded.LockHook(ctx, h)
 }
 
 // clearHookFailure clears the condition that a failed event hook has set.
