@@ -65,11 +65,14 @@ func ListRefs(r *report.Plan) []object.Ref {
 }
 
 // Object returns the escaped name of an object.
-func (n Names) Object(r object.Ref) string {
+func (n Names) Object(r object.Ref) string { return CleanCell(n.ShortenRef(r).String()) }
+
+// ShortenRef removes the group, unless another group has the same kind.
+func (n Names) ShortenRef(r object.Ref) object.Ref {
 	if !n.isShared(r.Kind, r.Group) {
 		r.Group = ""
 	}
-	return CleanCell(r.String())
+	return r
 }
 
 func (n Names) isShared(kind, group string) bool {

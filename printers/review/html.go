@@ -78,7 +78,7 @@ func HTML(r *report.Plan, options printers.Options) error {
 // pageEntries unfolds the objects that have changes of their own.
 func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 	entries, open := o.entries(r), map[string]bool{}
-	for _, e := range share(entries) {
+	for _, e := range o.share(entries) {
 		if open[anchor(e.object)] = len(e.items) > 0; e.attention == attentionShared {
 			entries = append(entries, e)
 		}

@@ -56,7 +56,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 		}
 		folds = append(folds, f)
 	}
-	for _, e := range urgentFirst(share(o.entries(r))) {
+	for _, e := range urgentFirst(o.share(o.entries(r))) {
 		f, err := o.newFold(e)
 		if err != nil {
 			return fmt.Errorf("print %s: %w", printers.ObjectTitle(e.object), err)

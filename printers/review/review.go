@@ -18,7 +18,7 @@ func Review(r *report.Plan, options printers.Options) error {
 	o := newLayout(r, options)
 	groups := groupByManifest(r, o.entries(r))
 	for i := range groups {
-		groups[i].entries = foldAdoptions(share(groups[i].entries))
+		groups[i].entries = foldAdoptions(o.share(groups[i].entries))
 	}
 	// The entries already name the objects that the server didn't verify.
 	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.ShowIgnored), func(line string) bool { return line == printers.UnverifiedLine(r) })

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -29,7 +30,7 @@ func (it item) signature() string {
 
 // share moves the items that many objects have into entries of their own. An update without other
 // items has no entry then.
-func share(all []entry) []entry {
+func (o layout) share(all []entry) []entry {
 	sharers := map[string][]int{}
 	for i, e := range all {
 		for _, it := range e.items {
@@ -59,7 +60,7 @@ func share(all []entry) []entry {
 		out = append(out, e)
 	}
 	for _, g := range groups.all {
-		out = append(out, g.entry(all))
+		out = append(out, g.entry(all, o.Names))
 	}
 	return out
 }
@@ -102,14 +103,16 @@ func (s *sharings) add(i int, it item, signature string, who []int) {
 	}
 }
 
-func (g sharing) entry(all []entry) entry {
+func (g sharing) entry(all []entry, names printers.Names) entry {
 	what := "Note on"
 	if n := fieldsIn(g.items); n > 0 {
 		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
 	}
-	var objects []entry
+	var objects []object.Ref
 	for _, i := range g.who {
-		objects = append(objects, all[i])
+		r := all[i].object
+		ref := printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)
+		objects = append(objects, names.ShortenRef(ref))
 	}
 	facts := describeSharers(objects)
 	if len(g.restarted) > 0 {
@@ -132,10 +135,14 @@ func (g sharing) countPods(all []entry) string {
 }
 
 // describeSharers names a few objects, and counts the most frequent kinds of many.
-func describeSharers(objects []entry) string {
+func describeSharers(objects []object.Ref) string {
 	names := map[string][]string{}
-	for _, e := range objects {
-		kind, name, _ := strings.Cut(strings.TrimPrefix(e.title[1].Text, " "), " ")
+	for _, r := range objects {
+		kind := r.GroupKind().String()
+		name := r.Name
+		if r.Namespace != "" {
+			name = r.Namespace + "/" + name
+		}
 		names[kind] = append(names[kind], name)
 	}
 	kinds := slices.SortedFunc(maps.Keys(names), func(a, b string) int { return cmp.Or(len(names[b])-len(names[a]), cmp.Compare(a, b)) })
