@@ -17,8 +17,8 @@
 //     error if the server doesn't serve a kind yet, for example because its
 //     CustomResourceDefinition is applied later. The caller then calls Start again, which
 //     retries only the failed bindings.
-//  2. Objects that exist at the start don't trigger hooks. The package runs the
-//     Synchronizations for them.
+//  2. Objects that exist at the start don't trigger hooks. The caller passes them to
+//     the hooks in a synchronization run.
 //  3. Arm lets changes and schedules trigger hooks, beginning with the changes since Start.
 //  4. Stop ends everything.
 //

@@ -132,9 +132,6 @@ func TestSnapshotsReachEveryBinding(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, taken, 1)
 	assert.Equal(t, map[string]any{"v": "1"}, taken[0].Result)
-	awaited, others := m.Synchronizations()
-	assert.Len(t, awaited, 1)
-	assert.Empty(t, others)
 }
 
 func TestChangesTriggerHooksAfterArm(t *testing.T) {

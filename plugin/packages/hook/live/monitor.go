@@ -178,24 +178,6 @@ func (m *Monitor) Snapshot(_ context.Context, id, name string) (snapshot.Snapsho
 	return b.snapshot()
 }
 
-// Synchronizations lists the runs that pass the existing objects to hooks, in the order of the
-// hooks. The package has to wait for the runs in awaited.
-func (m *Monitor) Synchronizations() (awaited, others []hook.Pending) {
-	for _, h := range m.Set.Hooks {
-		for _, k := range h.Config.Kubernetes {
-			run := hook.Pending{Hook: h, Triggers: []hook.Trigger{hook.Synchronized(k.Name)}}
-			switch {
-			case !k.OnSynchronization:
-			case k.WaitForSynchronization:
-				awaited = append(awaited, run)
-			default:
-				others = append(others, run)
-			}
-		}
-	}
-	return awaited, others
-}
-
 // Arm lets changes and schedules trigger hooks, beginning with the changes since Start. Calling
 // Arm again does nothing.
 func (m *Monitor) Arm() {
