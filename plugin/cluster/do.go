@@ -40,7 +40,7 @@ func (c *Client) do(ctx context.Context, r *request, settle func(context.Context
 func (c *Client) final(ctx context.Context, r *request, err error, open bool) error {
 	switch {
 	case r.gk != noGroupKind && isNotServed(err):
-		c.discovery.forget(ctx)
+		c.discovery.forget(ctx, r.gk)
 		return &ErrNoKind{GroupKind: r.gk, Version: r.version}
 	case r.gk != noGroupKind && isAggregatorRefusal(err):
 		return &ErrUnavailable{GroupVersion: r.gk.WithVersion(r.version).GroupVersion(), Reason: "service unavailable"}

@@ -61,6 +61,8 @@ type discoveryCache struct {
 	found map[schema.GroupVersionKind]Mapping
 	// refreshes is the number of times that a miss may still download discovery.
 	refreshes int
+	// refused has the kinds whose 404 has already caused a download.
+	refused sets.Set[schema.GroupKind]
 	// mayLackKinds is set by InvalidateDiscovery.
 	mayLackKinds bool
 }
@@ -74,6 +76,7 @@ func newDiscoveryCache(client discovery.CachedDiscoveryInterfaceWithContext) *di
 	return &discoveryCache{
 		client:    client,
 		refreshes: 1,
+		refused:   sets.New[schema.GroupKind](),
 		resources: map[schema.GroupVersion]*metav1.APIResourceList{},
 		found:     map[schema.GroupVersionKind]Mapping{},
 	}
@@ -139,18 +142,24 @@ func (c *Client) InvalidateDiscovery() {
 // are added and removed over time.
 func (c *Client) ForgetKinds(ctx context.Context) {
 	c.InvalidateDiscovery()
-	c.discovery.forget(ctx)
+	c.discovery.mu.Lock()
+	c.discovery.refresh(ctx)
+	c.discovery.mu.Unlock()
 	c.InvalidateDiscovery() // allows the next miss to download discovery
 }
 
-// forget clears the discovery data after the server has refused a known kind, if
-// refreshes allows it.
-func (k *discoveryCache) forget(ctx context.Context) {
+// forget clears the discovery data after the server has refused a known kind. Its definition may
+// have been deleted since the last download, so each kind may cause one more.
+func (k *discoveryCache) forget(ctx context.Context, gk schema.GroupKind) {
 	if k == nil {
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if _, isListed := k.groups[gk.Group]; isListed && !k.refused.Has(gk) {
+		k.refused.Insert(gk)
+		k.refreshes = 1
+	}
 	k.refresh(ctx)
 }
 

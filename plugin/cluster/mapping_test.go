@@ -138,6 +138,33 @@ func TestKindAddedDuringTheRun(t *testing.T) {
 	})
 }
 
+func TestKindsDeletedOneAfterAnotherAreAllMissing(t *testing.T) {
+	bothFormats(t, func(t *testing.T, s *groupServer) {
+		groups := []servedGroup{demoGroup, appsGroup, coreGroup}
+		s.serve(groups...)
+		c := connectTo(t, s)
+		for i, gk := range []schema.GroupKind{groupKind("demo.example", "Widget"), groupKind("apps", "Deployment")} {
+			m := mustMap(t, c, gk.Group, gk.Kind, "")
+			s.serve(groups[i+1:]...)
+			_, err := c.List(t.Context(), m, ListOptions{})
+			require.ErrorAs(t, err, new(*ErrNoKind))
+			_, err = c.Mapping(t.Context(), gk, "")
+			require.ErrorAs(t, err, new(*ErrNoKind), gk.Kind)
+		}
+	})
+}
+
+// A proxy may answer 404 for a kind that discovery lists.
+func TestRefusedKindDownloadsDiscoveryOnce(t *testing.T) {
+	s := &groupServer{groups: []servedGroup{coreGroup, appsGroup}}
+	c := connectTo(t, s)
+	for _, requests := range []int{3, 3, 1, 1} {
+		_, err := c.List(t.Context(), mustMap(t, c, "apps", "Deployment", ""), ListOptions{})
+		require.ErrorAs(t, err, new(*ErrNoKind))
+		assert.Equal(t, requests, s.take())
+	}
+}
+
 // A broken group only affects its own objects.
 func TestBrokenGroup(t *testing.T) {
 	whole := servedGroup{"broken.demo.example", []servedVersion{{name: "v1", broken: true}}}
