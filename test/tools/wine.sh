@@ -8,7 +8,8 @@ mkdir -p "$3/files/web"
 cd "$3"
 kubectl --kubeconfig "$2" config view --raw --flatten >kubeconfig
 export KUBECONFIG=kubeconfig WINEPREFIX="$3/prefix" WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml='
-trap 'code=$?; [ $code = 0 ] || cat out; exit $code' EXIT
+# The server of wine writes into the directory when it ends, seconds after the last program.
+trap 'code=$?; [ $code = 0 ] || cat out; timeout 60 wineserver --wait; exit $code' EXIT
 timeout 300 wineboot -i >out 2>&1
 
 # Go needs a library that wine has since version 9. A stand-in forwards its one function.
