@@ -54,7 +54,7 @@ func listIncidentsOfReadyObjects() map[string]incident {
 		"hanging backup":       {files: newCronJob(runs("echo waiting for a lock; " + forever)), object: "cronjob/web", cause: `Job web-\d+ still runs`, next: `logs`, shows: `for a lock`},
 		"backup without Pods":  {files: newCronJob(runs("true")), edits: []string{"create quota none --hard pods=0"}, object: "cronjob/web", cause: `exceeded quota`, next: `quota`, shows: `none`, cure: []string{"delete quota none"}},
 		"selector":             {files: server + strings.Replace(webService, "app: web", "app: wbe", 1), object: "service/web", cause: `app=wbe`, next: `selector`, shows: `app=web`, cure: []string{"wbe", "web"}},
-		"target port":          {files: server + strings.Replace(webService, "8080", "8090", 1), object: "service/web", cause: `port 8090`, next: `targetPort`, cure: []string{"8090", "8080"}},
+		"target port":          {files: server + strings.Replace(webService, "8080", "8090", 1), object: "service/web", cause: `2/2.*port 8090`, next: `targetPort`, cure: []string{"8090", "8080"}},
 		"backend":              {files: server + webService + fmt.Sprintf(ingress, "", "wbe"), object: "ingress/web", cause: `Service wbe doesn't exist`, next: `Service wbe`, cure: []string{"wbe", "web"}},
 		"certificate": {
 			files: server + webService + fmt.Sprintf(ingress, "tls: [{secretName: tls}],", "web"), object: "ingress/web",
