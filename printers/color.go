@@ -86,7 +86,7 @@ func NewPalette(on bool) Palette {
 
 // ForOp returns the colour of an operation, or nil.
 func (p Palette) ForOp(op plan.Op) *color.Color {
-	if mark := MarkForOp(op); op == plan.OpAdopt || mark != MarkSame && mark != MarkUnknown {
+	if mark := MarkForOp(op); op == plan.OpAdopt || (mark != MarkSame && mark != MarkUnknown) {
 		return p.ForMark(mark)
 	}
 	return nil

@@ -56,7 +56,7 @@ func escape(s string, keepTabs bool) string {
 		switch {
 		case r == utf8.RuneError && size == 1:
 			fmt.Fprintf(&b, `\x%02x`, s[i])
-		case object.IsVisible(r) || r == '\t' && keepTabs:
+		case object.IsVisible(r) || (r == '\t' && keepTabs):
 			b.WriteString(s[i : i+size])
 		default:
 			b.WriteString(escapeRune(r))

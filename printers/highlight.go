@@ -39,7 +39,7 @@ func worthHighlighting(r Row) bool {
 		return false
 	}
 	common := strings.TrimLeft(r.Text[:r.from], " ")
-	return strings.Contains(common, ": ") || strings.HasPrefix(common, "- ") && !strings.Contains(r.Text, ": ")
+	return strings.Contains(common, ": ") || (strings.HasPrefix(common, "- ") && !strings.Contains(r.Text, ": "))
 }
 
 // DiffRow prints one row of a diff with its comments.

@@ -40,5 +40,5 @@ func hasOtherOwner(live, body map[string]any) bool {
 	release := func(o map[string]any) string {
 		return (&unstructured.Unstructured{Object: o}).GetAnnotations()[helm.ReleaseNameAnnotation]
 	}
-	return applySetID(live) != "" && applySetID(live) != applySetID(body) || release(live) != release(body)
+	return (applySetID(live) != "" && applySetID(live) != applySetID(body)) || release(live) != release(body)
 }

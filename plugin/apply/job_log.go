@@ -62,7 +62,7 @@ func (r *run) keepLastCrash(n *node, pod readiness.Pod) {
 		return
 	}
 	n.noteCrashes(pod)
-	t.Previous = t.Previous || t.Ending == readiness.NotEnded && t.Restarts > 0 // it already runs again
+	t.Previous = t.Previous || (t.Ending == readiness.NotEnded && t.Restarts > 0) // it already runs again
 	n.lastCrash = sync.OnceValue(func() cause.Cause {
 		c := r.newFinder(pods.NewReader(r.exec.Client)).ExplainPod(r.work, live, t)
 		if earlier != nil && (!c.HasLogLines || t.Ending == readiness.NotEnded) && earlier().HasLogLines {

@@ -61,7 +61,7 @@ func (p *podWatch) add(n *node) {
 func (p *podWatch) lookAtAll() {
 	r := p.run
 	maps.DeleteFunc(p.pending, func(n *node, _ bool) bool {
-		return n.phase != phaseWaiting || p.denied[n.planned.Ref.Namespace] && n.planned.Ref.GroupKind() != kinds.Pod
+		return n.phase != phaseWaiting || (p.denied[n.planned.Ref.Namespace] && n.planned.Ref.GroupKind() != kinds.Pod)
 	})
 	if p.running = len(p.pending) > 0; !p.running {
 		return

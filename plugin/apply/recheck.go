@@ -40,8 +40,8 @@ type recheck struct {
 // installation often crashes until its database is up, so it only counts with FailIfStuck.
 func (c *recheck) add(n *node) {
 	o, policy := n.planned, c.run.exec.Policy.Stuck
-	hasNewPods := o.RestartsPods() || o.Op == plan.OpReplace || o.Awaited || o.Op == plan.OpCreate && policy == FailIfStuck ||
-		o.Op == plan.OpUpdate && o.Ref.GroupKind() == kinds.Pod
+	hasNewPods := o.RestartsPods() || o.Op == plan.OpReplace || o.Awaited || (o.Op == plan.OpCreate && policy == FailIfStuck) ||
+		(o.Op == plan.OpUpdate && o.Ref.GroupKind() == kinds.Pod)
 	if hasNewPods && n.phase == phaseWaiting && policy != IgnoreStuck && pods.HasPods(n.latest) &&
 		!kinds.FindWorkload(o.Ref.GroupKind()).Ends && !o.Strategy.NoAssociatedWait {
 		c.seenAt[n] = c.run.clock.Now()

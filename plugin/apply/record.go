@@ -89,7 +89,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 	keys := map[string][]state.Key{}
 	for _, o := range r.plan.Objects {
 		writes := o.Op.Writes() && o.Op != plan.OpDelete
-		if writes || o.IsNewToRecord || o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref] {
+		if writes || o.IsNewToRecord || (o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref]) {
 			keys[o.Manifest] = append(keys[o.Manifest], o.Key)
 		}
 	}
@@ -108,7 +108,7 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 			continue
 		}
 		metadata, complete := r.metadata(m.Name)
-		if r.hasFailed(m.Name) || len(r.failedGates) > 0 && !complete {
+		if r.hasFailed(m.Name) || (len(r.failedGates) > 0 && !complete) {
 			session.Failed()
 		}
 		if !session.Pending(complete) {
@@ -182,7 +182,7 @@ func (r *run) hasSucceeded(manifest string) bool {
 		if n.planned == nil || n.planned.Manifest != manifest {
 			return false
 		}
-		return !n.outcome.isSuccess() && n.outcome != OutcomeKept || n.interrupted
+		return (!n.outcome.isSuccess() && n.outcome != OutcomeKept) || n.interrupted
 	}) && !r.interrupted
 }
 

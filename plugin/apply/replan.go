@@ -33,7 +33,7 @@ func isObjectMissing(err error, o *plan.Object) bool {
 		return false
 	}
 	details := serverStatus(err).Details
-	return details == nil || details.Name == o.Ref.Name && details.Kind != "namespaces"
+	return details == nil || (details.Name == o.Ref.Name && details.Kind != "namespaces")
 }
 
 // replan plans an object again that another user or a controller has changed. It returns true,

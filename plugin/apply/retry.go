@@ -73,7 +73,7 @@ func backoff(tries int) time.Duration {
 func isWebhookFailure(err error) bool {
 	text := err.Error()
 	return strings.Contains(text, "failed calling webhook") ||
-		strings.Contains(text, "conversion webhook for") && strings.Contains(text, "failed")
+		(strings.Contains(text, "conversion webhook for") && strings.Contains(text, "failed"))
 }
 
 // isQuotaConflict recognises a version conflict on a ResourceQuota, which isn't about the object.
@@ -99,7 +99,7 @@ func isFreshNamespace(err error) bool {
 		return false
 	}
 	text := err.Error()
-	return strings.Contains(text, "namespace") && strings.Contains(text, "not found") ||
+	return (strings.Contains(text, "namespace") && strings.Contains(text, "not found")) ||
 		strings.Contains(text, "error looking up service account")
 }
 

@@ -46,7 +46,7 @@ func (a attempt) writeStatus(o *plan.Object, written *unstructured.Unstructured)
 
 // findLostFields lists the paths of fields that don't have the desired value.
 func findLostFields(asked, have any, path string) []string {
-	if asked == nil && have == nil || object.Equal(asked, have) {
+	if (asked == nil && have == nil) || object.Equal(asked, have) {
 		return nil
 	}
 	wanted, ok := asked.(map[string]any)

@@ -70,7 +70,7 @@ func (r *run) warnIfBlocked(n *node, troubles []readiness.Trouble) {
 
 // isResultOfWrite reports whether a Pod was created for the write that the run waits for.
 func (r *run) isResultOfWrite(n *node, pod readiness.Pod) bool {
-	return pod.GetUID() == n.uid || pod.Age != readiness.Old && !pod.GetCreationTimestamp().Time.Before(r.lastWriteTime(n))
+	return pod.GetUID() == n.uid || (pod.Age != readiness.Old && !pod.GetCreationTimestamp().Time.Before(r.lastWriteTime(n)))
 }
 
 func (r *run) handleStuck(n *node, t readiness.Trouble) {
@@ -116,7 +116,7 @@ func (r *run) failFast() {
 // isBeingReplaced reports whether the deletion of an object has begun, and its creation hasn't ended.
 func (n *node) isBeingReplaced() bool {
 	return n.planned != nil && n.planned.Op == plan.OpReplace && !n.started.IsZero() && n.phase != phaseSettled &&
-		(n.step != stepCreate || n.phase != phaseWaiting && n.phase != phaseExplaining)
+		(n.step != stepCreate || (n.phase != phaseWaiting && n.phase != phaseExplaining))
 }
 
 // abandon ends an object after failFast. The next run continues its wait.

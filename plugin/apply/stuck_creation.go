@@ -24,7 +24,7 @@ const classGrace = time.Minute
 // volume because its class is missing. Such an object has no Pod with a fault. It needs the policy FailIfStuck.
 func (r *run) watchCreation(n *node) {
 	o := n.planned
-	isNew := o.Op == plan.OpCreate || o.Awaited && !o.Op.Writes()
+	isNew := o.Op == plan.OpCreate || (o.Awaited && !o.Op.Writes())
 	if r.exec.Policy.Stuck == FailIfStuck && isNew && (o.Ref.GroupKind() == kinds.Claim || kinds.FindWorkload(o.Ref.GroupKind()).RollsOut) {
 		r.schedule(podsAfter, func() { r.lookAtCreation(n, time.Time{}) })
 	}

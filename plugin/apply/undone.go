@@ -34,7 +34,7 @@ func (r *run) isUndoneIn(o *plan.Object, written, now *unstructured.Unstructured
 // isSetByController reports whether a program has set the earlier value. It sets that value again after every run.
 func (r *run) isSetByController(d plan.Difference) bool {
 	isProgram := func(a compare.Author) bool { return !r.plan.Rules.IsByHand(a.Manager, a.Operation) }
-	return d.Verdict == plan.VerdictServer || d.IsForeign() && slices.ContainsFunc(d.Authors, isProgram)
+	return d.Verdict == plan.VerdictServer || (d.IsForeign() && slices.ContainsFunc(d.Authors, isProgram))
 }
 
 func hasOtherImage(ref object.Ref, before, now map[string]any) bool {

@@ -35,8 +35,8 @@ func (r *run) beginOperatorWait(n *node, u *unstructured.Unstructured) {
 	before := &unstructured.Unstructured{Object: o.Live}
 	isNew := n.written && before.GetUID() != u.GetUID()
 	isChanged := n.written && before.GetGeneration() != u.GetGeneration()
-	n.operator = operatorWait{isBinding: isNew || o.Awaited || n.written && !r.wasUnhealthy(n, before)}
-	hasStatus := isNew && o.Mapping.HasStatus() || isChanged && !readiness.IsSilent(before)
+	n.operator = operatorWait{isBinding: isNew || o.Awaited || (n.written && !r.wasUnhealthy(n, before))}
+	hasStatus := (isNew && o.Mapping.HasStatus()) || (isChanged && !readiness.IsSilent(before))
 	hasOwnStatus := o.Status != nil || o.Send["status"] != nil
 	if hasStatus && !hasOwnStatus {
 		n.operator.unanswered = u

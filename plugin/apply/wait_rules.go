@@ -109,7 +109,7 @@ func (r *run) isInconclusive(n *node) bool {
 	}
 	verdict := r.judgeReadiness(n, n.latest)
 	hasLasted := n.failing.isFailure && r.clock.Since(n.failing.since) >= verdict.EndsAfter
-	return endsWithoutFailure(verdict) || verdict.Source == readiness.FromSigns && !hasLasted
+	return endsWithoutFailure(verdict) || (verdict.Source == readiness.FromSigns && !hasLasted)
 }
 
 func endsWithoutFailure(verdict readiness.Verdict) bool {

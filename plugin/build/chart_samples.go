@@ -25,7 +25,7 @@ func (m modes) renderSample(ctx context.Context, sample chart.Sample) (*chart.Re
 // compareSamples returns Release.HookSamples. With FindGenerated, it also marks the generated fields
 // in the result. It only renders samples of a chart that has called a generator.
 func (m modes) compareSamples(ctx context.Context, result *chart.Result, inputs string) []helm.Hook {
-	if len(result.Generators) == 0 || len(result.Hooks) == 0 && !m.FindGenerated {
+	if len(result.Generators) == 0 || (len(result.Hooks) == 0 && !m.FindGenerated) {
 		return result.Hooks
 	}
 	if m.History == nil {

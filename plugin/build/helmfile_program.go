@@ -18,7 +18,7 @@ import (
 // so a failed download never changes the engine.
 func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 	o, ok := m.Options.(*helmfileOptions)
-	if !ok || !o.allowProgram && !b.HelmfileProgram {
+	if !ok || (!o.allowProgram && !b.HelmfileProgram) {
 		return false
 	}
 	b.Lenient, b.collected = false, &collected{}

@@ -54,7 +54,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 	var encrypted []object.Warning
 	disk.convert = func(path string, data []byte) ([]byte, error) {
 		switch {
-		case isKustomization(filepath.Base(path)) && (fetched || read.texts[path] && read.hasCharts):
+		case isKustomization(filepath.Base(path)) && (fetched || (read.texts[path] && read.hasCharts)):
 			return charts.inflate(ctx, path, yamlio.Text(data))
 		case read.texts[path]:
 			return b.readPlainText(ctx, m, data, path)

@@ -35,7 +35,7 @@ func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]by
 	switch err := k.Unmarshal(data); {
 	case err != nil && mentionsCharts(data):
 		return nil, fmt.Errorf("%s: %w", path, err)
-	case err != nil || k.Namespace == "" && !mentionsCharts(data):
+	case err != nil || (k.Namespace == "" && !mentionsCharts(data)):
 		return data, nil // kustomize reports an error
 	}
 	k.FixKustomization()

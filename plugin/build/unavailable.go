@@ -15,7 +15,7 @@ import (
 func IsUnavailable(err error) bool {
 	return errors.As(err, new(chartsource.UnavailableError)) || errors.As(err, new(*exec.Error)) || errors.As(err, new(*secretsource.ExitError)) ||
 		errors.As(err, new(tfstate.ReadError)) ||
-		errors.As(err, new(*registry.Error)) && !errors.Is(err, registry.ErrNotFound)
+		(errors.As(err, new(*registry.Error)) && !errors.Is(err, registry.ErrNotFound))
 }
 
 // markUnavailable keeps that fact in an error that has lost its causes, such as a masked one.

@@ -35,5 +35,5 @@ func encodeYAML(body map[string]any) ([]byte, error) {
 // unescaped: delete, the C1 controls, the byte order mark and two noncharacters. In
 // JSON they only occur in strings.
 func needsEscape(r rune) bool {
-	return r == 0x7f || 0x80 <= r && r <= 0x9f || r == 0xfeff || r == 0xfffe || r == 0xffff
+	return r == 0x7f || (0x80 <= r && r <= 0x9f) || r == 0xfeff || r == 0xfffe || r == 0xffff
 }

@@ -265,7 +265,7 @@ func (k *discoveryCache) shouldRequest(gv schema.GroupVersion, group metav1.APIG
 	listed := slices.ContainsFunc(group.Versions, func(v metav1.GroupVersionForDiscovery) bool {
 		return v.Version == gv.Version
 	})
-	return listed || group.Name == gv.Group && k.refreshes == 0
+	return listed || (group.Name == gv.Group && k.refreshes == 0)
 }
 
 // group returns an API group by name, or a zero APIGroup if it isn't served.

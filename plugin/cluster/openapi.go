@@ -164,7 +164,7 @@ func (c *Client) openAPIPaths(ctx context.Context) error {
 	}
 	data, err := c.openAPI(ctx, "/openapi/v3")
 	var proxy *proxyError
-	if isWithheld(ctx, err) || ctx.Err() == nil && errors.As(err, &proxy) && proxy.code == http.StatusNotFound {
+	if isWithheld(ctx, err) || (ctx.Err() == nil && errors.As(err, &proxy) && proxy.code == http.StatusNotFound) {
 		c.schemas.paths = map[string]string{}
 		return nil
 	}

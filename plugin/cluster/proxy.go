@@ -125,7 +125,7 @@ var corePath = regexp.MustCompile(`/api(/v1(/.*)?)?$`)
 // isServerNotFound reports whether the API server could have sent the body of a 404.
 func isServerNotFound(path string, body []byte) bool {
 	var status metav1.Status
-	if json.Unmarshal(body, &status) == nil && status.Kind == "Status" || isProtobuf(body) {
+	if (json.Unmarshal(body, &status) == nil && status.Kind == "Status") || isProtobuf(body) {
 		return true
 	}
 	return string(bytes.TrimSpace(body)) == unknownGroupText && !corePath.MatchString(path)

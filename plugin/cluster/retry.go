@@ -257,7 +257,7 @@ func (t *attempts) pause(ctx context.Context, err error) error {
 	}
 	// retryable reads the server's text, and clean may remove parts of it.
 	asked, again := retryable(err, t.verb)
-	if !again || t.count >= unexplainedReads && isUnexplained(err) {
+	if !again || (t.count >= unexplainedReads && isUnexplained(err)) {
 		return t.clean(err)
 	}
 	wait, left := t.length(asked), t.timeLeft(err)

@@ -105,7 +105,7 @@ func readObjectArguments(object *string) cobra.PositionalArgs {
 		if len(args) == 2 && !strings.Contains(args[1], "/") {
 			return fmt.Errorf("wanted KIND/NAME, found %q: for an object, write %s/%[1]s", args[1], args[0])
 		}
-		if len(args) == 2 || len(args) == 1 && config.CheckName(args[0]) == nil && !cmd.Flags().Changed("manifest") {
+		if len(args) == 2 || (len(args) == 1 && config.CheckName(args[0]) == nil && !cmd.Flags().Changed("manifest")) {
 			*object = strings.Join(args[1:], "")
 			return setFromArgument(cmd, "manifest", args[0])
 		}

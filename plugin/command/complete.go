@@ -62,7 +62,7 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 func (c completer) register(cmd *cobra.Command, flags map[string]cobra.CompletionFunc) {
 	for name, complete := range flags {
 		f := cmp.Or(cmd.Flags().Lookup(name), cmd.PersistentFlags().Lookup(name))
-		if f == nil || f.Value.Type() == "bool" || name == "name" && cmd.Flag("kind") == nil { // packages has another --name
+		if f == nil || f.Value.Type() == "bool" || (name == "name" && cmd.Flag("kind") == nil) { // packages has another --name
 			continue
 		}
 		if f.Value.Type() == "stringSlice" {

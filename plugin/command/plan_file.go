@@ -94,7 +94,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
-		if _, was := f.Flags[name]; !was && slices.Contains(newerPlanFlags, name) || name == failOnFlag { // --fail-on doesn't change the plan
+		if _, was := f.Flags[name]; (!was && slices.Contains(newerPlanFlags, name)) || name == failOnFlag { // --fail-on doesn't change the plan
 			continue
 		} else if !was {
 			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))

@@ -64,7 +64,7 @@ func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word s
 	set, err := o.findWith(ctx, h)
 	h.Notify = notify
 	// Without its environment, a file may not load, or may refuse the context.
-	if err == nil && set.IsManifestName(ctx, word) || err != nil && o.source.Declares(suffix) {
+	if (err == nil && set.IsManifestName(ctx, word)) || (err != nil && o.source.Declares(suffix)) {
 		o.source.Manifests = []string{word}
 		set, err = o.find(ctx, env)
 		return set, "", err
@@ -80,7 +80,7 @@ func isChangesView(env *cli.Env, view string) (bool, error) {
 	if view != "" && view != viewChanges && view != viewText {
 		return false, fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, view)
 	}
-	return view == viewChanges || view == "" && cli.IsTerminal(env.Out), nil
+	return view == viewChanges || (view == "" && cli.IsTerminal(env.Out)), nil
 }
 
 // warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether

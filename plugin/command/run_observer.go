@@ -70,7 +70,7 @@ func (d *display) Ended(phase run.Phase) {
 	c := phase.Counts
 	var parts []string
 	add := func(n int, words string, isUsual bool) {
-		if n > 0 || isUsual && !d.drawsTable() {
+		if n > 0 || (isUsual && !d.drawsTable()) {
 			parts = append(parts, fmt.Sprintf("%d %s", n, words))
 		}
 	}

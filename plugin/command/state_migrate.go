@@ -92,7 +92,7 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 	if err != nil {
 		return err
 	}
-	moves := rec.OldCopy != nil || rec.Environment != "" && rec.NeedsMigration()
+	moves := rec.OldCopy != nil || (rec.Environment != "" && rec.NeedsMigration())
 	if moves {
 		move, to := k.Migrate, rec.AtOwnName().Address()
 		if rec.OldCopy != nil {

@@ -90,7 +90,7 @@ func refuseOtherRecord(old, next *state.Record) error {
 	isOwn := func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }
 	isRest := old.Manifest == next.Manifest && (old.IsUnclear || sets.New(next.Namespaces()...).HasAll(old.Namespaces()...))
 	isInUse := next.Environment == "" && old.Manifest != next.Manifest && len(next.Siblings) > 0
-	if isInUse || !isRest && slices.ContainsFunc(next.Entries, isOwn) {
+	if isInUse || (!isRest && slices.ContainsFunc(next.Entries, isOwn)) {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name", next.Address()))
 	}
 	return nil

@@ -101,5 +101,5 @@ func isSlip(word, name string) bool {
 	for word != "" && name != "" && word[len(word)-1] == name[len(name)-1] {
 		word, name = word[:len(word)-1], name[:len(name)-1]
 	}
-	return len(word) < 2 && len(name) < 2 || len(word) == 2 && name == word[1:]+word[:1]
+	return (len(word) < 2 && len(name) < 2) || (len(word) == 2 && name == word[1:]+word[:1])
 }

@@ -170,11 +170,11 @@ func noteRefusals(env *cli.Env, r *report.Plan) {
 
 // reviews reports whether the output has the content of the view "changes".
 func (o *viewOptions) reviews(env *cli.Env) bool {
-	return o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) || o.output.Value == outputMarkdown || o.output.Value == outputHTML
+	return o.view == viewChanges || (o.view == "" && cli.IsTerminal(env.Out)) || o.output.Value == outputMarkdown || o.output.Value == outputHTML
 }
 
 // brief reports whether the output only lists the objects.
-func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || o.table && !o.reviews(env) }
+func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || (o.table && !o.reviews(env)) }
 
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
 func (o *viewOptions) showsReasons(env *cli.Env) bool {

@@ -84,7 +84,7 @@ func (o *writeOptions) complete() error {
 	}
 	r := &o.run
 	r.DryRun = o.dryRun != "none"
-	r.Plan.DryRunCreates = o.dryRun == "server" || !r.DryRun && !r.Agreed
+	r.Plan.DryRunCreates = o.dryRun == "server" || (!r.DryRun && !r.Agreed)
 	validate := cmp.Or(r.Source.Validate, "strict")
 	r.Plan.IgnoreSchema = validate != "strict"
 	r.Plan.Refresh = r.Plan.Refresh || o.view.showIgnored || r.Plan.WriteUnchanged

@@ -80,7 +80,7 @@ func (g guard) check(selected string) error {
 			matches++
 		}
 	}
-	if matches == len(g.Patterns) || g.Mode != MatchAnd && matches > 0 {
+	if matches == len(g.Patterns) || (g.Mode != MatchAnd && matches > 0) {
 		return nil
 	}
 	return &ContextError{

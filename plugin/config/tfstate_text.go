@@ -33,7 +33,7 @@ func (d *document) checkInserted(text string, inserted map[string]string) (ok bo
 // after parsing, and whether the structure around it is the same as around a plain word.
 func survivesYAML(text, inserted string) bool {
 	isNull := strings.EqualFold(inserted, "null")
-	if inserted == "" || plainText.MatchString(inserted) && !isNull || !strings.Contains(text, inserted) {
+	if inserted == "" || (plainText.MatchString(inserted) && !isNull) || !strings.Contains(text, inserted) {
 		return true
 	}
 	written := new(yamlio.Reader).Document([]byte(strings.ReplaceAll(text, inserted, standIn)))

@@ -40,7 +40,7 @@ func (v *varUses) instrument(root *parse.ListNode, text string) {
 	}
 	visitNodes(root, func(n *parse.Node) {
 		visitArguments(findPipe(*n), func(pipe *parse.PipeNode, c *parse.CommandNode, argument *parse.Node) {
-			isTested := calls(c, "not", "and", "or") || len(c.Args) == 1 && len(pipe.Cmds) == 1 && pipe == findPipe(*n)
+			isTested := calls(c, "not", "and", "or") || (len(c.Args) == 1 && len(pipe.Cmds) == 1 && pipe == findPipe(*n))
 			if (*n).Type() == parse.NodeIf && isTested && (*argument).Type() != parse.NodeIdentifier {
 				*argument = wrap(*argument, true)
 			}
@@ -74,7 +74,7 @@ func (d *document) checkVarUses(uses []varUse, text string, root *yamlio.Node) {
 			if tfstate.JSON(readScalar(fmt.Sprint(use.value))) != tfstate.JSON(use.value) {
 				problem = "loses its structure when it is pasted. Write {{ " + use.source + " | toJson }}"
 			}
-		case isText && (!survivesYAML(text, pasted) || root != nil && d.becomesTyped(root, use, false)):
+		case isText && (!survivesYAML(text, pasted) || (root != nil && d.becomesTyped(root, use, false))):
 			problem = "is a text that YAML reads as something else here. Write {{ " + use.source + " | quote }}"
 		}
 		if f := (yamlio.Finding{File: d.File, Line: use.line, Text: use.source + " " + problem}); problem != "" && !slices.Contains(d.Warnings, f) {
@@ -87,7 +87,7 @@ func (d *document) checkVarUses(uses []varUse, text string, root *yamlio.Node) {
 // the other fields have a type of their own.
 func (d *document) becomesTyped(n *yamlio.Node, use varUse, isValue bool) bool {
 	for i, child := range n.Content {
-		if d.becomesTyped(child, use, isValue || i > 0 && n.Kind == yamlio.MappingNode && n.Content[i-1].Value == "values") {
+		if d.becomesTyped(child, use, isValue || (i > 0 && n.Kind == yamlio.MappingNode && n.Content[i-1].Value == "values")) {
 			return true
 		}
 	}

@@ -138,7 +138,7 @@ func (s *side) addHooks(ctx context.Context, r build.Result) error {
 
 // compare plans the changes from the baseline's objects to the desired ones.
 func (b *baseline) compare(desired, old side) *plan.Plan {
-	if !b.hasFiles || desired.isTazunaFile && old.isTazunaFile { // the output of build has no hooks
+	if !b.hasFiles || (desired.isTazunaFile && old.isTazunaFile) { // the output of build has no hooks
 		desired.objects, old.objects = append(desired.objects, desired.hooks...), append(old.objects, old.hooks...)
 	}
 	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s", b.name, unknownWithoutCluster)}, b.notes...)
@@ -187,7 +187,7 @@ func placeNamesakes(sides ...[]object.Object) {
 		homes := map[object.Ref]string{}
 		for _, o := range objects {
 			home, isSeen := homes[o.Ref()]
-			isRepeated[o.Ref()], homes[o.Ref()] = isRepeated[o.Ref()] || isSeen && home != o.Home, o.Home
+			isRepeated[o.Ref()], homes[o.Ref()] = isRepeated[o.Ref()] || (isSeen && home != o.Home), o.Home
 		}
 	}
 	for _, o := range slices.Concat(sides...) {

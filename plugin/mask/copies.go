@@ -93,7 +93,7 @@ func (w *walk) copiesIn(metadata any, at object.Path, known func() *Secrets) {
 			if !ok || IsMark(text) || IsKeyed(text) {
 				continue
 			}
-			if field == "annotations" && (isStructured(text) || isPacked(text)) || known().In(text) {
+			if (field == "annotations" && (isStructured(text) || isPacked(text))) || known().In(text) {
 				w.hideValue(text, extend(extend(at, field), key), func(n any) { texts[key] = n })
 			}
 		}

@@ -76,7 +76,7 @@ func unescape(rest string) (string, int) {
 	case '\'':
 		return singleQuote(rest)
 	}
-	if size := countSpace(rest); size > 1 || size == 1 && rest[0] != ' ' {
+	if size := countSpace(rest); size > 1 || (size == 1 && rest[0] != ' ') {
 		return " ", size
 	}
 	return "", 0

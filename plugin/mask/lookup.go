@@ -27,7 +27,7 @@ func FindInLookups(bodies []map[string]any, visibleNames []string) (values []str
 		}
 	}
 	return sortedSet(slices.DeleteFunc(values, func(value string) bool {
-		return isCommon(value) && len(value) < minUncommonBytes ||
+		return (isCommon(value) && len(value) < minUncommonBytes) ||
 			slices.ContainsFunc(visibleNames, func(name string) bool { return strings.Contains(name, value) })
 	}))
 }
@@ -36,5 +36,5 @@ func FindInLookups(bodies []map[string]any, visibleNames []string) (values []str
 const minUncommonBytes = 12
 
 func isPasswordLike(key, value string) bool {
-	return len(value) >= minPieceBytes || len(value) >= minSecretBytes && (IsSecretName(key) || hasLettersAndDigits(value))
+	return len(value) >= minPieceBytes || (len(value) >= minSecretBytes && (IsSecretName(key) || hasLettersAndDigits(value)))
 }

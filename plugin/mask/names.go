@@ -85,7 +85,7 @@ func FindInFlags(values map[string]any) (found []string) {
 			for _, child := range sortedKeys(v) {
 				inherits := (isSecret || secretParent.MatchString(key)) && child != "name"
 				_, isText := v[child].(string)
-				isNamed := child == "value" && isSecretKey(name) || isText && tlsKey.MatchString(key+"."+child)
+				isNamed := (child == "value" && isSecretKey(name)) || (isText && tlsKey.MatchString(key+"."+child))
 				visit(child, v[child], inherits || isNamed)
 			}
 		case []any:

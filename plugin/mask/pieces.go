@@ -29,7 +29,7 @@ const minPieceBytes = 8
 func (p *pieces) add(key, value string) {
 	value = strings.TrimSpace(value)
 	named := IsSecretName(key) && len(value) >= minSecretBytes
-	if named || len(value) >= minPieceBytes && !isCommon(value) {
+	if named || (len(value) >= minPieceBytes && !isCommon(value)) {
 		p.found = append(p.found, value)
 	}
 }

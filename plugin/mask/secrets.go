@@ -179,7 +179,7 @@ func (s *Secrets) In(value any) bool {
 		number, ok := object.NumberText(value)
 		return ok && s.matcher.isIn(number)
 	}
-	if s.short[strings.TrimSpace(text)] || s.matcher.isIn(text) || len(s.contents) > 0 && s.hideIn(text) != text {
+	if s.short[strings.TrimSpace(text)] || s.matcher.isIn(text) || (len(s.contents) > 0 && s.hideIn(text) != text) {
 		return true
 	}
 	layers, complete := unpack(text)

@@ -121,7 +121,7 @@ func decodeText(text string) ([]byte, bool) {
 }
 
 func notInCode(c rune) bool {
-	return c > unicode.MaxASCII || !isLetter(byte(c)) && !strings.ContainsRune("0123456789+/-_\r\n", c)
+	return c > unicode.MaxASCII || (!isLetter(byte(c)) && !strings.ContainsRune("0123456789+/-_\r\n", c))
 }
 
 // isReadable reports whether data is printable text.

@@ -121,7 +121,7 @@ func findURLPasswords(text string) (found []string) {
 		}
 	}
 	for _, parameter := range urlParameter.FindAllStringSubmatch(text, -1) {
-		if name := parameter[1][1:]; IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource" || signature.MatchString(parameter[1]) {
+		if name := parameter[1][1:]; (IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource") || signature.MatchString(parameter[1]) {
 			found = append(found, parameter[2])
 		}
 	}

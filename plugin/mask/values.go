@@ -59,7 +59,7 @@ func Scalars(value any) any {
 func Texts(values map[string]any) map[string]any {
 	return rewrite(values, func(key string, value any) (any, bool) {
 		text, isText := value.(string)
-		return Value, text != "" || !isText && value != nil && IsSecretName(key)
+		return Value, text != "" || (!isText && value != nil && IsSecretName(key))
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func isLetter(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z')
 }
 
 func hasLettersAndDigits(word string) bool {

@@ -75,7 +75,7 @@ func equalNumbers(a, b any) bool {
 	if !okX || !okY {
 		return false
 	}
-	return dx == dy || !dx.isInteger() && !dy.isInteger() && equalFloats(x, y)
+	return dx == dy || (!dx.isInteger() && !dy.isInteger() && equalFloats(x, y))
 }
 
 // isInteger reports whether the number is an integer.

@@ -99,7 +99,7 @@ func EscapeJSON(data []byte) []byte {
 	var out []byte
 	start := 0
 	for i := 0; i < len(data); {
-		if data[i] >= ' ' && data[i] <= '~' || data[i] == '\n' {
+		if (data[i] >= ' ' && data[i] <= '~') || data[i] == '\n' {
 			i++
 			continue
 		}

@@ -28,4 +28,6 @@ type AddedField struct {
 func (f AddedField) Paths() []fieldpath.Path { return append(slices.Clip(f.Aliases), f.At) }
 
 // Removes reports whether the operation removes a field that was added by hand.
-func (o *Object) Removes(f AddedField) bool { return o.Op == OpReplace || o.Op == OpUpdate && f.Remove }
+func (o *Object) Removes(f AddedField) bool {
+	return o.Op == OpReplace || (o.Op == OpUpdate && f.Remove)
+}

@@ -123,8 +123,8 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 
 // isRefusedBy reports whether --fail-on names an effect. A failed check may hide a warning.
 func (e Effect) isRefusedBy(failOn []string) bool {
-	mayWarn := e.Severity == SeverityWarning || e.HasFailed && e.Type != StaleConfigEffect && e.Type != NewObjectEffect
-	return !e.Accepted && (slices.Contains(failOn, e.Type) || mayWarn && slices.Contains(failOn, FailOnWarning))
+	mayWarn := e.Severity == SeverityWarning || (e.HasFailed && e.Type != StaleConfigEffect && e.Type != NewObjectEffect)
+	return !e.Accepted && (slices.Contains(failOn, e.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning)))
 }
 
 // AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.

@@ -52,7 +52,7 @@ func (p *Plan) NotReady() []Unready {
 	var out []Unready
 	scrub := p.NewReasonScrubber()
 	for _, o := range p.Objects {
-		if o.Op != OpNone || o.UID == "" || o.Strategy.NoWait || o.Strategy.Noop || o.HasOnlyMetadata() && !o.Awaited {
+		if o.Op != OpNone || o.UID == "" || o.Strategy.NoWait || o.Strategy.Noop || (o.HasOnlyMetadata() && !o.Awaited) {
 			continue
 		}
 		verdict := o.Readiness(o.Live, p.Rules)

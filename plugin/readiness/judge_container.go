@@ -69,8 +69,8 @@ func listContainers(pod *corev1.Pod) []container {
 		specs[c.Name] = c
 	}
 	restartsAll := pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
-	isOver := pod.Status.Phase == corev1.PodFailed || !restartsAll && len(pod.Status.ContainerStatuses) > 0 &&
-		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil })
+	isOver := pod.Status.Phase == corev1.PodFailed || (!restartsAll && len(pod.Status.ContainerStatuses) > 0 &&
+		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil }))
 	var all []container
 	for _, status := range pod.Status.InitContainerStatuses {
 		if spec := specs[status.Name]; ptr.Deref(spec.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways {
@@ -204,7 +204,7 @@ func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) 
 		}
 		kill, failure := find("Killing"), find("Unhealthy")
 		// A startup probe also fails during a normal start.
-		if kill >= 0 && (wasStopped || events[kill].Last.After(end.StartedAt.Time)) || failure >= 0 && wasStopped && probe == "liveness probe" {
+		if (kill >= 0 && (wasStopped || events[kill].Last.After(end.StartedAt.Time))) || (failure >= 0 && wasStopped && probe == "liveness probe") {
 			t.Ending, t.Reason = KilledByProbe, t.Reason+", killed by its "+probe
 			if failure >= 0 {
 				t.addEvent(events[failure])

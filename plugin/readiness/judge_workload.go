@@ -58,7 +58,7 @@ func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
 	switch {
 	case isDeleted && isBarePod(workload):
 		return Trouble{Pod: pod, Reason: "still terminating", rank: rankOld}
-	case isDeleted && (pod.Age == Old && waitsForDeletion || kind.ReplacesInPlace):
+	case isDeleted && ((pod.Age == Old && waitsForDeletion) || kind.ReplacesInPlace):
 		return Trouble{Pod: pod, Reason: "still terminating, and the new Pod starts only afterwards", rank: rankOld}
 	case isDeleted, pod.Age == Old && !kind.ReplacesInPlace:
 		return Trouble{}

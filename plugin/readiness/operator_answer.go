@@ -19,7 +19,7 @@ func IsSilent(live *unstructured.Unstructured) bool {
 		return live.Object["status"] == nil
 	}
 	for key, value := range status {
-		if list, isList := value.([]any); !isList || key != "conditions" && len(list) > 0 {
+		if list, isList := value.([]any); !isList || (key != "conditions" && len(list) > 0) {
 			return false
 		}
 	}

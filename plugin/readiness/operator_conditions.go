@@ -40,7 +40,7 @@ func listConditionSigns(live *unstructured.Unstructured) (all []sign) {
 	isIdle := replicasOf(live) == 0
 	for i, c := range append(own, listNestedConditions(live)...) {
 		isOutdated := c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration()
-		if isOutdated || i < len(own) && i != last[c.Type] || isIdle && c.Type == "Available" {
+		if isOutdated || (i < len(own) && i != last[c.Type]) || (isIdle && c.Type == "Available") {
 			continue
 		}
 		s := readConditionSign(c)

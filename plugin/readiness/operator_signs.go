@@ -56,7 +56,7 @@ func hasSign(all []sign, wanted meaning) bool {
 // isAtWork reports whether the operator says that it is still under way. Many call an object degraded meanwhile.
 func isAtWork(live *unstructured.Unstructured) bool {
 	phase := readMeaning(fields.TextAt(live.Object, "status", "phase"))
-	return phase == progress || phase != failure && readConditionSign(FindCondition(live.Object, "Progressing")).meaning == progress
+	return phase == progress || (phase != failure && readConditionSign(FindCondition(live.Object, "Progressing")).meaning == progress)
 }
 
 func listSigns(live *unstructured.Unstructured) []sign {
@@ -101,7 +101,7 @@ func listFieldSigns(status map[string]any, path string, depth int) (all []sign) 
 func readFieldSign(status map[string]any, path, key string) sign {
 	isMain := slices.Contains(mainKeys, key)
 	isFlag := slices.Contains([]string{"ready", "readyToUse", "healthy", "available", "synced"}, key)
-	s := sign{isMinor: path != "" && path != "health." || !isMain && !isFlag}
+	s := sign{isMinor: (path != "" && path != "health.") || (!isMain && !isFlag)}
 	switch value := status[key]; {
 	case isFlag && value == true:
 		s.meaning = success

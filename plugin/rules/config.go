@@ -111,7 +111,7 @@ func joinMaps[V any](a, b map[string]V) map[string]V {
 func newerVersion(a, b string) string {
 	va, errA := semver.NewVersion(a)
 	vb, errB := semver.NewVersion(b)
-	if errB != nil || errA == nil && vb.LessThan(va) {
+	if errB != nil || (errA == nil && vb.LessThan(va)) {
 		return a
 	}
 	return b

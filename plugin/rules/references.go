@@ -112,7 +112,7 @@ func rewriteAt(v any, path RulePath, change func(map[string]any) map[string]any)
 	case isList && !path[0].IsKey():
 		out := slices.Clone(list)
 		for i, item := range list {
-			if path[0].All || path[0].Index != nil && *path[0].Index == i {
+			if path[0].All || (path[0].Index != nil && *path[0].Index == i) {
 				out[i] = rewriteAt(item, path[1:], change)
 			}
 		}

@@ -169,7 +169,7 @@ func (a *annotationReader) word(key string, known ...string) string {
 	v := fields.Get(a.annotations, key)
 	text, ok := v.V.(string)
 	switch {
-	case !v.OK || ok && (text == "" || slices.Contains(known, text)):
+	case !v.OK || (ok && (text == "" || slices.Contains(known, text))):
 		return text
 	case !ok:
 		a.fault(key, "wanted text")
@@ -187,7 +187,7 @@ func (a *annotationReader) replicas(key string) *Replicas {
 	text, _ := v.V.(string)
 	number, percent := strings.CutSuffix(text, "%")
 	n, err := strconv.Atoi(number)
-	if err != nil || n < 0 || n > 1_000_000 || percent && n > 100 {
+	if err != nil || n < 0 || n > 1_000_000 || (percent && n > 100) {
 		a.fault(key, "wanted a number or a percentage such as 10 or 5%%; found %q", brief(text))
 		return nil
 	}

@@ -210,7 +210,7 @@ func (r *Run) saveRollbackResult(ctx context.Context, held locks, result apply.R
 		return nil
 	}
 	text := state.ResultUndone
-	if !isProven || ignoreUnready(result, nil) == nil && result.Verdict != apply.VerdictDone {
+	if !isProven || (ignoreUnready(result, nil) == nil && result.Verdict != apply.VerdictDone) {
 		text = state.ResultFailed
 	}
 	r.restoreMetadata(held, text)

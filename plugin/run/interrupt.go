@@ -23,7 +23,7 @@ func (r *Run) mayInterrupt(ctx context.Context) bool {
 	if r.target == nil {
 		return false
 	}
-	return r.options.Interrupts || !r.options.Agreed && r.observer.ConfirmInterrupt(ctx)
+	return r.options.Interrupts || (!r.options.Agreed && r.observer.ConfirmInterrupt(ctx))
 }
 
 // acceptInterrupts lets other runs stop an apply while it only waits for its objects. It returns the channel for

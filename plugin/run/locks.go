@@ -114,7 +114,7 @@ func (r *Run) findWrittenManifests() map[string]bool {
 // isExpectedChange reports whether a record only has a new revision because of another environment, or
 // because this run has finished its move.
 func isExpectedChange(planned, now *state.Record) bool {
-	return planned.OldCopy != nil || len(now.Neighbours()) > 0 && now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision
+	return planned.OldCopy != nil || (len(now.Neighbours()) > 0 && now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision)
 }
 
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the

@@ -28,7 +28,7 @@ func (r *Run) findNextCommands(ctx context.Context, failure error) (next NextCom
 		}
 	}
 	if next.Logs = r.inspectCommand("logs", func(o apply.ObjectResult) bool { return o.HasLog }); next.Logs == "" {
-		next.Status = r.inspectCommand("status", func(o apply.ObjectResult) bool { return o.Unready || o.Outcome == apply.OutcomeFailed && o.Written })
+		next.Status = r.inspectCommand("status", func(o apply.ObjectResult) bool { return o.Unready || (o.Outcome == apply.OutcomeFailed && o.Written) })
 	}
 	return next
 }

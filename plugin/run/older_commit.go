@@ -22,7 +22,7 @@ func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
-		if m.Record == nil || !slices.ContainsFunc(p.Plan.Objects, differs) && !slices.ContainsFunc(p.Plan.Leftover, isLeftOver) {
+		if m.Record == nil || (!slices.ContainsFunc(p.Plan.Objects, differs) && !slices.ContainsFunc(p.Plan.Leftover, isLeftOver)) {
 			continue
 		}
 		deployed := findDeployedCommit(m.Record)
@@ -44,7 +44,7 @@ func (p *Planned) refuseOvertaken(ctx context.Context, first *Planned) error {
 		}
 		before, now := first.records[m.Name].LastRun.Effective(), m.Record.LastRun.Effective()
 		hasSucceeded := now.Result == state.ResultDone || now.Result == state.ResultPartial
-		if !hasSucceeded || now.Result == before.Result && now.Commit == before.Commit {
+		if !hasSucceeded || (now.Result == before.Result && now.Commit == before.Commit) {
 			continue
 		}
 		if text := p.describeOlderHead(ctx, findDeployedCommit(m.Record)); text != "" {

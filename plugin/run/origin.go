@@ -57,7 +57,7 @@ func listInputs(file *config.File, results []build.Result) []string {
 	}
 	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool {
 		info, err := os.Stat(path)
-		return err != nil || !info.IsDir() && !info.Mode().IsRegular()
+		return err != nil || (!info.IsDir() && !info.Mode().IsRegular())
 	})
 }
 

@@ -124,7 +124,7 @@ func (r *Run) listLastEvents(ctx context.Context, reason error) []apply.Event {
 		var ended *host.Error
 		last.Time, last.Reason, last.Verdict = r.host.Clock.Now(), reason.Error(), apply.VerdictFailed
 		switch {
-		case ctx.Err() != nil || errors.As(reason, &ended) && ended.Ending == host.Interrupted:
+		case ctx.Err() != nil || (errors.As(reason, &ended) && ended.Ending == host.Interrupted):
 			last.Verdict = apply.VerdictInterrupted
 		case host.IsRefused(ctx, reason):
 			last.Verdict = apply.VerdictRefused

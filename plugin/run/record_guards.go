@@ -40,7 +40,7 @@ func describeFreeze(rec *state.Record) string {
 // checkHome refuses a second record for a manifest, and objects that a record in its namespace must not list.
 func (p *Prepared) checkHome(ctx context.Context, inputs []planner.Input) error {
 	for _, in := range inputs {
-		if in.Record == nil || in.Unselected || in.Record.Exists && p.store.Home == "" {
+		if in.Record == nil || in.Unselected || (in.Record.Exists && p.store.Home == "") {
 			continue
 		}
 		refs, namespace := slices.Clone(in.Hooks), ""

@@ -24,7 +24,7 @@ func refuseReserved(home state.Home, results []build.Result) error {
 }
 
 func isReserved(home state.Home, ref object.Ref) bool {
-	return state.IsSecretHistory(ref) || (ref.Namespace == state.Namespace || ref.Namespace == home.String()) && state.IsReserved(ref)
+	return state.IsSecretHistory(ref) || ((ref.Namespace == state.Namespace || ref.Namespace == home.String()) && state.IsReserved(ref))
 }
 
 // duplicateObjects returns the refused objects with the reason. An earlier manifest has the same object

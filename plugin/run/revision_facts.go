@@ -209,7 +209,7 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 	for _, o := range p.Plan.Objects {
 		old, _ := rec.Find(o.Ref)
 		isRecordedAgain := o.Op == plan.OpNone && o.UID != "" && !o.Strategy.LeftAlone()
-		if o.Manifest != manifest || !o.Op.Writes() && !isRecordedAgain || o.Op != plan.OpDelete && old.ContentHash == o.ContentHash {
+		if o.Manifest != manifest || (!o.Op.Writes() && !isRecordedAgain) || (o.Op != plan.OpDelete && old.ContentHash == o.ContentHash) {
 			continue
 		}
 		delete(entries, old.Key)

@@ -96,7 +96,7 @@ func (r *Run) findRetryFlags() string {
 		"--prune":                   user.Prune,
 		string(plan.ForceConflicts): user.ForceConflicts,
 		string(plan.Recreate):       user.Recreate,
-		"--restore-secrets":         r.back.RestoreSecrets || len(secrets.Restorable) > 0 && !staysWithCurrent,
+		"--restore-secrets":         r.back.RestoreSecrets || (len(secrets.Restorable) > 0 && !staysWithCurrent),
 		"--keep-current-secrets":    len(secrets.Kept) > 0 || staysWithCurrent,
 	}
 	var wanted, impossible []string

@@ -105,7 +105,7 @@ func (r *Run) adviseOnWaits() map[string]string {
 	for _, m := range r.planned.loaded.SelectedManifests() {
 		_, after := releases.HooksAround(m.Name, hooked)
 		i := slices.IndexFunc(after, func(h releases.EventHooks) bool { return h.Event == helm.PostInstall })
-		if i < 0 || r.options.Apply.NoWait && !m.Wait {
+		if i < 0 || (r.options.Apply.NoWait && !m.Wait) {
 			continue
 		}
 		advice[m.Name] = fmt.Sprintf("the post-install hooks of release %s wait until its objects are ready. If its Pods need these hooks, use --wait=false", after[i].Release)

@@ -139,7 +139,7 @@ func describeBuilt(r build.Result, namespace string, kinds build.Scoper) *target
 		}
 	}
 	hasOpenRelease := slices.ContainsFunc(r.Releases, func(release build.Release) bool { return release.Namespace == "" })
-	follows := named.Has("") || hasOpenRelease && named.Has(namespace)
+	follows := named.Has("") || (hasOpenRelease && named.Has(namespace))
 	return &target.Built{FollowsNamespace: follows, Namespaces: sets.List(named.Delete(""))}
 }
 

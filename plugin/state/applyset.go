@@ -89,7 +89,7 @@ func toolingVersion(v string) string {
 // checkTooling refuses a parent that another tool manages.
 func (h Home) checkTooling(configMap, tooling string) error {
 	i := strings.LastIndex(tooling, "/")
-	if tooling == "" || i >= 0 && tooling[:i] == toolName {
+	if tooling == "" || (i >= 0 && tooling[:i] == toolName) {
 		return nil
 	}
 	return fmt.Errorf("ConfigMap %s/%s is the parent of an ApplySet that %s manages (annotation %s); "+

@@ -44,8 +44,8 @@ func (b storedBodies) selectRenderings(environment string, g *group, wroteLast b
 		return nil
 	}
 	for _, r := range renderings(b.parts[0].live) {
-		if r.Owner == nil && !g.isOfOthers(r.Namespace, environment) || r.Owner != nil && *r.Owner == environment {
-			r.IsBorrowed = r.IsBorrowed || r.Owner == nil && !wroteLast
+		if (r.Owner == nil && !g.isOfOthers(r.Namespace, environment)) || (r.Owner != nil && *r.Owner == environment) {
+			r.IsBorrowed = r.IsBorrowed || (r.Owner == nil && !wroteLast)
 			own = append(own, r.Rendering)
 		}
 	}

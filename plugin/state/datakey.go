@@ -130,10 +130,10 @@ func isEscape(s string) bool {
 // isHexDigit accepts lower case only. Both tools write only that, and so fewer old keys are
 // ambiguous.
 func isHexDigit(c byte) bool {
-	return '0' <= c && c <= '9' || 'a' <= c && c <= 'f'
+	return ('0' <= c && c <= '9') || ('a' <= c && c <= 'f')
 }
 
 // isPlain reports whether a byte needs no escape.
 func isPlain(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '-' || c == '.'
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || c == '-' || c == '.'
 }

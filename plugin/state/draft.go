@@ -221,7 +221,7 @@ func (d *draft) dropDamaged(damaged DamagedEntry) error {
 		if s.name != damaged.ConfigMap || !ok {
 			continue
 		}
-		if _, _, err := parseEntry(d.manifest, damaged.DataKey, value); err == nil || damaged.DataKey == metadataKey && i == 0 {
+		if _, _, err := parseEntry(d.manifest, damaged.DataKey, value); err == nil || (damaged.DataKey == metadataKey && i == 0) {
 			return fmt.Errorf("ConfigMap %s/%s, key %s: this entry is not damaged", damaged.Home, damaged.ConfigMap, damaged.DataKey)
 		}
 		s.remove(damaged.DataKey)

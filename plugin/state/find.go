@@ -32,7 +32,7 @@ func (r *Reader) Find(ctx context.Context, manifest, environment string) (*Recor
 		return r.readWithSiblings(ctx, listed[i].Address, listed)
 	}
 	plain, err := r.readGroup(ctx, manifest)
-	if err != nil && (!apierrors.IsForbidden(err) || environment == "" && len(listed) == 0) {
+	if err != nil && (!apierrors.IsForbidden(err) || (environment == "" && len(listed) == 0)) {
 		return nil, err
 	}
 	listed = plain.correctHeaders(manifest, listed)

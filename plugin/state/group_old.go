@@ -74,7 +74,7 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 		f.Commit, f.SyncedAt = last.Commit, last.Time
 	}
 	isForeign := func(namespace string) bool {
-		return g.isOfOthers(namespace, environment) || whole.LastRun.Effective().Environment != last.Environment && !rec.namespaces.Has(namespace)
+		return g.isOfOthers(namespace, environment) || (whole.LastRun.Effective().Environment != last.Environment && !rec.namespaces.Has(namespace))
 	}
 	if isForeign(f.DefaultNamespace) {
 		f.DefaultNamespace = findOnly(rec.namespaces)
@@ -102,7 +102,7 @@ func (h ReleaseHooks) moveTo(namespace string) ReleaseHooks {
 // selectEnvironment returns the last run of one environment. If it is alone, runs without -e are its own.
 func (r Run) selectEnvironment(environment string, isAlone bool) (last Run) {
 	for _, run := range r.listRuns() {
-		if run.Environment == environment || isAlone && (run.Environment == "" || environment == "") {
+		if run.Environment == environment || (isAlone && (run.Environment == "" || environment == "")) {
 			run.Earlier = last.keepFor(run.Origin)
 			last = run
 		}

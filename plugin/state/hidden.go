@@ -76,7 +76,7 @@ func (s *Session) hiddenAnnotation(isRunning bool) string {
 	var marks []string
 	all := allFound
 	for k := range s.draft.keys() {
-		if isRunning && s.hiding[k.Ref()] || s.secrecy(k) == HiddenPending {
+		if (isRunning && s.hiding[k.Ref()]) || s.secrecy(k) == HiddenPending {
 			marks, all = append(marks, pendingMark+foundMark(k)), allFound+" "+pendingMark+allFound
 		}
 		if other, _ := s.findInNeighbours(k.Ref()); len(s.bodies[k.Ref()].Hidden)+len(other.Hidden) > 0 || s.secrecy(k) == HiddenUnread {

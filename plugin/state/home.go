@@ -68,7 +68,7 @@ func (s *Store) CheckInside(ctx context.Context, refs ...object.Ref) error {
 		if _, isUnserved := errors.AsType[*cluster.ErrNoKind](err); err != nil && !isUnserved {
 			return err
 		}
-		if ref.Namespace != s.Home.String() || err == nil && !m.Namespaced {
+		if ref.Namespace != s.Home.String() || (err == nil && !m.Namespaced) {
 			return &OutsideError{s.Home, ref}
 		}
 	}

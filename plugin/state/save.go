@@ -74,7 +74,7 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 func (s *Session) Pending(final bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.draft.dirty() || s.bodiesDirty || s.announced || s.failed || final && (s.touched || !s.isSaved(s.renderingsToSave(true)))
+	return s.draft.dirty() || s.bodiesDirty || s.announced || s.failed || (final && (s.touched || !s.isSaved(s.renderingsToSave(true))))
 }
 
 // holdLock checks the lock before a save. If the server was unavailable for longer than the TTL,
@@ -114,7 +114,7 @@ func (s *Session) saveShards(ctx context.Context, result string) error {
 	s.draft.first().dirty = true
 	shards := s.draft.shards
 	for _, sh := range shards[1:] {
-		sh.dirty = sh.dirty || !sh.missing && sh.annotation(AnnotationMembers) != s.encodeMembers(sh)
+		sh.dirty = sh.dirty || (!sh.missing && sh.annotation(AnnotationMembers) != s.encodeMembers(sh))
 	}
 	s.mu.Unlock()
 	for _, sh := range slices.Backward(shards) {

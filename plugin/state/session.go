@@ -182,8 +182,8 @@ func (s *Session) Describe(info RunInfo) {
 	// The start and the end of a rollback are recorded even if no entry has changed.
 	s.failed = s.failed || (s.info.Result == ResultInterrupted) != (info.Result == ResultInterrupted)
 	s.info = info
-	s.touched = s.touched || s.record.Exists && (info.Project != "" && s.record.Project != info.Project ||
-		info.DeleteHooks != nil && !EqualHooks(s.record.DeleteHooks, info.DeleteHooks))
+	s.touched = s.touched || (s.record.Exists && ((info.Project != "" && s.record.Project != info.Project) ||
+		(info.DeleteHooks != nil && !EqualHooks(s.record.DeleteHooks, info.DeleteHooks))))
 }
 
 // SetResult replaces the result of a run that was saved. Save writes it.
@@ -232,7 +232,7 @@ func (s *Session) Entries() []Entry {
 func (s *Session) IsEmpty() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.draft.empty() || s.own != nil && len(s.own) == 0
+	return s.draft.empty() || (s.own != nil && len(s.own) == 0)
 }
 
 // Applied notes that an object was applied. The entry is complete, with masked values hashed. It

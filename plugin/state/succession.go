@@ -45,11 +45,11 @@ func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record 
 	}
 	used.Delete("")
 	switch {
-	case !old.Exists || len(objects) == 0 && len(old.Entries) > 0:
+	case !old.Exists || (len(objects) == 0 && len(old.Entries) > 0):
 		return nil
 	case matched.IsSuperset(old.namespaces) && !old.IsUnclear:
 		return r.TakeOver(old)
-	case !old.MayMixEnvironments() || !matched.IsSuperset(used) && !matched.Has(cmp.Or(home, "-")):
+	case !old.MayMixEnvironments() || (!matched.IsSuperset(used) && !matched.Has(cmp.Or(home, "-"))):
 		return nil
 	}
 	if home = cmp.Or(home, findOnly(used)); len(old.group.findUsers(home)) == 1 {
@@ -64,7 +64,7 @@ func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record 
 
 // MayMixEnvironments reports whether an older version has stored the entries without their environments.
 func (r *Record) MayMixEnvironments() bool {
-	return r.IsUnclear || r.Exists && r.Environment == "" && r.LastRun.Format < currentFormat
+	return r.IsUnclear || (r.Exists && r.Environment == "" && r.LastRun.Format < currentFormat)
 }
 
 // WithUnclear returns the record with the entries in its objects whose environment is unclear.

@@ -39,7 +39,7 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 			s.own[ref], s.begun = "", true
 		}
 	}
-	needed := s.begun || len(wanted) > 0 && !s.isParent()
+	needed := s.begun || (len(wanted) > 0 && !s.isParent())
 	s.touched = s.touched || needed
 	s.mu.Unlock()
 	if !needed {

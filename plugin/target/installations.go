@@ -22,7 +22,7 @@ func (q Request) IsSettledBy(first state.Header) bool {
 	case q.Built.FollowsNamespace:
 		return findNamespace(first) == cmp.Or(q.Namespace, q.ContextNamespace)
 	}
-	return len(q.Built.Namespaces) == 0 && len(first.Namespaces) == 0 || q.sharesNamespace(first)
+	return (len(q.Built.Namespaces) == 0 && len(first.Namespaces) == 0) || q.sharesNamespace(first)
 }
 
 // selectToShow lets -n select among several installations. Environments stay.

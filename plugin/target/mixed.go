@@ -33,6 +33,6 @@ func IsMixed(rec *state.Record, namespace string, leftover sets.Set[object.Ref])
 		case applied.Has(other):
 			return !applied.Has(namespace)
 		}
-		return withNamesakes.Has(other) || leftover != nil && other == rec.DefaultNamespace
+		return withNamesakes.Has(other) || (leftover != nil && other == rec.DefaultNamespace)
 	})
 }

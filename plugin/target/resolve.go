@@ -79,7 +79,7 @@ func (q Request) chooseBySuffix(records, installations []state.Header) (state.He
 	h, exists := q.findByEnvironment(records, suffix)
 	// The templates of a file only know the environments that it declares.
 	acceptsEnvironment := q.Use != Build || !q.File.DescribesProject
-	if suffix == "" || exists && (acceptsEnvironment || q.isInstallation(h)) {
+	if suffix == "" || (exists && (acceptsEnvironment || q.isInstallation(h))) {
 		return h, nil
 	}
 	if found := findInNamespace(installations, suffix); len(found) == 1 {
@@ -119,7 +119,7 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 	if q.Namespace == "" || len(h.Namespaces) == 0 || slices.Contains(h.Namespaces, q.Namespace) {
 		return nil
 	}
-	if q.Use == Undo || q.Use == Edit && q.meansOtherInstallation(h) {
+	if q.Use == Undo || (q.Use == Edit && q.meansOtherInstallation(h)) {
 		return fmt.Errorf("manifest %s has no objects in namespace %s, only in %s: check -n, or select another manifest or environment",
 			h.Address, q.Namespace, wording.List(h.Namespaces, maxNames))
 	}

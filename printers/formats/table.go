@@ -72,7 +72,7 @@ func Values(sample any, aliases bool) []string {
 	var out []string
 	for _, f := range allFormats() {
 		switch {
-		case !f.canPrint(sample) || f.isAlias && !aliases:
+		case !f.canPrint(sample) || (f.isAlias && !aliases):
 		case f.argument != "":
 			out = append(out, f.name+"=")
 		default:

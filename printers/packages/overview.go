@@ -175,7 +175,7 @@ func isOpen(n report.OperationNode) bool {
 
 // isFrame reports whether an operation concerns the apply itself instead of an object.
 func isFrame(n report.OperationNode) bool {
-	return n.Category == "release" || n.Category == "meta" && n.Type == "stage"
+	return n.Category == "release" || (n.Category == "meta" && n.Type == "stage")
 }
 
 // headline returns the first line of a text.

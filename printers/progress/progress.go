@@ -36,7 +36,7 @@ func (p *Progress) Print(e Event) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	said := e.word() + "\x00" + e.text()
-	if isQuiet(e) || e.Type != EventProgress && p.last[e.ref()] == said {
+	if isQuiet(e) || (e.Type != EventProgress && p.last[e.ref()] == said) {
 		return nil
 	}
 	p.last[e.ref()] = said

@@ -138,7 +138,7 @@ func (v Overview) explain(p *printer) {
 			}
 			p.Part()
 			p.explainObject(formatManifest(m), p.Options.Names.Object(o.Ref()), withSummary(o))
-			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
+			if o.Drift.Planned != nil || (o.Drift.Unknown != "" && o.Status != statusError) {
 				p.Part()
 				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
 			}

@@ -154,7 +154,7 @@ func closing(r *report.Plan) styled {
 		}
 	}
 	among := func(op plan.Op, v plan.Verdict, words string, s style) {
-		others := func(o report.Object) bool { return o.Op != op || o.CountVerdict(v) == 0 && !o.Missing }
+		others := func(o report.Object) bool { return o.Op != op || (o.CountVerdict(v) == 0 && !o.Missing) }
 		if n := len(slices.DeleteFunc(slices.Clone(r.Objects), others)); n > 0 {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}

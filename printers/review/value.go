@@ -156,7 +156,7 @@ func changedWord(before, after string) styled {
 		return nil
 	}
 	e := edits[0]
-	if e.A1-e.A0 != 1 || e.B1-e.B0 != 1 || e.A1 < len(a) && a[e.A1] != " " || a[e.A0] == " " || b[e.B0] == " " {
+	if e.A1-e.A0 != 1 || e.B1-e.B0 != 1 || (e.A1 < len(a) && a[e.A1] != " ") || a[e.A0] == " " || b[e.B0] == " " {
 		return nil
 	}
 	head := strings.Join(a[:e.A0], "")

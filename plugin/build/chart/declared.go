@@ -179,7 +179,7 @@ func containsWord(text, word []byte) bool {
 }
 
 func isWordByte(b byte) bool {
-	return b == '_' || b >= '0' && b <= '9' || b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z'
+	return b == '_' || (b >= '0' && b <= '9') || (b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z')
 }
 
 // hasProperty reports whether a JSON schema names a path. It follows references within the schema.

@@ -104,7 +104,7 @@ func guardAction(out *strings.Builder, text string) string {
 		case ")":
 			depth--
 		}
-		afterTpl = token == "tpl" || afterTpl && isSpace
+		afterTpl = token == "tpl" || (afterTpl && isSpace)
 	}
 	return text
 }

@@ -28,7 +28,7 @@ func (f Fetcher) useAddedRepository(s Source) (Source, error) {
 	}
 	var file struct{ Repositories []addedRepository }
 	data, err := os.ReadFile(f.Registry.HelmRepositories)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) || yamlio.Unmarshal(data, "", &file) != nil { // its error may quote a password
+	if (err != nil && !errors.Is(err, fs.ErrNotExist)) || yamlio.Unmarshal(data, "", &file) != nil { // its error may quote a password
 		return s, fmt.Errorf("can't read Helm's repository list %s", f.Registry.HelmRepositories)
 	}
 	all := file.Repositories

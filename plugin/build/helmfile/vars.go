@@ -36,7 +36,7 @@ func (v Var) Secret() bool { return v.Static == nil }
 // This applies to all values from 1Password, and to environment variables whose name
 // suggests a secret.
 func (v Var) Hidden() bool {
-	return v.OnePassword != nil || v.Env != "" && (mask.IsSecretName(v.Env) || mask.IsSecretName(v.Name))
+	return v.OnePassword != nil || (v.Env != "" && (mask.IsSecretName(v.Env) || mask.IsSecretName(v.Name)))
 }
 
 // Placeholder replaces the value when 1Password isn't read. It is a word that is valid

@@ -58,7 +58,7 @@ func parseImage(argument string) (image, error) {
 	}
 	newName, tag, digest := util.SplitImageName(replacement)
 	switch {
-	case name == "" || replacement == "" || replacement == "*" || !hasName && name == argument || !newImage.MatchString(replacement):
+	case name == "" || replacement == "" || replacement == "*" || (!hasName && name == argument) || !newImage.MatchString(replacement):
 		return image{}, errors.New("wanted NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG")
 	case name != bareName:
 		return image{}, fmt.Errorf("wanted the name without a tag or digest: %s=%s", bareName, replacement)
@@ -132,7 +132,7 @@ func (images Images) FindRemains(body map[string]any) (warnings []string) {
 	for _, path := range mask.FindTexts(body) {
 		for _, word := range imageWord.FindAllString(fmt.Sprint(path.In(body)), -1) {
 			for _, i := range images {
-				if !strings.HasPrefix(word, i.Key) || !strings.Contains(i.Key, "/") && !strings.Contains(strings.ToLower(path.Describe(body)), "image") {
+				if !strings.HasPrefix(word, i.Key) || (!strings.Contains(i.Key, "/") && !strings.Contains(strings.ToLower(path.Describe(body)), "image")) {
 					continue
 				}
 				if replaced, isMatch, err := i.replace(word); err == nil && isMatch && replaced != word {
@@ -165,7 +165,7 @@ func (i Item) HasProduced(image string) bool {
 	name := ParseImageName(i.Value)
 	version := i.Value[len(name):]
 	name = cmp.Or(strings.TrimPrefix(name, "*"), i.Key)
-	return image == name+version || version == "" && ParseImageName(image) == name
+	return image == name+version || (version == "" && ParseImageName(image) == name)
 }
 
 // FormatImage returns the shortest argument of --image for the item.

@@ -105,7 +105,7 @@ func cutDigest(text string) (rest, sum string, err error) {
 // looksLikeHost reports whether the first part of a name is a host. It uses the same
 // rule as container tools, but not for the start of a relative path.
 func looksLikeHost(s string) bool {
-	return strings.ContainsAny(s, ".:") && s != "." && s != ".." || s == "localhost"
+	return (strings.ContainsAny(s, ".:") && s != "." && s != "..") || s == "localhost"
 }
 
 // toORAS converts the reference to the library's type, without the digest.

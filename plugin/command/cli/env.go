@@ -84,7 +84,7 @@ func SystemEnv(version string, exit func(code int)) *Env {
 // KUBECTL_PATH. Older versions start a plugin by its absolute path.
 func invokedAs(arg0 string, getenv func(string) string) string {
 	base := filepath.Base(arg0)
-	if getenv("KUBECTL_PATH") != "" || filepath.IsAbs(arg0) && strings.HasPrefix(base, "kubectl-") {
+	if getenv("KUBECTL_PATH") != "" || (filepath.IsAbs(arg0) && strings.HasPrefix(base, "kubectl-")) {
 		return "kubectl tazuna"
 	}
 	return "kubectl-tazuna"

@@ -85,7 +85,7 @@ func (o *askOptions) clients(ctx context.Context, env *cli.Env, name string) ([]
 
 // findDevClients returns clients for "packages dev", unless a flag selects a controller.
 func (o *askOptions) findDevClients(ctx context.Context, env *cli.Env, name string) ([]debug.Client, error) {
-	if o.socket != "" || o.via != "" && o.via != string(remote.Socket) {
+	if o.socket != "" || (o.via != "" && o.via != string(remote.Socket)) {
 		return nil, nil
 	}
 	sockets, err := locateDevSockets(env)
@@ -222,7 +222,7 @@ func instanceName(env *cli.Env, text string) (string, error) {
 	}
 	given := env.Namespace()
 	switch {
-	case !isLabel(name) || both && !isLabel(namespace):
+	case !isLabel(name) || (both && !isLabel(namespace)):
 		return "", fmt.Errorf("application name: wanted %s, found %q", nameUsage, text)
 	case both && given != "" && given != namespace:
 		return "", fmt.Errorf("application name %q conflicts with -n %s: the namespaces differ", text, given)

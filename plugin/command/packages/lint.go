@@ -154,7 +154,7 @@ func (o *lintOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if result.Errors > 0 || o.strict && result.Warnings > 0 {
+	if result.Errors > 0 || (o.strict && result.Warnings > 0) {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return nil

@@ -65,8 +65,8 @@ func findAttribute(resourceType string, instance map[string]any, path object.Pat
 	kind, _ := object.Field(attribute, "kind").(string)
 	// Older states don't mark the attributes that a provider declares as sensitive.
 	return value, isMarked(path[0]) || mask.IsSecretAttribute(resourceType, path) ||
-		resourceType == "terraform_data" && path[0] == "output" && isMarked("input") ||
-		mask.IsSecretKind(kind) && (slices.Contains(path, "data") || slices.Contains(path, "stringData"))
+		(resourceType == "terraform_data" && path[0] == "output" && isMarked("input")) ||
+		(mask.IsSecretKind(kind) && (slices.Contains(path, "data") || slices.Contains(path, "stringData")))
 }
 
 // nameOf returns the steps of the address of a resource's instance.

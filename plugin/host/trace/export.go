@@ -88,7 +88,7 @@ func (c Collector) request(ctx context.Context, message []byte) (*http.Request, 
 		endpoint = scheme + endpoint
 	}
 	where, err := url.Parse(endpoint)
-	if err != nil || where.Host == "" || where.Scheme != "http" && where.Scheme != "https" {
+	if err != nil || where.Host == "" || (where.Scheme != "http" && where.Scheme != "https") {
 		return nil, errors.New("wanted HOST:PORT, or a URL with http or https")
 	}
 	frame := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message))) //nolint:gosec // spans are bounded

@@ -152,7 +152,7 @@ func findUnreported(body map[string]any, reported string) []readiness.Condition 
 	var out []readiness.Condition
 	for _, c := range readiness.Conditions(body) {
 		text := c.Text()
-		if text == "" || strings.Contains(reported, text) || c.Message != "" && strings.Contains(reported, c.Message) {
+		if text == "" || strings.Contains(reported, text) || (c.Message != "" && strings.Contains(reported, c.Message)) {
 			continue
 		}
 		if len(out) < maxConditions {

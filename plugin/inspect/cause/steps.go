@@ -26,7 +26,7 @@ const (
 
 // Steps lists the steps from a live object to its readiness. live is nil if the object is missing.
 func Steps(live *unstructured.Unstructured) []string {
-	if live == nil || !pods.HasPods(live) && !kinds.IsApplication(object.RefOf(live.Object)) {
+	if live == nil || (!pods.HasPods(live) && !kinds.IsApplication(object.RefOf(live.Object))) {
 		return []string{stepReady}
 	}
 	return []string{stepCreated, stepScheduled, stepPulled, stepRunning, stepReady}

@@ -93,7 +93,7 @@ func entriesToRead(rec *state.Record) []state.Entry {
 // HasHashedValues reports whether the record only has hashes for some values of an
 // entry.
 func HasHashedValues(e state.Entry) bool {
-	return e.Key.Group == "" && e.Key.Kind == "Secret" || len(e.Hidden) > 0 || e.Secrecy == state.HiddenUnread
+	return (e.Key.Group == "" && e.Key.Kind == "Secret") || len(e.Hidden) > 0 || e.Secrecy == state.HiddenUnread
 }
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if

@@ -43,7 +43,7 @@ func names(ctx context.Context, c Client, word string, k state.Key, namespace st
 		return true
 	}
 	kind, name, ok := strings.Cut(word, "/")
-	if !ok || name != k.Name || namespace != "" && k.Namespace != "" && k.Namespace != namespace {
+	if !ok || name != k.Name || (namespace != "" && k.Namespace != "" && k.Namespace != namespace) {
 		return false
 	}
 	is := func(have string) bool {

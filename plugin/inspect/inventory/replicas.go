@@ -20,7 +20,7 @@ import (
 )
 
 func isScalable(k state.Key) bool {
-	return k.Group == "apps" && (k.Kind == "Deployment" || k.Kind == "StatefulSet") || k.Ref().GroupKind() == kinds.Rollout
+	return (k.Group == "apps" && (k.Kind == "Deployment" || k.Kind == "StatefulSet")) || k.Ref().GroupKind() == kinds.Rollout
 }
 
 // describeIdle returns "0 replicas" for a workload without Pods, or "".

@@ -73,7 +73,7 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 		case inventory.HasHashedValues(e):
 			var err error
 			comparison.Hasher.Key, err = r.hashKey(ctx, rec.Home)
-			if err == nil || e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey) { // the original tool hashes without a key
+			if err == nil || (e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey)) { // the original tool hashes without a key
 				continue
 			}
 			out.objects[ref] = facts.ObjectDrift{Unknown: err.Error()}

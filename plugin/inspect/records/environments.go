@@ -39,7 +39,7 @@ func (r *Set) findAddresses(ctx context.Context, manifest, namespace string) ([]
 			return []state.Address{r.findUnlisted(ctx, t, all)}, nil
 		}
 		found = append(found, all[i].Address)
-		if t.IsFurtherInstallation() || t.IsInstallation && t.HasOthers {
+		if t.IsFurtherInstallation() || (t.IsInstallation && t.HasOthers) {
 			r.installations[all[i].Address] = target.FormatName(all[i])
 		}
 	}
@@ -71,7 +71,7 @@ func (r *Set) findUnlisted(ctx context.Context, t target.Target, all []state.Hea
 // record without one.
 func (r *Set) mayHaveEnvironment(ctx context.Context, at state.Address) bool {
 	rec, err := r.Reader.Read(ctx, at)
-	return err != nil || rec.MayMixEnvironments() && (len(r.withoutOthers(rec).Namespaces()) > 0 || len(rec.Namespaces()) == 0 && !rec.IsUnclear)
+	return err != nil || (rec.MayMixEnvironments() && (len(r.withoutOthers(rec).Namespaces()) > 0 || (len(rec.Namespaces()) == 0 && !rec.IsUnclear)))
 }
 
 // withoutOthers removes the objects in the namespaces of other environments from a record without one.
@@ -93,7 +93,7 @@ var errNoEnvironment = errors.New("no selected record has the environment")
 // all would seem well.
 func (r *Set) checkEnvironment() error {
 	known := sets.New(slices.Concat(slices.Collect(maps.Values(r.environments))...)...)
-	if known.Has(r.environment) || len(known) == 0 || len(known.Delete("")) == 0 && slices.ContainsFunc(r.Records, r.isRecorded) {
+	if known.Has(r.environment) || len(known) == 0 || (len(known.Delete("")) == 0 && slices.ContainsFunc(r.Records, r.isRecorded)) {
 		return nil
 	}
 	return fmt.Errorf("%w %q%s", errNoEnvironment, r.environment, wording.DidYouMean(r.environment, sets.List(known)))

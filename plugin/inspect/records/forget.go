@@ -67,7 +67,7 @@ func (u untracking) write(ctx context.Context, client *cluster.Client, f invento
 		return nil
 	}
 	now, readErr := client.Get(ctx, f.Mapping, namespace, name)
-	if apierrors.IsNotFound(readErr) || readErr == nil && (now.GetUID() != f.Object.GetUID() || now.GetLabels()[state.PartOfLabel] != label) {
+	if apierrors.IsNotFound(readErr) || (readErr == nil && (now.GetUID() != f.Object.GetUID() || now.GetLabels()[state.PartOfLabel] != label)) {
 		return nil // a test in the patch failed because the object or its label has changed
 	}
 	return err

@@ -39,7 +39,7 @@ func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace 
 	}
 	headers, err := k.readerAt(home).List(ctx)
 	for _, h := range headers {
-		if h.Manifest != at.Manifest || h.Environment != at.Environment && h.Environment != "" && at.Environment != "" {
+		if h.Manifest != at.Manifest || (h.Environment != at.Environment && h.Environment != "" && at.Environment != "") {
 			continue
 		}
 		rec, readErr := k.readerAt(home).Read(ctx, h.Address)

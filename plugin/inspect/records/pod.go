@@ -97,7 +97,7 @@ func (r *Set) indexOwners(records []*state.Record) (map[object.Ref]*state.Record
 // describePods adds the masked trouble of each Pod in a tree, or else its last restart.
 func describePods(ctx context.Context, l look, all []facts.Dependent) error {
 	for i, d := range all {
-		if d.PodFacts == nil || d.Status == inventory.Ready && d.Restarts == 0 {
+		if d.PodFacts == nil || (d.Status == inventory.Ready && d.Restarts == 0) {
 			continue
 		}
 		finder, err := l.newFinder()

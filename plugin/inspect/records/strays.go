@@ -82,7 +82,7 @@ func (k *Lookup) FindRemoved(ctx context.Context) (found []state.Address, err er
 	headers, err := k.Reader.List(ctx)
 	selected := k.loaded.Source.Environment
 	for _, h := range headers {
-		if h.Project != k.loaded.Project() || k.loaded.HasManifest(h.Manifest) || selected != "" && h.Environment != "" && h.Environment != selected {
+		if h.Project != k.loaded.Project() || k.loaded.HasManifest(h.Manifest) || (selected != "" && h.Environment != "" && h.Environment != selected) {
 			continue
 		}
 		if h.Environment != selected && (k.Store.IsPreview(selected) || k.Store.IsPreview(h.Environment)) {

@@ -44,7 +44,7 @@ func (k *Lookup) listLasting() ([]config.Environment, error) {
 func (k *Lookup) findEnvironmentsElsewhere(ctx context.Context, q target.Request, local []state.Header) ([]state.Header, error) {
 	declared := q.File.Declared
 	hasOwnHome := func(e config.Environment) bool { return e.RecordNamespace != "" }
-	if len(declared) == 0 || q.Use == target.Build && !slices.ContainsFunc(declared, hasOwnHome) {
+	if len(declared) == 0 || (q.Use == target.Build && !slices.ContainsFunc(declared, hasOwnHome)) {
 		return nil, nil
 	}
 	all, err := k.listOtherHomes(ctx, "")
@@ -99,7 +99,7 @@ func (r *Set) addTeams(ctx context.Context, namespace string, names []string) er
 		return err
 	}
 	for _, h := range headers {
-		if len(names) > 0 && !slices.Contains(names, h.Manifest) || !r.hasSelectedEnvironment(h) || r.isOfOtherProject(h) {
+		if (len(names) > 0 && !slices.Contains(names, h.Manifest)) || !r.hasSelectedEnvironment(h) || r.isOfOtherProject(h) {
 			continue
 		}
 		if _, err := r.readerAt(h.Home).Read(ctx, h.Address); err != nil { // every team can write such a record

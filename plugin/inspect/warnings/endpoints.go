@@ -70,7 +70,7 @@ func (s *search) indexPods(ctx context.Context, namespace string) (*labelIndex, 
 func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[string]any, selector labels.Selector) []finding {
 	wanted := kinds.ReadLabels(fields.MapAt(service, "spec", "selector"))
 	// Managed clusters hide the Pods of their control plane, which monitoring charts select.
-	if ref.Namespace == metav1.NamespaceSystem && object.Field(service, "spec", "clusterIP") == "None" || s.awaitsOperator(ref.Namespace, wanted) {
+	if (ref.Namespace == metav1.NamespaceSystem && object.Field(service, "spec", "clusterIP") == "None") || s.awaitsOperator(ref.Namespace, wanted) {
 		return nil
 	}
 	maps.DeleteFunc(wanted, func(key, _ string) bool { return kinds.IsControllerLabel(key) })

@@ -116,7 +116,7 @@ func (s *search) findSkippedRun(ctx context.Context, cron *unstructured.Unstruct
 // controller may miss a success too.
 func findDeletedFailure(cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
 	scheduled := readTime(cron, "lastScheduleTime")
-	hasJob := len(jobs) > 0 && !jobs[0].GetCreationTimestamp().Time.Before(scheduled) || object.Field(cron.Object, "status", "active") != nil
+	hasJob := (len(jobs) > 0 && !jobs[0].GetCreationTimestamp().Time.Before(scheduled)) || object.Field(cron.Object, "status", "active") != nil
 	isDeletedAtOnce := object.Field(cron.Object, "spec", "jobTemplate", "spec", "ttlSecondsAfterFinished") == int64(0)
 	if hasJob || isDeletedAtOnce || !scheduled.After(readTime(cron, "lastSuccessfulTime")) {
 		return nil

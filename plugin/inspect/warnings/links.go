@@ -20,7 +20,7 @@ var serviceKind = schema.GroupKind{Kind: "Service"}
 func listNeeded(ref object.Ref, live *unstructured.Unstructured) []links.Link {
 	startsNoPod := ref.GroupKind() == kinds.Pod || ref.GroupKind() == jobKind || kinds.IsIdle(live.Object)
 	return slices.DeleteFunc(links.Find(ref, live.Object), func(l links.Link) bool {
-		return l.NameAt == "" || l.IsOptional || l.MayDangle || l.IsOfPod() && startsNoPod || kinds.IsInjected(l.Target)
+		return l.NameAt == "" || l.IsOptional || l.MayDangle || (l.IsOfPod() && startsNoPod) || kinds.IsInjected(l.Target)
 	})
 }
 

@@ -55,7 +55,7 @@ func editValue(at Value, edits []Edit) Value {
 
 func isNil(v any) bool {
 	m, isMap := v.(map[string]any)
-	return v == nil || isMap && m == nil
+	return v == nil || (isMap && m == nil)
 }
 
 func editMap(m map[string]any, edits []Edit) map[string]any {

@@ -81,7 +81,7 @@ func (f *Finder) step(at Value, e fieldpath.PathElement) (child Value, position 
 
 // IndexOf is like the function IndexOf.
 func (f *Finder) IndexOf(list []any, e fieldpath.PathElement) int {
-	if len(list) <= maxScannedItems || e.Key == nil && e.Value == nil {
+	if len(list) <= maxScannedItems || (e.Key == nil && e.Value == nil) {
 		return IndexOf(list, e)
 	}
 	names, values := splitKeys(e)

@@ -81,7 +81,7 @@ func matches(m map[string]any, key smdvalue.FieldList) (found, exact bool) {
 	exact = true
 	for _, f := range key {
 		have, ok := m[f.Name]
-		if want := f.Value.Unstructured(); ok && !object.Equal(have, want) || !ok && !mayDefault(f.Name, want) {
+		if want := f.Value.Unstructured(); (ok && !object.Equal(have, want)) || (!ok && !mayDefault(f.Name, want)) {
 			return false, false
 		}
 		exact = exact && ok

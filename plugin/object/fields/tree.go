@@ -33,7 +33,7 @@ func (t *Tree[T]) AnyAbove(p fieldpath.Path, matches func(T) bool) bool {
 	if t == nil {
 		return false
 	}
-	return slices.ContainsFunc(t.values, matches) || len(p) > 0 && t.children[p[0].String()].AnyAbove(p[1:], matches)
+	return slices.ContainsFunc(t.values, matches) || (len(p) > 0 && t.children[p[0].String()].AnyAbove(p[1:], matches))
 }
 
 // AnyRelated reports whether a value at, above or below a path matches.

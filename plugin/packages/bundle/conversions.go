@@ -35,7 +35,7 @@ func (r *bundleReader) conversions() error {
 	}
 	var all []Conversion
 	for _, entry := range entries {
-		if ext := path.Ext(entry.Name()); ext != ".yaml" && ext != ".yml" || entry.Name() == "testcases.yaml" || Hidden(entry.Name()) {
+		if ext := path.Ext(entry.Name()); (ext != ".yaml" && ext != ".yml") || entry.Name() == "testcases.yaml" || Hidden(entry.Name()) {
 			continue
 		}
 		f, err := r.file(path.Join(conversionsDir, entry.Name()))

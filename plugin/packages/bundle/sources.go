@@ -59,7 +59,7 @@ func (b *Bundle) UncompiledHooks() string {
 		if err != nil {
 			return nil //nolint:nilerr // see above
 		}
-		if Hidden(name) || entry.IsDir() && isLibrary(entry.Name()) {
+		if Hidden(name) || (entry.IsDir() && isLibrary(entry.Name())) {
 			return skip(entry)
 		}
 		info, err := fs.Stat(b.FS, name)

@@ -70,7 +70,7 @@ func (r *applications) write(ctx context.Context, app, base *api.Application) er
 // isTooLarge reports whether the API server or its database rejected an object because of
 // its size.
 func isTooLarge(err error) bool {
-	return apierrors.IsRequestEntityTooLargeError(err) || err != nil && strings.Contains(err.Error(), "request is too large")
+	return apierrors.IsRequestEntityTooLargeError(err) || (err != nil && strings.Contains(err.Error(), "request is too large"))
 }
 
 // describe copies the applied version, its settings and the progress of the apply into the

@@ -122,7 +122,7 @@ func (r *applications) findUpdateObstacle(app *api.Application, from, to *api.Ap
 	if refusal := update.Check(update.ReadVersion(from), update.ReadVersion(to)); refusal.Declared {
 		return status.ReasonIncompatibleVersion, refusal.Text
 	}
-	if !app.Spec.Update.Automatic() || known.Version == "" && status.UpdateHasStarted(app.Status.Conditions) {
+	if !app.Spec.Update.Automatic() || (known.Version == "" && status.UpdateHasStarted(app.Status.Conditions)) {
 		return "", ""
 	}
 	if d := r.runtime.Requirements(name, admission.ReadRequirements(to)); !d.Enabled() {

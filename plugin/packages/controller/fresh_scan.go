@@ -110,7 +110,7 @@ func (r *applications) joinScan(ctx context.Context, app *api.Application) (fres
 	case search.scan != nil:
 	case latest != nil && !latest.started.Before(search.since):
 		search.scan = latest
-	case latest == nil || latest.hasEnded && r.clock.Since(latest.started) >= minScanPause:
+	case latest == nil || (latest.hasEnded && r.clock.Since(latest.started) >= minScanPause):
 		return freshScan{}, r.startScan(ctx, repository)
 	default:
 		return freshScan{}, nil

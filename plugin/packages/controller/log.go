@@ -47,7 +47,7 @@ func isCausedByStop(r slog.Record) bool {
 	stopping, found := r.Message == "error received after stop sequence was engaged", false
 	r.Attrs(func(a slog.Attr) bool {
 		if err, ok := a.Value.Any().(error); ok {
-			found = errors.Is(err, context.Canceled) || stopping && err.Error() == "leader election lost"
+			found = errors.Is(err, context.Canceled) || (stopping && err.Error() == "leader election lost")
 		}
 		return !found
 	})

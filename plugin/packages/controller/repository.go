@@ -87,7 +87,7 @@ func nextScan(p *api.PackageRepository, now time.Time, timing Timing) next {
 	// A failed scan records no checksum, so only the generation shows that it had the current settings.
 	changed := p.Annotations[api.AnnotationRegistryChecksum] != hashRegistry(p.Spec.Registry)
 	tried := failed && c.ObservedGeneration == p.Generation
-	if changed && !tried || p.Status.LastScanTime == nil {
+	if (changed && !tried) || p.Status.LastScanTime == nil {
 		return next{full: true}
 	}
 	if c != nil && c.ObservedGeneration > 0 && c.ObservedGeneration < p.Generation { // apply waits for a scan of its spec

@@ -134,7 +134,7 @@ func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error
 		return err
 	}
 	batchErr := l.askBatch(ctx, c, unlisted, set)
-	if _, failed := errors.AsType[*Error](batchErr); failed || batchErr != nil && !c.script {
+	if _, failed := errors.AsType[*Error](batchErr); failed || (batchErr != nil && !c.script) {
 		return errors.Join(err, batchErr)
 	}
 	return batchErr

@@ -57,7 +57,7 @@ func (s *stream) due() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	old := s.now().Add(-lineDelay)
-	return s.dropped > 0 && s.since.Before(old) || len(s.waiting) > 0 && s.waiting[0].Time.Before(old)
+	return (s.dropped > 0 && s.since.Before(old)) || (len(s.waiting) > 0 && s.waiting[0].Time.Before(old))
 }
 
 // take removes and masks lines. With early, it keeps the newest lines in the buffer, unless

@@ -93,7 +93,7 @@ func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releas
 	for _, u := range claims {
 		rules, invalid := nelm.Read(object.Object{Body: u.Object})
 		isOurs := u.GetAnnotations()[helm.ReleaseNameAnnotation] == releaseName
-		if isOurs && (invalid != nil || rules.Protected() == "") || isOwnedByStatefulSet(ctx, c, u, releaseName) {
+		if (isOurs && (invalid != nil || rules.Protected() == "")) || isOwnedByStatefulSet(ctx, c, u, releaseName) {
 			names = append(names, u.GetName())
 		}
 	}
@@ -108,7 +108,7 @@ func isOwnedByStatefulSet(ctx context.Context, c *cluster.Client, claim *unstruc
 			continue
 		}
 		set, err := get(ctx, c, schema.GroupKind{Group: "apps", Kind: owner.Kind}, claim.GetNamespace(), owner.Name)
-		return err != nil || set != nil && set.GetAnnotations()[helm.ReleaseNameAnnotation] == releaseName
+		return err != nil || (set != nil && set.GetAnnotations()[helm.ReleaseNameAnnotation] == releaseName)
 	}
 	return false
 }

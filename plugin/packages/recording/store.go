@@ -74,7 +74,7 @@ func (s *Store) trim(h *history, now time.Time) {
 	for i := len(h.runs) - 1; i >= 0; i-- {
 		k := h.runs[i]
 		count[k.hook]++
-		if count[k.hook] > runsPerHook && (!k.failed || failed[k.hook]) || now.Sub(k.began) > oldest {
+		if (count[k.hook] > runsPerHook && (!k.failed || failed[k.hook])) || now.Sub(k.began) > oldest {
 			s.drop(h, i)
 		}
 		failed[k.hook] = failed[k.hook] || k.failed

@@ -55,7 +55,7 @@ func (r Request) listUnknownAPIs() string {
 func (u *upgrade) spareData(st *stage) {
 	hooks, apis := u.arranged.hooks(), u.listUnknownAPIs()
 	isKept := func(claim string) bool {
-		return u.IsUnattended || u.last() != nil && slices.Contains(u.last().rendering.KeptClaims, claim)
+		return u.IsUnattended || (u.last() != nil && slices.Contains(u.last().rendering.KeptClaims, claim))
 	}
 	st.plan.Objects = slices.DeleteFunc(st.plan.Objects, func(o *plan.Object) bool {
 		switch claims := listLostData(o); {

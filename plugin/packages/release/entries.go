@@ -81,7 +81,7 @@ func entriesFor(all []known, desired, elsewhere map[object.Ref]bool) []state.Ent
 	var out []state.Entry
 	for _, e := range all {
 		ref := e.Key.Ref()
-		if desired[ref] || e.protected == "" && !elsewhere[ref] {
+		if desired[ref] || (e.protected == "" && !elsewhere[ref]) {
 			out = append(out, e.Entry)
 		}
 	}

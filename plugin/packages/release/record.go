@@ -44,7 +44,7 @@ func (s *Service) record(ctx context.Context, id identity) (*record, error) {
 	}
 	for _, one := range all {
 		one.trust = r.seal.verifyMetadata(one.stored)
-		if one.trust == refused || one.trust == claimed && one.Number > maxUnsignedRevision {
+		if one.trust == refused || (one.trust == claimed && one.Number > maxUnsignedRevision) {
 			r.others = append(r.others, one)
 		} else {
 			r.revisions = append(r.revisions, one)

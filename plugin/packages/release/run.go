@@ -136,7 +136,7 @@ func (r *runner) collect(st *stage, result apply.Result) {
 			continue
 		}
 		failed := o.Outcome == apply.OutcomeFailed
-		if done := o.Outcome == apply.OutcomeApplied && o.Ready; done && rules.Deletes(nelm.Succeeded) || failed && o.Written && rules.Deletes(nelm.Failed) {
+		if done := o.Outcome == apply.OutcomeApplied && o.Ready; (done && rules.Deletes(nelm.Succeeded)) || (failed && o.Written && rules.Deletes(nelm.Failed)) {
 			r.swept = append(r.swept, planned)
 		}
 		if failed && rules.FailMode == nelm.Ignore {

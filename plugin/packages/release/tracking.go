@@ -313,7 +313,7 @@ func (t *tracking) settleMeta() {
 
 // report sends the report if now is set or the interval is over.
 func (t *tracking) report(now bool) {
-	if t.tell == nil || !now && (!t.fresh || t.clock.Since(t.reportedAt) < t.every) {
+	if t.tell == nil || (!now && (!t.fresh || t.clock.Since(t.reportedAt) < t.every)) {
 		return
 	}
 	t.settleMeta()

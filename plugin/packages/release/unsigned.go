@@ -63,7 +63,7 @@ func (u *upgrade) hasSameObjects(r *Revision) (bool, error) {
 		return false, err
 	}
 	b, err := json.Marshal(stored.Hooks)
-	if err != nil || string(a) != string(b) && len(desired)+len(stored.Hooks) > 0 {
+	if err != nil || (string(a) != string(b) && len(desired)+len(stored.Hooks) > 0) {
 		return false, err
 	}
 	for _, action := range []nelm.Action{nelm.Install, nelm.Upgrade} {

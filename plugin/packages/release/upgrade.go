@@ -46,7 +46,7 @@ func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
 // withCause replaces a plain context error by the cause of the context's end.
 func withCause(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
-	if cause == nil || errors.Is(err, cause) && !errors.Is(cause, ctx.Err()) {
+	if cause == nil || (errors.Is(err, cause) && !errors.Is(cause, ctx.Err())) {
 		return err
 	}
 	if errors.Is(err, ctx.Err()) {
@@ -190,7 +190,7 @@ func (u *upgrade) prepare(ctx context.Context, m Mode) (err error) {
 // action returns Install until a revision has been deployed, then Upgrade.
 func (u *upgrade) action() nelm.Action {
 	if slices.ContainsFunc(u.record.revisions, func(r *Revision) bool {
-		return r.Status == common.StatusDeployed || r.Status == common.StatusSuperseded || r.Status == statusMissing && len(r.Objects) > 0
+		return r.Status == common.StatusDeployed || r.Status == common.StatusSuperseded || (r.Status == statusMissing && len(r.Objects) > 0)
 	}) {
 		return nelm.Upgrade
 	}

@@ -20,7 +20,7 @@ type listener struct {
 // secures reports whether the listener serves a host with HTTPS.
 func (l listener) secures(host string) bool {
 	suffix, wildcard := strings.CutPrefix(l.host, "*")
-	return l.secure && (l.host == "" || l.host == host || wildcard && strings.HasSuffix(host, suffix))
+	return l.secure && (l.host == "" || l.host == host || (wildcard && strings.HasSuffix(host, suffix)))
 }
 
 // routeURLs lists the addresses of an HTTPRoute. Without hosts, it has those of its listeners.

@@ -56,7 +56,7 @@ func (r *Result) scale(workload object.Object, request api.ResourceRequest, igno
 		return nil
 	case !slices.Contains([]string{"Deployment", "StatefulSet", "ReplicaSet"}, request.Kind):
 		return errors.New("this kind has no replicas")
-	case least == nil || most == nil || request.Replicas != nil && cmp.Or(request.MinReplicas, request.MaxReplicas) != nil:
+	case least == nil || most == nil || (request.Replicas != nil && cmp.Or(request.MinReplicas, request.MaxReplicas) != nil):
 		return errors.New("set either replicas, or minReplicas and maxReplicas")
 	case i < 0 || *least == 0:
 		if request.MaxReplicas != nil {

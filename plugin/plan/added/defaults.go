@@ -15,7 +15,7 @@ import (
 // isDefault reports whether a field has the value that the server gives it. The server fills in
 // defaults before it records the owner of an update, so a person's tool owns them too.
 func (w *walker) isDefault(n node) bool {
-	if n.live.V == nil || n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V) {
+	if n.live.V == nil || (n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V)) {
 		return true
 	}
 	if m, ok := n.live.V.(map[string]any); ok && len(m) > 0 {
@@ -68,7 +68,7 @@ func findDefault(kind, parent, name string, siblings map[string]any) string {
 
 func findPullPolicy(image string) string {
 	name, _, hasDigest := strings.Cut(image[strings.LastIndex(image, "/")+1:], "@")
-	if _, tag, hasTag := strings.Cut(name, ":"); tag == "latest" || !hasTag && !hasDigest {
+	if _, tag, hasTag := strings.Cut(name, ":"); tag == "latest" || (!hasTag && !hasDigest) {
 		return "Always"
 	}
 	return "IfNotPresent"

@@ -162,7 +162,7 @@ func isCollection(p fieldpath.Path) bool {
 // findLastAuthor returns the person's tool with the latest write among the owners of a path.
 func (w *walker) findLastAuthor(p fieldpath.Path) (last compare.Author) {
 	for _, o := range w.people {
-		if a := o.Author; compare.Holds(o.Fields, p) && (last.Time == nil || a.Time != nil && a.Time.After(*last.Time)) {
+		if a := o.Author; compare.Holds(o.Fields, p) && (last.Time == nil || (a.Time != nil && a.Time.After(*last.Time))) {
 			last = a
 		}
 	}

@@ -171,7 +171,7 @@ func (p place) listRequiredFields() []string {
 
 func (p place) mayHave(name string) bool {
 	return p.schema.AllowsUnknown() || p.schema.Field(name) != nil ||
-		p.schema.IsEmbedded() && slices.Contains([]string{"apiVersion", "kind", "metadata"}, name)
+		(p.schema.IsEmbedded() && slices.Contains([]string{"apiVersion", "kind", "metadata"}, name))
 }
 
 // add converts an error of the library.

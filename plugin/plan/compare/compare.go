@@ -162,7 +162,7 @@ func (c *comparer) compareLiveOnly(s scope, l fields.Value) {
 // compareRemoved handles a value that was applied, but is no longer in the files. Only the fields that
 // this tool has applied may be removed.
 func (c *comparer) compareRemoved(s scope, a, l fields.Value) {
-	if !l.OK && !s.excluded || isKeyField(s.path) {
+	if (!l.OK && !s.excluded) || isKeyField(s.path) {
 		return
 	}
 	am, aok := a.V.(map[string]any)
@@ -260,7 +260,7 @@ func (c *comparer) compareContents(s scope, d, a, l fields.Value) bool {
 
 // compareLeaf compares two values as a whole.
 func (c *comparer) compareLeaf(s scope, d, a, l fields.Value) {
-	equal := c.equal(s.schema, d, l) || !l.OK && !c.exact && HoldsNothing(d.V) && inMetadata(s.path)
+	equal := c.equal(s.schema, d, l) || (!l.OK && !c.exact && HoldsNothing(d.V) && inMetadata(s.path))
 	switch {
 	case c.all:
 		c.report(s, d, a, l)
@@ -282,7 +282,7 @@ func inMetadata(p fieldpath.Path) bool {
 // equal reports whether two values, which may be missing, are the same to the server. For some
 // built-in kinds the server returns null instead of nothing.
 func (c *comparer) equal(s *openapi.Schema, want, have fields.Value) bool {
-	if !have.OK || have.V == nil && !c.custom && !c.exact {
+	if !have.OK || (have.V == nil && !c.custom && !c.exact) {
 		return !want.OK || (!c.custom && !c.exact && HoldsNothing(want.V))
 	}
 	return want.OK && scalarEqual(s, want.V, have.V)

@@ -45,7 +45,7 @@ func (x *Index) Touches(p fieldpath.Path) bool {
 // order of elements doesn't overlap findings inside the elements.
 func (x *Index) Overlaps(f Finding) bool {
 	counts := func(g *Finding) bool {
-		return !(f.Order && len(g.Path) > len(f.Path) || g.Order && len(f.Path) > len(g.Path))
+		return !((f.Order && len(g.Path) > len(f.Path)) || (g.Order && len(f.Path) > len(g.Path)))
 	}
-	return x.byPath.AnyRelated(f.Path, counts) || f.Atomic != nil && x.byAtomic.AnyRelated(f.Atomic, counts)
+	return x.byPath.AnyRelated(f.Path, counts) || (f.Atomic != nil && x.byAtomic.AnyRelated(f.Atomic, counts))
 }

@@ -67,7 +67,7 @@ func (c *check) count(ctx context.Context, o *plan.Object, m member, found *cens
 		found.contained++
 	}
 	isControlled := metav1.GetControllerOf(m) != nil && !m.isOwned
-	if c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || isControlled && !isLastingClaim(m) {
+	if c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || (isControlled && !isLastingClaim(m)) {
 		return
 	}
 	manifest, err := c.FindHolder(ctx, m.ref)

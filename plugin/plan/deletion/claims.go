@@ -33,7 +33,7 @@ func checkClaims(_ context.Context, c *check) {
 
 func (c *check) judgeClaims(o *plan.Object, claims []member) {
 	deletesItsClaims := o.Ref.GroupKind() == statefulSetKind && kinds.DeletesClaims(o.Live, "whenDeleted")
-	isAllowed := c.Policy.PruneProtected || c.Policy.Destroys && deletesItsClaims
+	isAllowed := c.Policy.PruneProtected || (c.Policy.Destroys && deletesItsClaims)
 	groupSize := max(len(claims), 1)
 	if _, isCreated := c.findCreated(o); isCreated { // no file shows these claims, so the plan names each
 		groupSize = 1

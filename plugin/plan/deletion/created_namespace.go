@@ -104,7 +104,7 @@ func (c *check) explainKeptNamespace(o *plan.Object, remnants []state.Remnant) s
 	isGarbage := newGarbageTest(inside)
 	isOwn := func(m member) bool {
 		isTransient := m.GetAnnotations()[helm.HookAnnotation] != "" || isGarbage(m)
-		return c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || isTransient && !isLastingClaim(m) ||
+		return c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || (isTransient && !isLastingClaim(m)) ||
 			slices.ContainsFunc(remnants, func(r state.Remnant) bool { return matchesRemnant(r, m) })
 	}
 	own := c.spreadToOwned(inside, isOwn)
@@ -141,7 +141,7 @@ func newGarbageTest(inside cascade) func(member) bool {
 	}
 	return func(m member) bool {
 		owners := m.GetOwnerReferences()
-		return m.GetDeletionTimestamp() != nil || len(owners) > 0 && !slices.ContainsFunc(owners, mayExist)
+		return m.GetDeletionTimestamp() != nil || (len(owners) > 0 && !slices.ContainsFunc(owners, mayExist))
 	}
 }
 

@@ -62,7 +62,7 @@ func (c *check) explainUsedNamespace(o *plan.Object) string {
 		return m.ref.Kind == "Job" && m.GetAnnotations()[helm.HookAnnotation] != ""
 	})
 	for _, m := range inside.members {
-		if c.isRecorded(m.ref) || kinds.IsWorkload(m.ref) && !ofHooks.Has(m.GetUID()) {
+		if c.isRecorded(m.ref) || (kinds.IsWorkload(m.ref) && !ofHooks.Has(m.GetUID())) {
 			return "it contains " + m.ref.String()
 		}
 	}

@@ -85,7 +85,7 @@ func settle(c *check, usages map[*plan.Object]*usage) (hasChanged bool) {
 	spreadHolds(c)
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(o *plan.Object) bool {
 		failure := c.failures[o]
-		if !o.Op.Writes() || failure == nil && usages[o] == nil {
+		if !o.Op.Writes() || (failure == nil && usages[o] == nil) {
 			return false
 		}
 		hasChanged = true

@@ -69,7 +69,7 @@ func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
 
 // hasOwnCheck reports whether the type endpoints or missing-reference judges a link. source may be nil.
 func (w *world) hasOwnCheck(source *change, l links.Link) bool {
-	return l.Use == links.AsEndpoints && !links.IsNumber(l.Port) || isNeed(l.Row) && !w.comparesFiles && source != nil && source.startsPods()
+	return (l.Use == links.AsEndpoints && !links.IsNumber(l.Port)) || (isNeed(l.Row) && !w.comparesFiles && source != nil && source.startsPods())
 }
 
 // findAll judges the links of all objects that stay, except those that skips accepts.
@@ -82,7 +82,7 @@ func (s *linkSearch) findAll(ctx context.Context, skips func(source *change, l l
 			after = links.Find(ref, c.after)
 		}
 		for _, pair := range pairLinks(before, after) {
-			if skips(c, pair.after) || !pair.isEdited && !s.isAtRisk(pair.after) {
+			if skips(c, pair.after) || (!pair.isEdited && !s.isAtRisk(pair.after)) {
 				continue
 			}
 			if lack, causes := s.judge(ctx, pair); lack != "" {
@@ -141,7 +141,7 @@ func (s *linkSearch) judge(ctx context.Context, pair linkPair) (lack string, cau
 		return "", nil
 	}
 	before := s.resolve(ctx, pair.before, beforePlan)
-	if !before.works || after.isMissing && s.mayAppear(pair, before.targets[0]) {
+	if !before.works || (after.isMissing && s.mayAppear(pair, before.targets[0])) {
 		return "", nil
 	}
 	return after.lack, before.listChanges()
@@ -152,10 +152,10 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 	l := pair.after
 	if l.Selector != nil {
 		exact := listExactLabels(l.Selector)
-		return pair.isEdited && len(exact) > 0 && (s.mayOperatorLabel(l.Namespaces[0], exact, old) || s.comparesFiles && addsUnknownLabels(exact, old))
+		return pair.isEdited && len(exact) > 0 && (s.mayOperatorLabel(l.Namespaces[0], exact, old) || (s.comparesFiles && addsUnknownLabels(exact, old)))
 	}
 	switch o := s.planned[l.Target]; {
-	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || o != nil && o.Op == plan.OpExists || s.creators.isDeclared(l.Target):
+	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || (o != nil && o.Op == plan.OpExists) || s.creators.isDeclared(l.Target):
 		return true
 	case o != nil:
 		return false

@@ -68,7 +68,7 @@ func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 	q := question{n.ref, holder == nil, isNew}
 	found, _ := c.answers.Get(q, func() (bool, error) { // it has no errors
 		isCreator := func(ref object.Ref) bool { return c.isCreator(ref, q) }
-		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator), nil
+		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || (q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator)), nil
 	})
 	return found
 }
@@ -94,8 +94,8 @@ func (c *creators) isCreator(ref object.Ref, q question) bool {
 	// A new need isn't met by a program that doesn't change.
 	isActive := c.changed[ref] != nil || c.hooks[ref] != nil || !q.isNew
 	body, isNear := c.all()[ref], ref.Namespace == q.wanted.Namespace || ref.Namespace == ""
-	return isNear && declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil) ||
-		kinds.IsWorkload(ref) && isActive && q.isMissing && c.isProgramFor(ref, body, q.wanted)
+	return (isNear && declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil)) ||
+		(kinds.IsWorkload(ref) && isActive && q.isMissing && c.isProgramFor(ref, body, q.wanted))
 }
 
 // listGranted returns the workloads that may create objects of this kind in this namespace.
@@ -134,13 +134,13 @@ func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName boo
 		return isSecret && spec["secretName"] == wanted.Name
 	case "ExternalSecret.external-secrets.io":
 		target := fields.TextAt(spec, "target", "name")
-		return isSecret && (target == wanted.Name || target == "" && ref.Name == wanted.Name)
+		return isSecret && (target == wanted.Name || (target == "" && ref.Name == wanted.Name))
 	case "SealedSecret.bitnami.com":
 		return isSecret && ref.Name == wanted.Name
 	}
 	// Operators name their objects after the resource: db-app, or owner.db.credentials.
 	return mayHaveOperator(ref) && (ref.Name == wanted.Name || mentions(spec, wanted.Name) ||
-		byName && strings.Contains(withDashes("-"+wanted.Name+"-"), withDashes("-"+ref.Name+"-")))
+		(byName && strings.Contains(withDashes("-"+wanted.Name+"-"), withDashes("-"+ref.Name+"-"))))
 }
 
 // mayHaveOperator reports whether an object is a custom resource that may lead to other objects. The

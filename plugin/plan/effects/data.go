@@ -156,7 +156,7 @@ func (w *world) inspectClaims(ctx context.Context, namespace string, old, next s
 		return nil, false, err
 	}
 	// A claim of the older files counts as bound.
-	isFilled := func(claim map[string]any) bool { return isBound(claim) || w.comparesFiles && claim != nil }
+	isFilled := func(claim map[string]any) bool { return isBound(claim) || (w.comparesFiles && claim != nil) }
 	for _, name := range old.claims {
 		if claim := live[newRef(claimKind, namespace, name)]; isFilled(claim) {
 			filled = append(filled, name+" ("+readSize(claim)+")")

@@ -23,7 +23,7 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 	actual.onlyPlanned, intended.onlyPlanned = true, true
 	// The order of writes already skips a workload whose needs are refused.
 	skips := func(source *change, l links.Link) bool {
-		return l.IsOptional || source != nil && l.IsOfPod() && l.Orders
+		return l.IsOptional || (source != nil && l.IsOfPod() && l.Orders)
 	}
 	type sourceLink struct {
 		source object.Ref

@@ -29,7 +29,7 @@ func listEndangeredRows(c *change) []*links.Row {
 		rows = slices.Concat(rows, links.RowsTo(kinds.Pod))
 	}
 	switch {
-	case c.before == nil || len(rows) == 0 || startsOnce(c.Ref) && !c.is(kinds.Pod):
+	case c.before == nil || len(rows) == 0 || (startsOnce(c.Ref) && !c.is(kinds.Pod)):
 		return nil
 	case c.after == nil:
 		return rows
@@ -38,7 +38,7 @@ func listEndangeredRows(c *change) []*links.Row {
 	losesLabels, losesPorts := !after.matches(before.labels), !after.ports.IsSuperset(before.ports)
 	losesKeys := !listKeys(object.FoldStringData(c.after)).IsSuperset(listKeys(c.before))
 	return slices.DeleteFunc(slices.Clone(rows), func(r *links.Row) bool {
-		isEndangered := losesLabels && r.SelectorAt != "" || losesPorts && r.PortAt != "" || losesKeys && r.IsContent()
+		isEndangered := (losesLabels && r.SelectorAt != "") || (losesPorts && r.PortAt != "") || (losesKeys && r.IsContent())
 		return !isEndangered
 	})
 }
@@ -92,7 +92,7 @@ func (s *linkSearch) listSources(ctx context.Context) bodies {
 	}
 	maps.DeleteFunc(sources, func(ref object.Ref, body map[string]any) bool {
 		hasLinks := links.IsSource(asTarget(ref).GroupKind()) && (!startsOnce(ref) || s.changed[ref] != nil)
-		return body == nil || !hasLinks || s.deletes(ref) || !s.comparesFiles && s.deletes(newRef(namespaceKind, "", ref.Namespace))
+		return body == nil || !hasLinks || s.deletes(ref) || (!s.comparesFiles && s.deletes(newRef(namespaceKind, "", ref.Namespace)))
 	})
 	return sources
 }

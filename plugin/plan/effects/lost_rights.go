@@ -68,7 +68,7 @@ func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
 		b := readBinding(ref, body)
 		if role := s.changed[b.role]; role != nil && len(fields.MapsAt(role.after, "rules")) == 0 {
 			c = role
-		} else if c == nil || !c.differsAt("subjects") && !c.differsAt("roleRef") {
+		} else if c == nil || (!c.differsAt("subjects") && !c.differsAt("roleRef")) {
 			continue
 		}
 		for _, subject := range b.subjects {
@@ -112,7 +112,7 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 				continue
 			}
 			// The author has given up the token, or the old account together with its rights.
-			isIntended := spec["automountServiceAccountToken"] == false || old != account && len(after.roles[old]) == 0
+			isIntended := spec["automountServiceAccountToken"] == false || (old != account && len(after.roles[old]) == 0)
 			f := warn(ref, "loses all its rights: ServiceAccount %s will have none", account.Name).causedBy(accounts[account]...).noteIf(isIntended)
 			f.mayRepeat = true
 			out = append(out, f)

@@ -66,7 +66,7 @@ func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	old, seen := sets.New(listNeeds(c.Ref, c.before)...), sets.New[string]()
 	for _, n := range listNeeds(c.Ref, c.after) {
 		isExpected := func(holder map[string]any) bool {
-			return w.creators.mayCreate(n, holder, !old.Has(n)) || holder == nil && w.creators.maySync(c, n.ref)
+			return w.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && w.creators.maySync(c, n.ref))
 		}
 		switch text, err := w.describeMissing(ctx, n, isExpected); {
 		case err != nil:
@@ -162,7 +162,7 @@ func (w *world) indexUsers(ctx context.Context, namespace string) (map[object.Re
 	}
 	index := map[object.Ref]map[object.Ref][]need{}
 	for user, needs := range users {
-		if c := w.changed[user]; user.Kind == "Job" || c != nil && (c.after == nil || c.startsPods()) {
+		if c := w.changed[user]; user.Kind == "Job" || (c != nil && (c.after == nil || c.startsPods())) {
 			continue
 		}
 		seen := sets.New[need]()

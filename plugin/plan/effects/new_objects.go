@@ -82,7 +82,7 @@ func (b budget) isUnspecifiedIn(spec map[string]any) bool {
 	name, isLimit := strings.CutPrefix(string(b.name), "limits.")
 	resource := corev1.ResourceName(strings.TrimPrefix(name, "requests."))
 	pod, isCounted := b.completePod(spec)
-	if !isCounted || pod.Spec.Resources != nil || resource != corev1.ResourceCPU && resource != corev1.ResourceMemory {
+	if !isCounted || pod.Spec.Resources != nil || (resource != corev1.ResourceCPU && resource != corev1.ResourceMemory) {
 		return false
 	}
 	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(container corev1.Container) bool {

@@ -19,7 +19,7 @@ var disruptionBudgetKind = schema.GroupKind{Group: "policy", Kind: "PodDisruptio
 func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 	namespaces, suspects := w.groupByNamespace(func(c *change) bool {
 		scalesDown := runsContinuously(c.Ref) && c.countPodsAfter() > 0 && c.differsAt("spec", "replicas") && c.countPodsAfter() < c.countPodsBefore()
-		return scalesDown || c.is(disruptionBudgetKind) && c.after != nil && c.differsAt("spec")
+		return scalesDown || (c.is(disruptionBudgetKind) && c.after != nil && c.differsAt("spec"))
 	})
 	for _, namespace := range namespaces {
 		found, err := w.checkBudgets(ctx, namespace)
@@ -46,7 +46,7 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 	}
 	for _, ref := range sortRefs(after) {
 		selector := links.FindSelector(ref, after[ref])
-		if selector == nil || blocked.HasAny(ref.Name, selector.String()) || before[ref] == nil && len(now.index.Find(selector)) == 0 {
+		if selector == nil || blocked.HasAny(ref.Name, selector.String()) || (before[ref] == nil && len(now.index.Find(selector)) == 0) {
 			continue
 		}
 		selected := later.index.Find(selector)

@@ -118,7 +118,7 @@ func (c *change) endsAllPods() bool {
 	if c == nil || !kinds.IsWorkload(c.Ref) {
 		return false
 	}
-	return c.deletesPods() || c.isEdit() && (c.countPodsAfter() == 0 || c.RestartsPods() && c.readPartition() == 0)
+	return c.deletesPods() || (c.isEdit() && (c.countPodsAfter() == 0 || (c.RestartsPods() && c.readPartition() == 0)))
 }
 
 // readRollout returns the numbers of additional and of unavailable Pods that a rollout allows.
@@ -158,7 +158,7 @@ func (c *change) readRollout() (surge, unavailable int) {
 func (c *change) keepsAllOldPods() bool {
 	strategy := fields.MapAt(c.after, "spec", "strategy")
 	canary := fields.MapAt(strategy, "canary")
-	return strategy["blueGreen"] != nil || canary["trafficRouting"] != nil && canary["dynamicStableScale"] != true
+	return strategy["blueGreen"] != nil || (canary["trafficRouting"] != nil && canary["dynamicStableScale"] != true)
 }
 
 func (c *change) isRecreated() bool {
@@ -187,7 +187,7 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 			body = c.after
 		}
 		r := resident{kinds.Template(ref, w.known[ref]), kinds.Template(ref, body), all[ref].admitted}
-		if r.admitted == nil || c != nil && c.changesTemplate() {
+		if r.admitted == nil || (c != nil && c.changesTemplate()) {
 			r.admitted = r.after
 		}
 		if all[ref] = r; body == nil || kinds.IsIdle(body) {
@@ -199,5 +199,5 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 }
 
 func startsOnce(ref object.Ref) bool {
-	return ref.GroupKind() == kinds.Pod || ref.Group == "batch" && ref.Kind == "Job"
+	return ref.GroupKind() == kinds.Pod || (ref.Group == "batch" && ref.Kind == "Job")
 }

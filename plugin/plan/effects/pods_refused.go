@@ -112,7 +112,7 @@ func (w *world) findJudge(c *change, answer string) (judge string, isStale bool)
 	case has("violates PodSecurity"):
 		return "the Pod Security level of its namespace", mayRelax
 	case has("denied the request", "denied request"):
-		return "an admission policy", w.changesPolicy || home != nil && home.differsAt("metadata", "labels")
+		return "an admission policy", w.changesPolicy || (home != nil && home.differsAt("metadata", "labels"))
 	case has("no PriorityClass with name", "pod rejected: RuntimeClass"):
 		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.after), func(l links.Link) bool {
 			return l.Use == links.AsClass && (w.creates(l.Target) || w.hooks[l.Target] != nil)

@@ -86,7 +86,7 @@ type servedPods struct {
 func (w *world) isRelieved(ctx context.Context, c *change, cache *cluster.Cache[string, *servedPods]) bool {
 	served, err := cache.Get(c.Ref.Namespace, func() (*servedPods, error) { return w.findServed(ctx, c.Ref.Namespace) })
 	own := readTargetOfSelector(c.Ref, c.before)
-	return err == nil && (served.workloads.Has(c) || len(own.ports) > 0 && served.programs.Has(own.describeServer()))
+	return err == nil && (served.workloads.Has(c) || (len(own.ports) > 0 && served.programs.Has(own.describeServer())))
 }
 
 func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, error) {

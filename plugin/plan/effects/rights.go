@@ -67,7 +67,7 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(clusterRoleKind) })
 	for _, ref := range sortRefs(bindings) {
 		b := readBinding(ref, bindings[ref])
-		if len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || changesClusterRole && b.role.Namespace == "") {
+		if len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == "")) {
 			r.addGains(ctx, b)
 		}
 	}
@@ -84,7 +84,7 @@ func mayGrant(c *change) bool {
 	case !c.is(roleKind, clusterRoleKind):
 		return false
 	}
-	return c.widensRole() || c.is(clusterRoleKind) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels"))
+	return c.widensRole() || (c.is(clusterRoleKind) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels")))
 }
 
 // listBindings returns the live bindings that may refer to a changed role, or already grant a right.
@@ -163,7 +163,7 @@ func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject ob
 func newRight(namespace string, rule rbacv1.PolicyRule) right {
 	verb, group := rule.Verbs[0], strings.Join(rule.APIGroups, "")
 	resource := strings.Join(slices.Concat(rule.Resources, rule.NonResourceURLs), "")
-	isSensitive := slices.Contains([]string{"escalate", "bind", "impersonate"}, verb) || group == "*" || kinds.IsBuiltIn(group) && (verb == "*" || resource == "*")
+	isSensitive := slices.Contains([]string{"escalate", "bind", "impersonate"}, verb) || group == "*" || (kinds.IsBuiltIn(group) && (verb == "*" || resource == "*"))
 	if group == "" && resource == "secrets" {
 		isSensitive = len(rule.ResourceNames) == 0
 	}

@@ -185,5 +185,5 @@ func isReloaded(owner map[string]any, config *change) bool {
 		return false
 	}
 	return read(owner, reloader+"auto") == "true" || read(owner, kind+"."+reloader+"auto") == "true" || names(kind+"."+reloader+"reload") ||
-		read(owner, reloader+"search") == "true" && read(config.after, reloader+"match") == "true"
+		(read(owner, reloader+"search") == "true" && read(config.after, reloader+"match") == "true")
 }

@@ -101,7 +101,7 @@ func mayDropField(old, next map[string]any) bool {
 	}
 	for name := range fields.MapAt(old, "properties") {
 		field := fields.MapAt(next, "properties", name)
-		if field == nil && !isOpen || mayDropField(fields.MapAt(old, "properties", name), field) {
+		if (field == nil && !isOpen) || mayDropField(fields.MapAt(old, "properties", name), field) {
 			return true
 		}
 	}
@@ -144,7 +144,7 @@ func listWrittenVersions(body map[string]any) sets.Set[string] {
 		isOutdated := slices.ContainsFunc(entries, func(other map[string]any) bool {
 			age := strings.Compare(fields.TextAt(other, "time"), fields.TextAt(entry, "time"))
 			return other["apiVersion"] != entry["apiVersion"] && other["subresource"] == nil &&
-				(other["manager"] == entry["manager"] && age >= 0 || writesContent(other) && age > 0)
+				((other["manager"] == entry["manager"] && age >= 0) || (writesContent(other) && age > 0))
 		})
 		if writesContent(entry) && !isOutdated {
 			versions.Insert(schema.FromAPIVersionAndKind(fields.TextAt(entry, "apiVersion"), "").Version)

@@ -97,7 +97,7 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 func (b budget) isUndeclared(spec map[string]any) bool {
 	pod, isCounted := b.completePod(spec)
 	name, isLimit := strings.CutPrefix(strings.TrimPrefix(string(b.name), "requests."), "limits.")
-	if !isCounted || pod.Spec.Resources != nil || name != "cpu" && name != "memory" {
+	if !isCounted || pod.Spec.Resources != nil || (name != "cpu" && name != "memory") {
 		return false
 	}
 	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {

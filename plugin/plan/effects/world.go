@@ -61,7 +61,7 @@ func (c *change) differsInPod(keys ...string) bool {
 }
 
 func isChange(o *plan.Object) bool {
-	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || o.Op == plan.OpDelete || o.Op == plan.OpUpdate && len(o.Differences) > 0
+	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || o.Op == plan.OpDelete || (o.Op == plan.OpUpdate && len(o.Differences) > 0)
 }
 
 // isMoved reports whether a comparison of files has paired an object with one of another namespace.

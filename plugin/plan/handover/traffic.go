@@ -51,7 +51,7 @@ func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, 
 	}
 	after := o.PredictResult()
 	old, next := links.FindSelector(o.Ref, o.Live), links.FindSelector(o.Ref, after)
-	if old == nil || next != nil && next.String() == old.String() {
+	if old == nil || (next != nil && next.String() == old.String()) {
 		return nil, nil
 	}
 	serving, err := s.findReadyPods(ctx, o.Ref, o.Live)
@@ -217,7 +217,7 @@ func startsPods(o *plan.Object) bool {
 	case plan.OpCreate, plan.OpReplace, plan.OpRefuse, plan.OpBlocked, plan.OpError:
 		return true
 	default:
-		return o.Awaited || o.Op == plan.OpUpdate && (o.RestartsPods() || countReplicas(o.Live) == 0)
+		return o.Awaited || (o.Op == plan.OpUpdate && (o.RestartsPods() || countReplicas(o.Live) == 0))
 	}
 }
 

@@ -48,7 +48,7 @@ func afterBackends(s *orderSide) {
 // need the kind to start, so the custom objects wait instead.
 func callsService(ref object.Ref, body map[string]any) bool {
 	return isWebhookConfiguration(ref) ||
-		ref.Group == groupRegistration && fields.MapAt(body, "spec", "service") != nil
+		(ref.Group == groupRegistration && fields.MapAt(body, "spec", "service") != nil)
 }
 
 func isWebhookConfiguration(ref object.Ref) bool {

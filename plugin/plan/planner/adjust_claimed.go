@@ -22,7 +22,7 @@ func respectClaim(t *target, claim Claim) {
 	case claim.Manifest == "" || t.isOtherEnvironment(claim):
 	case t.Op == plan.OpNone || onlyLabel || t.planner.Policy.ForceConflicts:
 		t.note("it is also in the record of manifest " + claim.String())
-		if t.Op == plan.OpUpdate && !onlyLabel || t.Op == plan.OpReplace {
+		if (t.Op == plan.OpUpdate && !onlyLabel) || t.Op == plan.OpReplace {
 			t.TakenFrom = []state.Address{claim.Address}
 		}
 	case t.Op.Writes():
@@ -33,5 +33,5 @@ func respectClaim(t *target, claim Claim) {
 // changesOnlyLabel reports whether a write would only give the object to another record.
 func (t *target) changesOnlyLabel() bool {
 	changes := func(d plan.Difference) bool { return d.Verdict != plan.VerdictRelease }
-	return (t.Op == plan.OpAdopt || t.Op == plan.OpUpdate && len(t.Differences) > 0) && t.Patch == nil && !slices.ContainsFunc(t.Differences, changes)
+	return (t.Op == plan.OpAdopt || (t.Op == plan.OpUpdate && len(t.Differences) > 0)) && t.Patch == nil && !slices.ContainsFunc(t.Differences, changes)
 }

@@ -30,7 +30,7 @@ func markOverwritten(_ context.Context, t *target) error {
 		return nil
 	}
 	label := applySetLabel(t.Live)
-	hasOutlived := label == t.label || label != "" && kinds.IsDefinition(t.Ref)
+	hasOutlived := label == t.label || (label != "" && kinds.IsDefinition(t.Ref))
 	wasHook := object.Object{Body: t.Live}.Annotation(helm.HookAnnotation) != ""
 	t.OverwritesForeign = !hasOutlived && !wasHook && !t.run.ownReleases[helm.FindRelease(t.Live)]
 	return nil

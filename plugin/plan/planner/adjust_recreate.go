@@ -49,7 +49,7 @@ func mayReplace(o *plan.Object, p Policy) bool {
 		return true
 	}
 	gk := o.Ref.GroupKind()
-	return p.Recreate && !plan.HoldsData(gk) || p.RecreateRuns && runsOnce(gk)
+	return (p.Recreate && !plan.HoldsData(gk)) || (p.RecreateRuns && runsOnce(gk))
 }
 
 // runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to

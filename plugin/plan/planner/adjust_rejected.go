@@ -39,7 +39,7 @@ func blockRejected(ctx context.Context, t *target) error {
 		}
 	default:
 		t.Fail(newUpdateError(t, err))
-		t.IsInvalidUpdate = errors.As(t.Err, new(plan.LocatedError)) || apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err)
+		t.IsInvalidUpdate = errors.As(t.Err, new(plan.LocatedError)) || (apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 func respectEnvironments(ctx context.Context, t *target) error {
 	isLasting := func(at state.Address) bool { return t.planner.IsPreview == nil || !t.planner.IsPreview(at.Environment) }
 	matters := func(at state.Address) bool { return isLasting(at) || !isLasting(t.record.Address()) }
-	if t.record == nil || !slices.ContainsFunc(t.record.Siblings, matters) && !t.isOtherEnvironment(t.claim) || t.planner.Claims == nil || !t.Op.Writes() || t.Op == plan.OpAdopt {
+	if t.record == nil || (!slices.ContainsFunc(t.record.Siblings, matters) && !t.isOtherEnvironment(t.claim)) || t.planner.Claims == nil || !t.Op.Writes() || t.Op == plan.OpAdopt {
 		return nil
 	}
 	claims, err := t.planner.Claims(ctx, t.Ref)

@@ -10,7 +10,7 @@ func refuseTakenOver(ctx context.Context, t *target) error {
 		return nil
 	}
 	claim, err := t.planner.Claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
-	if err != nil || claim.ContentHash != "" && claim.ContentHash == t.ContentHash {
+	if err != nil || (claim.ContentHash != "" && claim.ContentHash == t.ContentHash) {
 		return err
 	}
 	respectClaim(t, claim)

@@ -48,7 +48,7 @@ func findAdmitted(t *target) (out []compare.Finding) {
 	if len(t.entry.Admitted) == 0 && !isFrozen {
 		return nil
 	}
-	if !c.mayDiffer() || c.basis == plan.BasisUnchanged && object.Equal(c.result, c.live) {
+	if !c.mayDiffer() || (c.basis == plan.BasisUnchanged && object.Equal(c.result, c.live)) {
 		t.Admitted = t.entry.Admitted
 		return nil
 	}

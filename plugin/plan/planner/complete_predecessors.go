@@ -128,7 +128,7 @@ func isNewer(a, b *plan.Object) bool {
 		return second.Before(&first)
 	}
 	// Times have no fractions of a second.
-	return len(a.ResourceVersion) > len(b.ResourceVersion) || len(a.ResourceVersion) == len(b.ResourceVersion) && a.ResourceVersion > b.ResourceVersion
+	return len(a.ResourceVersion) > len(b.ResourceVersion) || (len(a.ResourceVersion) == len(b.ResourceVersion) && a.ResourceVersion > b.ResourceVersion)
 }
 
 // setPredecessor compares an object with its predecessor. applied is the last apply of the

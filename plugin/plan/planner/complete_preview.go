@@ -28,12 +28,12 @@ func confinePreview(d *draft) {
 		return
 	}
 	isOwn := func(o object.Object) bool {
-		return o.Namespace() != "" && (o.Namespace() == bounds.Own || bounds.Own == "" && bounds.Hosts[o.Namespace()] == "")
+		return o.Namespace() != "" && (o.Namespace() == bounds.Own || (bounds.Own == "" && bounds.Hosts[o.Namespace()] == ""))
 	}
 	hasOwn := slices.ContainsFunc(d.inputs, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
 	for _, t := range d.targets {
 		namespace := kinds.FindNamespace(t.Ref)
-		if bounds.Hosts[namespace] == "" || t.recorded && t.Op != plan.OpCreate || !t.Op.Writes() && t.Op != plan.OpNone || t.Strategy.LeftAlone() {
+		if bounds.Hosts[namespace] == "" || (t.recorded && t.Op != plan.OpCreate) || (!t.Op.Writes() && t.Op != plan.OpNone) || t.Strategy.LeftAlone() {
 			continue
 		}
 		place := fmt.Sprintf("namespace %s belongs to environment %s", namespace, bounds.Hosts[namespace])

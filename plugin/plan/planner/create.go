@@ -48,7 +48,7 @@ func checkNew(ctx context.Context, t *target, desired map[string]any) error {
 	case noDryRun != "" && t.planner.DryRunCreates:
 		t.Unverified = noDryRun
 		return nil
-	case noDryRun != "" || !t.planner.DryRunCreates && len(faults) == 0:
+	case noDryRun != "" || (!t.planner.DryRunCreates && len(faults) == 0):
 		return nil
 	}
 	switch result, err := dryRunCreate(ctx, t, t.Send); {

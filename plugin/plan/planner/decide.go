@@ -82,7 +82,7 @@ func isOwnedWithOtherSpelling(c *comparison) bool {
 		found := false
 		entry.Fields.Leaves().Iterate(func(p fieldpath.Path) {
 			d, l := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.live, p)
-			found = found || d.OK && l.OK && !object.Equal(d.V, l.V)
+			found = found || (d.OK && l.OK && !object.Equal(d.V, l.V))
 		})
 		if found {
 			return true

@@ -21,7 +21,7 @@ import (
 // have incomplete schemas. It also skips the status, which is written separately and only causes
 // warnings.
 func findFaults(t *target) []check.Fault {
-	if t.planner.IgnoreSchema || t.MappingKnown && t.Mapping.SupportsOnlyPut() {
+	if t.planner.IgnoreSchema || (t.MappingKnown && t.Mapping.SupportsOnlyPut()) {
 		return nil
 	}
 	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), kinds.IsBuiltIn(t.Ref.Group))

@@ -210,7 +210,7 @@ func (b blame) names(p fieldpath.Path) bool {
 		return at == field || strings.HasPrefix(at, field+".") || strings.HasPrefix(at, field+"[")
 	}
 	return len(b.causes) == 0 || slices.ContainsFunc(b.causes, func(c metav1.StatusCause) bool {
-		return apierror.IsWholeObject(c.Field) || around(c.Field) || strings.HasPrefix(c.Field, at+".") && !strings.ContainsAny(c.Field[len(at)+1:], ".[") ||
+		return apierror.IsWholeObject(c.Field) || around(c.Field) || (strings.HasPrefix(c.Field, at+".") && !strings.ContainsAny(c.Field[len(at)+1:], ".[")) ||
 			strings.HasPrefix(c.Field, at+"[")
 	})
 }

@@ -56,7 +56,7 @@ func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
 	isEdited := f.Applied.OK && !object.Equal(f.Applied.V, f.Live.V)
 	_, isMapping := f.Desired.V.(map[string]any) // such as emptyDir: {}
 	switch v := judge(f, c.ownership); {
-	case f.Excluded || f.Guessed && !isMapping:
+	case f.Excluded || (f.Guessed && !isMapping):
 		return ""
 	case v == plan.VerdictDrift:
 		return v

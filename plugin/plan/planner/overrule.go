@@ -49,6 +49,6 @@ func findLiveEdits(c *comparison) *compare.Index {
 	}
 	edits := compare.Exact(c.applied, c.live, c.schema, c.custom).Findings
 	return compare.NewIndex(slices.DeleteFunc(edits, func(f compare.Finding) bool {
-		return !f.Desired.OK && f.Atomic == nil || isAddedField(f) && isDefault(f)
+		return (!f.Desired.OK && f.Atomic == nil) || (isAddedField(f) && isDefault(f))
 	}))
 }

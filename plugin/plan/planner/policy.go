@@ -125,7 +125,7 @@ func isAdoptedByPackages(a compare.Author) bool {
 	if takeover.IsEarlierTool(a) || a.Subresource != "" {
 		return a.Subresource == ""
 	}
-	return a.Manager == "kubectl-edit" || a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply)
+	return a.Manager == "kubectl-edit" || (a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply))
 }
 
 func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {
@@ -137,7 +137,7 @@ func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {
 
 // adopts reports whether a manager's fields count as ours.
 func (p Policy) adopts(a compare.Author) bool {
-	return !a.OnlyAdded && (p.Adopted != nil && p.Adopted(a) || p.AdoptApplied && a.IsServerSideTool())
+	return !a.OnlyAdded && ((p.Adopted != nil && p.Adopted(a)) || (p.AdoptApplied && a.IsServerSideTool()))
 }
 
 // digest changes whenever the policy may judge an object differently.

@@ -21,7 +21,7 @@ func leaveExpandedSize(_ context.Context, t *target) error {
 	desired, applied, live := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.applied, p), c.finder.Lookup(c.live, p)
 	// The files may also ask for less than they applied. The server refuses that, as it should.
 	isExpanded := c.policy.Restores || object.IsLargerQuantity(live.V, applied.V) ||
-		len(c.ownership.AllButUs(compare.Finding{Path: p})) > 0 && !compare.Holds(c.ownership.Owned(), p)
+		(len(c.ownership.AllButUs(compare.Finding{Path: p})) > 0 && !compare.Holds(c.ownership.Owned(), p))
 	if isExpanded && object.IsLargerQuantity(live.V, desired.V) {
 		c.leave(p, "the claim was expanded in the cluster, and can't shrink")
 		if c.policy.Restores {

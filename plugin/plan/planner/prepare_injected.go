@@ -54,7 +54,7 @@ func keepInjectedItems(t *target, f compare.Finding, isShared bool) {
 	injected := findExtraItems(live, applied, c.custom)
 	// Without these facts, an extra item may be an earlier form of one of our own.
 	isComplete, isKnown := len(live)-len(injected) == len(applied), c.applied != nil
-	if len(injected) == 0 || !(isShared && (isKnown || isComplete) || isOurs && isKnown && isComplete) {
+	if len(injected) == 0 || !((isShared && (isKnown || isComplete)) || (isOurs && isKnown && isComplete)) {
 		return
 	}
 	c.accepted.Add(f.Path, true)
@@ -105,7 +105,7 @@ func insertItems(ours, live []any, positions []int) []any {
 func findAtomicParent(s *openapi.Schema, p fieldpath.Path) fieldpath.Path {
 	for i := range p {
 		s = fields.SchemaAt(s, p[i:i+1])
-		if s.IsAtomicMap() || s.Type() == "array" && s.ListType() == openapi.ListAtomic {
+		if s.IsAtomicMap() || (s.Type() == "array" && s.ListType() == openapi.ListAtomic) {
 			return p[:i+1]
 		}
 	}

@@ -35,7 +35,7 @@ func dropRepeatedItems(_ context.Context, t *target) error {
 	if len(findRepeats(t.Ref, c.live)) > 0 {
 		changes := compare.NewIndex(compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings)
 		isSame := !changes.Touches(fields.Path(kinds.TemplatePath(t.Ref))) && !t.planner.WriteUnchanged
-		c.sendsRepeats = len(inFiles) > 0 && isSame || len(removals(inFiles)) < len(inFiles)
+		c.sendsRepeats = (len(inFiles) > 0 && isSame) || len(removals(inFiles)) < len(inFiles)
 		if inApplied = nil; c.sendsRepeats {
 			return nil
 		}

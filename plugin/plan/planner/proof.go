@@ -33,7 +33,7 @@ func newProof(t *target, live map[string]any) string {
 		return "" // IsUntouched wouldn't notice the removal of the autoscaler
 	}
 	key := inputKey(t)
-	if key == "" || len(t.Hidden) > 0 || !t.proven && (!hasSentValues(t, live) || mayHaveAdded(t, live)) || !isReady(t, live) {
+	if key == "" || len(t.Hidden) > 0 || (!t.proven && (!hasSentValues(t, live) || mayHaveAdded(t, live))) || !isReady(t, live) {
 		return ""
 	}
 	return key + stamp(live, t.planner.Policy.Rules)
@@ -163,5 +163,5 @@ func isProven(t *target, meta *unstructured.Unstructured) bool {
 		return false
 	}
 	proof, version, cache := key+stamp(meta.Object, t.planner.Policy.Rules), meta.GetResourceVersion(), t.planner.Verdicts
-	return t.entry.InputKey == proof && t.entry.ResourceVersion == version || cache != nil && cache.Equal(t.entry.UID, version, proof)
+	return (t.entry.InputKey == proof && t.entry.ResourceVersion == version) || (cache != nil && cache.Equal(t.entry.UID, version, proof))
 }

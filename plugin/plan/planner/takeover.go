@@ -76,7 +76,7 @@ func needsRecordLabel(t *target) bool {
 	case t.label == "" || t.entry.ContentHash != "" || t.isOtherEnvironment(t.claim): // the user may lack the right to write a shared object
 		return false
 	case label == t.label: // the record listed the object earlier and left it to another record
-		return isClaimed || t.recordExists && !t.recorded
+		return isClaimed || (t.recordExists && !t.recorded)
 	case label == "" && !isClaimed && !ofApplication && !t.recorded:
 		return false
 	}

@@ -151,7 +151,7 @@ func isSameVersion(ctx context.Context, p *Planner, in Input, want object.Object
 	}
 	live, err := getOne(ctx, p.Cluster, t.Mapping, ref)
 	switch {
-	case apierrors.IsForbidden(err) || err == nil && live == nil:
+	case apierrors.IsForbidden(err) || (err == nil && live == nil):
 		return true, nil
 	case err != nil:
 		return false, err
@@ -167,7 +167,7 @@ func isSameVersion(ctx context.Context, p *Planner, in Input, want object.Object
 // although managedFields assigns them to the object's creator.
 func needsNewVersion(f compare.Finding) bool {
 	root := f.Path[0].FieldName
-	return !f.Guessed || root != nil && (*root == "data" || *root == "binaryData")
+	return !f.Guessed || (root != nil && (*root == "data" || *root == "binaryData"))
 }
 
 // diffPreviousVersion puts the previous version on the left side of a new version's diff.

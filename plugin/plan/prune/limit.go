@@ -21,7 +21,7 @@ func ParseLimit(text string) (Limit, error) {
 	}
 	number, percent := strings.CutSuffix(text, "%")
 	n, err := strconv.Atoi(number)
-	if err != nil || n < 0 || percent && n > 100 {
+	if err != nil || n < 0 || (percent && n > 100) {
 		return Limit{}, fmt.Errorf("deletion limit %q: wanted a number such as 10 or a percentage such as 5%%", text)
 	}
 	return Limit{set: true, max: n, percent: percent}, nil

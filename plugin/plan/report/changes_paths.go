@@ -43,7 +43,7 @@ func (n *pathNamer) nameItem(e fieldpath.PathElement, a, b []any) (s Step, inA, 
 		}
 		name := itemName(list[i], lists.key)
 		// A list without keys in its schema is compared by position, which may pair different items.
-		if lists.key == "" || e.Index != nil && (i >= min(len(a), len(b)) || name != itemName(b[i], lists.key)) {
+		if lists.key == "" || (e.Index != nil && (i >= min(len(a), len(b)) || name != itemName(b[i], lists.key))) {
 			return position(i), list[i], nil
 		}
 		return Step{Name: name, IsItem: true}, lists.a[name], lists.b[name]

@@ -57,7 +57,7 @@ const (
 // reconcileState returns the readiness of an object that changes, has failed or is still awaited. info isn't masked.
 func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	onlyIfFailed := o.Op == plan.OpNone && !keepsWaiting(o, config)
-	if o.UID == "" || o.Strategy.Noop || onlyIfFailed && !hasReadiness(o, config) {
+	if o.UID == "" || o.Strategy.Noop || (onlyIfFailed && !hasReadiness(o, config)) {
 		return "", ""
 	}
 	switch verdict := o.Readiness(o.Live, config); verdict.State {
@@ -83,5 +83,5 @@ func hasReadiness(o *plan.Object, config *rules.Config) bool {
 	if o.HasOnlyMetadata() {
 		return false
 	}
-	return o.Live["status"] != nil || config != nil && readiness.IsRuled(&unstructured.Unstructured{Object: o.Live}, rules.ReadinessRules(o.Strategy, config.WaitRules)...)
+	return o.Live["status"] != nil || (config != nil && readiness.IsRuled(&unstructured.Unstructured{Object: o.Live}, rules.ReadinessRules(o.Strategy, config.WaitRules)...))
 }

@@ -88,7 +88,7 @@ func (o Object) isKind(want string) bool {
 	if !grouped {
 		have = ""
 	}
-	called := strings.EqualFold(kind, o.Kind) || kind != "" && slices.ContainsFunc(o.names, func(n string) bool { return strings.EqualFold(kind, n) })
+	called := strings.EqualFold(kind, o.Kind) || (kind != "" && slices.ContainsFunc(o.names, func(n string) bool { return strings.EqualFold(kind, n) }))
 	return called && (!qualified || strings.EqualFold(group, have))
 }
 

@@ -51,7 +51,7 @@ func sameDifference(a, b plan.Difference) bool {
 }
 
 func describeAuthor(d plan.Difference) string {
-	if len(d.Authors) == 0 || d.Verdict != plan.VerdictDrift && d.Verdict != plan.VerdictConflict {
+	if len(d.Authors) == 0 || (d.Verdict != plan.VerdictDrift && d.Verdict != plan.VerdictConflict) {
 		return ""
 	}
 	return fmt.Sprintf(", written by %q", d.Authors[0].Manager)

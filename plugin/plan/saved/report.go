@@ -32,7 +32,7 @@ func reportChanges(was, now *File) []string {
 		case !found || o.Op == plan.OpNone:
 		case was.Format > 0 && added != nil:
 			out = append(out, fmt.Sprintf("%s: deleting it now also deletes %s", o.ref(), added.Ref()))
-		case !samePaths(old, current) || was.Format > 0 && !sameValues(old, current, now.leftToCluster[o.ref()]):
+		case !samePaths(old, current) || (was.Format > 0 && !sameValues(old, current, now.leftToCluster[o.ref()])):
 			out = append(out, fmt.Sprintf("%s: the report of the file shows another change", o.ref()))
 		}
 	}
@@ -71,7 +71,7 @@ func sameValues(a, b report.Object, left []fieldpath.Path) bool {
 	}
 	a.After, b.After = fields.Remove(a.After, left...), fields.Remove(b.After, left...)
 	return sameMasked(a.After, b.After) && slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
-		return y.Added || sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired)
+		return y.Added || (sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired))
 	})
 }
 

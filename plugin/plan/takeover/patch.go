@@ -70,7 +70,7 @@ func replaceFields(parent string, from, to map[string]any, skip func(string) boo
 	for _, k := range fields.Keys(from, to) {
 		have, want := fields.Get(from, k), fields.Get(to, k)
 		switch path := parent + fields.Pointer(k); {
-		case skip(k) || have.OK && want.OK && object.Equal(have.V, want.V):
+		case skip(k) || (have.OK && want.OK && object.Equal(have.V, want.V)):
 		case !want.OK:
 			// Add the field first, because removing a missing field is invalid. An outdated patch
 			// must fail with a conflict instead.
@@ -99,7 +99,7 @@ func OwnershipPatch(p *plan.Patch, written *unstructured.Unstructured) ([]byte, 
 	ours := p.Owner
 	ours.Time = entries[at].Time
 	entries = slices.DeleteFunc(entries, func(e metav1.ManagedFieldsEntry) bool {
-		return isUpdateOfPatch(e) || e.Manager == ours.Manager && e.Operation == ours.Operation && e.Subresource == ""
+		return isUpdateOfPatch(e) || (e.Manager == ours.Manager && e.Operation == ours.Operation && e.Subresource == "")
 	})
 	return replaceOwners(written.GetResourceVersion(), append(entries, ours)).Encode()
 }

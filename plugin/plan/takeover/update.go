@@ -32,7 +32,7 @@ func (u Update) TakesOver() bool {
 	}
 	var finder fields.Finder
 	moves := func(p fieldpath.Path) bool {
-		return finder.Lookup(u.Send, p).OK || isHistory(p) && fields.Lookup(u.Live, p).OK
+		return finder.Lookup(u.Send, p).OK || (isHistory(p) && fields.Lookup(u.Live, p).OK)
 	}
 	for _, entry := range u.Ownership.Entries {
 		if u.Ownership.IsOurs(entry.Author) || !u.Ownership.Adopted(entry.Author) {

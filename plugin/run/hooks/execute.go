@@ -83,7 +83,7 @@ func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 
 // report passes on an event. A replacement is shown as one step, as for any other object.
 func (h *hook) report(e apply.Event) {
-	if h.Report == nil || h.replaces && e.Type == apply.EventDeleted {
+	if h.Report == nil || (h.replaces && e.Type == apply.EventDeleted) {
 		return
 	}
 	if h.replaces && e.Op == plan.OpCreate {

@@ -110,7 +110,7 @@ func (h *hook) isRecorded(live *unstructured.Unstructured) bool {
 	}
 	e, listed := h.Record.Find(h.ref())
 	label := live.GetLabels()[state.PartOfLabel]
-	return listed && e.UID == string(live.GetUID()) || label != "" && label == h.Record.ApplySetID()
+	return (listed && e.UID == string(live.GetUID())) || (label != "" && label == h.Record.ApplySetID())
 }
 
 func (h *hook) mark() string { return h.Manifest + "/" + h.release }

@@ -19,7 +19,7 @@ func (r Runner) PlanDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 	ref := desired.Object.Ref()
 	isSecret := object.IsSecret(desired.Object.Body)
 	keepsRunning := kinds.IsWorkload(ref) && ref.GroupKind() != kinds.Pod && !kinds.FindWorkload(ref.GroupKind()).Ends
-	if !slices.ContainsFunc(desired.DeletePolicies, desired.Deletes) || !deletion.MayHoldData(ref) && !isSecret && !keepsRunning {
+	if !slices.ContainsFunc(desired.DeletePolicies, desired.Deletes) || (!deletion.MayHoldData(ref) && !isSecret && !keepsRunning) {
 		return nil
 	}
 	h := &hook{Runner: r, Hook: desired, release: release}
@@ -79,7 +79,7 @@ func (h *hook) judgeDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 		run.Warnings = append(run.Warnings, fmt.Sprintf("manifest %s: the delete policy of the hook %s deletes the existing object with its data", h.Manifest, o.Ref))
 	}
 	isCertain := h.Deletes(helm.BeforeCreation) || h.Deletes(helm.OnSuccess)
-	if losesData || isCertain && kinds.IsWorkload(o.Ref) {
+	if losesData || (isCertain && kinds.IsWorkload(o.Ref)) {
 		run.HookDeletions = append(run.HookDeletions, o)
 	}
 	return nil

@@ -44,7 +44,7 @@ func (r revision) findImage(name string) string { return r.ListImages()[name] }
 // isComplete reports whether the run has written all objects of the revision. An adoption and a destroy build no files.
 func (r revision) isComplete() bool {
 	hasFiles := r.FilesDigest != "" || r.Imported != "" || r.Operation == "apply" // a chart may have only hooks
-	return r.Result == history.Done && hasFiles || r.IsGood() && r.RollbackTo > 0
+	return (r.Result == history.Done && hasFiles) || (r.IsGood() && r.RollbackTo > 0)
 }
 
 // timeline starts with the oldest revision.

@@ -109,9 +109,9 @@ func (s Set) findChangedHooks(r Hooked) (changed []helm.Hook, isComparable bool)
 	if !recorded || last.IsBorrowed {
 		return nil, false
 	}
-	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil)
+	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || (last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil))
 	for i, h := range r.Hooks {
-		if canRun(h) && (!isComparable && last.Inputs != r.Inputs || isComparable && !s.isHookRecorded(last.Hooks.Hashes, r.Release, i)) {
+		if canRun(h) && ((!isComparable && last.Inputs != r.Inputs) || (isComparable && !s.isHookRecorded(last.Hooks.Hashes, r.Release, i))) {
 			changed = append(changed, h)
 		}
 	}

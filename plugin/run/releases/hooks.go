@@ -92,7 +92,7 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 	return slices.DeleteFunc(s.listApplied(), func(r Hooked) bool {
 		rec := s.Records[r.manifest]
 		due := r.before == helm.PreInstall || isUnfinished(rec) || hasNewHook(rec, r) || len(s.describeChangedHooks(r)) > 0
-		return (!due || current.Partial(r.manifest)) && !s.writesObjects(current, r) || s.isHeld(current, r)
+		return ((!due || current.Partial(r.manifest)) && !s.writesObjects(current, r)) || s.isHeld(current, r)
 	})
 }
 
@@ -101,7 +101,7 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 func (s Set) writesObjects(current *plan.Plan, r Hooked) bool {
 	last, recorded := findRendering(s.Records[r.manifest], r.Release)
 	return slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
-		return o.Manifest == r.manifest && o.Op.Writes() && (contains(r.Release, o.Ref) || o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs)
+		return o.Manifest == r.manifest && o.Op.Writes() && (contains(r.Release, o.Ref) || (o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs))
 	})
 }
 

@@ -55,7 +55,7 @@ func listChartDefinitions(in planner.Input, releases []build.Release) []string {
 	mayBeAny := skipsCRDs && len(in.Record.ChartDefinitions) == 0 // an older version may have written the record
 	for _, e := range in.Record.Entries {
 		ref := e.Key.Ref()
-		if !kinds.IsDefinition(ref) || !mayBeAny && !slices.Contains(in.Record.ChartDefinitions, ref.Name) {
+		if !kinds.IsDefinition(ref) || (!mayBeAny && !slices.Contains(in.Record.ChartDefinitions, ref.Name)) {
 			continue
 		}
 		if !slices.ContainsFunc(releases, func(r build.Release) bool { return contains(r, ref) }) { // it may have moved to the templates

@@ -19,7 +19,7 @@ func (h EventHooks) FindSharedObjects(current *plan.Plan, manifest string) []*pl
 		hooks.Objects = append(hooks.Objects, hookRef(hook, ""))
 	}
 	return slices.DeleteFunc(slices.Clone(current.Objects), func(o *plan.Object) bool {
-		return o.Manifest != manifest || o.IsRemovedFromFiles() || o.Op != plan.OpNone && !o.Op.Writes() || !contains(hooks, o.Ref)
+		return o.Manifest != manifest || o.IsRemovedFromFiles() || (o.Op != plan.OpNone && !o.Op.Writes()) || !contains(hooks, o.Ref)
 	})
 }
 

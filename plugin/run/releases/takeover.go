@@ -236,7 +236,7 @@ func AnnounceTakeovers(current *plan.Plan, takeovers []Takeover, prune bool) {
 	for _, t := range takeovers {
 		writes := false
 		for _, o := range current.Objects {
-			writes = writes || o.Manifest == t.Manifest && o.Op.Writes()
+			writes = writes || (o.Manifest == t.Manifest && o.Op.Writes())
 			if !prune && o.Manifest == t.Manifest && t.hasFormer(o.Ref) {
 				o.Strategy.NoWait = true // the object may no longer be needed
 				current.Leftover = append(current.Leftover, plan.NewLeftover(o.Manifest, o.Key))

@@ -81,7 +81,7 @@ func (r Run) Rollback() Rollback {
 			entry, manifest := r.findEntryBefore(o)
 			out.undo(r, o, origin{entry: entry, manifest: manifest, isCreated: o.Live == nil, wasReady: o.Live == nil || r.Plan.WasReady(o)})
 		default:
-			out.unwritten[o.Ref] = o.Op == plan.OpCreate && !o.Missing || o.IsNewToRecord
+			out.unwritten[o.Ref] = (o.Op == plan.OpCreate && !o.Missing) || o.IsNewToRecord
 		}
 	}
 	return out
@@ -167,7 +167,7 @@ func (b *Rollback) reportLosses(o *plan.Object) {
 	if o.Op == plan.OpUpdate && slices.ContainsFunc(o.Added, o.Removes) {
 		b.lose(o.Ref, "fields that were added by hand were removed, and are not restored")
 	}
-	if o.Op == plan.OpDelete && o.Live != nil && !o.Handover.StopsFirst() || o.Op == plan.OpReplace { // a handover loses no claim
+	if (o.Op == plan.OpDelete && o.Live != nil && !o.Handover.StopsFirst()) || o.Op == plan.OpReplace { // a handover loses no claim
 		b.lose(o.Ref, recreated)
 	}
 	var paths, managers []string

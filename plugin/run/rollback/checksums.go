@@ -66,7 +66,7 @@ func (r *Restoration) followChecksums(live map[object.Ref]Live) {
 
 // chooseChecksum keeps the current checksum, unless it may also stand for configuration that the rollback changes.
 func chooseChecksum(earlier, current string, needsRestart bool) string {
-	if earlier == current || current != "" && !needsRestart {
+	if earlier == current || (current != "" && !needsRestart) {
 		return current
 	}
 	return earlier + keptSuffix

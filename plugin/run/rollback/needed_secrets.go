@@ -25,7 +25,7 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 		if restored == nil {
 			restored = map[object.Ref]bool{}
 			for _, other := range p.Objects {
-				restored[other.Ref] = other.Op == plan.OpNone && other.Live != nil || other.Op.Writes() || other.Op == plan.OpExists
+				restored[other.Ref] = (other.Op == plan.OpNone && other.Live != nil) || other.Op.Writes() || other.Op == plan.OpExists
 			}
 		}
 		for _, use := range links.Find(o.Ref, o.Desired.Body) {

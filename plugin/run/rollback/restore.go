@@ -101,7 +101,7 @@ func newRestoration(t Target, origin string) *Restoration {
 func (t Target) ListFollowers() []state.Entry {
 	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
 		body := e.LastApplied()
-		return kinds.IsDefinition(e.Key.Ref()) || !hasBundle(body) && len(listChecksums(e.Key.Ref(), body)) == 0
+		return kinds.IsDefinition(e.Key.Ref()) || (!hasBundle(body) && len(listChecksums(e.Key.Ref(), body)) == 0)
 	})
 }
 

@@ -96,7 +96,7 @@ func findChangedKeys(desired, recorded, live map[string]any) (keys []string) {
 	}
 	want, applied, have := values(desired), values(recorded), values(live)
 	for _, key := range fields.Keys(want, applied) {
-		if mask.IsKeyed(want[key]) || want[key] == nil && have[key] != nil {
+		if mask.IsKeyed(want[key]) || (want[key] == nil && have[key] != nil) {
 			keys = append(keys, key)
 		}
 	}
@@ -132,7 +132,7 @@ func (c *currentValues) fill(at object.Path, value, recorded, live any) any {
 	switch {
 	case !mask.IsKeyed(value):
 		return value
-	case live == nil || mask.IsKeyed(live) && live != value:
+	case live == nil || (mask.IsKeyed(live) && live != value):
 		c.lost = append(c.lost, at)
 	case live != value: // otherwise a plain value only looks like a hash
 		c.taken = append(c.taken, at)

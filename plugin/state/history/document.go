@@ -54,7 +54,7 @@ type storedBody struct {
 func encodeBody(e state.Entry, x hider) (storedBody, error) {
 	b := storedBody{Key: e.Key.String(), ContentHash: e.ContentHash, Order: e.Order, Hidden: e.Hidden}
 	body := x.hide(e)
-	if isNew := e.Body != nil; body == nil || isNew && !state.IsStorable(body, e.Hidden) { // stored bodies were checked before
+	if isNew := e.Body != nil; body == nil || (isNew && !state.IsStorable(body, e.Hidden)) { // stored bodies were checked before
 		return b, nil
 	}
 	var err error

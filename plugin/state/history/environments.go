@@ -60,13 +60,13 @@ func (d document) extract(rec *state.Record, names ...string) document {
 			v.Environments = rec.FindEnvironments(v.ref())
 		}
 		if slices.ContainsFunc(v.Environments, isOwn) {
-			written[v.From] = written[v.From] || v.ref().Namespace != "" && len(v.Environments) == 1
+			written[v.From] = written[v.From] || (v.ref().Namespace != "" && len(v.Environments) == 1)
 			v.Environments, keys[v.Key] = nil, true
 			part.Versions = append(part.Versions, v)
 		}
 	}
 	for _, r := range d.Revisions {
-		if r.Environment != "" && isOwn(r.Environment) || r.Environment == "" && written[runEnd(r.Number)] {
+		if (r.Environment != "" && isOwn(r.Environment)) || (r.Environment == "" && written[runEnd(r.Number)]) {
 			part.Revisions = append(part.Revisions, r)
 		}
 	}

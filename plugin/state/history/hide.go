@@ -120,7 +120,7 @@ func findHashes(body map[string]any) (paths []object.Path) {
 		switch v := value.(type) {
 		case map[string]any:
 			for _, key := range slices.Sorted(maps.Keys(v)) {
-				if len(at) > 0 || body["kind"] != "Secret" || key != "data" && key != "stringData" {
+				if len(at) > 0 || body["kind"] != "Secret" || (key != "data" && key != "stringData") {
 					walk(v[key], append(at, key))
 				}
 			}

@@ -144,7 +144,7 @@ func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 func (h *History) learn(entries []state.Entry) {
 	for _, e := range entries {
 		id := identify(e)
-		if _, known := h.bodies[id]; e.ContentHash != "" && (e.HasBody() || !known && len(e.Hidden) > 0) {
+		if _, known := h.bodies[id]; e.ContentHash != "" && (e.HasBody() || (!known && len(e.Hidden) > 0)) {
 			h.bodies[id] = e
 		}
 	}

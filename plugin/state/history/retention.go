@@ -35,7 +35,7 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 			d.Bodies = append(d.Bodies, encoded[id])
 		}
 		packed, err := d.encode()
-		if err != nil || len(packed) <= maxBytes || !withSpares && !h.dropOldest() {
+		if err != nil || len(packed) <= maxBytes || (!withSpares && !h.dropOldest()) {
 			return &d, packed, err
 		}
 	}
@@ -58,7 +58,7 @@ func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []c
 		case !known:
 		case !recorded[v.contentID] && !isPlanned:
 			selected[v.contentID] = true
-		case withSpares && (hasChanged[v.Key] || isPlanned && len(h.Revisions) > 1):
+		case withSpares && (hasChanged[v.Key] || (isPlanned && len(h.Revisions) > 1)):
 			selected[v.contentID] = true
 		}
 	}

@@ -64,6 +64,6 @@ func (h *History) listHashed(selects func(version) bool) []state.Entry {
 			return true
 		}
 		ref := v.ref()
-		return ref.Namespace == "" || ref.Kind != "Secret" && len(hider.places[findFamily(ref)]) == 0
+		return ref.Namespace == "" || (ref.Kind != "Secret" && len(hider.places[findFamily(ref)]) == 0)
 	}), hider)
 }

@@ -18,7 +18,7 @@ func (h *History) HasRun(r Revision) bool {
 	}
 	isLeftOver, isBad := sets.New(r.Leftover...), map[contentID]bool{}
 	for _, v := range h.versions {
-		if v.IsNeverReady || r.Result == Partial && h.isFromFailedRun(v) {
+		if v.IsNeverReady || (r.Result == Partial && h.isFromFailedRun(v)) {
 			isBad[v.contentID] = true
 		}
 	}
@@ -38,7 +38,7 @@ func (h *History) hasSucceededWith(id contentID) bool {
 
 func (h *History) isConfirmed(v version) bool {
 	return !v.IsNeverReady && slices.ContainsFunc(h.Revisions, func(r Revision) bool {
-		return r.Result == Done && v.existsAt(runEnd(r.Number)) || r.Result == Partial && v.From == runEnd(r.Number)
+		return (r.Result == Done && v.existsAt(runEnd(r.Number))) || (r.Result == Partial && v.From == runEnd(r.Number))
 	})
 }
 
@@ -56,7 +56,7 @@ func (w *Writer) NoteReadiness(observe func(object.Ref) (isReady, hasFailed bool
 	}
 	for _, v := range h.versions.at(latest) {
 		isReady, hasFailed := observe(v.ref())
-		isNeverReady[v.contentID] = !isReady && (isNeverReady[v.contentID] || hasFailed && !confirmed[v.contentID])
+		isNeverReady[v.contentID] = !isReady && (isNeverReady[v.contentID] || (hasFailed && !confirmed[v.contentID]))
 	}
 	for i, v := range h.versions {
 		h.versions[i].IsNeverReady = isNeverReady[v.contentID]

@@ -98,7 +98,7 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 	h := w.history
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
-	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r)) {
+	if r.Counts != (Counts{}) || changes != (Counts{}) || (exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r))) {
 		r.Number, r.Result = w.record.Record().LastRun.Revision+1, Running
 		h.add(r, planned)
 		w.number = h.Revisions[len(h.Revisions)-1].Number

@@ -46,7 +46,7 @@ func (c identityCheck) text(path ...string) (string, bool) {
 	value := object.Field(c.body, path...)
 	text, ok := value.(string)
 	switch {
-	case value == nil || ok && text == "":
+	case value == nil || (ok && text == ""):
 		c.refuse(path, "missing%s", otherCase(c.body, path))
 		return "", false
 	case !ok:

@@ -31,7 +31,7 @@ func Resolve(n *Node) *Node {
 
 // IsNull reports whether a value is null, empty or missing.
 func IsNull(n *Node) bool {
-	return n == nil || n.Kind == ScalarNode && n.ShortTag() == "!!null"
+	return n == nil || (n.Kind == ScalarNode && n.ShortTag() == "!!null")
 }
 
 // IsFlow reports whether a mapping or list is written in brackets.

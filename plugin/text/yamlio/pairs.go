@@ -102,7 +102,7 @@ func (r *Reader) key(n *Node, at *path) *Node {
 	text, ok := target.Value, target.Kind == ScalarNode
 	word, isWord := boolWord(target)
 	switch {
-	case !ok || r.Dialect.keepsKeys() || isWord && r.Dialect.keepsWordKeys():
+	case !ok || r.Dialect.keepsKeys() || (isWord && r.Dialect.keepsWordKeys()):
 	case isWord && r.Dialect.refusesWordKeys():
 		r.refuse(n, at, "the plain key %s is read as the boolean %t; quote it", text, word)
 		return nil

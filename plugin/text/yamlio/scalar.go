@@ -42,7 +42,7 @@ func classify(text string) scalarKind {
 	switch c := text[0]; {
 	case c == '<' || c == '.':
 		return unusual
-	case c == '+' || c == '-' || '0' <= c && c <= '9':
+	case c == '+' || c == '-' || ('0' <= c && c <= '9'):
 		return classifyNumeric(text)
 	case strings.IndexByte("yYnNtTfFoO~", c) >= 0:
 		return classifyWord(text)
@@ -73,7 +73,7 @@ func classifyNumeric(text string) scalarKind {
 // fits into an int64.
 func plainInteger(text string) bool {
 	digits := strings.TrimPrefix(text, "-")
-	if digits == "" || len(digits) > 18 || digits[0] == '0' && len(digits) > 1 {
+	if digits == "" || len(digits) > 18 || (digits[0] == '0' && len(digits) > 1) {
 		return false
 	}
 	return strings.Trim(digits, "0123456789") == ""

@@ -43,7 +43,7 @@ func (s source) Line(path object.Path, value any) int {
 	found, n := root.Line, root
 	for i, step := range path {
 		key, next := s.text.child(n, step)
-		if next == nil || i == len(path)-1 && !writes(next, value) {
+		if next == nil || (i == len(path)-1 && !writes(next, value)) {
 			break
 		}
 		found, n = key.Line, next

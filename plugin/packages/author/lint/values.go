@@ -21,7 +21,7 @@ func undeclaredValues(p *Package) []report.Finding {
 		}
 		path := read.Path[start:]
 		at, similar := of.Undeclared(path)
-		if _, static := (report.Leaf{Keys: path[:at+1]}).In(p.Values); at < 0 || static && start == 1 {
+		if _, static := (report.Leaf{Keys: path[:at+1]}).In(p.Values); at < 0 || (static && start == 1) {
 			continue
 		}
 		text := "." + strings.Join(read.Path[:start+at+1], ".") + " is not declared in a schema, so it is always empty"

@@ -30,7 +30,7 @@ func checkWorkload(p *Package, found func(report.Severity, string, string)) {
 func disruptionBudget(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		replicas, given, _ := unstructured.NestedInt64(o.Body, "spec", "replicas")
-		if !isWorkload(o) || given && replicas < 2 {
+		if !isWorkload(o) || (given && replicas < 2) {
 			continue
 		}
 		pod, _, _ := unstructured.NestedStringMap(o.Body, "spec", "template", "metadata", "labels")

@@ -52,6 +52,6 @@ func isSecret(parent, key string, value any) bool {
 		}
 	}
 	isUnnamed := key == "key" || key == "value"
-	return mask.IsSecretName(key) && !reference.MatchString(key) ||
-		isUnnamed && (parent == "tls" || mask.IsSecretName(parent) && !reference.MatchString(parent))
+	return (mask.IsSecretName(key) && !reference.MatchString(key)) ||
+		(isUnnamed && (parent == "tls" || (mask.IsSecretName(parent) && !reference.MatchString(parent))))
 }

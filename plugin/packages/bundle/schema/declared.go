@@ -15,7 +15,7 @@ func (s *Schema) Undeclared(path []string) (index int, similar string) {
 		var below []*node
 		declared, closed := map[string]any{}, false
 		for _, n := range withBranches(nodes) {
-			if n.open && len(n.propertySchemas(key)) == 0 || key == "*" && len(n.properties) > 0 {
+			if (n.open && len(n.propertySchemas(key)) == 0) || (key == "*" && len(n.properties) > 0) {
 				return -1, ""
 			}
 			if below = append(below, n.propertySchemas(key)...); key == "*" && n.items != nil {

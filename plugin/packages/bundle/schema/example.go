@@ -64,7 +64,7 @@ func (e *exampleBuilder) addMissing(n *node, value any, within []*node) any {
 		return value
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.properties)) {
-		if _, there := given[name]; there || e.onlyRequired && !slices.Contains(n.required, name) {
+		if _, there := given[name]; there || (e.onlyRequired && !slices.Contains(n.required, name)) {
 			continue
 		}
 		if made := e.value(n.properties[name], within); made != nil {

@@ -73,7 +73,7 @@ func isSwitch(v any) (string, bool) {
 		of, _ := item.(map[string]any)
 		to, _ := of["to"].([]any)
 		impact, given := of["impact"]
-		if len(to) == 0 || given && !slices.Contains([]any{"info", "warning", "destructive"}, impact) {
+		if len(to) == 0 || (given && !slices.Contains([]any{"info", "warning", "destructive"}, impact)) {
 			return want, false
 		}
 	}

@@ -89,7 +89,7 @@ type judge struct {
 
 // isUntouched reports whether the spec is unchanged or the Application is being deleted.
 func (j *judge) isUntouched() bool {
-	return j.New.DeletionTimestamp != nil || j.Old != nil && apiequality.Semantic.DeepEqual(j.Old.Spec, j.New.Spec)
+	return j.New.DeletionTimestamp != nil || (j.Old != nil && apiequality.Semantic.DeepEqual(j.Old.Spec, j.New.Spec))
 }
 
 // changesVersion reports whether the repository, package or version changes.

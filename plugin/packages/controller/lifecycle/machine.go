@@ -75,7 +75,7 @@ func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 // replaces reports whether an event makes a postponed one obsolete.
 func replaces(event, old Event) bool {
 	decisions := []Event{RequirementsMet, RequirementsUnmet, VersionWaits}
-	return event == old || slices.Contains(decisions, event) && slices.Contains(decisions, old)
+	return event == old || (slices.Contains(decisions, event) && slices.Contains(decisions, old))
 }
 
 // trackSettling tracks whether the values settle.

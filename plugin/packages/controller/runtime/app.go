@@ -120,12 +120,12 @@ func (r *Runtime) view(a *app) view {
 
 // isChanged reports whether the version or the settings differ from those of the last apply.
 func (v view) isChanged() bool {
-	return v.change.NewVersion || v.change.Applied != nil && v.loaded != nil && !object.Equal(v.change.Applied, v.loaded.Settings())
+	return v.change.NewVersion || (v.change.Applied != nil && v.loaded != nil && !object.Equal(v.change.Applied, v.loaded.Settings()))
 }
 
 // isUnattended reports whether the next apply has another cause than a user's change of the version or the settings.
 func (v view) isUnattended() bool {
-	return v.change.NewVersion && v.desired.IsAutomatic || !v.isChanged() && v.desired.Edit == ""
+	return (v.change.NewVersion && v.desired.IsAutomatic) || (!v.isChanged() && v.desired.Edit == "")
 }
 
 // set changes the state of an application under the lock.

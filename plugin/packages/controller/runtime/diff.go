@@ -36,7 +36,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 	var unrendered error
 	c.Plan, err = r.Releases.Preview(ctx, release.Request{
 		Namespace: v.desired.Namespace, Instance: v.desired.Name, Package: v.desired.Package, Version: w.Version, Maintenance: v.desired.Maintenance,
-		IsChanged:    v.isChanged() || w.Version != v.desired.Version || w.Settings != nil && !object.Equal(w.Settings, v.desired.Settings),
+		IsChanged:    v.isChanged() || w.Version != v.desired.Version || (w.Settings != nil && !object.Equal(w.Settings, v.desired.Settings)),
 		IsUnattended: v.isUnattended() && w.Version == v.desired.Version && w.Settings == nil, UnknownAPIs: func() []string { return seen.Result.UnknownAPIs },
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			one, err := look(ctx, mode)

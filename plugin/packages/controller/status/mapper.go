@@ -161,8 +161,8 @@ func (j *judge) findObstacle() *finding {
 // restart of the controller. Then the existing conditions are the best information.
 func (j *judge) isSilent() bool {
 	return j.in.Get(IsReady).Reason == ReasonNotAsked ||
-		j.in.Get(ManifestsApplied).Status == metav1.ConditionUnknown || j.in.Get(Scaled).Status == metav1.ConditionUnknown &&
-		j.in.Is(ManifestsApplied) && j.in.Get(Scaled).Reason == ""
+		j.in.Get(ManifestsApplied).Status == metav1.ConditionUnknown || (j.in.Get(Scaled).Status == metav1.ConditionUnknown &&
+		j.in.Is(ManifestsApplied) && j.in.Get(Scaled).Reason == "")
 }
 
 // keepConditions keeps the existing conditions.

@@ -55,7 +55,7 @@ func Check(from, to Version) Refusal {
 	}
 	if b.GreaterThan(a) && to.Upgrade.From != "" {
 		final := semver.New(a.Major(), a.Minor(), a.Patch(), "", "") // most constraints exclude all pre-releases
-		if c, err := semver.NewConstraint(to.Upgrade.From); err != nil || !c.Check(a) && !c.Check(final) {
+		if c, err := semver.NewConstraint(to.Upgrade.From); err != nil || (!c.Check(a) && !c.Check(final)) {
 			return refuse(true, "its upgrade.from is %q", to.Upgrade.From)
 		}
 		return Refusal{}

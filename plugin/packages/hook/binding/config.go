@@ -135,7 +135,7 @@ type FieldRequirement struct {
 func (c *Config) Snapshots(include []string, group string) []string {
 	all := append([]string(nil), include...)
 	for _, k := range c.Kubernetes {
-		if c.AllSnapshots || group != "" && k.Group == group {
+		if c.AllSnapshots || (group != "" && k.Group == group) {
 			all = append(all, k.Name)
 		}
 	}

@@ -137,7 +137,7 @@ func (t task) replaceOnce(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return err
-	case next == nil || live != nil && object.Equal(next, live):
+	case next == nil || (live != nil && object.Equal(next, live)):
 		return nil
 	case live == nil:
 		_, err = t.Client.Create(ctx, t.mapping, t.withServedKind(next), cluster.WriteOptions{Manager: t.Manager})

@@ -20,7 +20,7 @@ func parsePointer(text string) (pointer, error) {
 		return nil, errors.New("wanted a path that begins with /")
 	}
 	for i := range len(text) {
-		if text[i] == '~' && (i+1 == len(text) || text[i+1] != '0' && text[i+1] != '1') {
+		if text[i] == '~' && (i+1 == len(text) || (text[i+1] != '0' && text[i+1] != '1')) {
 			return nil, errors.New("invalid escape (write ~0 for ~, and ~1 for / in a key)")
 		}
 	}

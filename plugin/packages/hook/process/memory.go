@@ -96,7 +96,7 @@ func (m *Memory) tooMuch(owner string, group int) bool {
 	var total int64
 	for other, size := range sizes {
 		total += size
-		if size > sizes[group] || size == sizes[group] && other < group {
+		if size > sizes[group] || (size == sizes[group] && other < group) {
 			return false
 		}
 	}

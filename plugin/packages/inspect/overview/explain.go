@@ -140,7 +140,7 @@ func explain(o *report.Overview) *report.Explanation {
 	e.AwaitsWorkloads = awaitsWorkloads(o, stood)
 	_, held := find(o.Conditions, string(status.UpdateAllowed))
 	_, isRestless := find(o.Conditions, string(status.ValuesSettled))
-	if held && e.Stands == "" || isRestless && failedOf(e) != Failed {
+	if (held && e.Stands == "") || (isRestless && failedOf(e) != Failed) {
 		e.Why, e.Next = o.Message, o.Tip
 	}
 	return e
@@ -242,7 +242,7 @@ func stateOf(o *report.Overview, s step, behind bool) string {
 		return Waiting
 	case known && isTrue(c):
 		return Done
-	case head(o, s).Error != "" || known && c.Status == "False" && c.Reason != status.ReasonApplyingManifests && c.Reason != status.ReasonUninstalling:
+	case head(o, s).Error != "" || (known && c.Status == "False" && c.Reason != status.ReasonApplyingManifests && c.Reason != status.ReasonUninstalling):
 		return Failed
 	case head(o, s).Name != "" || known:
 		return Underway

@@ -67,7 +67,7 @@ func ExplainNoPreview(err error) error {
 	if errors.As(err, &none) {
 		for _, absent := range none.Absent {
 			var request *cluster.Error
-			if absent.IsDown || errors.As(absent, &request) && cluster.IsFailedRead(request) {
+			if absent.IsDown || (errors.As(absent, &request) && cluster.IsFailedRead(request)) {
 				return fmt.Errorf("ask the packages controller: %w", absent)
 			}
 			isDenied = isDenied || cluster.JudgeRead(absent) == cluster.ReadDenied

@@ -213,7 +213,7 @@ func (p Platform) dump(q question, data []byte) (any, error) {
 		}
 	}
 	for name, one := range held.apps {
-		if q.show || q.name != "" && q.name != name {
+		if q.show || (q.name != "" && q.name != name) {
 			continue
 		}
 		shown, err := held.shown(one)

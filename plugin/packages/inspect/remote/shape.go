@@ -56,7 +56,7 @@ func decode[T any](value any) (*T, error) {
 // requireMap returns the map at a required key.
 func requireMap(of map[string]any, key string) (map[string]any, error) {
 	inner, ok := of[key].(map[string]any)
-	if !ok && of[key] != nil || of == nil {
+	if (!ok && of[key] != nil) || of == nil {
 		return nil, fmt.Errorf("invalid response: wanted a map at %s, found %s", key, object.TypeName(of[key]))
 	}
 	if _, there := of[key]; !there {
@@ -127,7 +127,7 @@ func definitionOf(definition map[string]any) map[string]any {
 // modules.
 func modulesOf(modules map[string]any) map[string]any {
 	for key, value := range modules {
-		if text, ok := value.(string); !ok && value != nil || slices.Contains([]string{"mandatory", "conditional", "anyOf", "noneOf"}, key) && text == "" {
+		if text, ok := value.(string); (!ok && value != nil) || (slices.Contains([]string{"mandatory", "conditional", "anyOf", "noneOf"}, key) && text == "") {
 			return modules
 		}
 	}

@@ -72,7 +72,7 @@ func analyse(files fs.FS, names []string) *analysis {
 // isTemplate reports whether the engine parses a file as a template. Templates of subcharts
 // count too.
 func isTemplate(name string) bool {
-	return strings.HasPrefix(name, "templates/") || strings.HasPrefix(name, "charts/") && strings.Contains(name, "/templates/")
+	return strings.HasPrefix(name, "templates/") || (strings.HasPrefix(name, "charts/") && strings.Contains(name, "/templates/"))
 }
 
 // rootOf returns the root object for a template. A subchart gets only its part of the values.
