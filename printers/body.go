@@ -102,7 +102,8 @@ func SummariseString(s string) string {
 // an empty last line, as in kapp. A created or deleted object has no such line, so that
 // all its lines have the same colour.
 func EncodePair(o report.Object) (before, after Encoded, err error) {
-	if before, after, err = encodeWith(YamlText, o); err != nil {
+	before, after, err = encodeWith(YamlText, o)
+	if err != nil {
 		// A character that YAML can't represent must not hide a change.
 		before, after, err = encodeWith(jsonText, o)
 	}
@@ -110,7 +111,8 @@ func EncodePair(o report.Object) (before, after Encoded, err error) {
 }
 
 func encodeWith(encode func(map[string]any) (string, error), o report.Object) (before, after Encoded, err error) {
-	if before, err = EncodeBody(o.Before, encode); err != nil {
+	before, err = EncodeBody(o.Before, encode)
+	if err != nil {
 		return before, after, err
 	}
 	after, err = EncodeBody(o.After, encode)

@@ -86,7 +86,8 @@ func NewPalette(on bool) Palette {
 
 // ForOp returns the colour of an operation, or nil.
 func (p Palette) ForOp(op plan.Op) *color.Color {
-	if mark := MarkForOp(op); op == plan.OpAdopt || (mark != MarkSame && mark != MarkUnknown) {
+	mark := MarkForOp(op)
+	if op == plan.OpAdopt || (mark != MarkSame && mark != MarkUnknown) {
 		return p.ForMark(mark)
 	}
 	return nil

@@ -41,7 +41,8 @@ func FoldEffects(list []plan.Effect, names Names) []EffectLine {
 	var out []EffectLine
 	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
 		texts := foldEqualEffects(slices.DeleteFunc(slices.Clone(list), func(e plan.Effect) bool { return e.Severity != severity }), names)
-		if more := len(texts) - maxMinorEffects; more > 1 && severity != plan.SeverityWarning {
+		more := len(texts) - maxMinorEffects
+		if more > 1 && severity != plan.SeverityWarning {
 			texts = append(texts[:maxMinorEffects], fmt.Sprintf("… and %d more lines (-o json lists all effects)", more))
 		}
 		for _, text := range texts {

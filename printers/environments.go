@@ -37,14 +37,16 @@ func PrintSections(sections []Section, markdown bool, o Options) error {
 	p, room := NewPrinter(o), MaxCommentBytes
 	for i, s := range sections {
 		var body strings.Builder
-		if o.Out, o.Parts = &body, len(sections); s.Print != nil {
+		o.Out, o.Parts = &body, len(sections)
+		if s.Print != nil {
 			if err := s.Print(o); err != nil {
 				return err
 			}
 		}
 		heading := "<h3>" + html.EscapeString(s.title()) + "</h3>\n"
 		room -= len(heading) + body.Len() + len("\n\n")
-		switch p.Part(); {
+		p.Part()
+		switch {
 		case !markdown:
 			p.Text(Paint(p.Paint.Header, "== "+s.title()))
 		case room < 0:

@@ -46,7 +46,8 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 	if unverified(r.Objects) > 0 {
 		lines = append(lines, UnverifiedLine(r))
 	}
-	if n := r.Summary.Omitted; n > 0 {
+	n := r.Summary.Omitted
+	if n > 0 {
 		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
 	}
 	for _, only := range r.RecordOnly {
@@ -58,7 +59,8 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 	for _, l := range r.Leftover {
 		lines = append(lines, "left over: "+name(l)+" ("+explainLeftover(l)+")")
 	}
-	if i := slices.IndexFunc(r.Objects, report.Object.IsChartSecretChanged); i >= 0 {
+	i := slices.IndexFunc(r.Objects, report.Object.IsChartSecretChanged)
+	if i >= 0 {
 		lines = append(lines, "hint: a chart changes Secret "+CleanCell(r.Objects[i].Name)+
 			". If you didn't change it, the chart may generate random values on every run: set them in the chart's values")
 	}

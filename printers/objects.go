@@ -31,7 +31,8 @@ func ObjectLines(rows []ObjectRow, paint Palette, columns int) []string {
 		limit = min(limit, columns-ansi.StringWidth(r.Facts))
 	}
 	for _, r := range rows {
-		if end := ansi.StringWidth(string(r.Mark)+" "+r.Name) + Gap; end <= max(limit, columns/2) {
+		end := ansi.StringWidth(string(r.Mark)+" "+r.Name) + Gap
+		if end <= max(limit, columns/2) {
 			column = max(column, end)
 		}
 	}
@@ -40,7 +41,8 @@ func ObjectLines(rows []ObjectRow, paint Palette, columns int) []string {
 	for _, r := range rows {
 		head, below := paint.Mark(r.Mark)+" "+Paint(paint.Header, r.Name), r.Details
 		pad := max(column-ansi.StringWidth(head), Gap)
-		if line := head + strings.Repeat(" ", pad) + r.Facts; r.Facts != "" && ansi.StringWidth(line) <= columns {
+		line := head + strings.Repeat(" ", pad) + r.Facts
+		if r.Facts != "" && ansi.StringWidth(line) <= columns {
 			head = line
 		} else if r.Facts != "" {
 			below = append([]string{r.Facts}, below...)

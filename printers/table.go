@@ -36,7 +36,8 @@ func (t *Table) Add(cells ...Cell) {
 func (t *Table) Ditto() {
 	last := ""
 	for _, cells := range t.Rows {
-		if text := cells[0].Text; text == last {
+		text := cells[0].Text
+		if text == last {
 			cells[0].Text = "^"
 		} else {
 			last = text
@@ -91,7 +92,8 @@ func (p *Printer) fitTable(lines [][]Cell, widths []int) {
 			continue
 		}
 		p.Line(tableLine(cells[:kept], widths))
-		if text := labelCells(lines[0][kept:], cells[kept:]); n > 0 && text != "" {
+		text := labelCells(lines[0][kept:], cells[kept:])
+		if n > 0 && text != "" {
 			p.Line(p.Options.Fit(strings.Repeat(" ", DetailIndent)+text, 0))
 		}
 	}

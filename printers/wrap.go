@@ -37,7 +37,8 @@ func cutPainted(line string, span Span) string {
 	var b strings.Builder
 	sequences := append(colorSequence.FindAllString(line, -1), "")
 	for i, text := range colorSequence.Split(line, -1) {
-		if from, to := max(span.From, 0), min(span.To, len(text)); from < to {
+		from, to := max(span.From, 0), min(span.To, len(text))
+		if from < to {
 			b.WriteString(text[from:to])
 		}
 		b.WriteString(sequences[i])
@@ -53,8 +54,10 @@ type Span struct{ From, To int }
 // indentation. The blanks at a break belong to no line. A URL, an absolute path and a command stay
 // whole even if they are too long, so that the user can copy them.
 func FindLines(text string, columns, indent int) []Span {
-	if label := nextLabel.FindString(text); label != "" {
-		if length, isWhole := measureWord(text[len(label):]); isWhole && len(label)+length == len(text) {
+	label := nextLabel.FindString(text)
+	if label != "" {
+		length, isWhole := measureWord(text[len(label):])
+		if isWhole && len(label)+length == len(text) {
 			return []Span{{0, len(text)}}
 		}
 	}
@@ -123,13 +126,15 @@ func BreakAt(text string, columns int) int {
 	end := 0
 	for end < len(text) {
 		cluster, width := ansi.FirstGraphemeCluster(text[end:], ansi.GraphemeWidth)
-		if columns -= width; columns < 0 && end > 0 {
+		columns -= width
+		if columns < 0 && end > 0 {
 			break
 		}
 		end += len(cluster)
 	}
 	for _, marks := range []string{" ", ".,/"} {
-		if i := strings.LastIndexAny(text[:end], marks); end < len(text) && i > end/2 {
+		i := strings.LastIndexAny(text[:end], marks)
+		if end < len(text) && i > end/2 {
 			return i + 1
 		}
 	}

@@ -84,7 +84,8 @@ func (r *run) startAttempt(n *node) {
 // perform performs the step.
 func (a attempt) perform() attemptReport {
 	if a.session != nil {
-		switch err := a.session.Hold(a.requests); {
+		err := a.session.Hold(a.requests)
+		switch {
 		case errors.Is(err, errStopped):
 			return attemptReport{done: doneStopped, planned: a.planned, step: a.step}
 		case err != nil:
@@ -146,7 +147,8 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	r.uids[n.uid] = n.planned.Ref
 	r.setEntry(n, rep.entry)
 	r.sendEvent(n, EventApplied, "")
-	if dying := readiness.UnwantedDeletion(rep.answer.Object); dying != "" {
+	dying := readiness.UnwantedDeletion(rep.answer.Object)
+	if dying != "" {
 		r.fail(n, explanation{reason: dying})
 		return
 	}
@@ -158,7 +160,8 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 // needs it ready.
 func (r *run) handleUnchanged(n *node) {
 	o := n.planned
-	if dying := readiness.UnwantedDeletion(o.Live); dying != "" && n.blocksUntilReady() {
+	dying := readiness.UnwantedDeletion(o.Live)
+	if dying != "" && n.blocksUntilReady() {
 		r.fail(n, explanation{reason: dying})
 		return
 	}
@@ -188,7 +191,8 @@ func (r *run) handleStopped(n *node) {
 func (r *run) tryLater(n *node, rep attemptReport) {
 	n.lastErr = rep.err
 	pause := backoff(n.tries)
-	switch limit := r.objectTimeout(); {
+	limit := r.objectTimeout()
+	switch {
 	case r.stopping.Load():
 		r.handleStopped(n)
 	case r.clock.Since(n.started)+pause > limit:
@@ -196,7 +200,8 @@ func (r *run) tryLater(n *node, rep attemptReport) {
 	default:
 		n.phase = phasePausing
 		r.openLooseEdges(n)
-		if reason := r.describeError(n.planned, rep.err); reason != n.waitReason {
+		reason := r.describeError(n.planned, rep.err)
+		if reason != n.waitReason {
 			n.waitReason = reason
 			r.sendEvent(n, EventRetrying, reason)
 		}
@@ -221,7 +226,8 @@ func (r *run) waitTimeout(n *node) time.Duration {
 
 // shortestTimeout is waitTimeout, or the limit of the run if that is shorter.
 func (r *run) shortestTimeout(n *node) time.Duration {
-	if total := r.exec.Policy.Timeout; total > 0 {
+	total := r.exec.Policy.Timeout
+	if total > 0 {
 		return min(r.waitTimeout(n), total)
 	}
 	return r.waitTimeout(n)
@@ -229,7 +235,8 @@ func (r *run) shortestTimeout(n *node) time.Duration {
 
 // objectTimeout limits the time for all attempts at one object.
 func (r *run) objectTimeout() time.Duration {
-	if limit := r.exec.Policy.ObjectTimeout; limit > 0 {
+	limit := r.exec.Policy.ObjectTimeout
+	if limit > 0 {
 		return limit
 	}
 	return defaultObjectTimeout

@@ -34,7 +34,8 @@ func (a attempt) find() attemptReport {
 // handleFound waits for an object that another user or a controller has created. The object isn't
 // recorded.
 func (r *run) handleFound(n *node, live *unstructured.Unstructured) {
-	if dying := readiness.UnwantedDeletion(live.Object); dying != "" {
+	dying := readiness.UnwantedDeletion(live.Object)
+	if dying != "" {
 		r.fail(n, explanation{reason: dying})
 		return
 	}

@@ -14,7 +14,8 @@ func (r *run) watchCredentials() {
 	}
 	r.schedule(time.Second, r.watchCredentials)
 	for _, session := range r.exec.Sessions {
-		if err := session.Alive(); apierrors.IsUnauthorized(err) {
+		err := session.Alive()
+		if apierrors.IsUnauthorized(err) {
 			r.failWaiting(err)
 			return
 		}

@@ -52,7 +52,8 @@ func (a attempt) deleteObject() attemptReport {
 		if over || !a.mayDeleteAgain(&rep, live, try) {
 			return rep
 		}
-		if version, read = live.GetResourceVersion(), a.clock.Now(); try >= maxDeletes {
+		version, read = live.GetResourceVersion(), a.clock.Now()
+		if try >= maxDeletes {
 			version = ""
 		}
 	}
@@ -243,7 +244,8 @@ func (r *run) handleDeleted(n *node) {
 		return
 	}
 	n.written, n.ready = true, true
-	if s := r.exec.Sessions[n.planned.Manifest]; s != nil {
+	s := r.exec.Sessions[n.planned.Manifest]
+	if s != nil {
 		s.Removed(n.planned.Key)
 	}
 	r.setOutcome(n, OutcomeDeleted, explanation{})
@@ -251,7 +253,8 @@ func (r *run) handleDeleted(n *node) {
 
 // handleKept ends a deletion that a guard prevents.
 func (r *run) handleKept(n *node, kept *prune.Kept) {
-	if s := r.exec.Sessions[n.planned.Manifest]; s != nil && kept.Forget {
+	s := r.exec.Sessions[n.planned.Manifest]
+	if s != nil && kept.Forget {
 		s.Removed(n.planned.Key)
 		r.addShared(n.planned, kept)
 	}

@@ -51,14 +51,16 @@ func (r *run) recheckShared(ctx context.Context, unsaved []string) []ObjectResul
 func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
 	a := attempt{run: r, planned: o, step: stepDelete, tries: maxInternalErrors, guards: r.lastGuards(), work: ctx, requests: ctx}
-	switch manifest, err := r.others.findManifest(ctx, o.Ref, saved); {
+	manifest, err := r.others.findManifest(ctx, o.Ref, saved)
+	switch {
 	case err != nil:
 		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v", o.Ref, err))
 		return ObjectResult{}, true
 	case manifest != "":
 		return ObjectResult{}, false
 	}
-	if kept := cmp.Or(s.Kept, a.guards.check(a.newCandidate(o))); kept != nil || r.interrupted {
+	kept := cmp.Or(s.Kept, a.guards.check(a.newCandidate(o)))
+	if kept != nil || r.interrupted {
 		return ObjectResult{}, kept == nil || !kept.Forget
 	}
 	rep := a.deleteObject()

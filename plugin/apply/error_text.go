@@ -65,7 +65,8 @@ func errorText(err error) string {
 	if isFieldConflict(err) {
 		return conflictText(serverStatus(err))
 	}
-	if status := serverStatus(err); apierrors.IsInvalid(err) && status.Details != nil && len(status.Details.Causes) > 0 {
+	status := serverStatus(err)
+	if apierrors.IsInvalid(err) && status.Details != nil && len(status.Details.Causes) > 0 {
 		return invalidText(status.Details.Causes)
 	}
 	var request *cluster.Error

@@ -18,7 +18,8 @@ const maxExplained = 20
 func (r *run) failWithCause(n *node, why explanation) {
 	n.phase, n.failure, n.unready = phaseExplaining, why, n.step != stepGone
 	r.tracker.drop(n)
-	if r.explained++; r.explained > maxExplained || r.interrupted {
+	r.explained++
+	if r.explained > maxExplained || r.interrupted {
 		r.fail(n, why)
 		return
 	}
@@ -28,7 +29,8 @@ func (r *run) failWithCause(n *node, why explanation) {
 			state = strings.TrimSuffix(strings.TrimSuffix(state, r.scrub(n.planned, n.podReason)), "; ")
 			state = strings.TrimSuffix(state, r.scrub(n.planned, readiness.TroubleSuffix(n.latest)))
 		}
-		if why.details = c.Details; c.IsKnown() {
+		why.details = c.Details
+		if c.IsKnown() {
 			why.reason = state + "; " + c.Headline
 			why.details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
 		}

@@ -16,7 +16,8 @@ func (g *guards) check(c prune.Candidate) *prune.Kept { return prune.First(g.fil
 // startDeletion queues a deletion, unless a guard keeps the object.
 func (r *run) startDeletion(n *node, g *guards) {
 	n.guards = g
-	if kept := g.check(r.newCandidate(n.planned)); kept != nil {
+	kept := g.check(r.newCandidate(n.planned))
+	if kept != nil {
 		r.handleKept(n, kept)
 		return
 	}
@@ -25,7 +26,8 @@ func (r *run) startDeletion(n *node, g *guards) {
 
 func (r *run) newCandidate(o *plan.Object) prune.Candidate {
 	c := prune.Candidate{Ref: o.Ref, UID: o.UID, Live: o.Live, Entry: prune.Entry{Manifest: o.Manifest, Marks: o.Marks}}
-	if rec := r.records[o.Manifest]; rec != nil {
+	rec := r.records[o.Manifest]
+	if rec != nil {
 		c.Entry.Label = rec.ApplySetID()
 	}
 	return c

@@ -38,7 +38,8 @@ func (a attempt) dryRunSuccessors() (*plan.Object, error) {
 }
 
 func (a attempt) reportRefusedSuccessor(rep attemptReport, successor *plan.Object, err error) attemptReport {
-	if rep = a.reportFailure(rep, err); rep.done != doneStopped {
+	rep = a.reportFailure(rep, err)
+	if rep.done != doneStopped {
 		rep.reason = fmt.Sprintf("not deleted, because %s doesn't pass a dry run: %s", successor.Ref.Brief(), a.describeError(successor, err))
 	}
 	return rep

@@ -35,7 +35,8 @@ func (r *run) heartbeat() {
 func (r *run) listPending() []PendingObject {
 	out := []PendingObject{}
 	for _, n := range r.nodes {
-		if e := n.gated; e != nil {
+		e := n.gated
+		if e != nil {
 			out = append(out, PendingObject{Ref: e.Ref(), Reason: e.Reason, Elapsed: r.clock.Since(e.Time) + e.Elapsed})
 		}
 		if n.planned == nil || !n.isBusy() {

@@ -116,7 +116,8 @@ func (r *run) limitFailures(n *node, failures int) {
 	if perReplica == nil || n.phase != phaseWaiting {
 		return
 	}
-	if limit := *perReplica; failures > limit {
+	limit := *perReplica
+	if failures > limit {
 		r.failWithCause(n, explanation{reason: fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
 			failures, limit, r.scrub(n.planned, n.reason()))})
 	}

@@ -36,7 +36,8 @@ func (a attempt) join() attemptReport {
 			written.warnings = append(rep.warnings, written.warnings...)
 			return written
 		}
-		if rep.notes = nil; rep.done != doneUnchanged {
+		rep.notes = nil
+		if rep.done != doneUnchanged {
 			return rep
 		}
 	}

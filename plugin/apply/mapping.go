@@ -26,7 +26,8 @@ func (a attempt) resolveMapping(rep *attemptReport) error {
 	}
 	known := *o
 	known.Mapping, known.MappingKnown = mapping, true
-	if status, ok := o.Send["status"].(map[string]any); ok && mapping.HasStatus() {
+	status, ok := o.Send["status"].(map[string]any)
+	if ok && mapping.HasStatus() {
 		// The plan couldn't know that the kind has a status subresource.
 		known.Send = maps.Clone(o.Send)
 		delete(known.Send, "status")

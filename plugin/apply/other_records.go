@@ -48,7 +48,8 @@ func (o *otherRecords) findManifest(ctx context.Context, ref object.Ref, read ti
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if now := o.clock.Now(); o.found == nil || !o.asked.After(read) || now.Sub(o.answered) > maxHoldersAge {
+	now := o.clock.Now()
+	if o.found == nil || !o.asked.After(read) || now.Sub(o.answered) > maxHoldersAge {
 		o.asked = now
 		o.found, o.err = o.ask(ctx)
 		o.answered = o.clock.Now()
@@ -71,7 +72,8 @@ func (a attempt) keepIfRecordedElsewhere(read time.Time) (*prune.Kept, error) {
 
 // findEntry returns an object's entry in the record of a manifest.
 func (r *run) findEntry(manifest string, ref object.Ref) (state.Entry, bool) {
-	if rec := r.records[manifest]; rec != nil {
+	rec := r.records[manifest]
+	if rec != nil {
 		return rec.Find(ref)
 	}
 	return state.Entry{}, false
@@ -81,7 +83,8 @@ func (r *run) findEntry(manifest string, ref object.Ref) (state.Entry, bool) {
 // have its label. Its adoption would then keep the version, and a deletion in flight would
 // succeed. So rejoin first removes the label, and the write adds it again.
 func (a attempt) requiredVersion(o *plan.Object) (version string, err error) {
-	if label := applySetID(o.Live); o.Op != plan.OpAdopt || label == "" || label != applySetID(o.Send) {
+	label := applySetID(o.Live)
+	if o.Op != plan.OpAdopt || label == "" || label != applySetID(o.Send) {
 		return o.ResourceVersion, nil
 	}
 	patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q,"labels":{%q:null}}}`, o.ResourceVersion, state.PartOfLabel)

@@ -63,7 +63,8 @@ func (p *podWatch) lookAtAll() {
 	maps.DeleteFunc(p.pending, func(n *node, _ bool) bool {
 		return n.phase != phaseWaiting || (p.denied[n.planned.Ref.Namespace] && n.planned.Ref.GroupKind() != kinds.Pod)
 	})
-	if p.running = len(p.pending) > 0; !p.running {
+	p.running = len(p.pending) > 0
+	if !p.running {
 		return
 	}
 	reader := r.newPodReader(slices.Collect(maps.Keys(p.pending)))
@@ -90,14 +91,16 @@ func (r *run) newPodReader(nodes []*node) *pods.Reader {
 // lookAtPods runs outside the loop.
 func (r *run) lookAtPods(reader *pods.Reader, live *unstructured.Unstructured, readsEvents bool) (found podReport) {
 	found.all, found.err = reader.Find(r.work, live)
-	if found.troubles = readiness.JudgePods(live, found.all); len(found.troubles) == 0 {
+	found.troubles = readiness.JudgePods(live, found.all)
+	if len(found.troubles) == 0 {
 		return found
 	}
 	finder := r.newFinder(reader)
 	if readsEvents {
 		found.troubles = finder.Judge(r.work, live, found.all)
 	}
-	if t := found.troubles[0]; !t.IsOrdinary() {
+	t := found.troubles[0]
+	if !t.IsOrdinary() {
 		found.reason = finder.Describe(r.work, live, t)
 	}
 	return found
@@ -123,7 +126,8 @@ func (p *podWatch) handleReport(n *node, found podReport) {
 		n.repair.noteTroubles(found.troubles)
 	}
 	before := n.reason()
-	if n.podReason = found.reason; found.reason == "" {
+	n.podReason = found.reason
+	if found.reason == "" {
 		n.isStuck = false
 	}
 	p.reportFirstCrash(n, found.troubles)

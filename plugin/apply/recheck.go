@@ -97,7 +97,8 @@ func (r *run) readIfSuspect(reader *pods.Reader, o *plan.Object, live *unstructu
 		return r.exec.Client.Get(r.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	})
 	if o.Ref.GroupKind() == kinds.Pod {
-		if live, err = read(); err != nil {
+		live, err = read()
+		if err != nil {
 			return found, err
 		}
 	}
@@ -141,12 +142,14 @@ func (c *recheck) handleAnswer(n *node, found suspect, err error) {
 		c.reopen(n, found.now)
 		r.failUndone(n)
 	case found.hasCrashed:
-		if verdict := r.judgeReadiness(n, found.now); verdict.State != readiness.Ready {
+		verdict := r.judgeReadiness(n, found.now)
+		if verdict.State != readiness.Ready {
 			c.reopen(n, found.now)
 			r.failWithCause(n, explanation{reason: "it was ready, but its new Pods keep crashing: " + r.scrub(n.planned, verdict.Reason)})
 		}
 	}
-	if c.pending--; c.pending == 0 {
+	c.pending--
+	if c.pending == 0 {
 		held := c.held
 		c.held = nil
 		for _, deletion := range held {

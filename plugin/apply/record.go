@@ -46,7 +46,8 @@ func (e *UnsavedError) Unwrap() error { return e.Err }
 func (r *run) writeAhead(ctx context.Context) error {
 	keys := r.keysToWrite()
 	for _, m := range r.plan.Manifests {
-		if session := r.exec.Sessions[m.Name]; session != nil && (len(keys[m.Name]) > 0 || r.exec.Announces) {
+		session := r.exec.Sessions[m.Name]
+		if session != nil && (len(keys[m.Name]) > 0 || r.exec.Announces) {
 			if err := session.WriteAhead(ctx, keys[m.Name]); err != nil {
 				return fmt.Errorf("record the objects to be written for manifest %s: %w", m.Name, err)
 			}
@@ -54,7 +55,8 @@ func (r *run) writeAhead(ctx context.Context) error {
 	}
 	stuck := r.findUnwritable()
 	for _, m := range r.plan.Manifests {
-		if session := r.exec.Sessions[m.Name]; session != nil {
+		session := r.exec.Sessions[m.Name]
+		if session != nil {
 			for _, key := range m.Gone {
 				if !stuck[key.Ref()] {
 					session.Removed(key)
@@ -188,7 +190,8 @@ func (r *run) hasSucceeded(manifest string) bool {
 
 // setEntry sets an entry for the next save.
 func (r *run) setEntry(n *node, e *state.Entry) {
-	if s := r.exec.Sessions[n.planned.Manifest]; s != nil && e != nil {
+	s := r.exec.Sessions[n.planned.Manifest]
+	if s != nil && e != nil {
 		e.Order = n.position
 		n.entry = e
 		s.Applied(*e)
@@ -211,7 +214,8 @@ func (r *run) recordUnchanged(n *node) {
 	if r.exec.Sessions[o.Manifest] == nil || o.UID == "" || o.Op == plan.OpSkip || o.Strategy.LeftAlone() {
 		return
 	}
-	if rec := r.records[o.Manifest]; rec != nil {
+	rec := r.records[o.Manifest]
+	if rec != nil {
 		e, ok := rec.Find(o.Ref)
 		if ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
 			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited && e.Secrecy == state.HiddenKnown &&

@@ -125,7 +125,8 @@ func (r *run) indexPlan() {
 			r.namespaces[o.Ref.Name] = true
 		case kinds.IsDefinition(o.Ref):
 			gk := kinds.ReadDefinition(o.Desired.Body).GroupKind
-			if _, twice := r.definitions[gk]; gk.Kind != "" && !twice {
+			_, twice := r.definitions[gk]
+			if gk.Kind != "" && !twice {
 				r.definitions[gk] = o
 			}
 		}
@@ -139,7 +140,8 @@ func (r *run) loop(ctx context.Context) {
 	r.requests, r.stopWrites = context.WithCancelCause(r.work)
 	defer r.stopWrites(nil)
 	defer close(r.done)
-	if limit := r.exec.Policy.Timeout; limit > 0 {
+	limit := r.exec.Policy.Timeout
+	if limit > 0 {
 		r.schedule(limit, r.expire)
 	}
 	r.watchCredentials()

@@ -24,7 +24,8 @@ func (a attempt) patchStatus(rep *attemptReport) {
 		return
 	}
 	rep.answer = answer
-	if lost := findLostFields(o.Status, answer.Object["status"], "status"); len(lost) > 0 {
+	lost := findLostFields(o.Status, answer.Object["status"], "status")
+	if len(lost) > 0 {
 		rep.warnings = append(rep.warnings, "the server ignored "+strings.Join(lost, ", "))
 	}
 }

@@ -45,7 +45,8 @@ func (r *run) checkStuck(n *node, troubles []readiness.Trouble) {
 			continue
 		}
 		key := podFault{t.Pod.GetUID(), t.Fault}
-		if n.faults[key] = cmp.Or(earlier[key], r.clock.Now()); r.clock.Since(n.faults[key]) >= t.Fault.Grace {
+		n.faults[key] = cmp.Or(earlier[key], r.clock.Now())
+		if r.clock.Since(n.faults[key]) >= t.Fault.Grace {
 			r.handleStuck(n, t)
 			return
 		}
@@ -61,7 +62,8 @@ func (r *run) warnIfBlocked(n *node, troubles []readiness.Trouble) {
 			names = append(names, t.Pod.GetName())
 		}
 	}
-	if slices.Sort(names); len(names) > 0 {
+	slices.Sort(names)
+	if len(names) > 0 {
 		n.blockingPods = append(n.blockingPods, names...)
 		r.warn(n, "the "+n.planned.Ref.Kind+" doesn't replace broken Pods that have an earlier template. "+
 			"The run waits until they recover, or until you delete them: "+strings.Join(names, ", "))

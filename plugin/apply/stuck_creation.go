@@ -64,7 +64,8 @@ func (r *run) findCreationFault(live *unstructured.Unstructured) readiness.Fault
 	}
 	for _, use := range kinds.ListClaimUses(ref, live.Object) {
 		if use.Template != nil && strings.HasSuffix(use.Name, "-0") {
-			if fault := r.findMissingClassByName(ref.Namespace, use.Name); fault.Text != "" {
+			fault := r.findMissingClassByName(ref.Namespace, use.Name)
+			if fault.Text != "" {
 				return fault
 			}
 		}
@@ -97,7 +98,8 @@ func (r *run) findMissingClass(claim *unstructured.Unstructured) readiness.Fault
 	if class == "" || fields.TextAt(claim.Object, "spec", "volumeName") != "" {
 		return readiness.Fault{}
 	}
-	if _, err := r.exec.Client.Get(r.work, classMapping(), "", class); !apierrors.IsNotFound(err) {
+	_, err := r.exec.Client.Get(r.work, classMapping(), "", class)
+	if !apierrors.IsNotFound(err) {
 		return readiness.Fault{}
 	}
 	fault := readiness.Fault{Text: "claim " + claim.GetName() + " gets no volume: StorageClass " + class + " doesn't exist"}

@@ -28,7 +28,8 @@ func (r *run) replacesDeleted(n *node) bool {
 // mayReplace errs towards true, which only postpones a deletion. A workload that hasn't changed since its creation
 // may replace any other. An older one must resemble the other one.
 func mayReplace(next, old *plan.Object) bool {
-	if live := (unstructured.Unstructured{Object: next.Live}); live.GetGeneration() <= 1 {
+	live := (unstructured.Unstructured{Object: next.Live})
+	if live.GetGeneration() <= 1 {
 		return true
 	}
 	traits := listTraits(old, old.Live)

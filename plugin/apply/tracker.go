@@ -92,7 +92,8 @@ func newSelector(o *plan.Object, ownerLabel string) string {
 	if body == nil && ownerLabel != "" {
 		body = o.Live
 	}
-	if value := (&unstructured.Unstructured{Object: body}).GetLabels()[key]; value != "" {
+	value := (&unstructured.Unstructured{Object: body}).GetLabels()[key]
+	if value != "" {
 		return key + "=" + value
 	}
 	return ""
@@ -141,7 +142,8 @@ func (t *tracker) drop(n *node) {
 // markArrived notes that an object is now pending, or never will be. A watch stays open while more
 // objects of its kind are expected.
 func (t *tracker) markArrived(n *node) {
-	if o := t.run.plan.Objects[n.index]; !n.arrived && o.Op.Writes() {
+	o := t.run.plan.Objects[n.index]
+	if !n.arrived && o.Op.Writes() {
 		n.arrived = true
 		t.expected[o.Mapping.GVR]--
 	}
@@ -212,7 +214,8 @@ func (t *tracker) handleForbiddenRead(n *node, err error) {
 	if n.phase != phaseWaiting {
 		return
 	}
-	if n.denials++; n.denials < maxDenials {
+	n.denials++
+	if n.denials < maxDenials {
 		t.run.schedule(unseenAfter, func() {
 			if n.phase == phaseWaiting {
 				t.readNow(n)

@@ -47,7 +47,8 @@ func (c *volumeClaims) add(n *node) {
 }
 
 func storageClassName(n *node) string {
-	if ref := n.planned.Ref; ref.Group != "" || ref.Kind != "PersistentVolumeClaim" || n.latest == nil {
+	ref := n.planned.Ref
+	if ref.Group != "" || ref.Kind != "PersistentVolumeClaim" || n.latest == nil {
 		return ""
 	}
 	class, _, _ := unstructured.NestedString(n.latest.Object, "spec", "storageClassName")

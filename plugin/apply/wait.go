@@ -121,7 +121,8 @@ const lastReadLead = 2 * time.Second
 // readBeforeLimit reads an object directly just before its wait ends, since its watch may have
 // fallen silent.
 func (r *run) readBeforeLimit(n *node, limit time.Duration) {
-	if total := r.exec.Policy.Timeout; total > 0 {
+	total := r.exec.Policy.Timeout
+	if total > 0 {
 		limit = min(limit, total-r.clock.Since(r.start))
 	}
 	r.schedule(limit-min(lastReadLead, limit/4), func() {
@@ -152,7 +153,8 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 		r.failUndone(n)
 		return
 	}
-	if written := n.operator.unanswered; written != nil && readiness.HasAnswered(written, u) {
+	written := n.operator.unanswered
+	if written != nil && readiness.HasAnswered(written, u) {
 		n.operator.unanswered = nil
 	}
 	r.handleVerdict(n, r.judgeReadiness(n, u))
@@ -173,7 +175,8 @@ func (r *run) handleVerdict(n *node, verdict readiness.Verdict) {
 
 // judgeFailed decides whether a failed object is a failure of the run.
 func (r *run) judgeFailed(n *node, verdict readiness.Verdict) {
-	switch isOld := r.hadFailedBefore(n, verdict.Reason); {
+	isOld := r.hadFailedBefore(n, verdict.Reason)
+	switch {
 	case isOld && n.isUntouched() && !r.requiresReady(n):
 		r.acceptOldFailure(n, verdict.Reason)
 	case r.awaitsRestart(n):
@@ -243,7 +246,8 @@ func (r *run) acceptOldFailure(n *node, reason string) {
 // the run neither changed it nor requires it ready. Dependants that need the object ready are
 // skipped.
 func (r *run) judgePaused(n *node, reason string) {
-	if meant, _, _ := unstructured.NestedBool(n.planned.Desired.Body, "spec", "paused"); !meant && (!n.isUntouched() || r.requiresReady(n)) {
+	meant, _, _ := unstructured.NestedBool(n.planned.Desired.Body, "spec", "paused")
+	if !meant && (!n.isUntouched() || r.requiresReady(n)) {
 		r.failWithCause(n, explanation{reason: reason + ". The files don't pause it: resume it with kubectl rollout resume"})
 		return
 	}

@@ -19,7 +19,8 @@ func (r *run) scheduleAdvice(n *node, limit time.Duration) {
 }
 
 func (r *run) adviseOnManifest(manifest string) {
-	if text := r.exec.WaitAdvice[manifest]; text != "" && !r.advised[manifest] {
+	text := r.exec.WaitAdvice[manifest]
+	if text != "" && !r.advised[manifest] {
 		r.advised[manifest] = true
 		r.send(Event{Type: EventWarning, Manifest: manifest, Reason: text})
 	}

@@ -50,7 +50,8 @@ func (r *run) beginOperatorWait(n *node, u *unstructured.Unstructured) {
 // wasUnhealthy reports whether an object was in trouble before the run. A workload that is under way isn't, since
 // its autoscaler often causes that.
 func (r *run) wasUnhealthy(n *node, before *unstructured.Unstructured) bool {
-	switch verdict := r.judgeByRules(n, before); {
+	verdict := r.judgeByRules(n, before)
+	switch {
 	case verdict.State == readiness.Ready || verdict.IsPaused:
 		return false
 	case kinds.IsWorkload(n.planned.Ref):

@@ -120,13 +120,15 @@ func endsWithoutFailure(verdict readiness.Verdict) bool {
 // didn't wait for it.
 func (r *run) endUnconfirmed(n *node) {
 	reason := "not checked: " + n.waitReason
-	if verdict := r.judgeReadiness(n, n.latest); verdict.IsPaused {
+	verdict := r.judgeReadiness(n, n.latest)
+	if verdict.IsPaused {
 		reason = verdict.Describe()
 	}
 	text := r.scrub(n.planned, reason)
 	n.isUnconfirmed = true
 	r.recordAwaited(n, n.holdsTraffic()) // the next run mustn't move the traffic either
-	if kind := n.planned.Ref.GroupKind().String(); n.operator.unanswered == nil || !r.advised[kind] {
+	kind := n.planned.Ref.GroupKind().String()
+	if n.operator.unanswered == nil || !r.advised[kind] {
 		r.advised[kind] = n.operator.unanswered != nil // one warning is enough for a silent operator
 		r.warn(n, text)
 	}

@@ -18,7 +18,8 @@ import (
 // write applies one object. If the object has changed since the plan, it is planned again first.
 func (a attempt) write() attemptReport {
 	rep := attemptReport{planned: a.planned, step: a.step}
-	if dying := readiness.UnwantedDeletion(a.planned.Live); dying != "" && a.step == stepWrite {
+	dying := readiness.UnwantedDeletion(a.planned.Live)
+	if dying != "" && a.step == stepWrite {
 		rep.done, rep.reason = doneFailed, dying
 		return rep
 	}

@@ -105,7 +105,8 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 
 // describeManifest returns the name of a manifest for messages.
 func describeManifest(name, path string) string {
-	switch path = mask.BareURL(path); {
+	path = mask.BareURL(path)
+	switch {
 	case name == "":
 		return path
 	case path == "" || path == name:

@@ -45,7 +45,8 @@ func (b Builder) Charts(ctx context.Context, m Manifest) ([]ChartUse, error) {
 }
 
 func chartsOf(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error) {
-	if t, known := typeNamed(m.Type); known && t.charts != nil {
+	t, known := typeNamed(m.Type)
+	if known && t.charts != nil {
 		return t.charts(ctx, b, m)
 	}
 	return nil, nil
@@ -69,7 +70,8 @@ func chartOfHelm(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error)
 	}
 	source := o.source(m)
 	var err error
-	if source.Username, source.Password, err = o.server.credentials(b.LookupEnv); err != nil {
+	source.Username, source.Password, err = o.server.credentials(b.LookupEnv)
+	if err != nil {
 		return nil, err
 	}
 	use := ChartUse{Manifest: m.Name, Release: o.release, Namespace: o.namespace}
@@ -110,7 +112,8 @@ func chartsOfHelmfile(ctx context.Context, b Builder, m Manifest) ([]ChartUse, e
 func (b Builder) describe(ctx context.Context, use *ChartUse, s chartsource.Source) error {
 	use.source, use.Chart, use.Repository, use.Version = s, mask.URL(s.Name), mask.URL(s.Repository), s.Version
 	if s.Path == "" {
-		if ref, err := registry.ParseReference(s.Name); err == nil && chartsource.IsOCI(s.Name) && ref.Tag != "" {
+		ref, err := registry.ParseReference(s.Name)
+		if err == nil && chartsource.IsOCI(s.Name) && ref.Tag != "" {
 			use.Chart, use.Version = strings.TrimSuffix(s.Name, ":"+ref.Tag), ref.Tag
 		}
 		return nil

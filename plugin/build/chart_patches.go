@@ -118,7 +118,8 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 		read.recordSecret(o.Body)
 	}
 	for _, d := range read.parseDocuments(p.file, p.text) {
-		if patches := valueOf(d.Root, "patches"); patches != nil {
+		patches := valueOf(d.Root, "patches")
+		if patches != nil {
 			forEachItem(patches, kustomization{reading: read, dir: dir, file: p.file}.patch)
 		}
 	}

@@ -40,7 +40,8 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	if r.values, err = b.overrideValues(ctx, r.values); err != nil {
+	r.values, err = b.overrideValues(ctx, r.values)
+	if err != nil {
 		return content{}, err
 	}
 	capabilities, unanswered, err := b.capabilities(ctx, r)
@@ -139,7 +140,8 @@ func describeLookups(lookups []chart.Lookup) string {
 	if first.Name == "" {
 		text = "all of kind " + first.Kind
 	}
-	if more := len(lookups) - 1; more > 0 {
+	more := len(lookups) - 1
+	if more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text
@@ -151,7 +153,8 @@ func describeLookups(lookups []chart.Lookup) string {
 // nothing must be deleted.
 func (b Builder) capabilities(ctx context.Context, r release) (all chart.Capabilities, unanswered []string, err error) {
 	if b.Cluster != nil {
-		switch all, err = b.Cluster.Capabilities(ctx); {
+		all, err = b.Cluster.Capabilities(ctx)
+		switch {
 		case err != nil && (r.kubeVersion == "" || ctx.Err() != nil):
 			return all, nil, fmt.Errorf("release %s: discover the cluster's APIs: %w", r.name, err)
 		case err != nil:
@@ -176,7 +179,8 @@ func mergedValues(files []string, read func(string) ([]byte, error), inline []by
 	for _, file := range files {
 		data, err := read(file)
 		// Decrypting the file may fail because another file is missing, such as a key.
-		if missing, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrNotExist) && filepath.Base(missing.Path) == filepath.Base(file) {
+		missing, ok := errors.AsType[*fs.PathError](err)
+		if ok && errors.Is(err, fs.ErrNotExist) && filepath.Base(missing.Path) == filepath.Base(file) {
 			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it", mask.BareURL(file))
 		}
 		if err != nil {

@@ -34,7 +34,8 @@ func (m modes) compareSamples(ctx context.Context, result *chart.Result, inputs 
 	first, err := m.renderComparable(ctx, chart.FirstSample, result)
 	if err == nil && m.FindGenerated {
 		var second *chart.Result
-		if second, err = m.renderComparable(ctx, chart.SecondSample, result); err == nil {
+		second, err = m.renderComparable(ctx, chart.SecondSample, result)
+		if err == nil {
 			markGenerated(result, first, second, inputs)
 		}
 	}
@@ -82,7 +83,8 @@ func listTemplated(objects []object.Object, hooks []helm.Hook) []*object.Object 
 func markGenerated(result, first, second *chart.Result, inputs string) {
 	firsts, seconds := listTemplated(first.Objects, first.Hooks), listTemplated(second.Objects, second.Hooks)
 	for i, o := range listTemplated(result.Objects, result.Hooks) {
-		if paths := findDifferent(nil, o.Body, firsts[i].Body, seconds[i].Body); len(paths) > 0 {
+		paths := findDifferent(nil, o.Body, firsts[i].Body, seconds[i].Body)
+		if len(paths) > 0 {
 			o.Generated = &object.Generated{
 				Paths: paths, Sample: firsts[i].Body, Inputs: inputs, IsSampleSecret: slices.ContainsFunc(result.Generators, chart.TakesSecret),
 			}

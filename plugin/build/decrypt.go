@@ -39,7 +39,8 @@ type SecretFile struct {
 
 // readPlainText returns the text of an input file. It decrypts a file of SOPS.
 func (b Builder) readPlainText(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
-	if data = yamlio.Text(data); m.Within != "" && secretsource.SOPSFormat(data, name) != "" {
+	data = yamlio.Text(data)
+	if m.Within != "" && secretsource.SOPSFormat(data, name) != "" {
 		return nil, fmt.Errorf("%s is encrypted with SOPS: files of an artifact aren't decrypted with your keys", name)
 	}
 	text, values, err := secretsource.Decrypt(ctx, b.run, data, name)

@@ -104,7 +104,8 @@ func (f *finisher) withNamespace(r *Result, o object.Object) (object.Object, err
 	case err != nil:
 		return o, fmt.Errorf("%s: %s: check whether the kind is namespaced: %w", o.Origin, o.Ref(), err)
 	case !known:
-		if o.ScopeUnknown = f.scopes.other == (Builtin{}) && o.Namespace() == ""; o.ScopeUnknown {
+		o.ScopeUnknown = f.scopes.other == (Builtin{}) && o.Namespace() == ""
+		if o.ScopeUnknown {
 			o.Home = cmp.Or(o.Home, r.DefaultNamespace)
 		}
 		return o, nil

@@ -107,10 +107,12 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 		r.name = cmp.Or(m.Name, "release-name") // as helm template calls it
 	}
 	var err error
-	if r.source.Username, r.source.Password, err = o.server.credentials(b.LookupEnv); err != nil {
+	r.source.Username, r.source.Password, err = o.server.credentials(b.LookupEnv)
+	if err != nil {
 		return content{}, err
 	}
-	if r.values, err = mergedValues(m.resolvePaths(o.valueFiles), b.reader(ctx, m), o.values, o.valuesAt); err != nil {
+	r.values, err = mergedValues(m.resolvePaths(o.valueFiles), b.reader(ctx, m), o.values, o.valuesAt)
+	if err != nil {
 		return content{}, err
 	}
 	all, err := b.render(ctx, r)
@@ -133,7 +135,8 @@ func (c ChartFlags) Path() string {
 	if c.Repository != "" {
 		return ""
 	}
-	if _, err := os.Stat(c.Name); err == nil || strings.HasPrefix(c.Name, ".") || filepath.IsAbs(c.Name) {
+	_, err := os.Stat(c.Name)
+	if err == nil || strings.HasPrefix(c.Name, ".") || filepath.IsAbs(c.Name) {
 		return filepath.Clean(c.Name)
 	}
 	return ""
@@ -148,7 +151,8 @@ func (c ChartFlags) Manifest() (Manifest, error) {
 	} else if c.Version != "" {
 		return m, fmt.Errorf("--chart-version has no effect, because %s is a local chart", m.Path)
 	}
-	switch err := o.source(m).Check(); {
+	err := o.source(m).Check()
+	switch {
 	case err == nil:
 		return m, nil
 	case c.Repository != "":

@@ -222,7 +222,8 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 		if i < len(r.Values) && helmfile.HasAddress(values) {
 			warnings = append(warnings, object.Warning{Origin: object.Origin{File: file.Path, Line: r.Line}, Text: "release " + r.Name + unresolvedAddress})
 		}
-		if all = chart.MergeValues(all, values); i >= len(r.Values) {
+		all = chart.MergeValues(all, values)
+		if i >= len(r.Values) {
 			shared = chart.MergeValues(shared, values)
 		}
 	}

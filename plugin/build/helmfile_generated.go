@@ -61,7 +61,8 @@ func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, rend
 		}
 		samples := slices.Clone(of.Hooks)
 		for i, other := range second.releases[0].Hooks {
-			if g := compareRenderings(samples[i].Object, other.Object); g != nil {
+			g := compareRenderings(samples[i].Object, other.Object)
+			if g != nil {
 				samples[i].Object.Body = g.Sample
 			}
 		}
@@ -74,7 +75,8 @@ func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, rend
 	if err != nil {
 		return err
 	}
-	if firsts, seconds := listTemplated(part.Objects, of.Hooks), listTemplated(second.Objects, second.releases[0].Hooks); isComparable(firsts, seconds) {
+	firsts, seconds := listTemplated(part.Objects, of.Hooks), listTemplated(second.Objects, second.releases[0].Hooks)
+	if isComparable(firsts, seconds) {
 		for i, o := range firsts {
 			o.Generated = compareRenderings(*o, *seconds[i])
 		}

@@ -109,7 +109,8 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 	for _, file := range o.extraValueFiles {
 		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))
 	}
-	if p.Vars, err = b.helmfileVars(ctx, o, m, path); err != nil {
+	p.Vars, err = b.helmfileVars(ctx, o, m, path)
+	if err != nil {
 		return p, err
 	}
 	return p, b.passOverrides(ctx, &p)
@@ -119,7 +120,8 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 // counts as used.
 func (b Builder) passOverrides(ctx context.Context, p *helmfile.Program) error {
 	given := b.Overrides.Values
-	if i := slices.IndexFunc(given.Keys, func(k override.Key) bool { return k.Flag != override.FlagSet }); i >= 0 {
+	i := slices.IndexFunc(given.Keys, func(k override.Key) bool { return k.Flag != override.FlagSet })
+	if i >= 0 {
 		return fmt.Errorf("this helmfile needs the program helmfile, which has no --%s: use --%s", given.Keys[i].Flag, override.FlagValues)
 	}
 	for _, file := range given.Files {

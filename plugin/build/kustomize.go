@@ -59,7 +59,8 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		case read.texts[path]:
 			return b.readPlainText(ctx, m, data, path)
 		}
-		if w := (object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted}); secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {
+		w := (object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted})
+		if secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {
 			encrypted = append(encrypted, w)
 		}
 		return data, nil
@@ -143,7 +144,8 @@ func run(disk *overlayFS, dir string) (built resmap.ResMap, err error) {
 		dir = canonicalPath(disk.tree, dir)
 	}
 	defer func() {
-		if reason := recover(); reason != nil {
+		reason := recover()
+		if reason != nil {
 			err = fmt.Errorf("kustomize panicked: %v", reason)
 		}
 	}()

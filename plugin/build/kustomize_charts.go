@@ -27,7 +27,8 @@ func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmCh
 		includeCRDs: c.IncludeCRDs, kubeVersion: c.KubeVersion, apiVersions: c.ApiVersions,
 	}
 	var err error
-	if r.values, err = b.inflationValues(ctx, m, c, dir, r.source); err != nil {
+	r.values, err = b.inflationValues(ctx, m, c, dir, r.source)
+	if err != nil {
 		return object.Set{}, err
 	}
 	render := func() (content, error) {
@@ -72,7 +73,8 @@ func (b Builder) sourceIn(home string, c types.HelmChart, within string) chartso
 	if c.Devel && c.Version == "" {
 		c.Version = ">0.0.0-0"
 	}
-	switch _, err := b.Files.Stat(filepath.Join(home, c.Name)); {
+	_, err := b.Files.Stat(filepath.Join(home, c.Name))
+	switch {
 	case err == nil || c.Repo == "":
 		return chartsource.Source{Path: filepath.Join(home, c.Name), Within: within}
 	case chartsource.IsOCI(c.Repo):

@@ -14,7 +14,8 @@ import (
 // duplicate object, explain adds the positions of both objects.
 func (r *reading) explain(err error) error {
 	text := dropFailedAttempts(r.scrubError(err).Error())
-	if places := r.findPositions(text); len(places) > 1 {
+	places := r.findPositions(text)
+	if len(places) > 1 {
 		text += "; defined at " + strings.Join(places, "; and ")
 	}
 	return errors.New(text)

@@ -37,14 +37,16 @@ func (o *overlayFS) CleanedAbs(path string) (filesys.ConfirmedDir, string, error
 		return filesys.ConfirmedDir(filepath.Dir(path)), filepath.Base(path), nil
 	}
 	resolved, err := o.tree.Resolve(path)
-	if info, statErr := o.tree.Stat(resolved); err == nil && statErr == nil && !info.IsDir() {
+	info, statErr := o.tree.Stat(resolved)
+	if err == nil && statErr == nil && !info.IsDir() {
 		return filesys.ConfirmedDir(filepath.Dir(resolved)), filepath.Base(resolved), nil
 	}
 	return filesys.ConfirmedDir(resolved), "", err
 }
 
 func (o *overlayFS) ReadFile(path string) ([]byte, error) {
-	if listener := o.listeners[path]; listener != nil {
+	listener := o.listeners[path]
+	if listener != nil {
 		listener()
 	}
 	switch data, added := o.files[path]; {
@@ -57,7 +59,8 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 	if err != nil || o.convert == nil {
 		return data, err
 	}
-	if data, err = o.convert(path, data); err != nil {
+	data, err = o.convert(path, data)
+	if err != nil {
 		o.failed = err
 	}
 	return data, err

@@ -32,7 +32,8 @@ type inflater struct {
 // inflate returns a kustomization with rendered files in the place of its helmCharts.
 func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]byte, error) {
 	var k types.Kustomization
-	switch err := k.Unmarshal(data); {
+	err := k.Unmarshal(data)
+	switch {
 	case err != nil && mentionsCharts(data):
 		return nil, fmt.Errorf("%s: %w", path, err)
 	case err != nil || (k.Namespace == "" && !mentionsCharts(data)):
@@ -40,7 +41,8 @@ func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]by
 	}
 	k.FixKustomization()
 	dir, home := filepath.Dir(path), cmp.Or(cmp.Or(k.HelmGlobals, &types.HelmGlobals{}).ChartHome, types.HelmDefaultHome)
-	if outer := in.namespace; k.Namespace != "" {
+	outer := in.namespace
+	if k.Namespace != "" {
 		in.namespace, k.Validators = k.Namespace, append(k.Validators, endFile)
 		in.disk.notify(filepath.Join(dir, endFile), func() { in.namespace = outer })
 	}

@@ -62,7 +62,8 @@ func quoteWords(n *yaml.Node) {
 	for _, c := range n.Content {
 		quoteWords(c)
 	}
-	if _, isWord := yamlio.BoolWord(n.Value); isWord && len(n.Value) <= len("off") && n.Kind == yaml.ScalarNode && n.Style == 0 {
+	_, isWord := yamlio.BoolWord(n.Value)
+	if isWord && len(n.Value) <= len("off") && n.Kind == yaml.ScalarNode && n.Style == 0 {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 }

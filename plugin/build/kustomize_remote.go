@@ -101,7 +101,8 @@ func (k kustomization) path(n *yamlio.Node) {
 		return
 	}
 	path := n.Value
-	if _, after, keyed := strings.Cut(path, "="); keyed && !isRemote(path) {
+	_, after, keyed := strings.Cut(path, "=")
+	if keyed && !isRemote(path) {
 		path = after
 	}
 	k.checkLocal(n, path)

@@ -154,8 +154,10 @@ func objectsOfInstall(install, upgrade []object.Object) []InstallOnly {
 func fieldsOfInstall(install []object.Object, upgrade map[object.Ref]map[string]any) []InstallOnly {
 	var all []InstallOnly
 	for _, o := range install {
-		if other := upgrade[o.Ref()]; other != nil && !object.Equal(o.Body, other) {
-			if paths := missingFields(o.Body, other, nil); len(paths) > 0 {
+		other := upgrade[o.Ref()]
+		if other != nil && !object.Equal(o.Body, other) {
+			paths := missingFields(o.Body, other, nil)
+			if len(paths) > 0 {
 				all = append(all, InstallOnly{Ref: o.Ref(), Paths: paths})
 			}
 		}
@@ -203,7 +205,8 @@ func (m modes) findOmittedSecrets(ctx context.Context, found []object.Ref, rende
 	has := func(objects []object.Object, ref object.Ref) bool {
 		return slices.ContainsFunc(objects, func(o object.Object) bool { return o.GVK().Kind == ref.Kind && o.Name() == ref.Name })
 	}
-	if found = slices.DeleteFunc(found, func(ref object.Ref) bool { return has(rendered, ref) }); len(found) == 0 {
+	found = slices.DeleteFunc(found, func(ref object.Ref) bool { return has(rendered, ref) })
+	if len(found) == 0 {
 		return nil
 	}
 	lookup := m.request.Lookup

@@ -47,7 +47,8 @@ func readORASOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 	fields := []yamlio.Field{
 		{Key: "reference", Read: func(v *yamlio.Node, at string) {
 			o.reference = r.Text(v, at)
-			if _, err := registry.ParseReference(o.reference); o.reference != "" && err != nil {
+			_, err := registry.ParseReference(o.reference)
+			if o.reference != "" && err != nil {
 				r.Found(v, at, "%v", err)
 			}
 		}},

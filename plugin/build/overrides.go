@@ -73,14 +73,17 @@ func (b Builder) overrideImages(c *content) (err error) {
 	}
 	for i := range c.releases {
 		r := &c.releases[i]
-		if r.Hooks, err = b.overrideImagesOfHooks(r.Hooks); err != nil {
+		r.Hooks, err = b.overrideImagesOfHooks(r.Hooks)
+		if err != nil {
 			return err
 		}
 		// The samples show whether a hook has changed since the last apply.
-		if r.HookSamples, err = b.overrideImagesOfHooks(r.HookSamples); err != nil {
+		r.HookSamples, err = b.overrideImagesOfHooks(r.HookSamples)
+		if err != nil {
 			return err
 		}
-		if find := r.FindHookSamples; find != nil {
+		find := r.FindHookSamples
+		if find != nil {
 			r.FindHookSamples = func(ctx context.Context) ([]helm.Hook, error) {
 				samples, err := find(ctx)
 				if err != nil {

@@ -25,7 +25,8 @@ func newScopes(results []Result, s Scoper) scopes {
 	all := scopes{local: map[schema.GroupKind]bool{}, asked: map[schema.GroupVersionKind]scope{}, other: s}
 	for _, r := range results {
 		for _, o := range r.Objects {
-			if d := kinds.ReadDefinition(o.Body); kinds.IsDefinition(o.Ref()) && d.Kind != "" && d.Scope != "" {
+			d := kinds.ReadDefinition(o.Body)
+			if kinds.IsDefinition(o.Ref()) && d.Kind != "" && d.Scope != "" {
 				all.local[d.GroupKind] = d.IsNamespaced()
 			}
 		}

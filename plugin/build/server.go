@@ -50,7 +50,8 @@ func (o serverOptions) credentials(lookup func(string) (string, bool)) (username
 		if v.name == "" {
 			continue
 		}
-		if *v.into, err = readVariable(lookup, v.name); err != nil {
+		*v.into, err = readVariable(lookup, v.name)
+		if err != nil {
 			return "", "", fmt.Errorf("auth: %w", err)
 		}
 	}

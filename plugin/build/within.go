@@ -15,7 +15,8 @@ func (b Builder) readWithin(within, file string) ([]byte, error) {
 		below, err := filepath.Rel(dir, path)
 		return err == nil && filepath.IsLocal(below)
 	}
-	if resolved, err := b.Files.Resolve(file); !isBelow(within, file) || (err == nil && !isBelow(canonicalPath(b.Files, within), resolved)) {
+	resolved, err := b.Files.Resolve(file)
+	if !isBelow(within, file) || (err == nil && !isBelow(canonicalPath(b.Files, within), resolved)) {
 		return nil, fmt.Errorf("%s is outside the artifact", file)
 	}
 	return b.Files.ReadFile(file)

@@ -99,7 +99,8 @@ func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string)
 	if err != nil {
 		return content{}, fmt.Errorf("read %s: %w", file, err)
 	}
-	if data, err = b.readPlainText(ctx, m, data, file); err != nil {
+	data, err = b.readPlainText(ctx, m, data, file)
+	if err != nil {
 		return content{}, err
 	}
 	if isBlank(data) {
@@ -234,7 +235,8 @@ func (b Builder) emptyReason(m Manifest) string {
 
 // valuesHint returns the end of an error about a file that -f may have named as with Helm.
 func valuesHint(m Manifest) string {
-	if name := filepath.Base(m.Path); m.Type != TypeYAML || !strings.HasPrefix(name, "values") || filepath.Ext(name) == "" {
+	name := filepath.Base(m.Path)
+	if m.Type != TypeYAML || !strings.HasPrefix(name, "values") || filepath.Ext(name) == "" {
 		return ""
 	}
 	return "\nIf the file has the values of a chart, use --chart with --values, or list it in helm.valueFiles of a tazuna.yaml"

@@ -79,7 +79,8 @@ type Client struct {
 // Connect reads the kubeconfig and creates a client without sending a request.
 func Connect(o Options) (*Client, error) {
 	warnings := NewWarnings(o.Warn)
-	if flags, ok := o.Getter.(*genericclioptions.ConfigFlags); ok && flags.WrapConfigFn == nil {
+	flags, ok := o.Getter.(*genericclioptions.ConfigFlags)
+	if ok && flags.WrapConfigFn == nil {
 		// The flags create the discovery client, which needs the same settings as this
 		// client.
 		flags.WrapConfigFn = func(cfg *rest.Config) *rest.Config {

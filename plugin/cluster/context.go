@@ -47,7 +47,8 @@ func (c *Client) Context() ContextInfo {
 	if flags != nil && flags.Context != nil && *flags.Context != "" {
 		info.Context = *flags.Context
 	}
-	if ctx := raw.Contexts[info.Context]; ctx != nil {
+	ctx := raw.Contexts[info.Context]
+	if ctx != nil {
 		info.Cluster, info.User = ctx.Cluster, ctx.AuthInfo
 	}
 	if flags != nil && flags.ClusterName != nil && *flags.ClusterName != "" {
@@ -94,7 +95,8 @@ func IsDefaultServerDown(message string) bool {
 // IsConfigured reports whether a kubeconfig, a flag or the environment of a Pod names a
 // server. Otherwise requests go to port 8080 of this machine, as with kubectl.
 func (c *Client) IsConfigured() bool {
-	if flags, _ := c.getter.(*genericclioptions.ConfigFlags); flags != nil && text(flags.APIServer) != "" {
+	flags, _ := c.getter.(*genericclioptions.ConfigFlags)
+	if flags != nil && text(flags.APIServer) != "" {
 		return true
 	}
 	return c.Context().Cluster != "" || strings.TrimSuffix(c.base.String(), "/") != defaultServer
@@ -107,12 +109,14 @@ func (c *Client) Identity() string {
 	info := c.Context()
 	who := []string{info.User}
 	if raw, err := c.getter.ToRawKubeConfigLoader().RawConfig(); err == nil {
-		if a := raw.AuthInfos[info.User]; a != nil {
+		a := raw.AuthInfos[info.User]
+		if a != nil {
 			who = append(who, a.Username, a.ClientCertificate, string(a.ClientCertificateData), a.TokenFile)
 			who = append(who, impersonationParts(a.Impersonate, a.ImpersonateUID, a.ImpersonateGroups)...)
 		}
 	}
-	if flags, _ := c.getter.(*genericclioptions.ConfigFlags); flags != nil {
+	flags, _ := c.getter.(*genericclioptions.ConfigFlags)
+	if flags != nil {
 		var groups []string
 		if flags.ImpersonateGroup != nil {
 			groups = *flags.ImpersonateGroup

@@ -224,7 +224,8 @@ func (f *follower) read(ctx context.Context, w watch.Interface) (received bool) 
 		}
 		received = true
 		// The events of a watch that began without a resource version aren't in order.
-		if version := object.GetResourceVersion(); f.options.ResourceVersion != "" && version != "" {
+		version := object.GetResourceVersion()
+		if f.options.ResourceVersion != "" && version != "" {
 			f.options.ResourceVersion = version
 		}
 		if e.Type == watch.Bookmark {

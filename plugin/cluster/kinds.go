@@ -57,7 +57,8 @@ func (c *Client) readKinds(ctx context.Context) (kinds []Mapping, unread []error
 				continue
 			}
 			for _, r := range list.APIResources {
-				if m, ok := findKind(list, gv.WithKind(r.Kind)); ok && isListable(r) && !seen.Has(m.GVK.GroupKind()) {
+				m, ok := findKind(list, gv.WithKind(r.Kind))
+				if ok && isListable(r) && !seen.Has(m.GVK.GroupKind()) {
 					seen.Insert(m.GVK.GroupKind())
 					kinds = append(kinds, m)
 				}

@@ -156,7 +156,8 @@ func (k *discoveryCache) forget(ctx context.Context, gk schema.GroupKind) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if _, isListed := k.groups[gk.Group]; isListed && !k.refused.Has(gk) {
+	_, isListed := k.groups[gk.Group]
+	if isListed && !k.refused.Has(gk) {
 		k.refused.Insert(gk)
 		k.refreshes = 1
 	}
@@ -196,7 +197,8 @@ func (c *Client) lookUp(ctx context.Context, gk schema.GroupKind, version string
 
 // findOtherSpelling returns a known kind that differs only in its letter case, or "".
 func (k *discoveryCache) findOtherSpelling(gvk schema.GroupVersionKind) string {
-	if list := k.resources[gvk.GroupVersion()]; list != nil {
+	list := k.resources[gvk.GroupVersion()]
+	if list != nil {
 		for _, r := range list.APIResources {
 			if r.Kind != gvk.Kind && strings.EqualFold(r.Kind, gvk.Kind) {
 				return r.Kind

@@ -115,7 +115,8 @@ func (c *Client) useDocument(ctx context.Context, gv schema.GroupVersion, use fu
 	slot.mu.Lock()
 	defer slot.mu.Unlock()
 	if slot.doc == nil {
-		if slot.doc, err = c.readDocument(ctx, gv, address); err != nil {
+		slot.doc, err = c.readDocument(ctx, gv, address)
+		if err != nil {
 			return err
 		}
 	}

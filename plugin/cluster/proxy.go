@@ -86,7 +86,8 @@ func (proxyCheck) CancelRequest(*http.Request) {}
 
 // findProxyAnswer reports whether a response isn't from the API server, and describes it.
 func findProxyAnswer(req *http.Request, resp *http.Response) (detail string, found bool) {
-	if to, err := resp.Location(); err == nil && resp.StatusCode/100 == 3 {
+	to, err := resp.Location()
+	if err == nil && resp.StatusCode/100 == 3 {
 		// The rest of the address may have a token.
 		return "a redirect to " + to.Host, to.Scheme != req.URL.Scheme || to.Host != req.URL.Host
 	}
@@ -138,7 +139,8 @@ var (
 
 // pageTitle returns the quoted title of a page, or the start of its text.
 func pageTitle(page []byte) string {
-	if title := titleElement.FindSubmatch(page); title != nil {
+	title := titleElement.FindSubmatch(page)
+	if title != nil {
 		page = title[1]
 	}
 	text := strings.Join(strings.Fields(markup.ReplaceAllString(string(page), " ")), " ")

@@ -261,7 +261,8 @@ func (t *attempts) pause(ctx context.Context, err error) error {
 		return t.clean(err)
 	}
 	wait, left := t.length(asked), t.timeLeft(err)
-	if err = t.clean(err); wait > left {
+	err = t.clean(err)
+	if wait > left {
 		return t.giveUp(err, asked)
 	}
 	select {

@@ -80,7 +80,8 @@ func (f *freshToken) RoundTrip(req *http.Request) (*http.Response, error) {
 func (f *freshToken) replace(stale string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	switch token, err := f.read(); {
+	token, err := f.read()
+	switch {
 	case err != nil: // its text may quote the file
 		klog.V(2).InfoS("the token file can't be reloaded")
 	case token != "":

@@ -60,7 +60,8 @@ func (c *Client) write(r *request, m Mapping, body map[string]any, data []byte, 
 	r.body = data
 	r.dryRun = o.DryRun
 	r.scrub = c.scrubFor(m, body)
-	if manager := c.manager(o.Manager); manager != "" {
+	manager := c.manager(o.Manager)
+	if manager != "" {
 		r.query.Set("fieldManager", manager)
 	}
 	if o.DryRun {

@@ -45,7 +45,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 					return errors.New("--plan applies exactly the saved plan, so it can't be used with --always-write")
 				}
 				var err error
-				if o.run.Saved, err = readPlan(cmd, planFile); err != nil {
+				o.run.Saved, err = readPlan(cmd, planFile)
+				if err != nil {
 					return err
 				}
 			}

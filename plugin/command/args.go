@@ -26,7 +26,8 @@ func noArgs(cmd *cobra.Command, args []string) error {
 		{"manifest", "--manifest to name a manifest"},
 		{"plan", "--plan to name a saved plan"},
 	} {
-		if f := cmd.Flags().Lookup(way.flag); f != nil && !f.Hidden {
+		f := cmd.Flags().Lookup(way.flag)
+		if f != nil && !f.Hidden {
 			ways = append(ways, way.text)
 		}
 	}
@@ -58,7 +59,8 @@ func acceptManifestFlag(cmd *cobra.Command) {
 			return next(cmd, args)
 		}
 	}
-	if cmd.RunE = withName(cmd.RunE); cmd.Args != nil {
+	cmd.RunE = withName(cmd.RunE)
+	if cmd.Args != nil {
 		cmd.Args = withName(cmd.Args)
 	}
 }

@@ -100,7 +100,8 @@ func afterLastComma(complete cobra.CompletionFunc) cobra.CompletionFunc {
 		values, directive := complete(cmd, args, word[len(before):])
 		var lists []cobra.Completion
 		for _, value := range values {
-			if name, _, _ := strings.Cut(value, "\t"); !slices.Contains(strings.Split(before, ","), name) {
+			name, _, _ := strings.Cut(value, "\t")
+			if !slices.Contains(strings.Split(before, ","), name) {
 				lists = append(lists, before+value)
 			}
 		}
@@ -156,7 +157,8 @@ func (c completer) manifestArguments(cmd *cobra.Command, word string) []cobra.Co
 		}
 	}
 	isKnown := true // the file may need an environment
-	if file := c.file(cmd); file != nil {
+	file := c.file(cmd)
+	if file != nil {
 		_, isKnown = file.FindManifest(manifest)
 	}
 	declared, _ := declaredEnvironments(cmd) // empty after an error
@@ -209,7 +211,8 @@ func (c completer) manifests(cmd *cobra.Command, _ []string, _ string) ([]cobra.
 
 func (c completer) tags(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var names []cobra.Completion
-	if file := c.file(cmd); file != nil {
+	file := c.file(cmd)
+	if file != nil {
 		for _, tag := range file.Tags() {
 			names = append(names, cobra.CompletionWithDesc(tag.Name, strings.Join(tag.Manifests, ", ")))
 		}
@@ -234,10 +237,12 @@ func (c completer) environmentsOrAll(cmd *cobra.Command, args []string, word str
 // is missing or invalid.
 func (c completer) file(cmd *cobra.Command) *config.File {
 	path := input.DefaultFile
-	if files, err := cmd.Flags().GetStringSlice("filename"); err == nil && len(files) > 0 {
+	files, err := cmd.Flags().GetStringSlice("filename")
+	if err == nil && len(files) > 0 {
 		path = files[0]
 	}
-	if is, err := (input.Source{}).IsTazunaFile(path); err != nil || !is {
+	is, err := (input.Source{}).IsTazunaFile(path)
+	if err != nil || !is {
 		return nil
 	}
 	environment, _ := cmd.Flags().GetString("environment") // "" if the command has no such flag

@@ -77,7 +77,8 @@ func (c completer) kinds(cmd *cobra.Command, args []string, word string) ([]cobr
 	set, refs := c.listRecorded(cmd, c.source(cmd, args))
 	var kinds []string
 	add := func(kind string) {
-		if kind = strings.ToLower(kind); strings.HasPrefix(kind, word) {
+		kind = strings.ToLower(kind)
+		if strings.HasPrefix(kind, word) {
 			kinds = append(kinds, kind)
 		}
 	}

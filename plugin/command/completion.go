@@ -68,7 +68,8 @@ func (o *completionOptions) run(env *cli.Env) error {
 		return err
 	}
 	file := filepath.Join(dir, completionProgram)
-	switch there, err := os.ReadFile(file); {
+	there, err := os.ReadFile(file)
+	switch {
 	case err == nil && string(there) != completionScript && !o.force:
 		return fmt.Errorf("%s already exists with different content: use --force to overwrite it", file)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
@@ -92,7 +93,8 @@ func pluginDirectory(path string) (string, error) {
 		if !filepath.IsAbs(dir) {
 			continue
 		}
-		if info, err := os.Stat(filepath.Join(dir, pluginName)); err == nil && info.Mode().IsRegular() {
+		info, err := os.Stat(filepath.Join(dir, pluginName))
+		if err == nil && info.Mode().IsRegular() {
 			return dir, nil
 		}
 	}

@@ -169,7 +169,8 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	if unread > 0 {
 		env.Warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
 	}
-	if n := len(r.Failed()); n > 0 && o.view.showsReasons(env) {
+	n := len(r.Failed())
+	if n > 0 && o.view.showsReasons(env) {
 		return cli.Exit(cli.ExitDiffFailed, fmt.Errorf("%s failed: see above", wording.Count(n, "object")))
 	}
 	if err := errors.Join(append(r.Failed(), plan.UncheckedError(r.Leftover))...); err != nil {

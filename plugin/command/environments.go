@@ -47,13 +47,16 @@ func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, n
 
 // selectEnvironments returns the names for --environments, and refuses the flags that don't suit it.
 func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string, error) {
-	if i := slices.IndexFunc(conflicts, cmd.Flags().Changed); i >= 0 {
+	i := slices.IndexFunc(conflicts, cmd.Flags().Changed)
+	if i >= 0 {
 		return nil, fmt.Errorf("--environments can't be used with --%s", conflicts[i])
 	}
-	if values, _ := cmd.Flags().GetStringSlice("values"); slices.ContainsFunc(values, input.IsStream) { // empty without the flag
+	values, _ := cmd.Flags().GetStringSlice("values")
+	if slices.ContainsFunc(values, input.IsStream) { // empty without the flag
 		return nil, errors.New("--environments reads --values once for each environment: use a file instead of standard input or a pipe")
 	}
-	switch output := cmd.Flag("output").Value.String(); output {
+	output := cmd.Flag("output").Value.String()
+	switch output {
 	case "", outputMarkdown, outputEvents, outputWide:
 	default:
 		if _, err := formats.Parse(output, &printers.Environments{}); err != nil {
@@ -99,7 +102,8 @@ func pickEnvironments(declared []config.Environment, asked []string) ([]config.E
 	case len(asked) == 0:
 		return nil, errors.New("--environments: wanted names or all, found nothing")
 	case slices.Equal(asked, []string{allEnvironments}) && !slices.Contains(names, allEnvironments):
-		if declared = slices.DeleteFunc(declared, config.Environment.IsPattern); len(declared) == 0 {
+		declared = slices.DeleteFunc(declared, config.Environment.IsPattern)
+		if len(declared) == 0 {
 			return nil, errors.New("--environments all leaves patterns out, and the file has only patterns: name the environments")
 		}
 		return declared, nil

@@ -27,7 +27,8 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
 		options.Source.Environment = names[i]
-		if runs[i], err = run.PlanApply(ctx, env.Loader(), options); err != nil {
+		runs[i], err = run.PlanApply(ctx, env.Loader(), options)
+		if err != nil {
 			return err
 		}
 		return host.Shorten(runs[i].Obstacle(), host.Seen{Reasons: showsReasons})
@@ -38,7 +39,8 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 	if err := joinFailures(ctx, all); err != nil {
 		return fmt.Errorf("%w\nno environment was changed", err)
 	}
-	if question := askForEach(names, runs); question != "" && !o.run.Agreed {
+	question := askForEach(names, runs)
+	if question != "" && !o.run.Agreed {
 		answer, err := env.Prompt(ctx, question)
 		if err = cmp.Or(err, cli.CheckAnswer(answer)); err != nil {
 			return err
@@ -57,7 +59,8 @@ func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 	if k.streamsEvents() {
 		return k.display.showPlan(ctx, p)
 	}
-	if *k.report = k.view.report(k.env, p); k.view.brief(k.env) {
+	*k.report = k.view.report(k.env, p)
+	if k.view.brief(k.env) {
 		k.noteDeletions(p)
 	}
 	return nil
@@ -106,7 +109,8 @@ func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outc
 		if !o.run.DryRun && o.view.output.Value != outputEvents {
 			env.Note("== Environment %s (%d of %d)", own.name, i+1, len(all))
 		}
-		if own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.LostEvents); own.err == nil {
+		own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.LostEvents)
+		if own.err == nil {
 			continue
 		}
 		var rest []string

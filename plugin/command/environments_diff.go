@@ -15,7 +15,8 @@ func (o *diffOptions) runEach(ctx context.Context, env *cli.Env, names []string)
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		own := *o
 		own.source.Environment = names[i]
-		if plans[i], err = own.compare(ctx, env); err != nil {
+		plans[i], err = own.compare(ctx, env)
+		if err != nil {
 			return &cli.ExitError{Code: cli.ExitDiffFailed, Err: err}
 		}
 		return own.verdict(env, plans[i])

@@ -118,7 +118,8 @@ func answerHabit(cmd *cobra.Command, word string) string {
 			continue
 		}
 		ours := strings.Split(h.ours, ",")
-		switch i := slices.IndexFunc(ours, func(name string) bool { return hasCommandOrFlag(cmd, name) }); {
+		i := slices.IndexFunc(ours, func(name string) bool { return hasCommandOrFlag(cmd, name) })
+		switch {
 		case i < 0:
 		case h.advice != "":
 			return "; " + h.advice

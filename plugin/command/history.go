@@ -77,10 +77,12 @@ func (o *historyOptions) validate() error {
 			return fmt.Errorf("--%s: wanted 1 or more, found %d", flag, number)
 		}
 	}
-	if i := slices.IndexFunc(o.diffFlags, o.view.given); i >= 0 && o.revision == 0 {
+	i := slices.IndexFunc(o.diffFlags, o.view.given)
+	if i >= 0 && o.revision == 0 {
 		return fmt.Errorf("--%s needs --revision", o.diffFlags[i])
 	}
-	if format := o.view.output.Value; o.revision == 0 && slices.Contains([]string{outputMarkdown, outputHTML, "name"}, format) {
+	format := o.view.output.Value
+	if o.revision == 0 && slices.Contains([]string{outputMarkdown, outputHTML, "name"}, format) {
 		return fmt.Errorf("-o %s needs --revision", format)
 	}
 	return o.view.validate()

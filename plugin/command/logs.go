@@ -69,7 +69,8 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 }
 
 func (o *logsOptions) validate() error {
-	switch object := o.selection.Object; {
+	object := o.selection.Object
+	switch {
 	case strings.HasSuffix(object, "tazuna.yaml"):
 		return errors.New("-f means --follow for logs: use --filename to name a tazuna.yaml")
 	case object != "" && !strings.Contains(object, "/"):

@@ -50,7 +50,8 @@ func addOldLevelLetter(cmd *cobra.Command) {
 	for _, c := range cmd.Commands() {
 		addOldLevelLetter(c)
 	}
-	if f := cmd.Flags(); f.ShorthandLookup(oldLevelLetter) == nil {
+	f := cmd.Flags()
+	if f.ShorthandLookup(oldLevelLetter) == nil {
 		f.VarP(new(oldLevel), oldLevelLetter, oldLevelLetter, "Accepted for old scripts: -l debug is -v 6")
 		_ = f.MarkHidden(oldLevelLetter)
 	}
@@ -105,7 +106,8 @@ func readOldFlags(env *cli.Env, cmd *cobra.Command) {
 		env.Note("note: --cluster-name has no effect, as in the original tool")
 	}
 	if f := cmd.Flag("selector"); f != nil {
-		if s, ok := f.Value.(*selectorOrLevel); ok && s.level != "" {
+		s, ok := f.Value.(*selectorOrLevel)
+		if ok && s.level != "" {
 			takeOldLevel(env, "-"+oldLevelLetter, s.level)
 		}
 	}

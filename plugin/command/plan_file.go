@@ -49,7 +49,8 @@ func planFlagNames() []string {
 func planFlagsOf(cmd *cobra.Command) map[string][]string {
 	out := map[string][]string{}
 	for _, name := range planFlagNames() {
-		if f := cmd.Flags().Lookup(name); f != nil && f.Changed {
+		f := cmd.Flags().Lookup(name)
+		if f != nil && f.Changed {
 			out[name] = maskURLs(flagValue(f))
 		}
 	}
@@ -73,7 +74,8 @@ func flagValue(f *pflag.Flag) []string {
 
 // describeSavedPlan says how to go on. It prints no value of a flag, since that may be secret.
 func describeSavedPlan(env *cli.Env, planned *run.Planned, path string) string {
-	if obstacle := planned.DescribeObstacle(); obstacle != "" {
+	obstacle := planned.DescribeObstacle()
+	if obstacle != "" {
 		return fmt.Sprintf("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
 	}
 	words := []string{env.Name, "apply --plan", host.QuoteArgument(path) + env.Host().ClusterFlags(host.Defaults{})}
@@ -94,7 +96,8 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
-		if _, was := f.Flags[name]; (!was && slices.Contains(newerPlanFlags, name)) || name == failOnFlag { // --fail-on doesn't change the plan
+		_, was := f.Flags[name]
+		if (!was && slices.Contains(newerPlanFlags, name)) || name == failOnFlag { // --fail-on doesn't change the plan
 			continue
 		} else if !was {
 			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))

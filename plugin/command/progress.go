@@ -36,7 +36,8 @@ type progressOptions struct {
 func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
 	cmd.Flags().StringVar(&o.progress, "progress", progressAuto,
 		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)")
-	if flag := cmd.Flags().Lookup("output"); flag != nil {
+	flag := cmd.Flags().Lookup("output")
+	if flag != nil {
 		output.Accept(outputEvents)
 		flag.Usage += "; events prints each step of the run as a line of JSON"
 	}
@@ -114,10 +115,12 @@ func (w *progressWriter) write(e progress.Event) {
 	}
 	e.Environment = w.env.Environment
 	e.Reason, e.Details, e.Summary = w.env.Scrub(e.Reason), w.scrubLines(e.Details), w.scrubLines(e.Summary)
-	if inspect := e.Inspect; inspect != nil {
+	inspect := e.Inspect
+	if inspect != nil {
 		e.Inspect = func() []string { return w.scrubLines(inspect()) }
 	}
-	if err := printers.IgnoreClosed(w.print(e)); err != nil && w.stream && w.env.LostEvents == nil {
+	err := printers.IgnoreClosed(w.print(e))
+	if err != nil && w.stream && w.env.LostEvents == nil {
 		w.env.LostEvents = fmt.Errorf("some events could not be written: %w", err)
 	}
 }

@@ -22,7 +22,8 @@ func (d *display) confirm(ctx context.Context, question string, p *plan.Plan) (m
 		more = "or v(iew), s(elect): "
 	}
 	for {
-		switch answer, err := d.env.Ask(ctx, question, p.Context.Context, more); {
+		answer, err := d.env.Ask(ctx, question, p.Context.Context, more)
+		switch {
 		case err != nil:
 			return nil, err
 		case answer == "v" || answer == "view":
@@ -30,7 +31,8 @@ func (d *display) confirm(ctx context.Context, question string, p *plan.Plan) (m
 				return nil, err
 			}
 		case selects && (answer == "s" || answer == "select"):
-			if except, err := d.choose(ctx, p); except != nil || err != nil {
+			except, err := d.choose(ctx, p)
+			if except != nil || err != nil {
 				d.except = except
 				return except, err
 			}
@@ -56,7 +58,8 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	if o.Color, err = d.env.Colors(d.env.ErrOut); err != nil {
+	o.Color, err = d.env.Colors(d.env.ErrOut)
+	if err != nil {
 		return err
 	}
 	out, wait, err := d.env.Page(ctx, d.env.ErrOut, d.env.PagerCommand(d.env.ErrOut, d.view.pager, cli.InstalledPager()))
@@ -88,7 +91,8 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	}
 	defer done()
 	o.Out = d.env.ErrOut
-	switch choices, err = review.Choose(ctx, in, choices, o, os.Environ()); {
+	choices, err = review.Choose(ctx, in, choices, o, os.Environ())
+	switch {
 	case errors.Is(err, context.Canceled):
 		return nil, cli.ErrQuestionInterrupted
 	case err != nil || choices == nil:

@@ -97,7 +97,8 @@ func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (fou
 
 // noteNoRecords explains an empty result.
 func noteNoRecords(env *cli.Env, set *records.Set) {
-	if namespace := set.Filter.Namespace; namespace != "" && set.HasRecords() {
+	namespace := set.Filter.Namespace
+	if namespace != "" && set.HasRecords() {
 		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
 		return
 	}
@@ -114,7 +115,8 @@ func addEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
 // connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
 // MANIFEST/ENVIRONMENT selects the context too. The name may be empty.
 func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*records.Lookup, error) {
-	if _, suffix, _ := strings.Cut(name, "/"); o.source.Environment == "" && o.source.Declares(suffix) {
+	_, suffix, _ := strings.Cut(name, "/")
+	if o.source.Environment == "" && o.source.Declares(suffix) {
 		o.source.Environment = suffix
 	}
 	loader := env.Loader()
@@ -147,7 +149,8 @@ const recordNamespaceFlag = "record-namespace"
 // addRecordNamespaceFlag adds the flag to commands that use records, and to those below them.
 func addRecordNamespaceFlag(env *cli.Env, commands ...*cobra.Command) []*cobra.Command {
 	for _, cmd := range commands {
-		if addRecordNamespaceFlag(env, cmd.Commands()...); !cmd.HasSubCommands() {
+		addRecordNamespaceFlag(env, cmd.Commands()...)
+		if !cmd.HasSubCommands() {
 			cmd.Flags().StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
 				"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)")
 		}

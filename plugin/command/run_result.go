@@ -26,7 +26,8 @@ func (d *display) execute(ctx context.Context, r *run.Run) error {
 		Details: !d.streamsEvents() && d.progress.progress != progressNone,
 	}
 	err = errors.Join(host.Shorten(err, seen), d.streamEnd(result.LastEvents))
-	if lines := formatNext(result, d.drawsTable()); err != nil && len(lines) > 0 {
+	lines := formatNext(result, d.drawsTable())
+	if err != nil && len(lines) > 0 {
 		return fmt.Errorf("%w\n%s", err, strings.Join(lines, "\n"))
 	}
 	return err
@@ -94,7 +95,8 @@ func (d *display) printResult(r *run.Result) {
 }
 
 func (d *display) describeUnchanged(r *run.Result) string {
-	switch left := len(r.Plan.Leftover); {
+	left := len(r.Plan.Leftover)
+	switch {
 	case left > 0 && d.prunes:
 		return fmt.Sprintf("Nothing was written. %s left over and not pruned: see above.", wording.Count(left, "object"))
 	case len(r.Plan.Omitted) > 0:

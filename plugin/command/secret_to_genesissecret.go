@@ -60,7 +60,8 @@ func (o *exportOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if o.Vault == "" && !o.DryRun {
-		if o.Vault, err = secretsource.OnlyVault(ctx, secretsource.RunCommand); err != nil {
+		o.Vault, err = secretsource.OnlyVault(ctx, secretsource.RunCommand)
+		if err != nil {
 			return err
 		}
 		env.Note("note: using %s, the only vault that op lists", o.Vault)

@@ -52,12 +52,14 @@ func (o *selectOptions) selection() (report.Selection, error) {
 	}
 	var err error
 	if o.selector != "" {
-		if s.Labels, err = labels.Parse(o.selector); err != nil {
+		s.Labels, err = labels.Parse(o.selector)
+		if err != nil {
 			return s, fmt.Errorf("--selector: %w", err)
 		}
 	}
 	if o.filter != "" {
-		if s.Filter, err = report.ParseDiffFilter(o.filter); err != nil {
+		s.Filter, err = report.ParseDiffFilter(o.filter)
+		if err != nil {
 			return s, fmt.Errorf("--diff-filter: %w", err)
 		}
 	}

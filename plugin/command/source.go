@@ -77,7 +77,8 @@ func addRecordFlags(cmd *cobra.Command, s *input.Source) {
 // hideFlags hides flags from help and completion. They are still accepted.
 func hideFlags(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
-		if f := cmd.Flags().Lookup(name); f != nil {
+		f := cmd.Flags().Lookup(name)
+		if f != nil {
 			f.Hidden = true
 		}
 	}

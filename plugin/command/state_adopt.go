@@ -59,7 +59,8 @@ func checkAdoption(a run.Adoption) error {
 	if err := config.CheckName(name); err != nil {
 		return err
 	}
-	switch isKubectl := a.Tool == run.Kubectl; {
+	isKubectl := a.Tool == run.Kubectl
+	switch {
 	case !slices.Contains([]run.Tool{run.Kapp, run.Helm, run.ApplySet, run.Kubectl}, a.Tool):
 		return fmt.Errorf("--from: wanted kapp, helm, applyset or kubectl, found %q", a.Tool)
 	case isKubectl && a.Name != "":

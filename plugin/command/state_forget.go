@@ -128,7 +128,8 @@ func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *reco
 	for _, d := range rec.Damaged {
 		env.Note("%s", d)
 	}
-	if err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), k.Client.Context().Context); err != nil {
+	err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), k.Client.Context().Context)
+	if err != nil {
 		return err
 	}
 	return k.Rewrite(ctx, rec, "state forget", func(s *state.Session) error {

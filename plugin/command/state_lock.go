@@ -36,7 +36,8 @@ Older versions of the plugin ignore the mark.`,
 }
 
 func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message string) error {
-	if message = strings.Join(strings.Fields(message), " "); message == "" || len(message) > maxMessageBytes {
+	message = strings.Join(strings.Fields(message), " ")
+	if message == "" || len(message) > maxMessageBytes {
 		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", maxMessageBytes, len(message))
 	}
 	k, rec, err := o.findExisting(ctx, env, target.Edit, manifest)
@@ -106,7 +107,8 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 		return nil
 	}
 	env.Note("%s", lock)
-	if err := env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), k.Client.Context().Context); err != nil {
+	err = env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), k.Client.Context().Context)
+	if err != nil {
 		return err
 	}
 	if !force {

@@ -49,7 +49,8 @@ type migrateOptions struct {
 }
 
 func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) error {
-	if problems := validation.IsValidLabelValue(o.project); len(problems) > 0 {
+	problems := validation.IsValidLabelValue(o.project)
+	if len(problems) > 0 {
 		return fmt.Errorf("--project: %q isn't a valid label value: %s", o.project, strings.Join(problems, "; "))
 	}
 	if o.project != "" && len(names) == 0 {
@@ -65,7 +66,8 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 	}
 	isNamed := len(names) > 0
 	if !isNamed {
-		if names, err = k.Reader.Manifests(ctx); err != nil {
+		names, err = k.Reader.Manifests(ctx)
+		if err != nil {
 			return err
 		}
 	}
@@ -108,7 +110,8 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 		}
 		env.Note("Moved the record of manifest %s.", at)
 		k.Refresh()
-		if rec, err = k.Reader.Read(ctx, to); err != nil {
+		rec, err = k.Reader.Read(ctx, to)
+		if err != nil {
 			return err
 		}
 	}

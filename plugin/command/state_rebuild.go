@@ -87,11 +87,13 @@ func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *records.Lo
 		return nil, nil, err
 	}
 	places := []*state.Record{rec}
-	if plain := rec.AtPlainName(); !rec.Exists && rec.Environment != "" && plain != nil {
+	plain := rec.AtPlainName()
+	if !rec.Exists && rec.Environment != "" && plain != nil {
 		places = []*state.Record{rec.AtOwnName(), plain}
 	}
 	for _, place := range places {
-		if found, err := records.FindUnlisted(ctx, env.Loader(), k, place, o.manager); err != nil || len(found) > 0 {
+		found, err := records.FindUnlisted(ctx, env.Loader(), k, place, o.manager)
+		if err != nil || len(found) > 0 {
 			return place, found, err
 		}
 	}

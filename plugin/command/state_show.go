@@ -81,7 +81,8 @@ func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.Show
 		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{Resource: facts.NewResource(e.Key), ContentHash: e.ContentHash},
 		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
 	}
-	if body := e.LastApplied(); body != nil {
+	body := e.LastApplied()
+	if body != nil {
 		out.LastApplied = masker.One(body)
 	}
 	switch {

@@ -32,7 +32,8 @@ Exit codes: 0, or 1 if no manifest records the object.`,
 }
 
 func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) error {
-	if kind, name, _ := strings.Cut(word, "/"); kind == "" || name == "" {
+	kind, name, _ := strings.Cut(word, "/")
+	if kind == "" || name == "" {
 		return fmt.Errorf("wanted KIND/NAME, found %q", word)
 	}
 	var k *records.Lookup
@@ -54,7 +55,8 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	}
 	var manifests []string
 	for _, at := range found {
-		if manifests = append(manifests, at.Manifest); at.Environment != o.source.Environment {
+		manifests = append(manifests, at.Manifest)
+		if at.Environment != o.source.Environment {
 			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Environment)
 		}
 	}

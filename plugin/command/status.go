@@ -153,7 +153,8 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 			result.Previews = append(result.Previews, record.Preview{Environment: h.Environment, Created: h.Created})
 		}
 	}
-	switch _, height := env.Size(); {
+	_, height := env.Size()
+	switch {
 	case !o.keepsRunning():
 		err = o.print(env, set, result)
 	case set.Drift && env.Redraws(env.Out) && height > 0:
@@ -170,7 +171,8 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 // warnAboutUnchecked prints one line for each manifest with objects whose added fields are unknown.
 func warnAboutUnchecked(env *cli.Env, found []facts.ManifestStatus) {
 	for _, m := range found {
-		switch n := len(m.Unchecked); {
+		n := len(m.Unchecked)
+		switch {
 		case n == 1:
 			env.Warn(m.Unchecked[0].Error())
 		case n > 1:

@@ -19,10 +19,12 @@ func (o *statusOptions) isOver(s *record.Status) bool { return !o.follow && s.Re
 func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
 	err := o.print(env, set, last)
 	wasLost := false
-	if set.Drift = false; err == nil && !o.isOver(last) {
+	set.Drift = false
+	if err == nil && !o.isOver(last) {
 		err = set.FollowStatus(ctx, o.timeout, func(found []facts.ManifestStatus, lost error) (bool, error) {
 			noteConnection(env, wasLost, lost)
-			if wasLost = lost != nil; wasLost {
+			wasLost = lost != nil
+			if wasLost {
 				return false, nil
 			}
 			before := last
@@ -64,7 +66,8 @@ func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *reco
 	var lastLost error
 	if err == nil {
 		err = set.FollowStatus(watching, o.timeout, func(found []facts.ManifestStatus, lost error) (bool, error) {
-			if lastLost = lost; lost == nil {
+			lastLost = lost
+			if lost == nil {
 				last = newStatusResult(set, found)
 			}
 			view := o.newOverview(env, set, last)

@@ -47,11 +47,13 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	if !ok {
 		return err
 	}
-	if words := cmd.Flags().Args(); isGroup(cmd) && len(words) > 0 {
+	words := cmd.Flags().Args()
+	if isGroup(cmd) && len(words) > 0 {
 		return unknownCommand(cmd, words) // the flag belongs to that command
 	}
 	name := unknown.GetSpecifiedName()
-	if answer := answerHabit(cmd, "--"+name); answer != "" {
+	answer := answerHabit(cmd, "--"+name)
+	if answer != "" {
 		return fmt.Errorf("%w%s", err, answer)
 	}
 	var known []string
@@ -77,7 +79,8 @@ func guessBySpelling(word string, known []string) string {
 			return letters >= minLooseGuessLength && wording.Correct(word, []string{name}) != ""
 		},
 	} {
-		if i := slices.IndexFunc(known, isClose); i >= 0 {
+		i := slices.IndexFunc(known, isClose)
+		if i >= 0 {
 			return fmt.Sprintf("%s %q?", wording.Suggestion, known[i])
 		}
 	}

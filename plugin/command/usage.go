@@ -28,7 +28,8 @@ func setHelp(root *cobra.Command, env *cli.Env) {
 		page := newHelpPage(env)
 		text, flags := cmp.Or(cmd.Long, cmd.Short), GroupFlags(cmd)
 		next := fmt.Sprintf("Use %q for the flags of every command: the connection, --color, -v and --profile.", env.Name+" options")
-		if daily := listDaily(cmd); len(daily) > 0 && cmd.HasParent() {
+		daily := listDaily(cmd)
+		if len(daily) > 0 && cmd.HasParent() {
 			text, flags, next = shortenDescription(text), selectDailyFlags(flags, daily), "Use --help-all for all flags and details.\n"+next
 		} else if len(daily) > 0 {
 			next = "Use --help-all for more commands.\n" + next

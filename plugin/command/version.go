@@ -146,7 +146,8 @@ func addServerVersions(ctx context.Context, env *cli.Env, result *info.Versions)
 		return nil
 	}
 	// If the version can't be parsed, it doesn't count as too old.
-	if result.Skew, err = cluster.Skew(result.Client.Kubernetes, server.GitVersion); err != nil {
+	result.Skew, err = cluster.Skew(result.Client.Kubernetes, server.GitVersion)
+	if err != nil {
 		env.Warn(err.Error())
 	}
 	return nil
@@ -175,7 +176,8 @@ func addControllerVersion(ctx context.Context, env *cli.Env, client *cluster.Cli
 // requestTimeout returns the value of --request-timeout, or the default.
 func requestTimeout(env *cli.Env, otherwise time.Duration) time.Duration {
 	// An invalid duration has already caused an error when the client was created.
-	if given, err := time.ParseDuration(*env.Flags.Timeout); err == nil && given > 0 {
+	given, err := time.ParseDuration(*env.Flags.Timeout)
+	if err == nil && given > 0 {
 		return given
 	}
 	return otherwise

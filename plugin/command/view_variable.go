@@ -34,7 +34,8 @@ func setDefaultView(cmd *cobra.Command, view string) error {
 	if err := checkView("$"+viewVariable, view); err != nil {
 		return err
 	}
-	if _, hasAll := flag.Annotations[hasAllViews]; !hasAll && view != viewChanges {
+	_, hasAll := flag.Annotations[hasAllViews]
+	if !hasAll && view != viewChanges {
 		view = viewText
 	}
 	return flag.Value.Set(view)

@@ -104,7 +104,8 @@ func (o *writeOptions) validate() error {
 	default:
 		return fmt.Errorf("--dry-run: wanted none, client or server, found %q", o.dryRun)
 	}
-	switch r := o.run; {
+	r := o.run
+	switch {
 	case o.failFast && !o.wait:
 		return errors.New("--fail-fast checks Pods while the run waits, so it can't be used with --wait=false")
 	case r.Requests < 1:
@@ -136,7 +137,8 @@ func (o *writeOptions) readSelection() (err error) {
 	if o.selected == nil {
 		return nil
 	}
-	if o.run.Plan.Only, err = o.selected.selection(); err == nil && o.run.Saved != nil && !o.run.Plan.Only.Empty() {
+	o.run.Plan.Only, err = o.selected.selection()
+	if err == nil && o.run.Saved != nil && !o.run.Plan.Only.Empty() {
 		return errors.New("--plan applies the complete saved plan, so it can't be used with --only, --kind, --name, --selector or --diff-filter")
 	}
 	return err
@@ -161,7 +163,8 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 	}
 	d := o.displayIn(env)
 	d.selects = o.selected != nil && o.run.Saved == nil
-	if r, err = o.review(ctx, r, d); err == nil {
+	r, err = o.review(ctx, r, d)
+	if err == nil {
 		err = d.execute(ctx, r)
 	}
 	return errors.Join(err, env.LostEvents)
@@ -171,12 +174,14 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 // which may leave objects out.
 func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run.Run, error) {
 	for {
-		if err := d.showRun(ctx, r, d.showPlan); err != nil || o.run.Agreed {
+		err := d.showRun(ctx, r, d.showPlan)
+		if err != nil || o.run.Agreed {
 			return r, err
 		}
 		restores, err := d.confirmSecrets(ctx, r)
 		if restores {
-			if r, err = r.WithSecrets(ctx); err != nil {
+			r, err = r.WithSecrets(ctx)
+			if err != nil {
 				return nil, err
 			}
 			continue
@@ -188,7 +193,8 @@ func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run
 		if err != nil || except == nil {
 			return r, err
 		}
-		if r, err = r.Without(ctx, except); err != nil {
+		r, err = r.Without(ctx, except)
+		if err != nil {
 			return nil, err
 		}
 	}

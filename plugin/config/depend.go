@@ -63,7 +63,8 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 		state[name] = onTrack
 		track = append(track, name)
 		for _, next := range known[name].DependsOn {
-			if circle := visit(next); circle != nil {
+			circle := visit(next)
+			if circle != nil {
 				return circle
 			}
 		}
@@ -72,7 +73,8 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 		return nil
 	}
 	for _, m := range l.manifests {
-		if circle := visit(m.Name); circle != nil {
+		circle := visit(m.Name)
+		if circle != nil {
 			first := known[circle[0]]
 			l.findings = append(l.findings, yamlio.Finding{
 				File: first.File, Line: first.Line, Key: first.at + ".dependsOn",

@@ -27,7 +27,8 @@ func IsTazunaFile(data []byte) bool {
 	if root == nil {
 		return r.Findings() > 0 && bytes.Contains(data, []byte("{{")) && looksLikeTazunaFile(data)
 	}
-	if kind := r.Lookup(root, "kind"); kind != nil {
+	kind := r.Lookup(root, "kind")
+	if kind != nil {
 		return kind.Value == Kind
 	}
 	return r.Lookup(root, "apiVersion") == nil && r.Lookup(root, "spec") != nil

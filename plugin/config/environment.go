@@ -55,7 +55,8 @@ func (l *loader) previewEnvironments(data []byte, path string) []Environment {
 	}
 	base := plainTemplate().Funcs(stateFunctions(lookUp, func(string, string) {}))
 	text, _ := d.Reader.expand(data, base, variables{Environment: l.options.Environment}, dropVars)
-	if n := d.Lookup(d.document([]byte(text), ""), "spec", "environments"); n != nil {
+	n := d.Lookup(d.document([]byte(text), ""), "spec", "environments")
+	if n != nil {
 		return d.environments(n, "")
 	}
 	l.previewFaults = d.Faults
@@ -158,7 +159,8 @@ func (f *File) SuggestEnvironment(err error) error {
 		return err
 	}
 	advice := "-e NAME"
-	if names := f.Tazuna.Spec.Environments; len(names) > 0 {
+	names := f.Tazuna.Spec.Environments
+	if len(names) > 0 {
 		advice = "-e with one of " + strings.Join(names, ", ")
 	}
 	return fmt.Errorf("%w\n%s depends on the environment: use %s", err, f.Path, advice)
@@ -167,7 +169,8 @@ func (f *File) SuggestEnvironment(err error) error {
 // CheckCluster refuses another cluster than that of the selected environment. uid is the UID of the
 // namespace kube-system, or "" if the user may not read it.
 func (f *File) CheckCluster(context, uid string) error {
-	switch e := f.Environment; {
+	e := f.Environment
+	switch {
 	case e.Cluster == "" || e.Cluster == uid:
 		return nil
 	case uid == "":

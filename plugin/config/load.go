@@ -45,7 +45,8 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 func load(data []byte, path string, o LoadOptions) (*loader, error) {
 	l := &loader{options: o.withDefaults(), file: &File{Path: path, Traits: newFileTraits(path), Environment: Environment{Name: o.Environment}}}
 	l.readVars(data, path)
-	if l.readStates(data, path); l.file.States != nil {
+	l.readStates(data, path)
+	if l.file.States != nil {
 		l.readVars(data, path) // variables may locate a state, and may come from one
 	}
 	l.file.Tazuna.Spec.Environments = Names(l.declared)
@@ -93,7 +94,8 @@ func (l *loader) document(data []byte, path string, within *document) {
 		Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)},
 		loader: l, within: within,
 	}
-	if root := d.expand(data); root != nil {
+	root := d.expand(data)
+	if root != nil {
 		d.root(root)
 	}
 	// The findings of included files are already in the lists. They follow the findings
@@ -215,7 +217,8 @@ func (d *document) spec(n *yamlio.Node, at string) {
 // the same cluster.
 func (d *document) project(n *yamlio.Node, at string) {
 	name := d.Text(n, at)
-	if problems := validation.IsValidLabelValue(name); len(problems) > 0 {
+	problems := validation.IsValidLabelValue(name)
+	if len(problems) > 0 {
 		d.Found(n, at, "%s isn't a valid label value: %s", strconv.Quote(name), strings.Join(problems, "; "))
 		return
 	}

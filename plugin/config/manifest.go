@@ -64,7 +64,8 @@ func (d *document) entry(n *yamlio.Node, at string) {
 		if p.path != nil {
 			p.Path = d.manifestPath(p.path, yamlio.Join(at, "path"))
 		}
-		if p.faulty = d.Findings() > before; !p.faulty {
+		p.faulty = d.Findings() > before
+		if !p.faulty {
 			d.checkRequired(n, at, p)
 		}
 		d.typeOptions(at, p)
@@ -148,7 +149,8 @@ func (d *document) typeOptions(at string, p *parts) {
 	}
 	t.Read(d.Reader, own.value, own.at, &p.Manifest)
 	for _, b := range p.blocks {
-		if read := t.Also[b.of.Block]; read != nil {
+		read := t.Also[b.of.Block]
+		if read != nil {
 			read(d.Reader, b.value, b.at, &p.Manifest)
 		} else if b.of.Name != p.Type {
 			d.Loose(b.value, b.at, "these options belong to type %s, but the manifest has type %s", b.of.Name, p.Type)
@@ -159,7 +161,8 @@ func (d *document) typeOptions(at string, p *parts) {
 // name reads and validates the name of a manifest.
 func (r Reader) name(n *yamlio.Node, at string) string {
 	name := r.Text(n, at)
-	if err := CheckName(name); name != "" && err != nil {
+	err := CheckName(name)
+	if name != "" && err != nil {
 		r.Found(n, at, "%v", err)
 	}
 	return name

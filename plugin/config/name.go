@@ -52,7 +52,8 @@ func suggestName(name string) string {
 
 func (r Reader) namespace(n *yamlio.Node, at string) string {
 	name := r.Text(n, at)
-	if problems := validation.IsDNS1123Label(name); name != "" && len(problems) > 0 {
+	problems := validation.IsDNS1123Label(name)
+	if name != "" && len(problems) > 0 {
 		r.Found(n, at, "%q isn't a valid namespace name: %s", name, strings.Join(problems, "; "))
 	}
 	return name
@@ -114,10 +115,12 @@ func deriveName(kind, path string, taken func(name string) bool) string {
 		return '-'
 	}, strings.ToLower(filepath.Base(path)))
 	base := kind
-	if last = strings.Trim(last, "-"); last != "" {
+	last = strings.Trim(last, "-")
+	if last != "" {
 		base += "-" + last
 	}
-	if maxLength := MaxNameLength - len("-9999"); len(base) > maxLength {
+	maxLength := MaxNameLength - len("-9999")
+	if len(base) > maxLength {
 		base = strings.TrimRight(base[:maxLength], "-")
 	}
 	name := base

@@ -70,7 +70,8 @@ func (d *document) checkProvider(n *yamlio.Node, at string, p Provider, blocks m
 			d.Found(block, yamlio.Join(at, string(of)), "these options belong to type %s, but the provider has type %s", of, p.Type)
 		}
 	}
-	if err := p.States.Check(p.State, "output.any"); p.Type == ProviderTFState && err != nil {
+	err := p.States.Check(p.State, "output.any")
+	if p.Type == ProviderTFState && err != nil {
 		d.Found(n, yamlio.Join(at, "tfstate.source"), "%v", err)
 	}
 	if p.Type == ProviderEnvFile && p.Path == "" {

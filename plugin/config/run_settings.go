@@ -21,13 +21,15 @@ func (d *document) failOn(n *yamlio.Node, at string) {
 }
 
 func (d *document) removeAdded(n *yamlio.Node, at string) {
-	if remove := d.Bool(n, at); d.isRootSetting(n, at) {
+	remove := d.Bool(n, at)
+	if d.isRootSetting(n, at) {
 		d.loader.file.Tazuna.Spec.RemoveAdded = remove
 	}
 }
 
 func (d *document) secretHistory(n *yamlio.Node, at string) {
-	if keeps := d.Bool(n, at); d.isRootSetting(n, at) {
+	keeps := d.Bool(n, at)
+	if d.isRootSetting(n, at) {
 		d.loader.file.Tazuna.Spec.SecretHistory = &keeps
 	}
 }

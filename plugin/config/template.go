@@ -78,7 +78,8 @@ func visitNodes(list *parse.ListNode, visit func(*parse.Node)) {
 	}
 	for i := range list.Nodes {
 		visit(&list.Nodes[i])
-		if b := asBranch(list.Nodes[i]); b != nil {
+		b := asBranch(list.Nodes[i])
+		if b != nil {
 			visitNodes(b.List, visit)
 			visitNodes(b.ElseList, visit)
 		}

@@ -64,7 +64,8 @@ func (l *loader) readStates(data []byte, path string) {
 	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
 	empty := stateFunctions(noLookUp, func(string, string) {})
 	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), l.variables(), allowMissingVars)
-	if states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates"); states != nil {
+	states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates")
+	if states != nil {
 		l.file.States = &tfstate.States{Files: l.options.Files, Run: l.options.Run, Sources: d.states(states, "")}
 	} // the second pass reports all mistakes
 }

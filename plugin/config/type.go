@@ -70,7 +70,8 @@ func (r Reader) join(path string) string {
 // for messages. The error is a *yamlio.Error.
 func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yamlio.Node)) ([]yamlio.Finding, error) {
 	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
-	if root := r.document(data, expected); root != nil {
+	root := r.document(data, expected)
+	if root != nil {
 		read(r, root)
 	}
 	return r.Warnings, r.Err()
@@ -83,7 +84,8 @@ func ReadTemplate(data []byte, path, expected string, lenient bool, base *templa
 ) ([]yamlio.Finding, error) {
 	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	if text, ok := r.expand(data, base, variables); ok {
-		if root := r.document([]byte(text), expected); root != nil {
+		root := r.document([]byte(text), expected)
+		if root != nil {
 			read(r, root)
 		}
 	}

@@ -74,7 +74,8 @@ func isCollection(value any) bool {
 func findItem(value any, keys ...any) (any, error) {
 	for _, key := range keys {
 		list := reflect.ValueOf(value)
-		if fields, isMap := value.(map[string]any); isMap || value == nil {
+		fields, isMap := value.(map[string]any)
+		if isMap || value == nil {
 			value = fields[fmt.Sprint(key)]
 		} else if i, isInt := key.(int); isInt && (list.Kind() == reflect.Slice || list.Kind() == reflect.String) && 0 <= i && i < list.Len() {
 			value = list.Index(i).Interface()

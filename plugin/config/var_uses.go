@@ -45,8 +45,10 @@ func (v *varUses) instrument(root *parse.ListNode, text string) {
 				*argument = wrap(*argument, true)
 			}
 		})
-		if action, ok := (*n).(*parse.ActionNode); ok && len(action.Pipe.Decl) == 0 {
-			if last := action.Pipe.Cmds[len(action.Pipe.Cmds)-1]; last.Args[0].Type() != parse.NodeIdentifier || calls(last, "default", "required", "index", "or") {
+		action, ok := (*n).(*parse.ActionNode)
+		if ok && len(action.Pipe.Decl) == 0 {
+			last := action.Pipe.Cmds[len(action.Pipe.Cmds)-1]
+			if last.Args[0].Type() != parse.NodeIdentifier || calls(last, "default", "required", "index", "or") {
 				action.Pipe = wrap(action.Pipe, false)
 			}
 		}
@@ -67,7 +69,8 @@ func (d *document) checkVarUses(uses []varUse, text string, root *yamlio.Node) {
 		var problem string
 		switch {
 		case use.isCondition:
-			if _, isBool := use.value.(bool); !isBool && !isCollection(use.value) && readScalar(fmt.Sprint(use.value)) == false {
+			_, isBool := use.value.(bool)
+			if !isBool && !isCollection(use.value) && readScalar(fmt.Sprint(use.value)) == false {
 				problem = "counts as true here, like every text. Write the variable as false, without quotes"
 			}
 		case isCollection(use.value):
@@ -77,7 +80,8 @@ func (d *document) checkVarUses(uses []varUse, text string, root *yamlio.Node) {
 		case isText && (!survivesYAML(text, pasted) || (root != nil && d.becomesTyped(root, use, false))):
 			problem = "is a text that YAML reads as something else here. Write {{ " + use.source + " | quote }}"
 		}
-		if f := (yamlio.Finding{File: d.File, Line: use.line, Text: use.source + " " + problem}); problem != "" && !slices.Contains(d.Warnings, f) {
+		f := (yamlio.Finding{File: d.File, Line: use.line, Text: use.source + " " + problem})
+		if problem != "" && !slices.Contains(d.Warnings, f) {
 			d.Warnings = append(d.Warnings, f)
 		}
 	}

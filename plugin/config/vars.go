@@ -49,7 +49,8 @@ func (r Reader) varValue(n *yamlio.Node, at string) any {
 		return items
 	default:
 	}
-	switch number, err := strconv.Atoi(n.Value); {
+	number, err := strconv.Atoi(n.Value)
+	switch {
 	case yamlio.IsNull(n):
 		return literal("")
 	case n.ShortTag() == "!!bool":
@@ -85,7 +86,8 @@ func dropVars(root *parse.ListNode, text string) {
 	}
 	visitNodes(root, func(n *parse.Node) {
 		action, isAction := (*n).(*parse.ActionNode)
-		switch branch := asBranch(*n); {
+		branch := asBranch(*n)
+		switch {
 		case (*n).Type() == parse.NodeTemplate, isAction && len(action.Pipe.Decl) > 0, branch != nil && varsUse.MatchString(branch.Pipe.String()):
 			*n = textNode("")
 		case isAction && varsUse.MatchString(action.String()):
@@ -118,7 +120,8 @@ func (f *File) CheckVar(name string) error {
 	if f.Environment.Name == "" {
 		return errors.New("variables belong to an environment of a tazuna.yaml: use -e")
 	}
-	switch value, isDeclared := f.Environment.Vars[name]; {
+	value, isDeclared := f.Environment.Vars[name]
+	switch {
 	case !isDeclared:
 		return fmt.Errorf("environment %s doesn't declare it in vars%s", f.Environment.Name, wording.DidYouMean(name, slices.Sorted(maps.Keys(f.Environment.Vars))))
 	case isCollection(value):

@@ -87,7 +87,8 @@ func CompareKinds(a, b object.Object) int {
 }
 
 func installPlace(kind string) int {
-	if i := slices.Index(util.InstallOrder, kind); i >= 0 {
+	i := slices.Index(util.InstallOrder, kind)
+	if i >= 0 {
 		return i
 	}
 	return len(util.InstallOrder)
@@ -95,7 +96,8 @@ func installPlace(kind string) int {
 
 // parseEvent parses one word of the hook annotation.
 func parseEvent(word string) (Event, bool) {
-	switch e := Event(word); e {
+	e := Event(word)
+	switch e {
 	case PreInstall, PostInstall, PreUpgrade, PostUpgrade, PreDelete, PostDelete,
 		PreRollback, PostRollback, TestEvent:
 		return e, true

@@ -69,7 +69,8 @@ func Decode(stored map[string]any, release any, maxBytes int64) error {
 	}
 	text := io.Reader(bytes.NewReader(packed))
 	if bytes.HasPrefix(packed, []byte{0x1f, 0x8b}) {
-		if text, err = gzip.NewReader(text); err != nil {
+		text, err = gzip.NewReader(text)
+		if err != nil {
 			return fmt.Errorf("unpack the release: %w", err)
 		}
 	}

@@ -7,14 +7,16 @@ import (
 // FindJobURL returns the address of the CI job that runs this program, without credentials.
 func FindJobURL(getenv func(string) string) string {
 	var candidates []string
-	if id := getenv("GITHUB_RUN_ID"); id != "" {
+	id := getenv("GITHUB_RUN_ID")
+	if id != "" {
 		candidates = append(candidates, getenv("GITHUB_SERVER_URL")+"/"+getenv("GITHUB_REPOSITORY")+"/actions/runs/"+id)
 	}
 	for _, name := range []string{"CI_JOB_URL", "BUILDKITE_BUILD_URL", "CIRCLE_BUILD_URL", "BUILD_URL"} {
 		candidates = append(candidates, getenv(name))
 	}
 	for _, text := range candidates {
-		if u, err := url.Parse(text); err == nil && u.Host != "" {
+		u, err := url.Parse(text)
+		if err == nil && u.Host != "" {
 			u.User, u.RawQuery = nil, ""
 			return u.String()
 		}

@@ -72,7 +72,8 @@ func (h *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, 
 	if err := l.checkOverrides(out.Results); err != nil {
 		return nil, err
 	}
-	if out.Rules, err = rules.Defaults(); err != nil {
+	out.Rules, err = rules.Defaults()
+	if err != nil {
 		return nil, err
 	}
 	h.addRules(out, l.File.Tazuna.Spec.Rules)
@@ -204,14 +205,16 @@ func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	b.Providers = secretsource.NewProviders(l.File.Tazuna.Spec.Providers, secretsource.RunCommand)
 	b.Providers.Warn = func(text string) { h.Warn("%s", text) }
 	var err error
-	if b.Registry, err = h.Registries(l.Source.Offline, l.Source.NoCache); err != nil {
+	b.Registry, err = h.Registries(l.Source.Offline, l.Source.NoCache)
+	if err != nil {
 		return b, err
 	}
 	if o.Client != nil {
 		b.Cluster = &chartCluster{client: o.Client, host: h}
 		b.Context = cmp.Or(o.Client.Context().Context, unnamedContext)
 	}
-	if b.Namespace, err = h.Namespace(l.Defaults()); err != nil {
+	b.Namespace, err = h.Namespace(l.Defaults())
+	if err != nil {
 		return b, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
 	return b, nil

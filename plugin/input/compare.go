@@ -50,7 +50,8 @@ func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.
 	}
 	baseHost := desiredHost
 	baseHost.Notify = func(n host.Notice) {
-		if n.Text = base.revision.RestorePaths(n.Text); !slices.Contains(seen, n) {
+		n.Text = base.revision.RestorePaths(n.Text)
+		if !slices.Contains(seen, n) {
 			h.Notify(host.Notice{Severity: n.Severity, Text: base.name + ": " + n.Text})
 		}
 	}
@@ -128,7 +129,8 @@ func (s *side) addHooks(ctx context.Context, r build.Result) error {
 				return err
 			}
 			o := placed[0].Objects[0]
-			if _, exists := s.manifests[o.Ref()]; !exists && !slices.Equal(hook.Events, []helm.Event{helm.TestEvent}) {
+			_, exists := s.manifests[o.Ref()]
+			if !exists && !slices.Equal(hook.Events, []helm.Event{helm.TestEvent}) {
 				s.hooks, s.manifests[o.Ref()] = append(s.hooks, o), r.Manifest
 			}
 		}
@@ -148,7 +150,8 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 	var pairs planner.Pairs
 	if b.pairing != pairByName {
 		pairs = planner.PairAcrossNamespaces(desired.manifests, old.manifests)
-		if moves := pairs.DescribeNamespaces(); len(moves) > 0 {
+		moves := pairs.DescribeNamespaces()
+		if len(moves) > 0 {
 			notes = append(notes, "objects are paired across namespaces: "+strings.Join(moves, ", "))
 		}
 	}

@@ -76,7 +76,8 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 		for _, path := range b.Files {
 			names = append(names, mask.BareURL(streamName(path)))
 		}
-		if dir, found := build.FindKustomization(b.Files[0]); found && len(b.Files) == 1 {
+		dir, found := build.FindKustomization(b.Files[0])
+		if found && len(b.Files) == 1 {
 			s.Files, s.Kustomize, out.pairing = nil, dir, pairAndShowNamespaces
 		}
 	}
@@ -108,11 +109,13 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 	if len(paths) == 0 {
 		paths = []string{cmp.Or(s.Kustomize, s.Chart.Path(), ".")}
 	}
-	if at := slices.IndexFunc(paths, func(path string) bool { return IsStream(path) || strings.Contains(path, "://") }); at >= 0 {
+	at := slices.IndexFunc(paths, func(path string) bool { return IsStream(path) || strings.Contains(path, "://") })
+	if at >= 0 {
 		return fmt.Errorf("wanted files of a git repository, found %s", mask.BareURL(streamName(paths[at])))
 	}
 	for _, path := range paths { // some may lie outside of the repository
-		if b.revision, err = gitref.Open(ctx, path, ref); err == nil {
+		b.revision, err = gitref.Open(ctx, path, ref)
+		if err == nil {
 			break
 		}
 	}
@@ -120,7 +123,8 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 		return err
 	}
 	s.revision, s.AllowEmpty = b.revision, true
-	if s.hasNewFile = isTazunaFile && s.isNew(paths[0]); s.hasNewFile {
+	s.hasNewFile = isTazunaFile && s.isNew(paths[0])
+	if s.hasNewFile {
 		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
 	} else if paths = slices.DeleteFunc(slices.Clone(paths), b.noteIfNew); len(s.Files) > 0 {
 		s.Files = paths
@@ -150,7 +154,8 @@ func (s Source) readOldOrNew(path string) ([]byte, error) {
 }
 
 func (b *baseline) noteIfNew(path string) (isNew bool) {
-	if isNew = b.source.isNew(path); isNew {
+	isNew = b.source.isNew(path)
+	if isNew {
 		b.notes = append(b.notes, fmt.Sprintf("%s is new: commit %s doesn't have it", path, b.revision.Commit))
 	}
 	return isNew
@@ -165,7 +170,8 @@ func (b *baseline) checkRevision(ctx context.Context, old side, failure error) e
 	if b.revision == nil {
 		return failure
 	}
-	if err := cmp.Or(ctx.Err(), b.revision.Err()); err != nil && !old.lacksUnselected {
+	err := cmp.Or(ctx.Err(), b.revision.Err())
+	if err != nil && !old.lacksUnselected {
 		return err
 	}
 	for _, path := range b.revision.ListShared() {
@@ -204,7 +210,8 @@ func (h *Loader) buildBaseline(ctx context.Context, b *baseline, desired *Loaded
 	if err != nil {
 		return side{}, err
 	}
-	if names, tags := desired.Source.Manifests, desired.Source.Tags; desired.File.DescribesProject && l.File.DescribesProject && len(names)+len(tags) > 0 {
+	names, tags := desired.Source.Manifests, desired.Source.Tags
+	if desired.File.DescribesProject && l.File.DescribesProject && len(names)+len(tags) > 0 {
 		for _, m := range l.FileManifests() {
 			l.Selected[m.Name] = desired.Selected[m.Name] || slices.ContainsFunc(m.Tags, func(tag string) bool { return slices.Contains(tags, tag) })
 		}

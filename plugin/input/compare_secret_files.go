@@ -59,7 +59,8 @@ func (b *baseline) nameFile(path string) string {
 	if err == nil {
 		wd, err = filepath.EvalSymlinks(wd)
 	}
-	if relative, relErr := filepath.Rel(wd, path); err == nil && relErr == nil {
+	relative, relErr := filepath.Rel(wd, path)
+	if err == nil && relErr == nil {
 		path = relative
 	}
 	return filepath.ToSlash(path)

@@ -49,7 +49,8 @@ func (l *Loaded) CheckCluster(ctx context.Context, client *cluster.Client) error
 	if err := l.File.CheckContext(name); err != nil {
 		return &host.Error{Ending: host.Refused, Err: err}
 	}
-	if flag := client.OverridingFlag(); flag != "" && l.File.Guarded() {
+	flag := client.OverridingFlag()
+	if flag != "" && l.File.Guarded() {
 		return host.Refuse("%s: %s overrides the cluster of context %q, "+
 			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, name)
 	}
@@ -72,7 +73,8 @@ func (h *Loader) connectForCharts(ctx context.Context, l *Loaded) (*cluster.Clie
 	if l.Source.Offline {
 		return nil, nil
 	}
-	if has, err := h.HasCluster(l.Defaults()); !has {
+	has, err := h.HasCluster(l.Defaults())
+	if !has {
 		return nil, err
 	}
 	client, err := h.ConnectFor(ctx, l, 0)
@@ -96,7 +98,8 @@ func (s Source) Environments() ([]config.Environment, error) {
 	case len(s.Files) > 0 || s.Kustomize != "" || s.Chart.Name != "":
 		return nil, nil
 	}
-	if is, err := s.IsTazunaFile(path); !is {
+	is, err := s.IsTazunaFile(path)
+	if !is {
 		return nil, err
 	}
 	data, err := os.ReadFile(path)

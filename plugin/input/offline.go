@@ -38,7 +38,8 @@ func (h *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]map[str
 	}
 	namespace := ""
 	if l.Defaults().Namespace != "" {
-		if namespace, err = h.Namespace(l.Defaults()); err != nil {
+		namespace, err = h.Namespace(l.Defaults())
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -119,7 +120,8 @@ func (h *Loader) CheckTogether(ctx context.Context, s Source) error {
 	for _, r := range built.Results {
 		for _, o := range r.Objects {
 			ref := object.Ref{Kind: o.Ref().Kind, Name: o.Name()}
-			if owners[ref] = cmp.Or(owners[ref], r.Manifest); owners[ref] != r.Manifest && !o.IfMissing {
+			owners[ref] = cmp.Or(owners[ref], r.Manifest)
+			if owners[ref] != r.Manifest && !o.IfMissing {
 				return fmt.Errorf("the manifests %s and %s both have %s", owners[ref], r.Manifest, ref)
 			}
 		}

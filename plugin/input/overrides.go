@@ -21,7 +21,8 @@ const maxImageNames = 10
 func (h *Loader) loadOverrides(l *Loaded) (err error) {
 	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) { return h.readValuesFile(l.Source, path) })
 	for _, item := range l.Overrides.Vars.Items() {
-		if mistake := l.File.CheckVar(item.Key); mistake != nil && !l.Source.isBaseline {
+		mistake := l.File.CheckVar(item.Key)
+		if mistake != nil && !l.Source.isBaseline {
 			err = errors.Join(err, fmt.Errorf("%s: %w", item, mistake))
 		}
 	}
@@ -42,7 +43,8 @@ func (h *Loader) readValuesFile(s Source, path string) ([]byte, error) {
 	if strings.Contains(path, "://") {
 		return nil, fmt.Errorf("wanted a file, found the URL %s: download it first", mask.BareURL(path))
 	}
-	if info, err := os.Stat(path); err == nil && info.Size() > maxBytes {
+	info, err := os.Stat(path)
+	if err == nil && info.Size() > maxBytes {
 		return nil, tooLarge
 	}
 	return s.readOldOrNew(path)

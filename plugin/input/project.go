@@ -51,7 +51,8 @@ func (l *Loaded) CheckOwnsRecord(rec *state.Record) error {
 // CheckMayPrune refuses to delete the objects of a project if the files belong to no project.
 func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
 	for _, name := range slices.Sorted(maps.Keys(records)) {
-		if rec := records[name]; !l.File.DescribesProject && rec.Project != "" {
+		rec := records[name]
+		if !l.File.DescribesProject && rec.Project != "" {
 			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another --manifest, or omit --prune",
 				rec.Manifest, rec.Project, DefaultFile)
 		}

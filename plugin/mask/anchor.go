@@ -26,7 +26,8 @@ func AnchorPaths(body map[string]any, paths []object.Path) (out []object.Path) {
 	a := newAnchors(body, paths)
 	seen := map[string]bool{}
 	for _, path := range paths {
-		if anchored, group := a.anchor(path); group == "" || !seen[group] {
+		anchored, group := a.anchor(path)
+		if group == "" || !seen[group] {
 			out, seen[group] = append(out, anchored), true
 		}
 	}
@@ -58,7 +59,8 @@ func newAnchors(body map[string]any, paths []object.Path) anchors {
 		a.isHidden[pathKey(path)] = true
 	}
 	for _, path := range paths {
-		if items := a.findItems(path); len(items) > 0 && items[len(items)-1].name == "" {
+		items := a.findItems(path)
+		if len(items) > 0 && items[len(items)-1].name == "" {
 			last := items[len(items)-1]
 			a.groups[last.group(path)] = append(a.groups[last.group(path)], last.index)
 		}
@@ -82,9 +84,11 @@ func (a anchors) findItems(path object.Path) (items []pathItem) {
 	var value any = a.body
 	for depth, step := range path {
 		if list, isList := value.([]any); isList {
-			if index, err := strconv.Atoi(step); err == nil && index >= 0 && index < len(list) {
+			index, err := strconv.Atoi(step)
+			if err == nil && index >= 0 && index < len(list) {
 				item := pathItem{list: list, depth: depth, index: index}
-				if name, ok := object.Field(list[index], "name").(string); ok && !IsKeyed(name) && !a.isHidden[pathKey(extend(path[:depth+1], "name"))] {
+				name, ok := object.Field(list[index], "name").(string)
+				if ok && !IsKeyed(name) && !a.isHidden[pathKey(extend(path[:depth+1], "name"))] {
 					item.name = ItemNamed(name)
 				}
 				items = append(items, item)
@@ -149,7 +153,8 @@ func ItemsExcept(items []any) string {
 	var element strings.Builder
 	element.WriteString(otherItems)
 	for _, item := range items {
-		if text := encodeItem(item); text != "" {
+		text := encodeItem(item)
+		if text != "" {
 			element.WriteString(text + "\x00")
 		}
 	}
@@ -163,7 +168,8 @@ func (w *walk) selectItems(list []any, path object.Path) (positions []int, rest 
 	if name, ok := strings.CutPrefix(element, namedItem); ok {
 		return w.findNamed(list, name), rest
 	}
-	if i, err := strconv.Atoi(element); err == nil && i >= 0 {
+	i, err := strconv.Atoi(element)
+	if err == nil && i >= 0 {
 		if i >= len(list) {
 			return nil, rest
 		}
@@ -198,7 +204,8 @@ func (w *walk) findNamed(list []any, name string) []int {
 	if index == nil {
 		index = map[string][]int{}
 		for i, item := range list {
-			if found, ok := object.Field(item, "name").(string); IsMark(found) {
+			found, ok := object.Field(item, "name").(string)
+			if IsMark(found) {
 				index[notShown] = append(index[notShown], i)
 			} else if ok {
 				index[found] = append(index[found], i)

@@ -30,7 +30,8 @@ func secretsAmong(found []maskedValue, bodies []map[string]any) *Secrets {
 	var values []string
 	for _, v := range found {
 		texts := leafTexts(v.value)
-		if data, ok := v.bytes(); ok && isReadable(data) {
+		data, ok := v.bytes()
+		if ok && isReadable(data) {
 			texts = append(texts, string(data))
 		}
 		for _, text := range texts {
@@ -123,7 +124,8 @@ func isPacked(text string) bool {
 		return true
 	}
 	for _, word := range strings.FieldsFunc(text, notInCode) {
-		if _, ok := decodeText(word); ok && len(word) > minCodeBytes {
+		_, ok := decodeText(word)
+		if ok && len(word) > minCodeBytes {
 			return true
 		}
 		if len(word) >= minEncodedWordBytes && strings.ContainsAny(word, "0123456789") &&

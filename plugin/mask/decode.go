@@ -76,7 +76,8 @@ func unescape(rest string) (string, int) {
 	case '\'':
 		return singleQuote(rest)
 	}
-	if size := countSpace(rest); size > 1 || (size == 1 && rest[0] != ' ') {
+	size := countSpace(rest)
+	if size > 1 || (size == 1 && rest[0] != ' ') {
 		return " ", size
 	}
 	return "", 0
@@ -124,7 +125,8 @@ func backslash(rest string) (string, int) {
 	if len(rest) < 2 || rest[0] != '\\' {
 		return "", 0
 	}
-	switch c := rest[1]; c {
+	c := rest[1]
+	switch c {
 	case '\n', '\r': // the line continues
 		return "", 1 + countSpace(rest[1:])
 	case 'x':
@@ -159,7 +161,8 @@ func unicodeEscape(rest string) (string, int) {
 	}
 	const high, low, end = 0xd800, 0xdc00, 0xe000
 	if code >= high && code < low && len(rest) >= pair && rest[one:one+2] == `\u` {
-		if second, ok := digits(rest, one+2, 4, 16); ok && second >= low && second < end {
+		second, ok := digits(rest, one+2, 4, 16)
+		if ok && second >= low && second < end {
 			return string(rune((code-high)<<10 + (second - low) + 0x10000)), pair
 		}
 	}
@@ -190,7 +193,8 @@ var entityText = regexp.MustCompile(`^&#?\w{1,8};`)
 // entity decodes a character reference of HTML or XML.
 func entity(rest string) (string, int) {
 	text := entityText.FindString(rest)
-	if plain := html.UnescapeString(text); plain != text {
+	plain := html.UnescapeString(text)
+	if plain != text {
 		return plain, len(text)
 	}
 	return "", 0

@@ -56,7 +56,8 @@ func (h Hasher) Matches(body map[string]any, stored string) (bool, error) {
 	}
 	if len(h.hidden(body)) > 0 { // the record may be older than the rule that hides the value
 		for _, before := range []Hasher{{Key: h.Key, onlyRules: true}, {Key: h.Key, Hide: h.Hide, onlyRules: true}} {
-			if sum, err := before.Content(body); err == nil && sum == stored {
+			sum, err := before.Content(body)
+			if err == nil && sum == stored {
 				return true, nil
 			}
 		}

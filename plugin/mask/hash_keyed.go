@@ -141,7 +141,8 @@ func revealAll(body map[string]any, known func(hash string) (any, bool)) map[str
 			}
 			return out
 		case string:
-			if found, ok := known(v); ok && IsKeyed(v) {
+			found, ok := known(v)
+			if ok && IsKeyed(v) {
 				return found
 			}
 		}

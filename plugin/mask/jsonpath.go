@@ -67,7 +67,8 @@ func bracketElement(inner string) (element, rest string, ok bool) {
 	}
 	element, rest, found := strings.Cut(inner, "]")
 	if element != "*" {
-		if index, err := strconv.Atoi(element); err != nil || index < 0 {
+		index, err := strconv.Atoi(element)
+		if err != nil || index < 0 {
 			return "", "", false
 		}
 	}

@@ -79,7 +79,8 @@ func (m Masker) HasRuleFor(body map[string]any) bool {
 // version because it contains a secret, it is hidden in all versions.
 func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...map[string]any) []map[string]any {
 	for _, side := range sides {
-		if paths := m.Secrets.paths(side); len(paths) > 0 {
+		paths := m.Secrets.paths(side)
+		if len(paths) > 0 {
 			extra = append(extra, Rule{Paths: AnchorPaths(side, paths)})
 		}
 	}
@@ -139,7 +140,8 @@ type kindName struct{ group, kind string }
 // returns Secret.
 func kindHint(sides ...map[string]any) kindName {
 	for _, side := range sides {
-		if gvk := object.GVKOf(side); gvk.Kind != "" {
+		gvk := object.GVKOf(side)
+		if gvk.Kind != "" {
 			return kindName{gvk.Group, gvk.Kind}
 		}
 	}
@@ -147,7 +149,8 @@ func kindHint(sides ...map[string]any) kindName {
 }
 
 func kindOr(body map[string]any, hint kindName) kindName {
-	if gvk := object.GVKOf(body); gvk.Kind != "" {
+	gvk := object.GVKOf(body)
+	if gvk.Kind != "" {
 		return kindName{gvk.Group, gvk.Kind}
 	}
 	return hint

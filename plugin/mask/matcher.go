@@ -112,7 +112,8 @@ func (m *matcher) isIn(text string) bool {
 // mark marks the bytes of the original text that a view shows as runs.
 func (m *matcher) mark(v view, hidden []bool) {
 	for i := range len(v.text) {
-		if size := m.at(v.text, i); size > 0 {
+		size := m.at(v.text, i)
+		if size > 0 {
 			from, _ := v.span(i)
 			_, to := v.span(i + size - 1)
 			hide(hidden, from, to)

@@ -112,7 +112,8 @@ func (o Originals) revealData(secret map[string]any, field string, encode func([
 	for key, value := range values {
 		digits, isHash := cutDigits(value)
 		input, isKnown := o[digits]
-		if text, ok := encode(input); isHash && isKnown && ok {
+		text, ok := encode(input)
+		if isHash && isKnown && ok {
 			values[key] = text
 		}
 	}

@@ -100,7 +100,8 @@ func (p *pieces) lines(text string) {
 			continue
 		}
 		p.add("", strings.TrimPrefix(line, "- "))
-		if found := assignment.FindStringSubmatch(line); found != nil {
+		found := assignment.FindStringSubmatch(line)
+		if found != nil {
 			p.add(found[1], strings.Trim(found[2], `"'`))
 		}
 	}

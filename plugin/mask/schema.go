@@ -19,7 +19,8 @@ const maxSchemaSteps = 100_000
 // FindBySchema returns the paths that an OpenAPI schema marks as secret. Where a path can't be exact, it selects more.
 func FindBySchema(schema map[string]any) []object.Path {
 	s := schemaSearch{root: schema}
-	if s.visit(schema, nil, nil); s.steps > maxSchemaSteps {
+	s.visit(schema, nil, nil)
+	if s.steps > maxSchemaSteps {
 		return []object.Path{{}}
 	}
 	if len(s.found) == 0 {
@@ -47,7 +48,8 @@ func (s *schemaSearch) visit(value any, at object.Path, followed []string) {
 	}
 	s.steps++
 	reference, _ := schema["$ref"].(string)
-	switch target := object.Path(strings.Split(reference, "/")[1:]).In(s.root); {
+	target := object.Path(strings.Split(reference, "/")[1:]).In(s.root)
+	switch {
 	case IsSecretSchema(schema), target == nil:
 		s.found = append(s.found, at)
 		return

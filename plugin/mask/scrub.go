@@ -44,7 +44,8 @@ func (m Masker) ScrubError(err error, bodies ...map[string]any) error {
 	if err == nil {
 		return nil
 	}
-	if text := m.Scrub(err.Error(), bodies...); text != err.Error() {
+	text := m.Scrub(err.Error(), bodies...)
+	if text != err.Error() {
 		return errors.New(text)
 	}
 	return err
@@ -98,7 +99,8 @@ func (m Masker) secretValues(bodies []map[string]any) [][]byte {
 // previous version of an object, only the masked values of that object are secret.
 func (m Masker) secretParts(v maskedValue) (values [][]byte) {
 	text, isText := v.value.(string)
-	if n := len(v.path); isText && n >= 2 && v.path[n-2] == "annotations" {
+	n := len(v.path)
+	if isText && n >= 2 && v.path[n-2] == "annotations" {
 		if former, err := object.DecodeJSON([]byte(text)); err == nil {
 			return m.secretValues([]map[string]any{former})
 		}

@@ -140,7 +140,8 @@ func endOr(end, otherwise int) int {
 func valueEnd(text, stops string) int {
 	depth := 0
 	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
+		c := text[i]
+		switch {
 		case c == '"' || c == '`' || c == '\'':
 			i = quotedEnd(text, i) - 1
 			if depth == 0 && stops != "}" {

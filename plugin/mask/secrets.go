@@ -57,7 +57,8 @@ func NewSecrets(values ...string) *Secrets {
 func newSecrets(values, contents []string) *Secrets {
 	s := &Secrets{short: map[string]bool{}}
 	for _, value := range sortedSet(values) {
-		if bare := strings.TrimSpace(value); isDistinctive(bare) {
+		bare := strings.TrimSpace(value)
+		if isDistinctive(bare) {
 			s.values = append(s.values, value)
 			s.add(bare, len(bare) < minSubstringBytes)
 			s.addEncodings(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
@@ -160,7 +161,8 @@ func splitSourceValue(value string) []string {
 	}
 	if strings.Contains(value, "\n") {
 		for line := range strings.Lines(value) {
-			if line = strings.TrimSpace(line); len(line) >= minLineBytes && !strings.HasPrefix(line, "-----") {
+			line = strings.TrimSpace(line)
+			if len(line) >= minLineBytes && !strings.HasPrefix(line, "-----") {
 				all = append(all, line)
 			}
 		}

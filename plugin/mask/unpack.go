@@ -32,7 +32,8 @@ func unpack(text string) (layers []string, complete bool) {
 		if !packed {
 			return layers, true
 		}
-		if left -= len(inner); !ok || left <= 0 {
+		left -= len(inner)
+		if !ok || left <= 0 {
 			return layers, false
 		}
 		text = string(inner)
@@ -113,7 +114,8 @@ func decodeText(text string) ([]byte, bool) {
 		base64.RawStdEncoding.DecodeString,
 		base64.RawURLEncoding.DecodeString,
 	} {
-		if data, err := decode(code); err == nil && (isReadable(data) || isCompressed(string(data))) {
+		data, err := decode(code)
+		if err == nil && (isReadable(data) || isCompressed(string(data))) {
 			return data, true
 		}
 	}

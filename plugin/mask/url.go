@@ -27,7 +27,8 @@ func URL(text string) string {
 	if !strings.Contains(text, "://") {
 		return text
 	}
-	if login := urlLogin.FindStringSubmatch(text); login != nil && login[2] != "git" {
+	login := urlLogin.FindStringSubmatch(text)
+	if login != nil && login[2] != "git" {
 		text = login[1] + Hidden + "@" + text[len(login[0]):]
 	}
 	address, query, found := strings.Cut(text, "?")
@@ -59,7 +60,8 @@ func BareURL(text string) string {
 
 // URLSecrets returns the parts of a URL that [URL] hides, so that messages about it can be scrubbed.
 func URLSecrets(text string) (secrets []any) {
-	if login := urlLogin.FindStringSubmatch(text); login != nil && login[2] != "git" {
+	login := urlLogin.FindStringSubmatch(text)
+	if login != nil && login[2] != "git" {
 		_, password, _ := strings.Cut(login[2], ":")
 		secrets = append(secrets, login[2], password)
 	}
@@ -99,7 +101,8 @@ func hideLogins(text string) string {
 	})
 	return urlInText.ReplaceAllStringFunc(text, func(address string) string {
 		return parameterInText.ReplaceAllStringFunc(address, func(parameter string) string {
-			if name, _, _ := strings.Cut(parameter, "="); IsSecretName(name) || signature.MatchString(name) {
+			name, _, _ := strings.Cut(parameter, "=")
+			if IsSecretName(name) || signature.MatchString(name) {
 				return name + "=" + Hidden
 			}
 			return parameter
@@ -121,12 +124,14 @@ func findURLPasswords(text string) (found []string) {
 		}
 	}
 	for _, parameter := range urlParameter.FindAllStringSubmatch(text, -1) {
-		if name := parameter[1][1:]; (IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource") || signature.MatchString(parameter[1]) {
+		name := parameter[1][1:]
+		if (IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource") || signature.MatchString(parameter[1]) {
 			found = append(found, parameter[2])
 		}
 	}
 	for _, password := range found {
-		if decoded, err := url.PathUnescape(password); err == nil && decoded != password {
+		decoded, err := url.PathUnescape(password)
+		if err == nil && decoded != password {
 			found = append(found, decoded)
 		}
 	}

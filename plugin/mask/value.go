@@ -18,7 +18,8 @@ type maskedValue struct {
 // slot identifies the place of the value when two versions are compared. A key of a
 // Secret has the same slot in data and in stringData.
 func (v maskedValue) slot() string {
-	if n := len(v.path); n >= 2 && v.path[n-2] == "stringData" {
+	n := len(v.path)
+	if n >= 2 && v.path[n-2] == "stringData" {
 		path := slices.Clone(v.path)
 		path[n-2] = "data"
 		return pathKey(path)
@@ -35,7 +36,8 @@ func (v maskedValue) bytes() (data []byte, ok bool) {
 		data, err := json.Marshal(v.value)
 		return data, err == nil
 	}
-	if n := len(v.path); n >= 2 && v.path[n-2] == "data" {
+	n := len(v.path)
+	if n >= 2 && v.path[n-2] == "data" {
 		if raw, ok := object.DecodeBase64(text); ok {
 			return raw, true
 		}

@@ -98,7 +98,8 @@ func YAMLLine(line string) string {
 	line = strings.TrimRight(line, " \r")
 	structure := yamlStructure.FindString(line)
 	value := line[len(structure):]
-	switch structure = HideGeneratedWords(structure); {
+	structure = HideGeneratedWords(structure)
+	switch {
 	case value == "":
 		return structure
 	case strings.Contains(value, ": "):

@@ -70,7 +70,8 @@ func (w *walk) hideEmbedded(value any, at object.Path) {
 	}
 	visit := func(step string, inner any) {
 		here := extend(at, step)
-		if body, ok := inner.(map[string]any); ok && isEmbeddedSecret(body) {
+		body, ok := inner.(map[string]any)
+		if ok && isEmbeddedSecret(body) {
 			w.hideEmbeddedSecret(body, here)
 		}
 		w.hideEmbedded(inner, here)
@@ -161,7 +162,8 @@ func (w *walk) descend(value any, path, at object.Path, set func(any)) {
 // matchingKeys returns the sorted keys that match one element of a path.
 func matchingKeys(m map[string]any, element string) []string {
 	prefix, isPattern := strings.CutSuffix(element, "*")
-	if _, exists := m[element]; !isPattern && exists {
+	_, exists := m[element]
+	if !isPattern && exists {
 		return []string{element}
 	} else if !isPattern {
 		return nil
@@ -204,7 +206,8 @@ func (w *walk) hideValue(value any, at object.Path, set func(any)) {
 	if len(at) > 0 && at[len(at)-1] == "name" {
 		w.names = nil
 	}
-	if w.hasHidden = true; w.replace != nil {
+	w.hasHidden = true
+	if w.replace != nil {
 		set(w.replace(hidden))
 	}
 }

@@ -38,7 +38,8 @@ func appendHashed(out []byte, value any) (_ []byte, err error) {
 		slices.Sort(keys)
 		out = append(out, '{')
 		for _, key := range keys {
-			if out, err = appendHashed(append(appendText(out, key), ':'), v[key]); err != nil {
+			out, err = appendHashed(append(appendText(out, key), ':'), v[key])
+			if err != nil {
 				return nil, err
 			}
 			out = append(out, ',')
@@ -47,7 +48,8 @@ func appendHashed(out []byte, value any) (_ []byte, err error) {
 	case []any:
 		out = append(out, '[')
 		for _, item := range v {
-			if out, err = appendHashed(out, item); err != nil {
+			out, err = appendHashed(out, item)
+			if err != nil {
 				return nil, err
 			}
 			out = append(out, ',')
@@ -56,7 +58,8 @@ func appendHashed(out []byte, value any) (_ []byte, err error) {
 	case string:
 		return appendText(out, v), nil
 	case json.Number:
-		if value, err = apimachineryNumber(v); err != nil {
+		value, err = apimachineryNumber(v)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -32,7 +32,8 @@ func DecodeValue(data []byte) (any, error) {
 	if err := decoder.Decode(&value); err != nil {
 		return nil, fmt.Errorf("decode JSON: %w", err)
 	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
+	_, err := decoder.Token()
+	if !errors.Is(err, io.EOF) {
 		return nil, errors.New("decode JSON: found more than one value")
 	}
 	return convertIntegers(value), nil

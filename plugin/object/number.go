@@ -34,7 +34,8 @@ func integral(s string) (int64, bool) {
 		return 0, false
 	}
 	i := int64(f)
-	if d, ok := parseDecimal(s); !ok || d != mustDecimal(i) {
+	d, ok := parseDecimal(s)
+	if !ok || d != mustDecimal(i) {
 		return 0, false // ParseFloat has rounded it, such as 1.00000000000000000001
 	}
 	return i, true
@@ -55,7 +56,8 @@ func parseDecimal(s string) (decimal, bool) {
 		d.negative, s = true, rest
 	}
 	mantissa, exponent := s, ""
-	if i := strings.IndexAny(s, "eE"); i >= 0 {
+	i := strings.IndexAny(s, "eE")
+	if i >= 0 {
 		mantissa, exponent = s[:i], s[i+1:]
 	}
 	whole, fraction, _ := strings.Cut(mantissa, ".")
@@ -130,7 +132,8 @@ func FormatNumber(value any) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if rounded, ok := parseDecimal(string(short)); ok && rounded == exact {
+	rounded, ok := parseDecimal(string(short))
+	if ok && rounded == exact {
 		return string(short), nil
 	}
 	return text, nil

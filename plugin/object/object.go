@@ -96,7 +96,8 @@ func (w Warning) String() string {
 	if w.Ref != nil {
 		text = w.Ref.String() + ": " + text
 	}
-	if place := w.Origin.String(); place != "" {
+	place := w.Origin.String()
+	if place != "" {
 		text = place + ": " + text
 	}
 	return text

@@ -40,7 +40,8 @@ func Child(value any, step string) any {
 	case map[string]any:
 		return v[step]
 	case []any:
-		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(v) {
+		i, err := strconv.Atoi(step)
+		if err == nil && i >= 0 && i < len(v) {
 			return v[i]
 		}
 	}

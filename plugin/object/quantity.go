@@ -34,7 +34,8 @@ func IsLargerQuantity(a, b any) bool {
 // IsCanonicalForm reports whether form is the text that a Go program writes after it has read value
 // as a quantity or a duration: "1k" for 1000, or "1h0m0s" for "1h".
 func IsCanonicalForm(form, value any) bool {
-	if q, ok := parseQuantity(value); ok && form == q.String() {
+	q, ok := parseQuantity(value)
+	if ok && form == q.String() {
 		return true
 	}
 	text, _ := value.(string)

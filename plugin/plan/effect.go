@@ -100,7 +100,8 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
 		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none", wording.List(drifted, maxNamedFindings)))
 	}
-	if i := slices.IndexFunc(effects, func(e Effect) bool { return e.HasFailed && e.isRefusedBy(failOn) }); i >= 0 {
+	i := slices.IndexFunc(effects, func(e Effect) bool { return e.HasFailed && e.isRefusedBy(failOn) })
+	if i >= 0 {
 		all = append(all, fmt.Errorf("--fail-on %s needs the check %s, which a failed request prevented: see the plan, and run the command again", strings.Join(failOn, ","), effects[i].Type))
 	}
 	var found []string

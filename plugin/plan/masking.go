@@ -88,7 +88,8 @@ func (o *Object) recordRules() []mask.Rule {
 	seen := map[string]bool{}
 	for _, d := range o.Differences {
 		at := d.At
-		if i := slices.IndexFunc(at, isUnkeyedItem); i >= 0 {
+		i := slices.IndexFunc(at, isUnkeyedItem)
+		if i >= 0 {
 			at = at[:i] // any item of that list may have left
 		}
 		if seen[at.String()] {

@@ -40,7 +40,8 @@ func DescribeConflicts(list []Difference) string {
 	if owners == "" {
 		return ""
 	}
-	if tools := OwnersToAdopt(list); len(tools) > 0 {
+	tools := OwnersToAdopt(list)
+	if len(tools) > 0 {
 		separator := ": "
 		if countConflicts(list) > 1 {
 			separator = "\n"
@@ -72,7 +73,8 @@ func ListConflicts(list []Difference) string {
 		}
 		fields = append(fields, strings.TrimPrefix(d.Path, ".")+" is owned by "+strings.Join(managers, ", "))
 	}
-	switch more := len(fields) - maxConflictsNamed; {
+	more := len(fields) - maxConflictsNamed
+	switch {
 	case len(fields) == 0:
 		return ""
 	case len(fields) == 1:

@@ -35,7 +35,8 @@ func predictUpdate(o *Object) map[string]any {
 	var edits []fields.Edit
 	for _, d := range o.Differences {
 		at := d.At
-		if i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.FieldName == nil }); i >= 0 {
+		i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.FieldName == nil })
+		if i >= 0 {
 			at = at[:i]
 		}
 		if d.Verdict != VerdictRelease {

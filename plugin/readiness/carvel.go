@@ -4,12 +4,15 @@ import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 // carvelRule reads the conditions of kapp-controller, which has no condition Ready.
 func carvelRule(live *unstructured.Unstructured) Verdict {
-	if reason := unobserved(live); reason != "" {
+	reason := unobserved(live)
+	if reason != "" {
 		return waiting(reason)
 	}
 	for _, conditionType := range []string{"ReconcileFailed", "DeleteFailed"} {
-		if c := FindCondition(live.Object, conditionType); c.Status == "True" {
-			if text, _, _ := unstructured.NestedString(live.Object, "status", "usefulErrorMessage"); text != "" {
+		c := FindCondition(live.Object, conditionType)
+		if c.Status == "True" {
+			text, _, _ := unstructured.NestedString(live.Object, "status", "usefulErrorMessage")
+			if text != "" {
 				return failed(text)
 			}
 			return failed(conditionType + ": " + c.Text())

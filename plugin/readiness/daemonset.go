@@ -12,12 +12,14 @@ func daemonSetRule(live *unstructured.Unstructured) Verdict {
 	if !onDelete(live) {
 		return byKstatus(live)
 	}
-	if reason := unobserved(live); reason != "" {
+	reason := unobserved(live)
+	if reason != "" {
 		return waiting(reason)
 	}
 	count := counts(live)
 	desired, current := count("desiredNumberScheduled"), count("currentNumberScheduled")
-	switch ready := min(count("numberReady"), count("numberAvailable")); {
+	ready := min(count("numberReady"), count("numberAvailable"))
+	switch {
 	case current < desired:
 		return waiting(fmt.Sprintf("%d of %d Pods scheduled", current, desired))
 	case ready < desired:

@@ -9,7 +9,8 @@ import (
 // UnwantedDeletion describes the deletion of an object that the user wants to keep, and
 // says what to do. It is empty if the object isn't being deleted.
 func UnwantedDeletion(body map[string]any) string {
-	if deletion := Deletion(body); deletion != "" {
+	deletion := Deletion(body)
+	if deletion != "" {
 		return deletion + ": apply again after its deletion"
 	}
 	return ""

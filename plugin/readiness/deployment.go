@@ -15,12 +15,14 @@ func deploymentKind() schema.GroupKind { return schema.GroupKind{Group: "apps", 
 // deploymentRule adds to kstatus why Pods can't be created, and whether the Deployment is
 // paused.
 func deploymentRule(live *unstructured.Unstructured) Verdict {
-	if paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused"); paused && unobserved(live) == "" {
+	paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
+	if paused && unobserved(live) == "" {
 		return pausedRule(live)
 	}
 	verdict := byKstatus(live)
 	// kstatus calls old Pods "pending termination", also if they stay because the new ones crash.
-	if old := counts(live)("replicas") - counts(live)("updatedReplicas"); old > 0 && strings.HasPrefix(verdict.Reason, "Pending termination") {
+	old := counts(live)("replicas") - counts(live)("updatedReplicas")
+	if old > 0 && strings.HasPrefix(verdict.Reason, "Pending termination") {
 		verdict.Reason = wording.Count(int(old), "old Pod") + " not replaced yet"
 	}
 	if c := FindCondition(live.Object, "ReplicaFailure"); verdict.State == Waiting && c.Status == "True" {
@@ -50,7 +52,8 @@ func pausedRule(live *unstructured.Unstructured) Verdict {
 }
 
 func replicasOf(live *unstructured.Unstructured) int {
-	if replicas, found, _ := unstructured.NestedInt64(live.Object, "spec", "replicas"); found {
+	replicas, found, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
+	if found {
 		return int(replicas)
 	}
 	return 1

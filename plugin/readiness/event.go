@@ -40,7 +40,8 @@ func EventOf(body map[string]any) Event {
 func lastSeen(text func(path ...string) string) time.Time {
 	var last time.Time
 	for _, path := range [][]string{{"lastTimestamp"}, {"series", "lastObservedTime"}, {"eventTime"}} {
-		if at, err := time.Parse(time.RFC3339, text(path...)); err == nil && at.After(last) {
+		at, err := time.Parse(time.RFC3339, text(path...))
+		if err == nil && at.After(last) {
 			last = at
 		}
 	}
@@ -72,7 +73,8 @@ func (e Event) Output() string {
 // events of the workload, the newest first. A workload with ReplicaSets needs none.
 func FindRefusalOfPods(live *unstructured.Unstructured, listEvents func() []Event) string {
 	if kinds.FindWorkload(live.GroupVersionKind().GroupKind()).Child.Kind == "ReplicaSet" {
-		if c := FindCondition(live.Object, "ReplicaFailure"); c.Status == "True" {
+		c := FindCondition(live.Object, "ReplicaFailure")
+		if c.Status == "True" {
 			return c.Message
 		}
 		return ""

@@ -12,13 +12,15 @@ import (
 // jobRule calls a Job ready when it is complete. kstatus already does so while it runs.
 // The condition FailureTarget doesn't count: it announces a failure while Pods still run.
 func jobRule(live *unstructured.Unstructured) Verdict {
-	if c := FindCondition(live.Object, "Failed"); c.Status == "True" {
+	c := FindCondition(live.Object, "Failed")
+	if c.Status == "True" {
 		return failed(c.Text())
 	}
 	if isComplete(live) {
 		return Verdict{State: Ready}
 	}
-	if suspended, _, _ := unstructured.NestedBool(live.Object, "spec", "suspend"); suspended {
+	suspended, _, _ := unstructured.NestedBool(live.Object, "spec", "suspend")
+	if suspended {
 		return Verdict{State: Ready, Note: "it is suspended and doesn't run until a user resumes it"}
 	}
 	count := counts(live)

@@ -73,7 +73,8 @@ func listContainers(pod *corev1.Pod) []container {
 		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil }))
 	var all []container
 	for _, status := range pod.Status.InitContainerStatuses {
-		if spec := specs[status.Name]; ptr.Deref(spec.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways {
+		spec := specs[status.Name]
+		if ptr.Deref(spec.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways {
 			all = append(all, container{status, roleInit, false, spec})
 		} else if !isOver {
 			all = append(all, container{status, roleSidecar, true, spec})
@@ -95,7 +96,8 @@ func isCreating(reason string) bool {
 
 // isDown reports whether the container has crashed, and doesn't run again yet.
 func (c container) isDown() bool {
-	if end := c.State.Terminated; end != nil {
+	end := c.State.Terminated
+	if end != nil {
 		return end.ExitCode != 0 || c.mustKeepRunning
 	}
 	return slices.Contains([]string{"CrashLoopBackOff", "RunContainerError", "PostStartHookError"}, c.waitingReason())
@@ -104,7 +106,8 @@ func (c container) isDown() bool {
 func (c container) judge(events []Event) Trouble {
 	events = c.selectEvents(events)
 	t := Trouble{Container: c.Name, Waiting: c.waitingReason(), Restarts: int(c.RestartCount), Fault: waitingFaults[c.waitingReason()], rank: rankBroken}
-	switch last := c.LastTerminationState.Terminated; {
+	last := c.LastTerminationState.Terminated
+	switch {
 	case c.isDown() && c.State.Terminated != nil:
 		c.addEnding(&t, c.State.Terminated, events)
 	case c.State.Waiting != nil && last != nil && t.Fault == Fault{}:
@@ -138,7 +141,8 @@ func (c container) hasRecovered(events []Event) bool {
 }
 
 func (c container) addWaiting(t *Trouble, events []Event) {
-	if t.Reason = joinTexts(t.Waiting, c.State.Waiting.Message); !isCreating(t.Waiting) {
+	t.Reason = joinTexts(t.Waiting, c.State.Waiting.Message)
+	if !isCreating(t.Waiting) {
 		return
 	}
 	t.rank = rankCreating
@@ -154,7 +158,8 @@ func (c container) addWaiting(t *Trouble, events []Event) {
 }
 
 func (c container) addRunning(t *Trouble, events []Event) {
-	switch t.Reason, t.rank = "running, but not ready", rankUnready; {
+	t.Reason, t.rank = "running, but not ready", rankUnready
+	switch {
 	case c.role == roleInit:
 		t.Reason, t.rank = "still running", rankInit
 		return
@@ -164,7 +169,8 @@ func (c container) addRunning(t *Trouble, events []Event) {
 	case c.role == roleSidecar:
 		t.rank = rankSidecar
 	}
-	if i := slices.IndexFunc(events, func(e Event) bool { return e.Reason == "Unhealthy" }); i >= 0 {
+	i := slices.IndexFunc(events, func(e Event) bool { return e.Reason == "Unhealthy" })
+	if i >= 0 {
 		t.rank = rankWarned
 		t.addEvent(events[i])
 	}

@@ -94,13 +94,15 @@ func JudgePod(p Pod) Trouble {
 		events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.Reason != "Unhealthy" && e.Reason != "Killing" })
 	}
 	for _, c := range containers {
-		if t := c.judge(events); t.rank > worst.rank {
+		t := c.judge(events)
+		if t.rank > worst.rank {
 			worst = t
 		}
 	}
 	scheduled, disrupted := FindCondition(p.Object, "PodScheduled"), FindCondition(p.Object, "DisruptionTarget")
 	ready := FindCondition(p.Object, "Ready")
-	switch hasFailed := pod.Status.Phase == corev1.PodFailed; {
+	hasFailed := pod.Status.Phase == corev1.PodFailed
+	switch {
 	case pod.Status.Phase == corev1.PodSucceeded && pod.Status.Reason == "":
 		worst = Trouble{}
 	case hasFailed && pod.Status.Reason == "DeadlineExceeded":
@@ -138,7 +140,8 @@ func joinTexts(reason, message string) string {
 // CountCrashes returns how often the containers of the Pod have ended in vain.
 func (p Pod) CountCrashes() (count int) {
 	for _, c := range listContainers(readPod(p.Unstructured)) {
-		if count += int(c.RestartCount); c.isDown() {
+		count += int(c.RestartCount)
+		if c.isDown() {
 			count++
 		}
 	}
@@ -153,7 +156,8 @@ func (p Pod) CountFailures() (count int) {
 		return 0
 	}
 	for _, c := range listContainers(readPod(p.Unstructured)) {
-		switch reason := c.waitingReason(); {
+		reason := c.waitingReason()
+		switch {
 		case reason == "CrashLoopBackOff":
 			count += max(1, int(c.RestartCount))
 		case reason == "ErrImagePull":

@@ -31,12 +31,14 @@ type Pod struct {
 // JudgePods returns the troubles of a workload's Pods, the most telling one first. An old Pod comes
 // last, and only if it keeps the new ones from starting. A bare Pod is its own workload.
 func JudgePods(workload *unstructured.Unstructured, all []Pod) []Trouble {
-	if observed := readObservedGeneration(workload); observed > 0 && observed < workload.GetGeneration() && !isBarePod(workload) {
+	observed := readObservedGeneration(workload)
+	if observed > 0 && observed < workload.GetGeneration() && !isBarePod(workload) {
 		return nil // it isn't known yet which Pods are new
 	}
 	var troubles []Trouble
 	for _, pod := range all {
-		if t := judgeMember(workload, pod); t.Reason != "" {
+		t := judgeMember(workload, pod)
+		if t.Reason != "" {
 			troubles = append(troubles, t)
 		}
 	}

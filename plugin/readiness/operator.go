@@ -63,7 +63,8 @@ func inProgress(reason string) Verdict {
 // current spec, and its reason is in the operator's words.
 func ByRow(live *unstructured.Unstructured, row Verdict) Verdict {
 	row.Source = FromTable
-	switch stale := explainStaleStatus(live); {
+	stale := explainStaleStatus(live)
+	switch {
 	case IsSilent(live):
 		row = Silence()
 	case stale != "" && ByStatus(live).State == Ready:

@@ -19,7 +19,8 @@ func IsSilent(live *unstructured.Unstructured) bool {
 		return live.Object["status"] == nil
 	}
 	for key, value := range status {
-		if list, isList := value.([]any); !isList || (key != "conditions" && len(list) > 0) {
+		list, isList := value.([]any)
+		if !isList || (key != "conditions" && len(list) > 0) {
 			return false
 		}
 	}
@@ -41,7 +42,8 @@ func HasAnswered(written, now *unstructured.Unstructured) bool {
 
 // explainStaleStatus returns "" unless the status is about an earlier generation.
 func explainStaleStatus(live *unstructured.Unstructured) string {
-	if seen := readObservedGeneration(live); seen > 0 && seen < live.GetGeneration() {
+	seen := readObservedGeneration(live)
+	if seen > 0 && seen < live.GetGeneration() {
 		return fmt.Sprintf("its operator has seen generation %d of %d", seen, live.GetGeneration())
 	}
 	return staleCondition(live)

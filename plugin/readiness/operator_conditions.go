@@ -44,7 +44,8 @@ func listConditionSigns(live *unstructured.Unstructured) (all []sign) {
 			continue
 		}
 		s := readConditionSign(c)
-		if _, hasReady := last["Ready"]; c.Type == "Progressing" && !hasReady { // old Pods keep an object available
+		_, hasReady := last["Ready"]
+		if c.Type == "Progressing" && !hasReady { // old Pods keep an object available
 			s.isMinor = false
 		}
 		all = append(all, s)

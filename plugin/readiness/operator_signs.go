@@ -22,7 +22,8 @@ type sign struct {
 
 // findSign returns the sign that keeps a custom resource from being ready. It is zero if there is none.
 func findSign(live *unstructured.Unstructured) sign {
-	if stale := explainStaleStatus(live); stale != "" {
+	stale := explainStaleStatus(live)
+	if stale != "" {
 		return sign{meaning: progress, text: stale}
 	}
 	all := listSigns(live)
@@ -86,7 +87,8 @@ func listFieldSigns(status map[string]any, path string, depth int) (all []sign) 
 		switch {
 		case pastKey.MatchString(key):
 		case errorKey.MatchString(key):
-			if message := cmp.Or(fields.TextAt(status, key), readMessage(inner)); message != "" {
+			message := cmp.Or(fields.TextAt(status, key), readMessage(inner))
+			if message != "" {
 				all = append(all, sign{meaning: failure, text: path + key + ": " + message, isMinor: true})
 			}
 		case isMap && depth < maxStatusDepth:
@@ -102,7 +104,8 @@ func readFieldSign(status map[string]any, path, key string) sign {
 	isMain := slices.Contains(mainKeys, key)
 	isFlag := slices.Contains([]string{"ready", "readyToUse", "healthy", "available", "synced"}, key)
 	s := sign{isMinor: (path != "" && path != "health.") || (!isMain && !isFlag)}
-	switch value := status[key]; {
+	value := status[key]
+	switch {
 	case isFlag && value == true:
 		s.meaning = success
 	case isFlag && value == false:
@@ -118,7 +121,8 @@ func readFieldSign(status map[string]any, path, key string) sign {
 
 func readMessage(status map[string]any) string {
 	for _, key := range []string{"message", "errorMessage", "failureMessage", "error", "phaseReason", "reason"} {
-		if text := fields.TextAt(status, key); text != "" {
+		text := fields.TextAt(status, key)
+		if text != "" {
 			return text
 		}
 	}
@@ -129,7 +133,8 @@ func readMessage(status map[string]any) string {
 func listCountSigns(live *unstructured.Unstructured) (all []sign) {
 	desired, _ := fields.MapAt(live.Object, "spec")["replicas"].(int64)
 	for _, key := range []string{"readyReplicas", "availableReplicas"} {
-		if count, isKnown := fields.MapAt(live.Object, "status")[key].(int64); isKnown && count < desired {
+		count, isKnown := fields.MapAt(live.Object, "status")[key].(int64)
+		if isKnown && count < desired {
 			all = append(all, sign{meaning: progress, text: fmt.Sprintf("%s %d of %d", key, count, desired), isMinor: true})
 		}
 	}
@@ -139,15 +144,18 @@ func listCountSigns(live *unstructured.Unstructured) (all []sign) {
 // describeState quotes the most telling part of a status that isn't ready. The result may be empty.
 func describeState(live *unstructured.Unstructured) string {
 	status := fields.MapAt(live.Object, "status")
-	if message := readMessage(status); message != "" && status["phase"] == "Paused" { // Verdict.Describe names the pause
+	message := readMessage(status)
+	if message != "" && status["phase"] == "Paused" { // Verdict.Describe names the pause
 		return message
 	}
 	for _, key := range mainKeys {
-		if s := readFieldSign(status, "", key); s.meaning != success && fields.TextAt(status, key) != "" {
+		s := readFieldSign(status, "", key)
+		if s.meaning != success && fields.TextAt(status, key) != "" {
 			return s.text
 		}
 	}
-	if worst := findWorst(listSigns(live)); worst.text != "" {
+	worst := findWorst(listSigns(live))
+	if worst.text != "" {
 		return worst.text
 	}
 	for _, c := range Conditions(live.Object) {

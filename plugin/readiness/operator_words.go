@@ -53,7 +53,8 @@ func readMeaning(text string) meaning {
 	found := neutral
 	isNegated := false
 	for _, word := range words {
-		switch own := lookUp(word); {
+		own := lookUp(word)
+		switch {
 		case word == "no" || word == "not" || word == "without":
 			isNegated = true
 		case isNegated && (own == success || word == "found"):

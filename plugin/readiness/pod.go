@@ -32,7 +32,8 @@ func TroubleSuffix(live *unstructured.Unstructured) string {
 	if !isBarePod(live) {
 		return ""
 	}
-	if t := JudgePod(Pod{Unstructured: live}); t.Reason != "" && !t.IsOrdinary() {
+	t := JudgePod(Pod{Unstructured: live})
+	if t.Reason != "" && !t.IsOrdinary() {
 		return ": " + t.Reason
 	}
 	return ""
@@ -49,7 +50,8 @@ func PodHasRun(live *unstructured.Unstructured) (Verdict, bool) {
 	if !isBarePod(live) {
 		return Verdict{}, false
 	}
-	switch phase := podPhase(live); phase {
+	phase := podPhase(live)
+	switch phase {
 	case "Succeeded":
 		return Verdict{State: Ready}, true
 	case "Failed":

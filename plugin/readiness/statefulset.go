@@ -12,7 +12,8 @@ func statefulSetRule(live *unstructured.Unstructured) Verdict {
 	if !onDelete(live) {
 		return observedFirst(live)
 	}
-	if reason := unobserved(live); reason != "" {
+	reason := unobserved(live)
+	if reason != "" {
 		return waiting(reason)
 	}
 	count := counts(live)
@@ -20,7 +21,8 @@ func statefulSetRule(live *unstructured.Unstructured) Verdict {
 	if !found {
 		replicas = 1
 	}
-	switch existing, ready := count("replicas"), count("readyReplicas"); {
+	existing, ready := count("replicas"), count("readyReplicas")
+	switch {
 	case existing != replicas:
 		return waiting(fmt.Sprintf("%d of %d Pods created", existing, replicas))
 	case ready < replicas:

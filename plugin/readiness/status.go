@@ -9,7 +9,8 @@ import (
 
 // ByStatus judges an object by the conventions of kstatus alone.
 func ByStatus(live *unstructured.Unstructured) Verdict {
-	if reason := staleCondition(live); reason != "" {
+	reason := staleCondition(live)
+	if reason != "" {
 		return waiting(reason)
 	}
 	return byKstatus(live)
@@ -36,7 +37,8 @@ func byKstatus(live *unstructured.Unstructured) Verdict {
 // observedFirst waits until the controller has seen the object. A count of zero in the
 // status of a new object means nothing.
 func observedFirst(live *unstructured.Unstructured) Verdict {
-	if reason := unobserved(live); reason != "" {
+	reason := unobserved(live)
+	if reason != "" {
 		return waiting(reason)
 	}
 	return byKstatus(live)

@@ -50,7 +50,8 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	if live == nil || live.Object == nil {
 		return waiting("not seen yet")
 	}
-	if reason := UnwantedDeletion(live.Object); reason != "" {
+	reason := UnwantedDeletion(live.Object)
+	if reason != "" {
 		if CleansUp(live) && isComplete(live) {
 			return Verdict{State: Ready}
 		}
@@ -59,7 +60,8 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	if verdict, ok := firstMatch(rules, live); ok {
 		return verdict
 	}
-	if rule := builtInRule(live.GroupVersionKind().GroupKind()); rule != nil {
+	rule := builtInRule(live.GroupVersionKind().GroupKind())
+	if rule != nil {
 		return rule(live)
 	}
 	if kinds.IsBuiltIn(live.GroupVersionKind().Group) {
@@ -76,7 +78,8 @@ func IsRuled(live *unstructured.Unstructured, rules ...Rule) bool {
 
 func firstMatch(rules []Rule, live *unstructured.Unstructured) (verdict Verdict, ok bool) {
 	for _, rule := range rules {
-		if verdict, ok = rule(live); ok {
+		verdict, ok = rule(live)
+		if ok {
 			return verdict, true
 		}
 	}

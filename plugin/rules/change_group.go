@@ -33,7 +33,8 @@ func (r *reader) changeGroupBinding(n *yamlio.Node, at string) ChangeGroupBindin
 
 func (r *reader) groupName(n *yamlio.Node, at string) string {
 	name := r.Text(n, at)
-	if err := CheckGroupName(name); name != "" && err != nil {
+	err := CheckGroupName(name)
+	if name != "" && err != nil {
 		r.Found(n, at, "%v", err)
 	}
 	return name
@@ -54,7 +55,8 @@ func CheckGroupName(name string) error {
 		}
 		return p
 	})
-	if unknown := placeholder.FindString(bare); unknown != "" {
+	unknown := placeholder.FindString(bare)
+	if unknown != "" {
 		return fmt.Errorf("unknown placeholder %s%s", unknown, wording.DidYouMean(unknown, Placeholders()))
 	}
 	if !groupName.MatchString(bare) {

@@ -136,7 +136,8 @@ func (r *changeReader) join(o changing, name string) {
 	group := ChangeGroup{Name: name, deleting: o.Deleting}
 	r.names[name] = true
 	members := r.order.Members[group]
-	if n := len(members); n == 0 || members[n-1] != o.Object {
+	n := len(members)
+	if n == 0 || members[n-1] != o.Object {
 		r.order.Members[group] = append(members, o.Object)
 	}
 }
@@ -218,7 +219,8 @@ func annotationsAt(body map[string]any, key string) []numbered {
 	annotations := fields.MapAt(body, "metadata", "annotations")
 	var out []numbered
 	for _, k := range slices.Sorted(maps.Keys(annotations)) {
-		if text, ok := annotations[k].(string); ok && (k == key || strings.HasPrefix(k, key+".")) {
+		text, ok := annotations[k].(string)
+		if ok && (k == key || strings.HasPrefix(k, key+".")) {
 			out = append(out, numbered{k, text})
 		}
 	}

@@ -113,7 +113,8 @@ func keyedElements(s *openapi.Schema, lists [][]any) ([]fieldpath.PathElement, b
 	indexes := make([]fields.KeyIndex, len(lists))
 	for i, list := range lists {
 		var ok bool
-		if indexes[i], ok = fields.IndexByKey(s, list); !ok {
+		indexes[i], ok = fields.IndexByKey(s, list)
+		if !ok {
 			return nil, false
 		}
 	}

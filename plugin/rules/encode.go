@@ -78,7 +78,8 @@ func plainNode(value, tag string) node {
 // textNode quotes a text that YAML could read as another type.
 func textNode(value string) node {
 	n := plainNode(value, yaml.NodeTagString)
-	if _, odd := yamlio.BoolWord(value); odd || !plainText.MatchString(value) || value == "null" {
+	_, odd := yamlio.BoolWord(value)
+	if odd || !plainText.MatchString(value) || value == "null" {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 	return n

@@ -55,7 +55,8 @@ func (r *reader) byHandManagers(n *yamlio.Node, at string) map[string]bool {
 		return func(list *yamlio.Node, at string) {
 			r.List(list, at, func(v *yamlio.Node, at string) {
 				name := r.Text(v, at)
-				if earlier, ok := names[name]; ok && earlier != byHand {
+				earlier, ok := names[name]
+				if ok && earlier != byHand {
 					r.Found(v, at, "%q is in both add and remove", name)
 				}
 				names[name] = byHand

@@ -106,7 +106,8 @@ func (r *rebasing) source(sources []RebaseSource, p fieldpath.Path) (fields.Valu
 		if s == SourceExisting {
 			from = r.live
 		}
-		if v := r.finder.Lookup(from, p); v.OK {
+		v := r.finder.Lookup(from, p)
+		if v.OK {
 			return v, s
 		}
 	}
@@ -152,7 +153,8 @@ func (r *rebasing) exclude(rules []FieldRule) {
 
 // children returns the path elements of all direct children of the values.
 func children(s *openapi.Schema, values ...fields.Value) []fieldpath.PathElement {
-	if lists := listsOf(values); len(lists) > 0 {
+	lists := listsOf(values)
+	if len(lists) > 0 {
 		return elements(s, lists...)
 	}
 	var out []fieldpath.PathElement

@@ -73,7 +73,8 @@ func (t target) rewrite(m map[string]any, namespace, nameKey string) map[string]
 	if nameKey == "" {
 		nameKey = "name"
 	}
-	if own := fields.TextAt(m, "namespace"); own != "" {
+	own := fields.TextAt(m, "namespace")
+	if own != "" {
 		namespace = own
 	}
 	switch {

@@ -158,7 +158,8 @@ func (a *annotationReader) fault(key, format string, args ...any) {
 // ignores the value, which would surprise the author.
 func (a *annotationReader) present(key string) bool {
 	v := fields.Get(a.annotations, key)
-	if text, ok := v.V.(string); ok && (strings.EqualFold(text, "false") || strings.EqualFold(text, "no")) {
+	text, ok := v.V.(string)
+	if ok && (strings.EqualFold(text, "false") || strings.EqualFold(text, "no")) {
 		a.fault(key, "any value turns it on, even %q: remove the annotation instead", text)
 	}
 	return v.OK

@@ -39,7 +39,8 @@ func misspelt(objects []object.Object) []string {
 	for _, o := range objects {
 		annotations := fields.MapAt(o.Body, "metadata", "annotations")
 		for _, key := range slices.Sorted(maps.Keys(annotations)) {
-			if text := MisspeltAnnotation(key); text != "" {
+			text := MisspeltAnnotation(key)
+			if text != "" {
 				out = append(out, fmt.Sprintf("%s: %s: %s", o.Origin, o.Ref(), text))
 			}
 		}

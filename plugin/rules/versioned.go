@@ -75,10 +75,12 @@ func PlanVersions(objects []object.Object, existing []object.Ref, rules []Templa
 	}
 	for grown := true; grown; {
 		var err error
-		if v.out.Objects, err = v.named(rules); err != nil {
+		v.out.Objects, err = v.named(rules)
+		if err != nil {
 			return Versioning{}, err
 		}
-		if grown, err = v.grow(same); err != nil {
+		grown, err = v.grow(same)
+		if err != nil {
 			return Versioning{}, err
 		}
 	}
@@ -175,12 +177,14 @@ func (v *versioner) firstNames() error {
 		}
 		bases[o.base] = o.at
 		var err error
-		if o.keep, err = versionsToKeep(from); err != nil {
+		o.keep, err = versionsToKeep(from)
+		if err != nil {
 			return fmt.Errorf("%s: %s: %w", from.Origin, from.Ref(), err)
 		}
 		o.frozen = fields.Get(fields.MapAt(from.Body, "metadata", "annotations"), KappNoop).OK
 		var exists bool
-		if o.chosen, exists = o.newest(); !exists && !o.frozen {
+		o.chosen, exists = o.newest()
+		if !exists && !o.frozen {
 			o.next()
 		}
 	}

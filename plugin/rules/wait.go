@@ -116,7 +116,8 @@ func (r *reader) waitCondition(n *yamlio.Node, at string) WaitCondition {
 // conditionStatus reads the status of a condition. It must be text, but an unquoted True is a
 // boolean in YAML.
 func (r *reader) conditionStatus(n *yamlio.Node, at string) string {
-	if value, ok := yamlio.BoolWord(n.Value); ok && n.Kind == yamlio.ScalarNode {
+	value, ok := yamlio.BoolWord(n.Value)
+	if ok && n.Kind == yamlio.ScalarNode {
 		if yamlio.IsText(n) {
 			return n.Value
 		}

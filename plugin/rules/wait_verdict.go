@@ -164,10 +164,12 @@ func (c *conditionJudge) verdict() readiness.Verdict {
 // conditionText returns a condition in one line, with the controller's message.
 func conditionText(c map[string]any) string {
 	text := fmt.Sprintf("%v=%v", c["type"], c["status"])
-	if reason := fields.TextAt(c, "reason"); reason != "" {
+	reason := fields.TextAt(c, "reason")
+	if reason != "" {
 		text += ": " + reason
 	}
-	if message := fields.TextAt(c, "message"); message != "" {
+	message := fields.TextAt(c, "message")
+	if message != "" {
 		text += ": " + message
 	}
 	return text

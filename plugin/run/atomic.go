@@ -221,7 +221,8 @@ func (r *Run) saveRollbackResult(ctx context.Context, held locks, result apply.R
 func (r *Run) saveResult(ctx context.Context, held locks) error {
 	var failed []error
 	for _, m := range r.planned.Plan.Manifests {
-		if session := held[m.Name]; session != nil && !r.keepsInterruptedRollback(m) { // otherwise its objects still have two versions
+		session := held[m.Name]
+		if session != nil && !r.keepsInterruptedRollback(m) { // otherwise its objects still have two versions
 			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
 		}
 	}
@@ -270,7 +271,8 @@ func (r *Run) deleteNewRecords(ctx context.Context, held locks, outliving []plan
 			continue
 		}
 		r.forgetOutliving(name, session, outliving)
-		if _, err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
+		_, err := r.deleteRecord(ctx, name, session)
+		if err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
 			return err
 		}
 	}

@@ -44,14 +44,16 @@ func (r *Run) confirm(ctx context.Context, m plan.Manifest) error {
 	}
 	held := locks{m.Name: session}
 	defer held.release(ctx, &r.result.Remarks)
-	if now := session.Record(); now.Revision() != m.Record.Revision() && !isExpectedChange(m.Record, now) {
+	now := session.Record()
+	if now.Revision() != m.Record.Revision() && !isExpectedChange(m.Record, now) {
 		return nil // a later run has its own result
 	}
 	r.describeRecords(held)
 	r.beginRevisions(ctx, held)
 	session.Announce(nil)
 	for _, o := range r.planned.Plan.Objects {
-		if e, _ := session.Record().Find(o.Ref); e.Awaited {
+		e, _ := session.Record().Find(o.Ref)
+		if e.Awaited {
 			e.Awaited = false
 			session.Applied(e)
 		}

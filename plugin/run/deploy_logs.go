@@ -30,7 +30,8 @@ func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
 		gvk := o.Desired.GVK()
 		body, err := r.planned.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
 		found, unread := live.Find(ctx, &unstructured.Unstructured{Object: body})
-		if err = cmp.Or(err, unread); err != nil && len(found) == 0 {
+		err = cmp.Or(err, unread)
+		if err != nil && len(found) == 0 {
 			r.result.AddWarning("the logs of %s aren't shown: %v", o.Ref, err)
 		}
 		all = append(all, found...)
@@ -54,7 +55,8 @@ func (r *Run) readLogs(ctx context.Context, before []readiness.Pod) (out []LogLi
 		if slices.ContainsFunc(before, func(old readiness.Pod) bool { return old.GetUID() == pod.GetUID() }) {
 			modes = []string{"for-existing", "for-new-or-existing"}
 		}
-		if when, asked := pod.GetAnnotations()[rules.KappDeployLogs]; !asked || !slices.Contains(modes, when) {
+		when, asked := pod.GetAnnotations()[rules.KappDeployLogs]
+		if !asked || !slices.Contains(modes, when) {
 			continue
 		}
 		if err := reader.Unlock(ctx, live, pod.Unstructured); err != nil {

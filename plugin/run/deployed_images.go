@@ -62,7 +62,8 @@ func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err err
 		return readInstallations(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
 	})
 	if c.From != "" {
-		if c.Source, err = readSourceImages(ctx, p, c.From); err != nil {
+		c.Source, err = readSourceImages(ctx, p, c.From)
+		if err != nil {
 			return c, fmt.Errorf("--images-from %s: %w", c.From, err)
 		}
 	}
@@ -165,7 +166,8 @@ func (d deployedImages) describe(r build.Result, typed override.Images) (notes [
 		}
 	}
 	for _, i := range d.list {
-		switch item := toOverride(i); {
+		item := toOverride(i)
+		switch {
 		case i.Manifest != r.Manifest:
 		case slices.Contains(r.Overrides, item):
 			notes = append(notes, fmt.Sprintf("image %s is from %s", item.FormatImage(), toImageSource(i)))
@@ -174,7 +176,8 @@ func (d deployedImages) describe(r build.Result, typed override.Images) (notes [
 		}
 	}
 	for _, name := range images.ListFromFiles(r) {
-		if ended := d.choice.Own[r.Manifest].ByName[name]; ended.Revision > 0 {
+		ended := d.choice.Own[r.Manifest].ByName[name]
+		if ended.Revision > 0 {
 			notes = append(notes, fmt.Sprintf("image %s is from the files, because revision %d has no override for it", name, ended.Revision))
 		}
 	}

@@ -49,7 +49,8 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	}
 	var installed installedRevisions
 	if !noHooks {
-		if installed, err = renderDeletionHooks(ctx, p); err != nil {
+		installed, err = renderDeletionHooks(ctx, p)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -86,7 +87,8 @@ func checkMayDestroy(h *input.Loader, l *input.Loaded) error {
 	if !l.File.GuardsDestroy {
 		return nil
 	}
-	if allowed, err := strconv.ParseBool(h.Getenv(DestroyVariable)); err != nil || !allowed {
+	allowed, err := strconv.ParseBool(h.Getenv(DestroyVariable))
+	if err != nil || !allowed {
 		return host.Refuse("nothing was deleted: set %s=true to destroy the objects of %s", DestroyVariable, l.File.Path)
 	}
 	return nil
@@ -131,7 +133,8 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, cov
 		}
 		in := planner.Input{Former: claims}
 		if !coversMixed {
-			if in.OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], rec); err != nil {
+			in.OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], rec)
+			if err != nil {
 				return err
 			}
 		}
@@ -164,7 +167,8 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 			r.result.RemovedRecords = append(r.result.RemovedRecords, r.planned.targets[name].Name)
 		}
 	}
-	if leftover := r.planned.Plan.Leftover; plan.CountHeld(leftover) > 0 {
+	leftover := r.planned.Plan.Leftover
+	if plan.CountHeld(leftover) > 0 {
 		return plan.UncheckedError(leftover)
 	}
 	if len(left) == 0 {

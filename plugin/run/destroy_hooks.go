@@ -41,10 +41,12 @@ func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, 
 	options := input.BuildOptions{Client: p.client, Namespaces: map[string]string{}, Images: map[string]override.Images{}, History: p.releases().History}
 	for _, m := range charts.Manifests {
 		var err error
-		if installed[m.Name], err = readInstalledRevisions(ctx, p, p.records[m.Name]); err != nil {
+		installed[m.Name], err = readInstalledRevisions(ctx, p, p.records[m.Name])
+		if err != nil {
 			return nil, explainUnknownHooks(err)
 		}
-		if options.Images[m.Name], err = parseRecordedImages(installed[m.Name][0]); err != nil {
+		options.Images[m.Name], err = parseRecordedImages(installed[m.Name][0])
+		if err != nil {
 			return nil, explainUnknownHooks(err)
 		}
 		options.Images[m.Name] = slices.Concat(deployed[m.Name], options.Images[m.Name])
@@ -123,7 +125,8 @@ func checkDeletionHooks(p *Planned, installed installedRevisions) error {
 		if len(changed) == 0 {
 			continue
 		}
-		if _, err := p.hashKey(); isFailedRequest(err) { // a changed value would pass by its name
+		_, err := p.hashKey()
+		if isFailedRequest(err) { // a changed value would pass by its name
 			return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again", r.Manifest, err)
 		}
 		text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s", r.Manifest, wording.List(changed, maxRefusals))

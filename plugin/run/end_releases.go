@@ -23,7 +23,8 @@ func (r *Run) finishDestroy(ctx context.Context, held locks, failure error) erro
 	ctx, cancel := host.NewCleanupContext(ctx)
 	defer cancel()
 	for _, m := range r.manifestsToLock() {
-		if session := held[m.Name]; r.hasEndedReleases(m, session) {
+		session := held[m.Name]
+		if r.hasEndedReleases(m, session) {
 			session.EndReleases(judgeDestroy(r.outcome, m.Name))
 			failure = errors.Join(failure, session.Save(ctx, false, state.Metadata{}))
 		}

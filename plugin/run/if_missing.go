@@ -95,7 +95,8 @@ func findCreatedNamespaces(rec *state.Record) (found []object.Ref) {
 	}
 	for _, r := range rec.Renderings {
 		ref := object.Ref{Kind: "Namespace", Name: cmp.Or(r.Namespace, rec.DefaultNamespace)}
-		if e, _ := rec.Find(ref); len(fields.MapAt(e.LastApplied(), "metadata")) == 1 {
+		e, _ := rec.Find(ref)
+		if len(fields.MapAt(e.LastApplied(), "metadata")) == 1 {
 			found = append(found, ref)
 		}
 	}

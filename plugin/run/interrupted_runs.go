@@ -52,7 +52,8 @@ func (p *Planned) findUndeployed(ctx context.Context, m plan.Manifest, w *histor
 	if err != nil || found == nil || len(found.Changed) == 0 {
 		return nil, err
 	}
-	if found.Live, err = p.readLive(ctx, found.ToRead()); err != nil {
+	found.Live, err = p.readLive(ctx, found.ToRead())
+	if err != nil {
 		return nil, err
 	}
 	for _, live := range found.Live {

@@ -50,7 +50,8 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 	store.Expect(names...)
 	store.MayInterrupt = func() bool { return r.mayInterrupt(ctx) }
 	for _, m := range manifests {
-		if s := held[m.Name]; s != nil && s.Record().Address() != m.Record.Address() { // another run has moved it, or taken its name
+		s := held[m.Name]
+		if s != nil && s.Record().Address() != m.Record.Address() { // another run has moved it, or taken its name
 			locks{m.Name: s}.release(ctx, &r.result.Remarks)
 			delete(held, m.Name)
 		}
@@ -76,7 +77,8 @@ func (r *Run) checkStillNew(ctx context.Context, manifests []plan.Manifest) erro
 		if m.Record.Exists || m.Record.Environment == "" {
 			continue
 		}
-		if rec, err := reader.Find(ctx, m.Name, m.Record.Environment); err != nil || rec.Exists {
+		rec, err := reader.Find(ctx, m.Name, m.Record.Environment)
+		if err != nil || rec.Exists {
 			return cmp.Or[error](err, &records.ChangedError{Manifest: m.Name})
 		}
 	}
@@ -137,7 +139,8 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 	r.planned = next
 	obstacle := r.findObstacle() // ApplyHolds would hide the held writes
 	next.releases().ApplyHolds(next.Plan)
-	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan)); {
+	reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan))
+	switch {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
@@ -158,7 +161,8 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 // describeRecords adds the known facts about the run to the locked records.
 func (r *Run) describeRecords(held locks) {
 	for _, m := range r.planned.Plan.Manifests {
-		if session := held[m.Name]; session != nil {
+		session := held[m.Name]
+		if session != nil {
 			session.Describe(r.describeRecord(m))
 		}
 	}

@@ -36,7 +36,8 @@ func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record
 // confineToTargets keeps a run with files away from other environments, and from another installation in
 // its own record.
 func confineToTargets(ctx context.Context, p *Prepared, policy *planner.Policy) (err error) {
-	if policy.Preview, err = p.lookup.FindPreviewBounds(ctx); err != nil {
+	policy.Preview, err = p.lookup.FindPreviewBounds(ctx)
+	if err != nil {
 		return err
 	}
 	if !policy.Prune || policy.ChangeNamespace {
@@ -47,7 +48,8 @@ func confineToTargets(ctx context.Context, p *Prepared, policy *planner.Policy) 
 		if in.Record == nil || in.Unselected || t.TypedNamespace == "" || !p.built[in.Manifest].FollowsNamespace || !leavesNamespace(in) {
 			continue
 		}
-		if p.inputs[i].OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, t, in.Record); err != nil {
+		p.inputs[i].OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, t, in.Record)
+		if err != nil {
 			return err
 		}
 	}
@@ -82,7 +84,8 @@ func (p *Planned) describeOtherSources() (texts []string) {
 		if len(recorded) == 0 || len(built) == 0 || built.HasAny(recorded...) {
 			continue
 		}
-		if source := p.loaded.IdentifySource(in.Manifest); source != "" && source != in.Record.Source {
+		source := p.loaded.IdentifySource(in.Manifest)
+		if source != "" && source != in.Record.Source {
 			texts = append(texts, fmt.Sprintf("manifest %s was applied from other files to namespace %s, and these files use namespace %s. "+
 				"Use another --manifest to keep both, or --change-namespace to move the objects",
 				in.Record.Address(), wording.List(recorded, maxRefusals), wording.List(sets.List(built), maxRefusals)))
@@ -112,7 +115,8 @@ func (p *Planned) checkMoves() error {
 		if from == "" || from == m.DefaultNamespace {
 			continue
 		}
-		if moved := countMoved(slices.Concat(p.Plan.Objects, p.Plan.Omitted), m, from); moved > 0 {
+		moved := countMoved(slices.Concat(p.Plan.Objects, p.Plan.Omitted), m, from)
+		if moved > 0 {
 			texts = append(texts, fmt.Sprintf("manifest %s is recorded in namespace %s, and -n %s would move %s and delete the old ones. "+
 				"Use another --manifest for a copy in another namespace, or --change-namespace to move them",
 				m.Name, from, m.DefaultNamespace, wording.Count(moved, "object")))

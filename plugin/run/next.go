@@ -17,7 +17,8 @@ import (
 
 // findNextCommands returns the commands that show more about a failed run, and that roll it back.
 func (r *Run) findNextCommands(ctx context.Context, failure error) (next NextCommands) {
-	switch isRefused := host.IsRefused(ctx, failure); {
+	isRefused := host.IsRefused(ctx, failure)
+	switch {
 	case failure == nil || ctx.Err() != nil || r.planned.loaded.File.IsBuiltIn:
 		return next
 	case r.target != nil && (isRefused || len(r.planned.Plan.Failed()) > 0):
@@ -27,7 +28,8 @@ func (r *Run) findNextCommands(ctx context.Context, failure error) (next NextCom
 			next.Rollbacks = append(next.Rollbacks, r.rollbackCommand(manifest, ""))
 		}
 	}
-	if next.Logs = r.inspectCommand("logs", func(o apply.ObjectResult) bool { return o.HasLog }); next.Logs == "" {
+	next.Logs = r.inspectCommand("logs", func(o apply.ObjectResult) bool { return o.HasLog })
+	if next.Logs == "" {
 		next.Status = r.inspectCommand("status", func(o apply.ObjectResult) bool { return o.Unready || (o.Outcome == apply.OutcomeFailed && o.Written) })
 	}
 	return next
@@ -60,7 +62,8 @@ func (r *Run) inspectCommand(verb string, matches func(apply.ObjectResult) bool)
 }
 
 func (r *Run) rollbackCommand(manifest, flags string) string {
-	if manager := r.options.Plan.FieldManager; manager != plan.DefaultFieldManager {
+	manager := r.options.Plan.FieldManager
+	if manager != plan.DefaultFieldManager {
 		flags += " --field-manager " + host.QuoteArgument(manager)
 	}
 	return r.planned.command("rollback", manifest, flags)
@@ -78,9 +81,11 @@ func (p *Prepared) command(verb, manifest, arguments string) string {
 		command += " -n " + t.TypedNamespace
 	}
 	// Without the flag, the command would obey the guards of a tazuna.yaml that this run didn't use.
-	if _, err := os.Stat(input.DefaultFile); !errors.Is(err, os.ErrNotExist) {
+	_, err := os.Stat(input.DefaultFile)
+	if !errors.Is(err, os.ErrNotExist) {
 		for _, path := range p.loaded.Source.Files {
-			if info, err := os.Stat(path); err == nil && (info.IsDir() || info.Mode().IsRegular()) {
+			info, err := os.Stat(path)
+			if err == nil && (info.IsDir() || info.Mode().IsRegular()) {
 				command += " --filename " + host.QuoteArgument(path)
 				break
 			}

@@ -21,7 +21,8 @@ func (r *Run) findObstacle() error {
 	p := r.planned.Plan
 	refused, unwritable := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover)), unwritableError(p)
 	moves := r.planned.refuseMoves()
-	switch findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings()); {
+	findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings())
+	switch {
 	case findings != nil:
 		return findings
 	case moves != nil:
@@ -84,7 +85,8 @@ const maxRefusals = 5
 // refusalError returns an error with all objects that can't be compared or that the plan refuses to
 // write. Without such objects it returns nil.
 func refusalError(p *plan.Plan) error {
-	if failed := p.Failed(); len(failed) > 0 {
+	failed := p.Failed()
+	if len(failed) > 0 {
 		return joinFailures(failed)
 	}
 	var full, brief []string

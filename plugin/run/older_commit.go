@@ -47,7 +47,8 @@ func (p *Planned) refuseOvertaken(ctx context.Context, first *Planned) error {
 		if !hasSucceeded || (now.Result == before.Result && now.Commit == before.Commit) {
 			continue
 		}
-		if text := p.describeOlderHead(ctx, findDeployedCommit(m.Record)); text != "" {
+		text := p.describeOlderHead(ctx, findDeployedCommit(m.Record))
+		if text != "" {
 			return host.Refuse("manifest %s: %s. Its run succeeded while this one waited\n"+
 				"nothing was written. To deploy the older commit on purpose, run the command again", m.Name, text)
 		}

@@ -18,7 +18,8 @@ import (
 
 // askForUsername sends the request for the name of the user once, and doesn't wait for the answer.
 func (r *Run) askForUsername(ctx context.Context) {
-	if client := r.planned.client; r.username == nil {
+	client := r.planned.client
+	if r.username == nil {
 		r.username = cluster.ReadAhead(func() (string, error) { return client.Username(ctx) })
 	}
 }
@@ -27,7 +28,8 @@ func (r *Run) askForUsername(ctx context.Context) {
 func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 	r.askForUsername(ctx)
 	var err error
-	if o.Username, err = r.username(); err != nil {
+	o.Username, err = r.username()
+	if err != nil {
 		klog.V(2).InfoS("the name of the user is unknown", "error", err)
 	}
 	if r.target != nil {

@@ -120,7 +120,8 @@ func (r *Run) listLastEvents(ctx context.Context, reason error) []apply.Event {
 	if r.ended != nil {
 		events = []apply.Event{*r.ended}
 	}
-	if last := &events[len(events)-1]; reason != nil {
+	last := &events[len(events)-1]
+	if reason != nil {
 		var ended *host.Error
 		last.Time, last.Reason, last.Verdict = r.host.Clock.Now(), reason.Error(), apply.VerdictFailed
 		switch {

@@ -53,7 +53,8 @@ func (r *Run) nameOverrides(manifest string) (names []string) {
 	for _, o := range r.describeOverrides(manifest) {
 		names = append(names, override.Item{Flag: o.Flag, Key: o.Key}.String())
 	}
-	if rec := r.planned.records[manifest]; rec != nil && (r.planned.Plan.Partial(manifest) || r.options.Plan.Destroys) {
+	rec := r.planned.records[manifest]
+	if rec != nil && (r.planned.Plan.Partial(manifest) || r.options.Plan.Destroys) {
 		names = append(names, findMissingOverrides(rec.LastRun.Overrides, names)...)
 	}
 	return names[:min(len(names), maxRecordedOverrides)]

@@ -46,7 +46,8 @@ func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]pl
 		for _, claim := range claims {
 			key := state.Key{Manifest: rec.Manifest, Version: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.GetNamespace(), Name: claim.GetName()}
 			mark, owned := claim.GetAnnotations()[rules.KappOwnedForDeletion]
-			if _, recorded := rec.Find(key.Ref()); owned && !recorded {
+			_, recorded := rec.Find(key.Ref())
+			if owned && !recorded {
 				all = append(all, planner.Former{Entry: state.Entry{Key: key, UID: string(claim.GetUID())}, Marks: map[string]string{rules.KappOwnedForDeletion: mark}})
 				p.claimOwners[key.Ref()] = e.Key.Ref()
 			}
@@ -60,7 +61,8 @@ func (p *Prepared) listClaims(ctx context.Context, set *unstructured.Unstructure
 	var names []string
 	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
 	for _, item := range templates {
-		if template, _ := item.(map[string]any); fields.MapAt(template, "metadata", "annotations")[rules.KappOwnedForDeletion] != nil {
+		template, _ := item.(map[string]any)
+		if fields.MapAt(template, "metadata", "annotations")[rules.KappOwnedForDeletion] != nil {
 			names = append(names, regexp.QuoteMeta(fields.TextAt(template, "metadata", "name")+"-"+set.GetName()))
 		}
 	}

@@ -29,7 +29,8 @@ func (p *Prepared) listOutsideHolders(ctx context.Context) (map[object.Ref]strin
 	}
 	out := map[object.Ref]string{}
 	for ref, claims := range all {
-		if i := slices.IndexFunc(claims, func(c planner.Claim) bool { return !c.IsInRun }); i >= 0 {
+		i := slices.IndexFunc(claims, func(c planner.Claim) bool { return !c.IsInRun })
+		if i >= 0 {
 			out[ref] = claims[i].String()
 		}
 	}
@@ -57,7 +58,8 @@ func (p *Prepared) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]pl
 		bare := object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name} // the original tool gives cluster-scoped objects a namespace
 		for _, h := range list {
 			claim := planner.Claim{Holder: h, IsInRun: isInRun[h.String()]}
-			if out[ref] = append(out[ref], claim); bare != ref {
+			out[ref] = append(out[ref], claim)
+			if bare != ref {
 				out[bare] = append(out[bare], claim)
 			}
 		}

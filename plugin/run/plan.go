@@ -89,7 +89,8 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	p.announceRemovedManifests(ctx, current, prunes)
 
 	// Add the work of charts: hooks, and takeovers from Helm.
-	if reason, err := charts.FindUnstableHook(ctx, current); err != nil || reason != "" {
+	reason, err := charts.FindUnstableHook(ctx, current)
+	if err != nil || reason != "" {
 		return nil, cmp.Or(err, host.Refuse("%s", reason))
 	}
 	if err := confinePreviewHooks(ctx, planned); err != nil {
@@ -165,7 +166,8 @@ func (p *Prepared) isIncomplete() bool {
 
 // explainNoPruning returns why a run with --prune must delete nothing, or "".
 func (p *Prepared) explainNoPruning(policy planner.Policy) string {
-	switch unnamed := p.targets.listAssumed(p.loaded.Selected); {
+	unnamed := p.targets.listAssumed(p.loaded.Selected)
+	switch {
 	case !policy.Prune:
 	case p.isIncomplete():
 		return "not pruned, because a file is empty, a manifest failed or a release is left out"
@@ -194,7 +196,8 @@ func (p *Prepared) clusterFingerprint() string {
 func (p *Prepared) openCache(circumstances string, refresh bool) *unchanged.Cache {
 	var records []string
 	for _, r := range p.results {
-		if rec := p.records[r.Manifest]; rec != nil && rec.Exists {
+		rec := p.records[r.Manifest]
+		if rec != nil && rec.Exists {
 			records = append(records, rec.UID())
 		}
 	}

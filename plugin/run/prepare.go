@@ -114,7 +114,8 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 		return nil, err
 	}
 	var more rules.Config
-	if p.records, more = p.releases().KeepInstallOnly(); len(more.RebaseRules) > 0 {
+	p.records, more = p.releases().KeepInstallOnly()
+	if len(more.RebaseRules) > 0 {
 		p.rules, p.ownRules = new(p.rules.With(more)), p.ownRules.With(more)
 	}
 	if err := p.makeInputs(ctx, started); err != nil {
@@ -156,7 +157,8 @@ func newPrepared(ctx context.Context, h *input.Loader, l *input.Loaded, o Option
 // placeRecords decides where the new records of a run that writes are stored.
 func (p *Prepared) placeRecords(ctx context.Context) (err error) {
 	for i := range p.inputs {
-		if in := &p.inputs[i]; in.Record != nil && !in.Unselected && err == nil {
+		in := &p.inputs[i]
+		if in.Record != nil && !in.Unselected && err == nil {
 			in.Record, err = p.lookup.Place(ctx, in.Record)
 			p.records[in.Manifest] = in.Record
 		}
@@ -230,7 +232,8 @@ func (p *Prepared) build(ctx context.Context) error {
 	p.ownRules = built.OwnRules
 	p.failed = built.Failed
 	p.emptyFiles = built.EmptyFiles
-	if p.helmReleases, err = p.releases().FindListed(ctx); err != nil {
+	p.helmReleases, err = p.releases().FindListed(ctx)
+	if err != nil {
 		return err
 	}
 	go built.Rules.Digest() // the planner needs it later
@@ -248,7 +251,8 @@ func (p *Prepared) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if p.results, err = withoutExisting(ctx, p.client, results, p.records); err != nil {
+	p.results, err = withoutExisting(ctx, p.client, results, p.records)
+	if err != nil {
 		return err
 	}
 	return refuseReserved(p.store.Home, p.results)

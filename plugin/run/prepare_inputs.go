@@ -109,7 +109,8 @@ func (p *Prepared) findHiddenPlaces(ctx context.Context) func(map[string]any) []
 				continue
 			}
 			hidden, isKnown := p.settings.FindSecrets(ctx, o.Body)
-			if e, isRecorded := cmp.Or(p.records[r.Manifest], &state.Record{}).Find(o.Ref()); isRecorded && !isKnown {
+			e, isRecorded := cmp.Or(p.records[r.Manifest], &state.Record{}).Find(o.Ref())
+			if isRecorded && !isKnown {
 				hidden = append(hidden, mask.HidePaths(o.Ref(), e.Hidden)...)
 			}
 			settings[o.Ref()] = hidden

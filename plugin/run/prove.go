@@ -16,7 +16,8 @@ import (
 func (p *Planned) findRemaining(ctx context.Context, held locks) ([]rollback.Lost, error) {
 	inputs := slices.Clone(p.inputs)
 	for i, in := range inputs {
-		if session := held[in.Manifest]; session != nil {
+		session := held[in.Manifest]
+		if session != nil {
 			inputs[i].Record = in.Record.WithEntries(session.Entries())
 		}
 	}

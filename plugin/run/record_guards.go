@@ -16,7 +16,8 @@ import (
 // checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
 func (p *Prepared) checkFrozen(o Options) error {
 	for _, name := range slices.Sorted(maps.Keys(p.records)) {
-		if rec := p.records[name]; rec.Freeze != nil && !o.DryRun && (o.Plan.Destroys || p.loaded.Selected[name]) {
+		rec := p.records[name]
+		if rec.Freeze != nil && !o.DryRun && (o.Plan.Destroys || p.loaded.Selected[name]) {
 			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s state unlock %s%s",
 				describeFreeze(rec), p.host.Program, host.QuoteArgument(rec.Address().String()), p.store.ClusterFlags)
 		}

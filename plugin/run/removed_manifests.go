@@ -40,7 +40,8 @@ func (p *Prepared) findRemovedManifests(ctx context.Context) {
 	found, err := p.lookup.FindRemoved(ctx)
 	for _, at := range found {
 		rec, readErr := p.lookup.Reader.Find(ctx, at.Manifest, at.Environment)
-		if err = errors.Join(err, readErr); readErr == nil && rec.Exists {
+		err = errors.Join(err, readErr)
+		if readErr == nil && rec.Exists {
 			p.removed = append(p.removed, findHeir(rec, p.results))
 		}
 	}
@@ -99,7 +100,8 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 func (p *Prepared) describeRemoved(m removedManifest) string {
 	name, program, cluster := m.record.Manifest, p.host.Program, p.store.ClusterFlags
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
-	if rec := p.records[m.heir]; rec != nil && !rec.Exists {
+	rec := p.records[m.heir]
+	if rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",
 			text, m.heir, m.inherited, program, m.record.Address(), cluster)
 	}
@@ -152,7 +154,8 @@ func (r *Run) finishKilledMoves(ctx context.Context) {
 func (r *Run) finishRenames(ctx context.Context) error {
 	var failed []error
 	for _, m := range r.planned.removed {
-		if old := m.record; m.isRenamed() && r.planned.loaded.Selected[m.heir] {
+		old := m.record
+		if m.isRenamed() && r.planned.loaded.Selected[m.heir] {
 			failed = append(failed, r.planned.lookup.RenameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.planned.loaded.Source.Environment)))
 		}
 	}

@@ -37,7 +37,8 @@ func duplicateObjects(r build.Result) map[object.Ref]string {
 			continue
 		}
 		as := ""
-		if theirs, ours := first.Object.GVK().GroupVersion(), o.GVK().GroupVersion(); theirs != ours {
+		theirs, ours := first.Object.GVK().GroupVersion(), o.GVK().GroupVersion()
+		if theirs != ours {
 			as = fmt.Sprintf(" as %s instead of %s,", theirs, ours)
 		}
 		out[o.Ref()] = fmt.Sprintf("manifest %s is earlier in the file and has this object%s with different content (%s, here %s): remove it from one of the two",

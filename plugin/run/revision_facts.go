@@ -42,7 +42,8 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.RecreateRuns,
 		},
 	}
-	if to := r.target; to != nil {
+	to := r.target
+	if to != nil {
 		rev.RollbackTo, rev.RollbackFrom = to.Number, r.currentRevision
 		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
 		rev.Leftover = append(rev.Leftover, to.Leftover...)
@@ -124,7 +125,8 @@ func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
 		if len(drift) >= maxDriftFields {
 			return
 		}
-		if i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.Value != nil }); i >= 0 {
+		i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.Value != nil })
+		if i >= 0 {
 			at = at[:i] // the item of a set is a value
 		}
 		path := scrubber()(strings.TrimPrefix(at.String(), "."))
@@ -245,14 +247,17 @@ func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object
 func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.Record) (r history.Revision, moved []state.Entry) {
 	reader := p.store.NewReader()
 	for _, o := range p.Plan.Objects {
-		if e, _ := rec.Find(o.Ref); o.Manifest != manifest || e.ContentHash != "" || o.Untracked || o.Live == nil || o.IsRemovedFromFiles() || o.Op.IsRefusal() {
+		e, _ := rec.Find(o.Ref)
+		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || o.Live == nil || o.IsRemovedFromFiles() || o.Op.IsRefusal() {
 			continue
 		}
 		claims, err := p.result.Planner.Claims(ctx, o.Ref)
-		if i := slices.IndexFunc(claims, func(c planner.Claim) bool { return c.Manifest != rec.Manifest && c.ContentHash != "" }); i >= 0 {
+		i := slices.IndexFunc(claims, func(c planner.Claim) bool { return c.Manifest != rec.Manifest && c.ContentHash != "" })
+		if i >= 0 {
 			e := state.Entry{Key: o.Key, ContentHash: claims[i].ContentHash} // without its body, it still isn't deleted
 			var other *state.Record
-			if other, err = reader.Read(ctx, claims[i].Address); err == nil {
+			other, err = reader.Read(ctx, claims[i].Address)
+			if err == nil {
 				e, _ = other.Find(o.Ref)
 				r = history.DescribeLastRun(other)
 			}

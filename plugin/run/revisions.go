@@ -52,7 +52,8 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 	written := r.findWrittenManifests()
 	for i, name := range names {
 		origin, w := r.origin, writers[i]
-		switch err := failed[i]; {
+		err := failed[i]
+		switch {
 		case apierrors.IsForbidden(err) && (w == nil || isMissingRight(err)):
 			forbidden, w = append(forbidden, name), nil
 		case err != nil && ctx.Err() == nil:
@@ -129,7 +130,8 @@ func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Resu
 	names := slices.Sorted(maps.Keys(r.histories))
 	failed := forEachHistory(names, func(i int) error {
 		name, hasStarted := names[i], result.Succeeded != nil
-		switch session := held[name]; {
+		session := held[name]
+		switch {
 		case !hasStarted && !session.Record().Exists:
 			return r.histories[name].Delete(ctx)
 		case hasStarted && session.Pending(false):
@@ -150,7 +152,8 @@ func (r *Run) deleteRecord(ctx context.Context, manifest string, session *state.
 	if session.IsEmpty() {
 		r.deleteSecrets(ctx, manifest)
 	}
-	if w := r.histories[manifest]; w != nil && session.IsEmpty() {
+	w := r.histories[manifest]
+	if w != nil && session.IsEmpty() {
 		if err := w.Delete(ctx); err != nil {
 			r.result.AddWarning("manifest %s: %v", manifest, err)
 		}

@@ -50,7 +50,8 @@ func (r *Run) mayGrantRights(ctx context.Context) bool {
 	granting := slices.DeleteFunc(slices.Clone(r.planned.Plan.Objects), func(o *plan.Object) bool {
 		return !o.Op.Writes() || o.IsRemovedFromFiles() || (o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace")
 	})
-	if i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" }); i >= 0 {
+	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" })
+	if i >= 0 {
 		granting = granting[i : i+1]
 	}
 	missing, err := r.planned.lookup.FindMissingRights(ctx, objectRights(granting))

@@ -100,13 +100,15 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 	}
 	timeline, numbers := rollback.Timeline(past.Revisions), []int{back.To}
 	if back.To == 0 {
-		if numbers, err = timeline.ListTargets(past.HasRun); err != nil {
+		numbers, err = timeline.ListTargets(past.HasRun)
+		if err != nil {
 			return nil, p.suggestHistory(name, host.Refuse("%w", err))
 		}
 	}
 	onlyNamespace := ""
 	if !r.options.Plan.ChangeNamespace {
-		if onlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], p.records[name]); err != nil {
+		onlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], p.records[name])
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -176,7 +178,8 @@ func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name stri
 	}
 	p.loaded = file.Source.WithoutFiles()
 	p.warnAboutDamage(rec)
-	if manager := rec.FieldManager; manager != "" && manager != r.options.Plan.FieldManager {
+	manager := rec.FieldManager
+	if manager != "" && manager != r.options.Plan.FieldManager {
 		p.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s", rec.Manifest, manager)
 	}
 	return p, p.readHashKeyOnly(ctx)
@@ -196,10 +199,12 @@ func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
 func (p *Prepared) readTarget(past *history.History, number int) (target rollback.Target, err error) {
 	timeline := rollback.Timeline(past.Revisions)
 	target = rollback.Target{Record: p.records[past.Manifest], HashKey: p.hasher.Key, WasRecorded: past.HasHad}
-	if target.Revision, err = past.Find(number); err != nil {
+	target.Revision, err = past.Find(number)
+	if err != nil {
 		return target, err
 	}
-	if now := timeline.Current().Settings; target.Imported != "" { // it was made without these settings
+	now := timeline.Current().Settings
+	if target.Imported != "" { // it was made without these settings
 		target.Settings.Rules, target.Settings.RecreateRuns = now.Rules, now.RecreateRuns
 	}
 	target.Settings.Renderings = timeline.RestoreRenderings(target.Revision, target.Record)
@@ -216,7 +221,8 @@ func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, 
 	if err != nil {
 		return nil, err
 	}
-	if p.rules, err = p.restoreRules(target.Revision, current); err != nil {
+	p.rules, err = p.restoreRules(target.Revision, current)
+	if err != nil {
 		return nil, err
 	}
 	p.restoration, p.hasher = back, back.Hasher(rules.HiddenBy(p.rules))
@@ -269,7 +275,8 @@ func (p *Prepared) restore(ctx context.Context, target rollback.Target) (*rollba
 // a checksum might not match its Secret. Other kinds don't count, since the rollback may repair their API.
 func findFailedRead(live map[object.Ref]rollback.Live) error {
 	for _, ref := range slices.SortedFunc(maps.Keys(live), object.CompareRefs) {
-		if err := live[ref].Err; kinds.IsBuiltIn(ref.Group) && isFailedRequest(err) {
+		err := live[ref].Err
+		if kinds.IsBuiltIn(ref.Group) && isFailedRequest(err) {
 			return fmt.Errorf("read %s: %w\nnothing was written: run the command again", ref, err)
 		}
 	}

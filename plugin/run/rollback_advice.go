@@ -48,7 +48,8 @@ func (p *Prepared) readUndoneAhead(ctx context.Context) {
 		if rec == nil || rec.LastRun.Operation != OperationRollback || !p.loaded.Selected[r.Manifest] {
 			continue
 		}
-		if changes, err := state.Diff(rec, r.Objects, p.hasher); err == nil && len(changes) > 0 {
+		changes, err := state.Diff(rec, r.Objects, p.hasher)
+		if err == nil && len(changes) > 0 {
 			go p.lookup.ReadHistory(ctx, rec) //nolint:errcheck // the next call returns it
 		}
 	}
@@ -72,7 +73,8 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 	}
 	for _, m := range r.planned.Plan.Manifests {
 		past := &history.History{}
-		if written := r.histories[m.Name]; written != nil {
+		written := r.histories[m.Name]
+		if written != nil {
 			past = written.History()
 		} else if r.Obstacle() == nil && r.planned.Plan.HasUnready() && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
 			past = r.planned.readHistory(ctx, m.Record) // the run has only waited again

@@ -109,10 +109,12 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := p.loaded.NeedRecord(); err != nil && !o.DryRun {
+	err = p.loaded.NeedRecord()
+	if err != nil && !o.DryRun {
 		return nil, err
 	}
-	if err := p.loaded.CheckMayPrune(p.records); err != nil && o.Plan.Prune {
+	err = p.loaded.CheckMayPrune(p.records)
+	if err != nil && o.Plan.Prune {
 		return nil, err
 	}
 	if err := p.checkFrozen(o); err != nil {
@@ -131,14 +133,16 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 func (r Run) start(ctx context.Context) (*Run, error) {
 	r.options.Plan.NoWait = r.options.Apply.NoWait
 	var err error
-	if r.planned, err = r.plan(ctx, &r); err != nil {
+	r.planned, err = r.plan(ctx, &r)
+	if err != nil {
 		return nil, err
 	}
 	awaitRights := r.askForRights(ctx)
 	if err := r.planned.FindEffects(ctx, report.Selection{}); err != nil {
 		return nil, err
 	}
-	if r.forbidden = r.checkRights(ctx, awaitRights); r.forbidden == nil {
+	r.forbidden = r.checkRights(ctx, awaitRights)
+	if r.forbidden == nil {
 		r.obstacle = cmp.Or(r.checkSavedPlan(ctx), r.findObstacle())
 	}
 	return &r, nil

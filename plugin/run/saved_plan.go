@@ -34,7 +34,8 @@ type SavedPlan struct {
 // Save writes the plan to a file for a later run. flags are the flags that affect the plan. It
 // fails if an object couldn't be compared.
 func (p *Planned) Save(ctx context.Context, path string, flags map[string][]string) error {
-	if failed := p.Plan.Failed(); len(failed) > 0 {
+	failed := p.Plan.Failed()
+	if len(failed) > 0 {
 		return errors.Join(append(failed, errors.New("the plan is not saved"))...)
 	}
 	if err := p.loaded.NeedRecord(); err != nil {
@@ -128,7 +129,8 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 		return err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
-	if other := r.options.Saved.File.Cluster.DescribeMismatch(saved.NewCluster(r.planned.Plan, uid)); other != "" {
+	other := r.options.Saved.File.Cluster.DescribeMismatch(saved.NewCluster(r.planned.Plan, uid))
+	if other != "" {
 		return r.options.Saved.outdatedError([]string{other})
 	}
 	current, err := r.planned.makePlanFile(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)
@@ -138,7 +140,8 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 	if err := r.options.Saved.checkValues(current.Values); err != nil {
 		return err
 	}
-	if changes := saved.Changes(r.options.Saved.File, current); len(changes) > 0 {
+	changes := saved.Changes(r.options.Saved.File, current)
+	if len(changes) > 0 {
 		return r.options.Saved.outdatedError(changes)
 	}
 	return nil

@@ -45,7 +45,8 @@ func (s *SavedPlan) checkValues(given []saved.Value) error {
 		return slices.IndexFunc(list, func(other saved.Value) bool { return other.Flag == v.Flag && other.Key == v.Key })
 	}
 	for _, v := range s.File.Values {
-		if i := find(given, v); i < 0 {
+		i := find(given, v)
+		if i < 0 {
 			report(v, "is missing")
 		} else if given[i].Hash != "" && given[i].Hash != v.Hash {
 			report(v, "has another value")

@@ -40,7 +40,8 @@ func (r *Run) keepSecrets(ctx context.Context) {
 		if len(r.secretNamespaces[name]) == 0 || !p.keepsSecrets(name, past) {
 			continue
 		}
-		if err := p.openSecretHistory(name).Keep(ctx, past, p.listReplacements(ctx, name)); err != nil && ctx.Err() == nil {
+		err := p.openSecretHistory(name).Keep(ctx, past, p.listReplacements(ctx, name))
+		if err != nil && ctx.Err() == nil {
 			r.result.AddNote("manifest %s: a rollback can't restore the secret values that this run replaces: %v", name, err)
 		}
 	}

@@ -31,7 +31,8 @@ func (r *Run) warnAboutUnready(ctx context.Context) {
 		if now == nil {
 			continue
 		}
-		if verdict := o.Readiness(now, p.Plan.Rules); verdict.State != readiness.Ready && !verdict.IsPaused {
+		verdict := o.Readiness(now, p.Plan.Rules)
+		if verdict.State != readiness.Ready && !verdict.IsPaused {
 			r.result.AddWarning("still not ready: %s", plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())})
 		}
 	}

@@ -190,7 +190,8 @@ func findTargetsToDestroy(ctx context.Context, p *Prepared, names []string) erro
 		if err := p.findTarget(ctx, p.lookup.NewRequest(target.Undo, name)); err != nil {
 			return err
 		}
-		if rec := p.records[name]; !rec.Exists && len(p.lookup.FindStrays(rec)) > 0 {
+		rec := p.records[name]
+		if !rec.Exists && len(p.lookup.FindStrays(rec)) > 0 {
 			withStrays = new(p.targets[name])
 		}
 	}

@@ -60,7 +60,8 @@ func (r *Run) write(ctx context.Context) error {
 	r.markEnd()
 
 	// Judge the outcome.
-	switch failure := judgeOutcome(r.outcome); {
+	failure := judgeOutcome(r.outcome)
+	switch {
 	case err != nil:
 		err = explainUnsaved(r.outcome, err)
 	case failure != nil && r.options.Atomic:

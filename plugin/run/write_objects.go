@@ -31,7 +31,8 @@ func (r *Run) writeObjects(ctx context.Context, held locks) (apply.Result, error
 	if err != nil {
 		return apply.Result{}, err
 	}
-	if graph, err = graph.WithStages(stages, testGates...); err != nil {
+	graph, err = graph.WithStages(stages, testGates...)
+	if err != nil {
 		return apply.Result{}, err
 	}
 	executor := r.executor(r.planned, held)

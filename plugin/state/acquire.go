@@ -34,7 +34,8 @@ func (s *Store) acquire(ctx context.Context, at Address, operation string) (l *l
 		if !apierrors.IsAlreadyExists(err) {
 			return nil, false, fmt.Errorf("locking manifest %q: %w", manifest, err)
 		}
-		if taken, err := s.takeOver(ctx, l, sentAt, watched); err != nil || taken {
+		taken, err := s.takeOver(ctx, l, sentAt, watched)
+		if err != nil || taken {
 			return l, false, err
 		}
 	}
@@ -58,7 +59,8 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 		}
 		found := watched.judge(u, s.clock().Now(), s.Wait)
 		if found == leaseFree || l.isOwn(u) { // its holder may have handed it over
-			if taken, err := s.update(ctx, l, u); err != nil || taken {
+			taken, err := s.update(ctx, l, u)
+			if err != nil || taken {
 				return taken, err
 			}
 			continue // another run was faster
@@ -81,7 +83,8 @@ func (s *Store) awaitHolder(ctx context.Context, l *lease, u *unstructured.Unstr
 		}
 	}
 	locked := &LockedError{Lock: held, ClusterFlags: s.ClusterFlags}
-	if asked := watched.asked; asked != nil {
+	asked := watched.asked
+	if asked != nil {
 		isPending, err := s.interrupt(ctx, l, u, watched, asked)
 		if err != nil {
 			return err

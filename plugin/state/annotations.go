@@ -138,8 +138,10 @@ func (r Run) encode() string {
 
 // Effective returns the run that the objects come from. It skips a RecordOnly run after a successful one.
 func (r Run) Effective() Run {
-	if n := len(r.Earlier); n > 0 && r.RecordOnly && r.Result == ResultDone {
-		if previous := r.Earlier[n-1]; previous.Result == ResultDone || previous.Result == ResultPartial {
+	n := len(r.Earlier)
+	if n > 0 && r.RecordOnly && r.Result == ResultDone {
+		previous := r.Earlier[n-1]
+		if previous.Result == ResultDone || previous.Result == ResultPartial {
 			return previous
 		}
 	}
@@ -152,7 +154,8 @@ func (r Run) MayHideWrites() bool { return r.Result != "" && r.Result != ResultD
 
 // keepFor returns the value of Earlier for the run that follows r.
 func (r Run) keepFor(next Origin) []Run {
-	if r = r.Effective(); !next.RecordOnly || r.Time.IsZero() {
+	r = r.Effective()
+	if !next.RecordOnly || r.Time.IsZero() {
 		return nil
 	}
 	r.Overrides = nil

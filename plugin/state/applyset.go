@@ -57,7 +57,8 @@ func (h Home) parentMetadata(configMap, toolVersion string, members iter.Seq[Key
 	kinds, spaces := map[string]bool{}, map[string]bool{}
 	for k := range members {
 		kinds[k.Ref().GroupKind().String()] = true
-		if ns := k.Namespace; ns != "" && ns != h.String() {
+		ns := k.Namespace
+		if ns != "" && ns != h.String() {
 			spaces[ns] = true
 		}
 	}

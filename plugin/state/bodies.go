@@ -118,7 +118,8 @@ func encodeBodies(entries []Entry, limit int) (packed [][]byte, notes []string, 
 		if !p.fits(text) {
 			note = fmt.Sprintf("the last-applied body of %s is not recorded: it is too large", e.Key.Ref())
 			e.Body, e.packed = nil, nil
-			if text, _, err = encodeBody(e); err != nil {
+			text, _, err = encodeBody(e)
+			if err != nil {
 				return nil, nil, err
 			}
 		}
@@ -129,7 +130,8 @@ func encodeBodies(entries []Entry, limit int) (packed [][]byte, notes []string, 
 			return nil, nil, fmt.Errorf("packing the bodies: %w", err)
 		}
 	}
-	if packed, err = p.finish(); err != nil {
+	packed, err = p.finish()
+	if err != nil {
 		return nil, nil, fmt.Errorf("packing the bodies: %w", err)
 	}
 	return packed, notes, nil
@@ -165,7 +167,8 @@ func encodeBody(e Entry) (text []byte, note string, err error) {
 	case !IsStorable(e.Body, e.Hidden):
 		note = fmt.Sprintf("the last-applied body of %s is not recorded: it contains secret values", e.Key.Ref())
 	default:
-		if b.Body, err = object.EncodeJSON(e.Body); err != nil {
+		b.Body, err = object.EncodeJSON(e.Body)
+		if err != nil {
 			return nil, "", fmt.Errorf("recording %s: %w", e.Key.Ref(), err)
 		}
 	}

@@ -96,7 +96,8 @@ func (s *Store) fetchBodies(ctx context.Context, manifest string) (parts []bodyP
 			return parts, all, err
 		}
 		if i == 0 {
-			if count, err = shardCount(u); err != nil {
+			count, err = shardCount(u)
+			if err != nil {
 				return nil, nil, err
 			}
 		}
@@ -111,7 +112,8 @@ func (s *Store) fetchBodies(ctx context.Context, manifest string) (parts []bodyP
 
 // unpackSecret reads the entries of one Secret.
 func unpackSecret(manifest string, u *unstructured.Unstructured) (bodyPart, []bodyEntry, error) {
-	if owner := u.GetAnnotations()[AnnotationManifest]; owner != manifest {
+	owner := u.GetAnnotations()[AnnotationManifest]
+	if owner != manifest {
 		return bodyPart{}, nil, fmt.Errorf("it belongs to manifest %q", owner)
 	}
 	text, _, _ := unstructured.NestedString(u.Object, "data", bodiesDataKey)

@@ -98,7 +98,8 @@ func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, re
 		case apierrors.IsNotFound(err):
 			live = nil
 		case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
-			if live, err = s.foreignPart(ctx, i); err != nil {
+			live, err = s.foreignPart(ctx, i)
+			if err != nil {
 				return nil, err
 			}
 		default:
@@ -126,7 +127,8 @@ func (s *Session) foreignPart(ctx context.Context, i int) (*unstructured.Unstruc
 	if err != nil {
 		return nil, err
 	}
-	if owner := u.GetAnnotations()[AnnotationManifest]; owner != s.draft.manifest {
+	owner := u.GetAnnotations()[AnnotationManifest]
+	if owner != s.draft.manifest {
 		return nil, fmt.Errorf("it belongs to manifest %q", owner)
 	}
 	return u, nil
@@ -142,7 +144,8 @@ func (s *Session) renderPart(i, count int, packed []byte, renderings []storedRen
 		u.SetUID(live.GetUID())
 		u.SetResourceVersion(live.GetResourceVersion())
 		u.SetLabels(live.GetLabels())
-		if kind, _, _ := unstructured.NestedString(live.Object, "type"); kind != "" {
+		kind, _, _ := unstructured.NestedString(live.Object, "type")
+		if kind != "" {
 			u.Object["type"] = kind // the type is immutable
 		}
 	}

@@ -24,7 +24,8 @@ const (
 // every other byte outside [-.a-zA-Z0-9] as _x and two lower-case hex digits. A result of more than
 // 253 bytes is replaced by _h and the SHA-256 of the state key.
 func (k Key) DataKey() string {
-	if encoded := encodeDataKey(k.String()); len(encoded) <= maxDataKey {
+	encoded := encodeDataKey(k.String())
+	if len(encoded) <= maxDataKey {
 		return encoded
 	}
 	return hashedDataKey(k)
@@ -86,7 +87,8 @@ func encodeDataKey(s string) string {
 	var b strings.Builder
 	b.Grow(len(s) + 8)
 	for i := range len(s) {
-		switch c := s[i]; {
+		c := s[i]
+		switch {
 		case c == '/':
 			b.WriteString("__")
 		case isPlain(c):

@@ -87,7 +87,8 @@ func diff(rec *Record, built []object.Object, h mask.Hasher, always bool) ([]Cha
 // compare compares one object with its entries.
 func compare(rec *Record, found []int, o object.Object, h mask.Hasher) (c Change, differs bool, err error) {
 	c = Change{Key: KeyOf(rec.Manifest, o), Type: Added}
-	if c.Hash, err = h.Content(o.Body); err != nil && !errors.Is(err, mask.ErrNoHashKey) {
+	c.Hash, err = h.Content(o.Body)
+	if err != nil && !errors.Is(err, mask.ErrNoHashKey) {
 		return Change{}, false, err
 	}
 	if len(found) == 0 {

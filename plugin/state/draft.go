@@ -81,7 +81,8 @@ func (d *draft) readEntries(i int, s *shard) []DamagedEntry {
 // killed run has left.
 func (d *draft) note(p place) {
 	ref := p.key.Ref()
-	if bare := withoutNamespace(ref); bare != ref && len(d.places[ref]) == 0 {
+	bare := withoutNamespace(ref)
+	if bare != ref && len(d.places[ref]) == 0 {
 		d.namespaced[bare] = append(d.namespaced[bare], ref)
 	}
 	for i, old := range d.places[ref] {
@@ -221,7 +222,8 @@ func (d *draft) dropDamaged(damaged DamagedEntry) error {
 		if s.name != damaged.ConfigMap || !ok {
 			continue
 		}
-		if _, _, err := parseEntry(d.manifest, damaged.DataKey, value); err == nil || (damaged.DataKey == metadataKey && i == 0) {
+		_, _, err := parseEntry(d.manifest, damaged.DataKey, value)
+		if err == nil || (damaged.DataKey == metadataKey && i == 0) {
 			return fmt.Errorf("ConfigMap %s/%s, key %s: this entry is not damaged", damaged.Home, damaged.ConfigMap, damaged.DataKey)
 		}
 		s.remove(damaged.DataKey)

@@ -28,7 +28,8 @@ func (r *Reader) Find(ctx context.Context, manifest, environment string) (*Recor
 		return nil, err
 	}
 	isOwn := func(h Header) bool { return h.Environment == environment && h.name != "" }
-	if i := slices.IndexFunc(listed, isOwn); i >= 0 {
+	i := slices.IndexFunc(listed, isOwn)
+	if i >= 0 {
 		return r.readWithSiblings(ctx, listed[i].Address, listed)
 	}
 	plain, err := r.readGroup(ctx, manifest)
@@ -41,7 +42,8 @@ func (r *Reader) Find(ctx context.Context, manifest, environment string) (*Recor
 			return r.readWithSiblings(ctx, h.Address, listed)
 		}
 	}
-	if _, listErr := r.List(ctx); plain == nil && (listErr != nil || slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == "" })) {
+	_, listErr := r.List(ctx)
+	if plain == nil && (listErr != nil || slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == "" })) {
 		return nil, err // the unreadable record may be that of the environment
 	}
 	return r.newRecord(ctx, r.store.Home.newAddress(manifest, environment, ""), plain, listed), nil
@@ -84,7 +86,8 @@ func listAddresses(sorted []Header) (all []Address) {
 // listManifest returns the headers of a manifest. If the user may not list ConfigMaps, it only looks
 // for the usual name of the environment.
 func (r *Reader) listManifest(ctx context.Context, manifest, environment string) ([]Header, error) {
-	if _, err := r.List(ctx); !apierrors.IsForbidden(err) {
+	_, err := r.List(ctx)
+	if !apierrors.IsForbidden(err) {
 		return r.byManifest[manifest], err
 	}
 	if environment == "" {
@@ -99,7 +102,8 @@ func (r *Reader) listManifest(ctx context.Context, manifest, environment string)
 	if apierrors.IsForbidden(err) { // RBAC can't limit create to names
 		probe := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()}}
 		_, err = r.store.Client.Create(ctx, configMaps(), probe, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
-		if exists = apierrors.IsAlreadyExists(err); exists || apierrors.IsForbidden(err) {
+		exists = apierrors.IsAlreadyExists(err)
+		if exists || apierrors.IsForbidden(err) {
 			err = nil
 		}
 	}

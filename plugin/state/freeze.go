@@ -75,7 +75,8 @@ func readFreeze(first *shard, environment string) *Freeze {
 // run, since it changes nothing else, and a Session keeps the change.
 func (s *Store) SetFreeze(ctx context.Context, rec *Record, f *Freeze) (err error) {
 	for range maxFreezeTries {
-		if err = s.writeFreeze(ctx, rec, f); !apierrors.IsConflict(err) {
+		err = s.writeFreeze(ctx, rec, f)
+		if !apierrors.IsConflict(err) {
 			break
 		}
 	}
@@ -127,7 +128,8 @@ func (s *Session) encodeFreezes(first *shard) string {
 // findFreeze returns the mark of the record, which a user may have changed during the run.
 func (s *Session) findFreeze(first *shard) *Freeze {
 	own := readFreeze(first, s.record.Environment)
-	if next := s.record.succession; next != nil {
+	next := s.record.succession
+	if next != nil {
 		own = cmp.Or(own, readFreeze(first, next.from))
 	}
 	return cmp.Or(own, s.inheritedFreeze)

@@ -103,7 +103,8 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 		g.divide(whole, d, s.Namespaces)
 	}
 	for environment, rec := range g.records {
-		if own := bodies.selectEntries(environment); len(own) > 0 {
+		own := bodies.selectEntries(environment)
+		if len(own) > 0 {
 			rec.fill(own, s.LazyBodies)
 		}
 		rec.Renderings = bodies.selectRenderings(environment, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
@@ -140,7 +141,8 @@ func (g *group) divide(whole *Record, d *draft, declared map[string]string) {
 	known := listEnvironments(d.first().live)
 	assign(entries, unassigned, whole, known, declared)
 	for _, environment := range known {
-		if _, found := entries[environment]; !found && (!isOld || len(whole.Entries) == 0) { // a chart may have only hooks
+		_, found := entries[environment]
+		if !found && (!isOld || len(whole.Entries) == 0) { // a chart may have only hooks
 			entries[environment] = nil
 		}
 	}
@@ -221,7 +223,8 @@ func (r *Record) FindEnvironments(ref object.Ref) (environments []string) {
 	if environments != nil {
 		return environments
 	}
-	if users := r.group.findUsers(ref.Namespace); len(users) == 1 {
+	users := r.group.findUsers(ref.Namespace)
+	if len(users) == 1 {
 		return users
 	}
 	return []string{""}

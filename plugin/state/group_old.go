@@ -33,7 +33,8 @@ func assign(entries map[string][]Entry, unassigned []Entry, whole *Record, known
 	hasStranger := slices.ContainsFunc(unassigned, func(e Entry) bool { return e.Key.Namespace != "" && users[e.Key.Namespace] == nil })
 	for _, e := range unassigned {
 		owner := findOnly(users[e.Key.Namespace])
-		switch isOfOriginalTool := whole.BodiesKnown && e.ContentHash != "" && e.UID == ""; {
+		isOfOriginalTool := whole.BodiesKnown && e.ContentHash != "" && e.UID == ""
+		switch {
 		case isAlone && !isOfOriginalTool:
 			owner = known[0]
 		case hasStranger && homes[owner] != e.Key.Namespace:
@@ -70,7 +71,8 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 	f.ChartDefinitions = stored.ChartDefinitions
 	f.IsUnclear = environment == "" && max(len(g.records), known) > 1
 	last := f.LastRun.Effective()
-	if latest := whole.LastRun.Effective(); latest.Environment != last.Environment && last.Result == ResultDone {
+	latest := whole.LastRun.Effective()
+	if latest.Environment != last.Environment && last.Result == ResultDone {
 		f.Commit, f.SyncedAt = last.Commit, last.Time
 	}
 	isForeign := func(namespace string) bool {

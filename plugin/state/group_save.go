@@ -38,7 +38,8 @@ func (s *Session) findInNeighbours(ref object.Ref) (Entry, bool) {
 
 // setOwn notes the session's content hash of an object, if the draft has the entries of others too.
 func (s *Session) setOwn(ref object.Ref, hash string) {
-	if old, isListed := s.own[ref]; s.own != nil && (!isListed || old != hash) {
+	old, isListed := s.own[ref]
+	if s.own != nil && (!isListed || old != hash) {
 		s.own[ref], s.draft.first().dirty = hash, true
 	}
 }
@@ -75,11 +76,13 @@ func (s *Session) encodeMembers(sh *shard) string {
 	}
 	for ref, places := range s.draft.places {
 		for _, p := range places {
-			if hash, isListed := s.own[ref]; isListed && p.shard == sh.index {
+			hash, isListed := s.own[ref]
+			if isListed && p.shard == sh.index {
 				add(s.record.Environment, p, hash)
 			}
 			for _, rec := range neighbours {
-				if e, isListed := rec.Find(ref); isListed && p.shard == sh.index {
+				e, isListed := rec.Find(ref)
+				if isListed && p.shard == sh.index {
 					add(rec.Environment, p, e.ContentHash)
 				}
 			}
@@ -98,7 +101,8 @@ func (s *Session) encodeMembers(sh *shard) string {
 func (s *Session) listBodies() (all []Entry) {
 	neighbours, environments := s.findNeighbours(), map[object.Ref][]string{}
 	add := func(environment string, e Entry) {
-		if e.Key, e.owner = s.toStoredKey(e.Key), nil; len(neighbours) > 0 {
+		e.Key, e.owner = s.toStoredKey(e.Key), nil
+		if len(neighbours) > 0 {
 			e.owner = &environment
 		}
 		if environment != "" {

@@ -44,7 +44,8 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 	}
 	_, _, err = s.create(ctx, secrets(), s.hashKeyBody(key))
 	if apierrors.IsAlreadyExists(err) {
-		if u, err = s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName); err == nil {
+		u, err = s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName)
+		if err == nil {
 			return readHashKey(u)
 		}
 	}

@@ -95,7 +95,8 @@ func newHeader(at Address, first *unstructured.Unstructured) Header {
 		IsInstallation:   annotations[AnnotationInstallation] == "true",
 		DefaultNamespace: annotations[AnnotationDefaultNamespace],
 	}
-	if text := annotations[NamespacesAnnotation]; text != "" {
+	text := annotations[NamespacesAnnotation]
+	if text != "" {
 		h.Namespaces = strings.Split(text, ",")
 	}
 	if at.Home != "" || h.DefaultNamespace == Namespace { // the annotation omits the record's own namespace
@@ -110,7 +111,8 @@ func sortByRecord(list []*unstructured.Unstructured) map[string][]*unstructured.
 	for _, u := range list {
 		base, _, ok := splitShardName(u.GetName())
 		name, hasPrefix := strings.CutPrefix(base, statePrefix)
-		if name = cmp.Or(u.GetAnnotations()[AnnotationManifest], name); ok && hasPrefix && ValidateManifest(name) == nil {
+		name = cmp.Or(u.GetAnnotations()[AnnotationManifest], name)
+		if ok && hasPrefix && ValidateManifest(name) == nil {
 			found[name] = append(found[name], u)
 		}
 	}
@@ -126,7 +128,8 @@ func listEnvironments(first *unstructured.Unstructured) []string {
 		return []string{environment}
 	}
 	names := sets.KeySet(readFacts(first))
-	if last := lastRun(first); last.Format < currentFormat {
+	last := lastRun(first)
+	if last.Format < currentFormat {
 		for _, run := range last.listRuns() {
 			if run.Environment != "" && (run.Operation != "destroy" || run.Result != ResultDone) {
 				names.Insert(run.Environment)

@@ -79,7 +79,8 @@ func (s *Session) hiddenAnnotation(isRunning bool) string {
 		if (isRunning && s.hiding[k.Ref()]) || s.secrecy(k) == HiddenPending {
 			marks, all = append(marks, pendingMark+foundMark(k)), allFound+" "+pendingMark+allFound
 		}
-		if other, _ := s.findInNeighbours(k.Ref()); len(s.bodies[k.Ref()].Hidden)+len(other.Hidden) > 0 || s.secrecy(k) == HiddenUnread {
+		other, _ := s.findInNeighbours(k.Ref())
+		if len(s.bodies[k.Ref()].Hidden)+len(other.Hidden) > 0 || s.secrecy(k) == HiddenUnread {
 			marks = append(marks, foundMark(k))
 		}
 	}

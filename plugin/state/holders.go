@@ -35,7 +35,8 @@ func (s *Store) Holders(ctx context.Context, own []Address) (map[object.Ref][]Ho
 	out := map[object.Ref][]Holder{}
 	for name, parts := range sortByRecord(list) {
 		g := s.parseGroup(ctx, name, parts, byManifest[name] != Address{})
-		if at := byManifest[g.manifest]; at.Name() == name {
+		at := byManifest[g.manifest]
+		if at.Name() == name {
 			g = g.open(at).group
 		}
 		for _, rec := range g.records {

@@ -65,7 +65,8 @@ func (s *Store) CheckInside(ctx context.Context, refs ...object.Ref) error {
 	}
 	for _, ref := range refs {
 		m, err := s.FindMapping(ctx, ref.GroupKind(), "")
-		if _, isUnserved := errors.AsType[*cluster.ErrNoKind](err); err != nil && !isUnserved {
+		_, isUnserved := errors.AsType[*cluster.ErrNoKind](err)
+		if err != nil && !isUnserved {
 			return err
 		}
 		if ref.Namespace != s.Home.String() || (err == nil && !m.Namespaced) {
@@ -83,7 +84,8 @@ func (s *Store) CheckEntries(ctx context.Context, entries []Entry) error {
 	var refs []object.Ref
 	for _, e := range entries {
 		refs = append(refs, e.Key.Ref())
-		if body := e.LastApplied(); body != nil {
+		body := e.LastApplied()
+		if body != nil {
 			refs = append(refs, object.RefOf(body))
 		}
 	}

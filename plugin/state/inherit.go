@@ -7,7 +7,8 @@ import "time"
 func (s *Session) Inherit(old *Record) {
 	for _, e := range old.Entries {
 		own, _ := s.record.Find(e.Key.Ref())
-		if best, _ := old.Find(e.Key.Ref()); own.ContentHash != "" || best.Key != e.Key {
+		best, _ := old.Find(e.Key.Ref())
+		if own.ContentHash != "" || best.Key != e.Key {
 			continue
 		}
 		s.Applied(e)

@@ -88,7 +88,8 @@ func ParseKey(s string) (Key, error) {
 // would address another resource.
 func (k Key) addressable(s string) error {
 	for _, part := range []struct{ name, value string }{{"namespace", k.Namespace}, {"name", k.Name}} {
-		if why := content.IsPathSegmentName(part.value); part.value != "" && len(why) > 0 {
+		why := content.IsPathSegmentName(part.value)
+		if part.value != "" && len(why) > 0 {
 			return fmt.Errorf("state key %q: the %s %s", s, part.name, why[0])
 		}
 	}

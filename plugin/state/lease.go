@@ -138,7 +138,8 @@ func (l *lease) keep(ctx context.Context) {
 // two, since the first slow renewal still has the short TTL.
 func (l *lease) hold(ctx context.Context) error {
 	for i := 0; i < 2 && l.overdue(); i++ {
-		if err := l.renew(ctx, l.overdue); err != nil && ctx.Err() != nil {
+		err := l.renew(ctx, l.overdue)
+		if err != nil && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 	}
@@ -173,7 +174,8 @@ func (l *lease) renew(ctx context.Context, needed func() bool) error {
 	}
 	err := l.touch(ctx, live)
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		if live, err = l.findConflict(ctx); err == nil {
+		live, err = l.findConflict(ctx)
+		if err == nil {
 			err = l.touch(ctx, live)
 		}
 	}
@@ -189,10 +191,12 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	next := live.DeepCopy()
 	next.SetManagedFields(nil) // absent: the server keeps them
 	l.answerInterrupt(next)
-	if err := unstructured.SetNestedField(next.Object, sentAt.UTC().Format(microFormat), "spec", "renewTime"); err != nil {
+	err := unstructured.SetNestedField(next.Object, sentAt.UTC().Format(microFormat), "spec", "renewTime")
+	if err != nil {
 		return err
 	}
-	if err := unstructured.SetNestedField(next.Object, int64(l.nextTTL()/time.Second), "spec", "leaseDurationSeconds"); err != nil {
+	err = unstructured.SetNestedField(next.Object, int64(l.nextTTL()/time.Second), "spec", "leaseDurationSeconds")
+	if err != nil {
 		return err
 	}
 	u, err := l.client.Update(ctx, leases(), next.Object, cluster.WriteOptions{Manager: fieldManager})
@@ -255,7 +259,8 @@ func (l *lease) release(ctx context.Context) error {
 	}
 	err := l.remove(ctx, live)
 	if apierrors.IsConflict(err) {
-		if live, err = l.findConflict(ctx); err == nil {
+		live, err = l.findConflict(ctx)
+		if err == nil {
 			err = l.remove(ctx, live)
 		}
 	}

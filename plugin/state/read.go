@@ -75,7 +75,8 @@ func (s *Store) readShards(ctx context.Context, manifest string) ([]*shard, erro
 // readFirst reads the first ConfigMap. It returns nil if the ConfigMap is missing.
 func (s *Store) readFirst(ctx context.Context, manifest string) (*unstructured.Unstructured, error) {
 	u, err := s.Client.Get(ctx, configMaps(), s.Home.String(), StateName(manifest))
-	if old := originalName(manifest); apierrors.IsNotFound(err) && old != "" {
+	old := originalName(manifest)
+	if apierrors.IsNotFound(err) && old != "" {
 		u, err = s.Client.Get(ctx, configMaps(), s.Home.String(), old)
 	}
 	if apierrors.IsNotFound(err) {
@@ -84,7 +85,8 @@ func (s *Store) readFirst(ctx context.Context, manifest string) (*unstructured.U
 	if err != nil {
 		return nil, fmt.Errorf("reading the record of manifest %q: %w", manifest, s.Home.explain(err))
 	}
-	if owner := u.GetAnnotations()[AnnotationManifest]; owner != "" && owner != manifest {
+	owner := u.GetAnnotations()[AnnotationManifest]
+	if owner != "" && owner != manifest {
 		return nil, fmt.Errorf("reading the record of manifest %q: ConfigMap %s/%s belongs to manifest %q; "+
 			"rename one of the two manifests", manifest, s.Home.String(), u.GetName(), owner)
 	}

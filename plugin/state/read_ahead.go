@@ -98,7 +98,8 @@ func (r *Reader) readGroup(ctx context.Context, name string) (*group, error) {
 // it reads them one by one, several at a time. It must not run at the same time as other methods.
 func (r *Reader) ReadAhead(ctx context.Context, manifests []string, environment string) *Reader {
 	r.wanted = r.wanted.Union(sets.New(manifests...))
-	if _, isListed := r.store.Client.(listedClient); !isListed && r.isWorthListing(ctx) {
+	_, isListed := r.store.Client.(listedClient)
+	if !isListed && r.isWorthListing(ctx) {
 		r.store.Client = listRecords(ctx, r.store.Client)
 	}
 	var reads errgroup.Group

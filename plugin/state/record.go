@@ -152,7 +152,8 @@ func (r *Record) indexEntries() {
 	for i, e := range r.Entries {
 		ref := e.Key.Ref()
 		r.index[ref] = append(r.index[ref], i)
-		if bare := withoutNamespace(ref); bare != ref {
+		bare := withoutNamespace(ref)
+		if bare != ref {
 			r.namespaced[bare] = append(r.namespaced[bare], i)
 		}
 	}

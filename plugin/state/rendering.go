@@ -87,7 +87,8 @@ func (s *Session) renderingsToSave(final bool) []Rendering {
 	}
 	list := slices.Clone(s.info.Renderings)
 	for i, r := range list {
-		if last, _ := s.record.Rendering(r.Release, r.Namespace); !final {
+		last, _ := s.record.Rendering(r.Release, r.Namespace)
+		if !final {
 			list[i].Hooks = last.Hooks
 		}
 	}

@@ -81,7 +81,8 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 	}
 	known, environments := map[object.Ref]Entry{}, sets.New(s.record.Environment).Delete("")
 	for _, b := range bodies {
-		if k, err := ParseKey(b.Key); err == nil && b.ContentHash != "" {
+		k, err := ParseKey(b.Key)
+		if err == nil && b.ContentHash != "" {
 			known[k.Ref()] = b.entry(k)
 			environments.Insert(b.Environments...)
 		}
@@ -93,7 +94,8 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 	s.parts = parts
 	s.mu.Unlock()
 	for _, o := range objects {
-		switch e := known[o.Key.Ref()]; {
+		e := known[o.Key.Ref()]
+		switch {
 		case len(environments) > 1 && len(e.environments) > 0 && !slices.Contains(e.environments, s.record.Environment):
 			s.addNotes(fmt.Sprintf("%s is left out, because it belongs to environment %s", o.Key.Ref(), e.environments[0]))
 		case e.UID != "" && e.UID == o.UID:

@@ -283,7 +283,8 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 		values[AnnotationDefaultNamespace], values[AnnotationFieldManager] = own.DefaultNamespace, own.FieldManager
 	}
 	for name, value := range values {
-		if annotations[name] = value; value == "" {
+		annotations[name] = value
+		if value == "" {
 			delete(annotations, name)
 		}
 	}

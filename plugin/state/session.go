@@ -103,8 +103,10 @@ func (s *Store) begin(ctx context.Context, at Address, operation string, neededS
 // that there is no record.
 func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) {
 	g := newEmptyGroup(at)
-	if s.draft, _ = newDraft(at.Name(), nil); !fresh {
-		if g, s.draft, s.parts, err = s.store.read(ctx, at.Name()); err != nil {
+	s.draft, _ = newDraft(at.Name(), nil)
+	if !fresh {
+		g, s.draft, s.parts, err = s.store.read(ctx, at.Name())
+		if err != nil {
 			return err
 		}
 	}
@@ -130,7 +132,8 @@ func (s *Session) loadEntries() {
 		s.own = map[object.Ref]string{}
 	}
 	for _, e := range s.record.Entries {
-		if e.Key = s.toStoredKey(e.Key); e.hasDetails() {
+		e.Key = s.toStoredKey(e.Key)
+		if e.hasDetails() {
 			s.bodies[e.Key.Ref()] = e
 		}
 		if s.own != nil {
@@ -219,7 +222,8 @@ func (s *Session) Entries() []Entry {
 		if s.own != nil {
 			e.ContentHash = s.own[e.Key.Ref()]
 		}
-		if detailed := s.bodies[e.Key.Ref()]; detailed.Key == e.Key && detailed.ContentHash == e.ContentHash {
+		detailed := s.bodies[e.Key.Ref()]
+		if detailed.Key == e.Key && detailed.ContentHash == e.ContentHash {
 			e = detailed
 		}
 		e.Key.Manifest = s.record.Manifest
@@ -241,7 +245,8 @@ func (s *Session) Applied(e Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	given := e.Key.Ref()
-	if e.Key = s.draft.finish(s.toStoredKey(e.Key), e.ContentHash); e.Key.Ref() != given {
+	e.Key = s.draft.finish(s.toStoredKey(e.Key), e.ContentHash)
+	if e.Key.Ref() != given {
 		delete(s.bodies, given)
 	}
 	s.bodies[e.Key.Ref()] = e
@@ -260,11 +265,13 @@ func (s *Session) Removed(k Key) {
 		delete(s.own, k.Ref())
 		s.touched, s.draft.first().dirty = true, true
 	} else if s.draft.drop(k) {
-		if s.touched = true; len(s.draft.find(k.Ref())) == 0 {
+		s.touched = true
+		if len(s.draft.find(k.Ref())) == 0 {
 			delete(s.own, k.Ref())
 		}
 	}
-	if e, ok := s.bodies[k.Ref()]; ok && e.Key == k {
+	e, ok := s.bodies[k.Ref()]
+	if ok && e.Key == k {
 		delete(s.bodies, k.Ref())
 		s.bodiesDirty = true
 	}

@@ -88,7 +88,8 @@ func allHashed(value any) bool {
 		return isHash(strings.TrimPrefix(v, hashedValue)) && strings.HasPrefix(v, hashedValue)
 	case map[string]any:
 		for _, item := range v {
-			if _, nested := item.(map[string]any); nested || !allHashed(item) {
+			_, nested := item.(map[string]any)
+			if nested || !allHashed(item) {
 				return false
 			}
 		}

@@ -52,7 +52,8 @@ func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record 
 	case !old.MayMixEnvironments() || (!matched.IsSuperset(used) && !matched.Has(cmp.Or(home, "-"))):
 		return nil
 	}
-	if home = cmp.Or(home, findOnly(used)); len(old.group.findUsers(home)) == 1 {
+	home = cmp.Or(home, findOnly(used))
+	if len(old.group.findUsers(home)) == 1 {
 		for _, e := range old.Entries {
 			if e.Key.Namespace == home {
 				objects.Insert(e.Key.Ref())
@@ -94,7 +95,8 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 	heir := cmp.Or(g.records[environment], old.WithEntries(nil))
 	entries := slices.Clone(heir.Entries)
 	for _, e := range old.Entries {
-		if _, isListed := heir.Find(e.Key.Ref()); !isListed && isTaken(e.Key.Ref()) {
+		_, isListed := heir.Find(e.Key.Ref())
+		if !isListed && isTaken(e.Key.Ref()) {
 			entries = append(entries, e)
 		}
 	}
@@ -103,7 +105,8 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 	heir.Environment, heir.IsUnclear, heir.Freeze = environment, false, cmp.Or(heir.Freeze, old.Freeze)
 	next.records[environment] = heir
 	delete(next.records, s.from)
-	if rest := old.withoutClaimed(isTaken); rest != nil {
+	rest := old.withoutClaimed(isTaken)
+	if rest != nil {
 		rest.IsUnclear, next.records[s.from] = true, rest
 	}
 	if next.isOfOthers(heir.DefaultNamespace, environment) {

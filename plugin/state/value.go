@@ -41,7 +41,8 @@ func parseEntry(manifest, dataKey, value string) (Key, string, error) {
 	var k Key
 	var err error
 	if !hashed {
-		if k, err = parseDataKeyOf(manifest, dataKey); err != nil {
+		k, err = parseDataKeyOf(manifest, dataKey)
+		if err != nil {
 			return Key{}, "", err
 		}
 		if hash, ok := plainHash(value); ok {
@@ -53,7 +54,8 @@ func parseEntry(manifest, dataKey, value string) (Key, string, error) {
 		return k, "", err
 	}
 	if hashed {
-		if k, err = takeKey(manifest, dataKey, fields); err != nil {
+		k, err = takeKey(manifest, dataKey, fields)
+		if err != nil {
 			return Key{}, "", err
 		}
 	}
@@ -113,7 +115,8 @@ func takeString(fields map[string]json.RawMessage, name string) (string, error) 
 		return "", fmt.Errorf("the value has no field %s", name)
 	}
 	var s *string
-	if err := json.Unmarshal(raw, &s); err != nil || s == nil {
+	err := json.Unmarshal(raw, &s)
+	if err != nil || s == nil {
 		return "", fmt.Errorf("%s: wanted a string", name)
 	}
 	delete(fields, name)
@@ -137,7 +140,8 @@ func parseMetadata(value string) (Metadata, error) {
 	}
 	m := Metadata{}
 	if _, ok := fields[fieldGitCommitHash]; ok {
-		if m.GitCommitHash, err = takeString(fields, fieldGitCommitHash); err != nil {
+		m.GitCommitHash, err = takeString(fields, fieldGitCommitHash)
+		if err != nil {
 			return Metadata{}, err
 		}
 	}
@@ -148,7 +152,8 @@ func parseMetadata(value string) (Metadata, error) {
 	if err != nil || at == "" {
 		return m, err
 	}
-	if m.LastSyncedAt, err = time.Parse(time.RFC3339, at); err != nil {
+	m.LastSyncedAt, err = time.Parse(time.RFC3339, at)
+	if err != nil {
 		return m, fmt.Errorf("%s: wanted a time like 2006-01-02T15:04:05Z", fieldLastSyncedAt)
 	}
 	return m, nil
@@ -158,7 +163,8 @@ func parseMetadata(value string) (Metadata, error) {
 // text.
 func decodeValue(value string) (map[string]json.RawMessage, error) {
 	var fields map[string]json.RawMessage
-	if err := json.Unmarshal([]byte(value), &fields); err != nil || fields == nil {
+	err := json.Unmarshal([]byte(value), &fields)
+	if err != nil || fields == nil {
 		return nil, errors.New("the value is not a JSON object")
 	}
 	return fields, nil

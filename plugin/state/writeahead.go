@@ -35,7 +35,8 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 	for _, k := range wanted {
 		s.begun = s.draft.begin(s.toStoredKey(k)) || s.begun
 		ref := keptNamespace(k, s.draft.find(k.Ref())).Ref()
-		if _, isListed := s.own[ref]; s.own != nil && !isListed {
+		_, isListed := s.own[ref]
+		if s.own != nil && !isListed {
 			s.own[ref], s.begun = "", true
 		}
 	}

@@ -45,7 +45,8 @@ func (q Request) chooseInstallation(records, installations []state.Header) (stat
 		}
 		return first, q.listInstallations(installations, "--change-namespace needs the one to move as an argument")
 	}
-	switch found := q.findMatches(installations); {
+	found := q.findMatches(installations)
+	switch {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
@@ -62,7 +63,8 @@ func (q Request) chooseInstallation(records, installations []state.Header) (stat
 
 func (q Request) findMatches(installations []state.Header) []state.Header {
 	if !q.mayFollowNamespace() {
-		if found := filter(installations, q.sharesNamespace); len(found) == 1 {
+		found := filter(installations, q.sharesNamespace)
+		if len(found) == 1 {
 			return found
 		}
 	}
@@ -86,7 +88,8 @@ func (q Request) sharesNamespace(h state.Header) bool {
 
 // newInstallation returns the record for a further installation in the namespace of -n.
 func (q Request) newInstallation(records []state.Header) (state.Header, error) {
-	if environment := q.findEnvironmentInNamespace(records); environment != "" && q.Built != nil {
+	environment := q.findEnvironmentInNamespace(records)
+	if environment != "" && q.Built != nil {
 		return state.Header{}, fmt.Errorf("-n %s would install manifest %s beside its environment %s: use -e %[3]s, or another --manifest", q.Namespace, q.Manifest, environment)
 	}
 	h, isTaken := q.findByEnvironment(records, q.Namespace)

@@ -67,7 +67,8 @@ func (q Request) checkEmptyNames(records []state.Header) error {
 
 // findByEnvironment returns the record of an environment, or else a new one.
 func (q Request) findByEnvironment(records []state.Header, environment string) (h state.Header, exists bool) {
-	if i := slices.IndexFunc(records, func(h state.Header) bool { return h.Environment == environment }); i >= 0 {
+	i := slices.IndexFunc(records, func(h state.Header) bool { return h.Environment == environment })
+	if i >= 0 {
 		return records[i], true
 	}
 	return state.Header{Address: state.Address{Manifest: q.Manifest, Environment: environment, Home: q.Home}}, false
@@ -82,10 +83,12 @@ func (q Request) chooseBySuffix(records, installations []state.Header) (state.He
 	if suffix == "" || (exists && (acceptsEnvironment || q.isInstallation(h))) {
 		return h, nil
 	}
-	if found := findInNamespace(installations, suffix); len(found) == 1 {
+	found := findInNamespace(installations, suffix)
+	if len(found) == 1 {
 		return found[0], nil
 	}
-	if found := findInNamespace(installations, q.Namespace); len(found) == 1 && q.Moves && q.Use == Build { // it has already moved
+	found = findInNamespace(installations, q.Namespace)
+	if len(found) == 1 && q.Moves && q.Use == Build { // it has already moved
 		return found[0], nil
 	}
 	switch {
@@ -129,7 +132,8 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 	if !q.Moves {
 		return fmt.Errorf("installation %s isn't in namespace %s: omit -n, or use --change-namespace to move it", FormatName(h), q.Namespace)
 	}
-	if others := findInNamespace(installations, q.Namespace); len(others) > 0 {
+	others := findInNamespace(installations, q.Namespace)
+	if len(others) > 0 {
 		return fmt.Errorf("installation %s can't move to namespace %s, which has the installation %s", FormatName(h), q.Namespace, FormatName(others[0]))
 	}
 	return nil

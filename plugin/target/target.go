@@ -110,7 +110,8 @@ func (q Request) chooseNamespace(recorded string) (namespace, former string) {
 	if q.Use != Build || chosen == "" {
 		return cmp.Or(recorded, chosen, q.ContextNamespace), ""
 	}
-	if m, _ := q.File.FindManifest(q.Manifest); m.DefaultNamespace != "" || recorded == chosen {
+	m, _ := q.File.FindManifest(q.Manifest)
+	if m.DefaultNamespace != "" || recorded == chosen {
 		return chosen, ""
 	}
 	return chosen, recorded

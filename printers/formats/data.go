@@ -61,7 +61,8 @@ func toObject(result any) (*unstructured.Unstructured, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", result, err)
 	}
-	if list, ok := body["objects"]; ok && list == nil {
+	list, ok := body["objects"]
+	if ok && list == nil {
 		body["objects"] = []any{} // the list may be empty but never null
 	}
 	return &unstructured.Unstructured{Object: body}, nil

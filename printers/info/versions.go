@@ -75,7 +75,8 @@ func (v *Versions) Print(o printers.Options) error {
 		}
 		p.Line("server " + printers.CleanCell(v.Server.Version+platform))
 	}
-	if c := v.Controller; c != nil {
+	c := v.Controller
+	if c != nil {
 		version := c.Version
 		if version == "" {
 			version = "version unknown"

@@ -27,7 +27,8 @@ func Findings(f *report.Findings, o printers.Options) error {
 	for _, item := range distinct {
 		p.Text(printers.CleanCell(places[item][0]), ": ", printers.Paint(p.severity(item.Severity), printers.CleanCell(string(item.Severity))), ": ",
 			printers.CleanParagraph(item.Text, "    "), " ", printers.Paint(p.Paint.Comment, "("+printers.CleanCell(item.Rule)+")"))
-		if others := places[item][1:]; len(others) > 0 {
+		others := places[item][1:]
+		if len(others) > 0 {
 			p.Text("    also in ", printers.CleanCell(strings.Join(others, ", ")))
 		}
 	}

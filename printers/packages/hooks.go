@@ -106,7 +106,8 @@ func (p *printer) hookRun(run report.HookRun) error {
 		if p.Options.Terminal {
 			what = p.Options.Names.Object(printers.NewRef(change.APIVersion, change.Kind, change.Namespace, change.Name))
 		}
-		if err := p.bodies("@@ "+printers.CleanCell(change.Operation)+" "+what+" @@", change.Before, change.After); err != nil {
+		err := p.bodies("@@ "+printers.CleanCell(change.Operation)+" "+what+" @@", change.Before, change.After)
+		if err != nil {
 			return err
 		}
 	}
@@ -137,7 +138,8 @@ func (p *printer) readiness(r report.Readiness) string {
 // written prints the output of a hook with the name of the stream in front of each
 // line.
 func (p *printer) written(stream, text string) {
-	if text = strings.TrimRight(text, "\n"); text != "" {
+	text = strings.TrimRight(text, "\n")
+	if text != "" {
 		p.Line("  ", stream, "| ", printers.CleanParagraph(text, "  "+stream+"| "))
 	}
 }

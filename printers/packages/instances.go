@@ -121,7 +121,8 @@ func (p *printer) printBriefState(i *report.Instance) {
 	if len(shown) < len(values) {
 		p.Text(fmt.Sprintf("%d of %d values are shown.", len(shown), len(values)))
 	}
-	if progress, err := i.Status.DecodeTracking(); err == nil && progress != nil { // Deckhouse may have another format
+	progress, err := i.Status.DecodeTracking()
+	if err == nil && progress != nil { // Deckhouse may have another format
 		p.Text(fmt.Sprintf("Last apply: %d of %d operations done.", progress.Completed, progress.Completed+progress.Remaining))
 	}
 	p.Text("-o yaml shows everything.")

@@ -75,7 +75,8 @@ func Timeline(lines []report.LogLine, o printers.Options) error {
 		}
 		if l.Level == "INFO" {
 			l.Level = ""
-			if text := timelineSentence(l); text != "" {
+			text := timelineSentence(l)
+			if text != "" {
 				l.Message, l.Fields = text, nil
 			}
 		}

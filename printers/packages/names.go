@@ -22,7 +22,8 @@ func (p *printer) objectName(namespace, text string) string {
 // applicationName returns the heading for an application, whose instance is NAMESPACE.NAME.
 func (p *printer) applicationName(instance string) string {
 	text := printers.CleanCell(instance)
-	if namespace, name, found := strings.Cut(instance, "."); found && p.Options.Terminal {
+	namespace, name, found := strings.Cut(instance, ".")
+	if found && p.Options.Terminal {
 		text = p.objectName(namespace, "Application "+name)
 	}
 	return printers.Paint(p.Paint.Header, text)

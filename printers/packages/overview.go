@@ -213,7 +213,8 @@ func (p *printer) queueTable(tasks []report.QueuedTask, printed string) {
 	var more []paragraph
 	for i := 0; i < len(tasks); i++ {
 		task := tasks[i]
-		if n := repeats(tasks[i:], func(t report.QueuedTask) report.Task { return t.Task }); n > 0 {
+		n := repeats(tasks[i:], func(t report.QueuedTask) report.Task { return t.Task })
+		if n > 0 {
 			task.Name += fmt.Sprintf(" and %d more", n)
 			i += n
 		}

@@ -22,7 +22,8 @@ func Queues(q *report.Queues, o printers.Options) error {
 		tasks += queue.Length
 		for i := 0; i < len(queue.Tasks); i++ {
 			t := queue.Tasks[i]
-			if n := repeats(queue.Tasks[i:], func(t report.Task) report.Task { return t }); n > 0 {
+			n := repeats(queue.Tasks[i:], func(t report.Task) report.Task { return t })
+			if n > 0 {
 				t.Name += fmt.Sprintf(" and %d more", n)
 				i += n
 			}

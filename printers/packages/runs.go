@@ -25,7 +25,8 @@ func RecordedRuns(all *report.RecordedRuns, o printers.Options) error {
 		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: r.Began.Format(time.RFC3339)}, printers.Cell{Text: r.Hook},
 			printers.Cell{Text: r.Binding}, printers.Cell{Text: r.Version}, printers.Cell{Text: r.Took}, result)
 	}
-	if p.below("", t); len(t.Rows) == 0 {
+	p.below("", t)
+	if len(t.Rows) == 0 {
 		p.Line("No hook runs.")
 	}
 	return p.Flush()
@@ -61,7 +62,8 @@ func PrintValues(all *report.Values, o printers.Options) error {
 	for _, v := range all.Items {
 		t.Add(printers.Cell{Text: v.Path}, printers.Cell{Text: v.From}, printers.Cell{Text: report.ValueText(v.Value)})
 	}
-	if p.below("", t); len(t.Rows) == 0 {
+	p.below("", t)
+	if len(t.Rows) == 0 {
 		p.Line("No values.")
 	}
 	return p.Flush()

@@ -48,7 +48,8 @@ func NewLive(out io.Writer, colors bool, environment []string) *Live {
 	}
 	model := newLiveModel(printers.NewPalette(colors))
 	if f, ok := out.(*os.File); ok { // a short run may end before the program reports the size
-		if width, height, err := term.GetSize(int(f.Fd())); err == nil && width > 0 {
+		width, height, err := term.GetSize(int(f.Fd()))
+		if err == nil && width > 0 {
 			model.width, model.height = width, height
 		}
 	}

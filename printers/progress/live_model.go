@@ -75,7 +75,8 @@ func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 func (m *liveModel) press(key Key) tea.Cmd {
 	m.keys = true
 	busy := slices.DeleteFunc(slices.Clone(m.rows), func(r *row) bool { return !r.isBusy() })
-	switch at := slices.Index(busy, m.selected()); {
+	at := slices.Index(busy, m.selected())
+	switch {
 	case at < 0:
 	case key == KeyUp, key == KeyDown:
 		m.cursor = busy[key.Move(at, len(busy))]
@@ -90,7 +91,8 @@ func (m *liveModel) selected() *row {
 	if m.cursor != nil && m.cursor.isBusy() {
 		return m.cursor
 	}
-	if i := slices.IndexFunc(m.rows, (*row).isBusy); i >= 0 {
+	i := slices.IndexFunc(m.rows, (*row).isBusy)
+	if i >= 0 {
 		return m.rows[i]
 	}
 	return nil
@@ -162,7 +164,8 @@ func (m *liveModel) lines() []string {
 	chosen = chosen[:fitting]
 	body := m.layOut(chosen)
 	lines := append([]string{m.header()}, body[:min(len(body), max(1, m.height-2))]...)
-	if more := all - len(chosen); more > 0 {
+	more := all - len(chosen)
+	if more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
 	for i := range lines {

@@ -61,7 +61,8 @@ func eventLine(p printers.Palette, e Event) string {
 		word, text = "waiting", pendingText(e)
 	}
 	line := e.Time.Format(time.TimeOnly) + " " + printers.Paint(eventColor(p, word), fmt.Sprintf("%-8s", printers.CleanCell(word)))
-	if ref := e.ref(); ref != "" {
+	ref := e.ref()
+	if ref != "" {
 		line += " " + printers.CleanCell(ref)
 		if text != "" {
 			line += ":"

@@ -47,7 +47,8 @@ func (m *liveModel) results() []string {
 	for _, r := range plain[:min(len(plain), room)] {
 		first = append(first, m.describe(r))
 	}
-	if more := len(plain) - len(first); more > 0 {
+	more := len(plain) - len(first)
+	if more > 0 {
 		first = append(first, printers.ObjectRow{Mark: printers.MarkDone, Name: fmt.Sprintf("and %d more", more), Facts: "done"})
 	}
 	return printers.ObjectLines(append(first, last...), m.paint, m.width)

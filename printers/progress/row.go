@@ -56,7 +56,8 @@ var pastTense = map[plan.Op]string{plan.OpCreate: "created", plan.OpUpdate: "upd
 func (m *liveModel) state(r *row) (printers.Mark, string) {
 	e := r.last
 	elapsed, word := seconds(e.Seconds), strings.ToLower(e.Type)
-	switch written, isWrite := pastTense[e.Op]; {
+	written, isWrite := pastTense[e.Op]
+	switch {
 	case r.isBusy():
 		return printers.MarkWaiting, fmt.Sprintf("%s %s", word, m.age(e.Time.Add(-time.Duration(e.Seconds*float64(time.Second)))))
 	case r.isProblem():

@@ -86,7 +86,8 @@ func (h *History) Print(o printers.Options, isNamed bool) error {
 	for _, r := range h.Revisions {
 		cells := make([]printers.Cell, len(columns))
 		for i, c := range columns {
-			if cells[i].Text = c.text(r); c.title == "RESULT" {
+			cells[i].Text = c.text(r)
+			if c.title == "RESULT" {
 				cells[i].Color = p.resultColor(r.Result)
 			}
 		}

@@ -83,7 +83,8 @@ func withSummary(o facts.ObjectStatus) facts.ObjectStatus {
 
 // omitLog returns the start of a cause, without the indented lines of a log and their heading.
 func omitLog(cause []string) []string {
-	if i := slices.IndexFunc(cause, func(line string) bool { return strings.HasPrefix(line, " ") }); i > 1 {
+	i := slices.IndexFunc(cause, func(line string) bool { return strings.HasPrefix(line, " ") })
+	if i > 1 {
 		cause = cause[:i-1]
 	}
 	return cause[:min(len(cause), maxCauseLines)]
@@ -108,7 +109,8 @@ func (v Overview) Print(o printers.Options) error {
 		separator = "\n"
 	}
 	p.Line(strings.Join(printers.Wrap(joinTexts(separator, summary, context), p.Options.TerminalColumns(), 0), "\n"))
-	if next := v.suggestCommand(); next != "" {
+	next := v.suggestCommand()
+	if next != "" {
 		p.Labelled("Next: ", next)
 	}
 	return p.Flush()
@@ -163,7 +165,8 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	var byUrgency [urgencyNone + 1][]printers.ObjectRow
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
-			if u := judgeUrgency(o); u != urgencyNone || v.All || o.Note != "" {
+			u := judgeUrgency(o)
+			if u != urgencyNone || v.All || o.Note != "" {
 				row := p.objectRow(o, v.All)
 				if o.Resource == v.cursor {
 					row.Mark = progress.MarkCursor
@@ -172,7 +175,8 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 			}
 		}
 	}
-	if rows := byUrgency[urgencyUnchecked]; len(rows) > maxUnchecked && !v.All {
+	rows := byUrgency[urgencyUnchecked]
+	if len(rows) > maxUnchecked && !v.All {
 		more := printers.ObjectRow{Mark: printers.MarkUnknown, Name: wording.Count(len(rows)-maxUnchecked+1, "more object"), Facts: "not checked: --all lists them"}
 		byUrgency[urgencyUnchecked] = append(rows[:maxUnchecked-1], more)
 	}
@@ -210,7 +214,8 @@ func (p *printer) objectRow(o facts.ObjectStatus, all bool) printers.ObjectRow {
 	row := printers.ObjectRow{Name: p.Options.Names.Object(o.Ref())}
 	reason := p.Options.Names.Shorten(printers.CleanCell(o.Reason))
 	remarks := listRemarks(o, p.Options.Now)
-	switch u := judgeUrgency(o); {
+	u := judgeUrgency(o)
+	switch {
 	case o.Status == statusError:
 		row.Mark, row.Facts = printers.MarkUnknown, "not checked: "+reason
 	case u == urgencyFailed:
@@ -256,7 +261,8 @@ func (p *printer) driftRow(o facts.ObjectStatus, all bool) printers.ObjectRow {
 	row.Facts = printers.Paint(p.Paint.ForMark(row.Mark), wording.Count(o.Drift.CountFields(), "field")+" drifted")
 	fields, width := review.ListDriftedFields(*o.Drift.Planned, p.Options), 0
 	for i, f := range fields {
-		if end := ansi.StringWidth(f.Path); end <= p.Options.TerminalColumns()/2 && (all || i < maxDriftedFields) {
+		end := ansi.StringWidth(f.Path)
+		if end <= p.Options.TerminalColumns()/2 && (all || i < maxDriftedFields) {
 			width = max(width, end)
 		}
 	}
@@ -300,7 +306,8 @@ func (v Overview) summarize(p *printer) string {
 // first, since it is the likely cause of the others.
 func (v Overview) suggestCommand() string {
 	next, best := "", urgencyUnchecked
-	if i := slices.IndexFunc(v.Manifests, func(m facts.ManifestStatus) bool { return len(m.Added) > 0 }); i >= 0 {
+	i := slices.IndexFunc(v.Manifests, func(m facts.ManifestStatus) bool { return len(m.Added) > 0 })
+	if i >= 0 {
 		next = v.driftCommand(v.Manifests[i])
 	}
 	for _, m := range sortByUrgency(v.Manifests) {
@@ -311,7 +318,8 @@ func (v Overview) suggestCommand() string {
 			if judgeUrgency(o) >= best {
 				continue
 			}
-			if best, next = judgeUrgency(o), v.driftCommand(m); best != urgencyDrifted {
+			best, next = judgeUrgency(o), v.driftCommand(m)
+			if best != urgencyDrifted {
 				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
 			}
 		}

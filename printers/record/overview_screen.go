@@ -56,7 +56,8 @@ func (v Overview) fitOverview(render func(func(*printer)) []string, rows int) []
 	body := renderBody()
 	table = cutLines(table, min(max(rows/3, rows-len(body)-1, 3), rows), "more manifest")
 	room := rows - len(table) - 1
-	if at := slices.IndexFunc(objects, func(r printers.ObjectRow) bool { return r.Mark == progress.MarkCursor }); len(body) > room && at > 0 {
+	at := slices.IndexFunc(objects, func(r printers.ObjectRow) bool { return r.Mark == progress.MarkCursor })
+	if len(body) > room && at > 0 {
 		objects = objects[at:] // the list scrolls with the cursor
 		body = renderBody()
 	}
@@ -66,7 +67,8 @@ func (v Overview) fitOverview(render func(func(*printer)) []string, rows int) []
 		}
 		body = renderBody()
 	}
-	if body = cutLines(body, room, "more line"); len(body) == 0 {
+	body = cutLines(body, room, "more line")
+	if len(body) == 0 {
 		return table
 	}
 	return slices.Concat(table, []string{""}, body)

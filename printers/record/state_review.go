@@ -50,7 +50,8 @@ func (l *StateList) review(o printers.Options) error {
 		} else {
 			p.Table(table)
 		}
-		if p.lastRun(m.LastRun); m.LastRun == nil && m.LastSyncedAt != "" {
+		p.lastRun(m.LastRun)
+		if m.LastRun == nil && m.LastSyncedAt != "" {
 			p.Text("  Last synced: ", printers.CleanCell(joinTexts(", ", m.LastSyncedAt, withPrefix("commit ", formatCommit(m.GitCommitHash, false, "")))))
 		}
 		if m.Orphan {

@@ -106,7 +106,8 @@ func (p *printer) shownEntry(e ShownEntry) error {
 
 // field prints a labelled value. On a terminal, the values stand in one column.
 func (p *printer) field(label, value string) {
-	if label += ": "; p.Options.Terminal {
+	label += ": "
+	if p.Options.Terminal {
 		label = fmt.Sprintf("%-*s", len("Last applied: "), label)
 	}
 	p.Labelled("  "+label, printers.CleanCell(value))

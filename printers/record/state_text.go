@@ -171,7 +171,8 @@ func (p *printer) drifted(o facts.DriftedObject, width int) {
 	for _, d := range o.Differences {
 		text := fmt.Sprintf("    %s: stored %s, live %s", printers.Clean(d.Path),
 			printers.OneLine(d.HasDesired, d.Desired), printers.OneLine(d.HasLive, d.Live))
-		if comment := p.Options.Comment(d); comment != "" {
+		comment := p.Options.Comment(d)
+		if comment != "" {
 			text += "  " + printers.Paint(p.Paint.Comment, "# "+comment)
 		}
 		p.Line(text)

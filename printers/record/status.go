@@ -179,7 +179,8 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
 			at := key{formatManifest(m), object.Resource}
-			if line := p.objectStatus(object); line != p.objectStatus(former[at]) {
+			line := p.objectStatus(object)
+			if line != p.objectStatus(former[at]) {
 				p.Line(printers.CleanCell(formatManifest(m)), ": ", line)
 			}
 			delete(former, at)

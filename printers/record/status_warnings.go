@@ -25,7 +25,8 @@ func listRemarks(o facts.ObjectStatus, now time.Time) (lines []string) {
 	for _, w := range o.Warnings {
 		lines = append(lines, "warning"+withPrefix(", ", formatAge(w.Time, now))+": "+w.Message)
 	}
-	if c := o.Change; c != nil {
+	c := o.Change
+	if c != nil {
 		author := c.Manager
 		if c.Revision > 0 {
 			author = fmt.Sprint("revision ", c.Revision)

@@ -30,7 +30,8 @@ func (w *Watch) Lines(o printers.Options, rows int, hasKeys bool) []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	v := w.view
-	switch problems, at := v.findCursor(); {
+	problems, at := v.findCursor()
+	switch {
 	case !hasKeys:
 		return v.screen(o, rows, "Ctrl-C quits.")
 	case len(problems) == 0:

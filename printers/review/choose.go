@@ -107,7 +107,8 @@ func (m *chooser) View() tea.View {
 		lines = append(lines, m.row(i))
 	}
 	lines = append(append(lines, nil), m.o.ownItemLines(m.entries[m.cursor])...)
-	if room := max(m.height-1, 3); len(lines) > room+1 {
+	room := max(m.height-1, 3)
+	if len(lines) > room+1 {
 		lines = append(lines[:room], as(styleNote, fmt.Sprintf("    and %d more lines", len(lines)-room)))
 	}
 	paint, texts := printers.NewPalette(m.o.Color), make([]string, len(lines))

@@ -120,7 +120,8 @@ func (o layout) describeChange(r report.Object, c report.Change) item {
 	if o.Explain && c.Difference.Because != "" {
 		it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+printers.CleanCell(c.Difference.Because), "; "), cmp.Or(it.remark.Style, styleNote)}
 	}
-	if n := len(c.Path); r.Kind == definitionKind && c.Before.OK != c.After.OK && n > 1 && c.Path[n-2].Name == "properties" {
+	n := len(c.Path)
+	if r.Kind == definitionKind && c.Before.OK != c.After.OK && n > 1 && c.Path[n-2].Name == "properties" {
 		it.brief = as(styleNew, "+ field")
 		if c.Before.OK {
 			it.brief = as(styleOld, "- field")
@@ -170,7 +171,8 @@ func (o layout) head(e *entry, changes []report.Change) {
 	set := func(a attention, facts styled) { e.attention, e.facts = a, facts }
 	switch r.Op {
 	case plan.OpCreate:
-		if set(attentionNew, unstyled(describeNew(r))); r.Missing {
+		set(attentionNew, unstyled(describeNew(r)))
+		if r.Missing {
 			e.attention, e.facts = attentionDrift, as(styleDrift, printers.MissingNote)
 		}
 	case plan.OpUpdate:
@@ -181,7 +183,8 @@ func (o layout) head(e *entry, changes []report.Change) {
 			e.restartedPods = restart.RestartedPods
 			e.facts = append(e.facts, piece{Text: ", " + cmp.Or(printers.CleanCell(restart.Predicate()), "restarts Pods")})
 		}
-		if n := conflicts(r); n > 0 {
+		n := conflicts(r)
+		if n > 0 {
 			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
 		}
 	case plan.OpAdopt:
@@ -189,11 +192,13 @@ func (o layout) head(e *entry, changes []report.Change) {
 	case plan.OpReplace:
 		set(attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
 	case plan.OpDelete:
-		if set(attentionLoss, as(styleOld, "no longer in the files")); o.Destroys {
+		set(attentionLoss, as(styleOld, "no longer in the files"))
+		if o.Destroys {
 			e.facts = nil
 		}
 	case plan.OpRefuse, plan.OpBlocked:
-		if set(attentionRefusal, as(styleBad, "refused")); conflicts(r) > 0 {
+		set(attentionRefusal, as(styleBad, "refused"))
+		if conflicts(r) > 0 {
 			e.facts[0].Text += ": " + wording.Count(conflicts(r), "conflict")
 		}
 	case plan.OpError:
@@ -208,7 +213,8 @@ func (o layout) head(e *entry, changes []report.Change) {
 	if r.Op != plan.OpUpdate {
 		e.countDrift(", %d drifted")
 	}
-	if text := describeWaits(r.WaitsFor); text != "" {
+	text := describeWaits(r.WaitsFor)
+	if text != "" {
 		e.facts = append(e.facts, piece{Text: ", " + text})
 	}
 }
@@ -218,7 +224,8 @@ func describeWaits(all []report.Wait) string {
 	states := map[plan.Milestone]string{plan.UntilHalfway: "is halfway", plan.UntilReady: "is ready", plan.UntilDeleted: "is deleted"}
 	var texts []string
 	for _, w := range all {
-		if state := states[w.Until]; state != "" {
+		state := states[w.Until]
+		if state != "" {
 			texts = append(texts, printers.CleanCell(w.Kind+" "+w.Name+" "+state))
 		}
 	}
@@ -241,7 +248,8 @@ func (e *entry) advise() {
 	e.remark(styleBad, r.ReasonBesidesConflicts())
 	if r.Op == plan.OpRefuse && conflicts(r) > 0 {
 		e.remark(styleNote, "Keep the live value: edit the files. Overwrite it: --force-conflicts.")
-		if tools := plan.OwnersToAdopt(r.Differences); len(tools) > 0 {
+		tools := plan.OwnersToAdopt(r.Differences)
+		if len(tools) > 0 {
 			e.remark(styleNote, "Take over the fields of "+strings.Join(tools, " and ")+": --adopt.")
 		}
 	}

@@ -22,7 +22,8 @@ func describeNew(r report.Object) string {
 		var texts []string
 		seen := map[string]bool{}
 		for _, v := range f.Values {
-			if text := flow(v); !seen[text] {
+			text := flow(v)
+			if !seen[text] {
 				seen[text], texts = true, append(texts, text)
 			}
 		}

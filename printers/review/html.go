@@ -62,7 +62,8 @@ func HTML(r *report.Plan, options printers.Options) error {
 		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: o.documentNotes(r), Effects: o.effectLines(o.effects),
 		Style: template.CSS(pageStyle), Script: template.JS(pageScript), ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
 	}
-	if data.Entries, err = o.pageEntries(r); err != nil {
+	data.Entries, err = o.pageEntries(r)
+	if err != nil {
 		return err
 	}
 	data.Ops = distinct(data.Entries, func(e pageEntry) string { return e.Op })
@@ -79,7 +80,8 @@ func HTML(r *report.Plan, options printers.Options) error {
 func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 	entries, open := o.entries(r), map[string]bool{}
 	for _, e := range o.share(entries) {
-		if open[anchor(e.object)] = len(e.items) > 0; e.attention == attentionShared {
+		open[anchor(e.object)] = len(e.items) > 0
+		if e.attention == attentionShared {
 			entries = append(entries, e)
 		}
 	}
@@ -91,7 +93,8 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 			shown.Op, shown.Kind, shown.Namespace = printers.HeadingWord(r), printers.CleanCell(r.Kind), cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
 		}
 		var err error
-		if shown.Text, err = yamlLines(r); err != nil {
+		shown.Text, err = yamlLines(r)
+		if err != nil {
 			return nil, fmt.Errorf("print %s: %w", printers.ObjectTitle(r), err)
 		}
 		out = append(out, shown)

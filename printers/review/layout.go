@@ -179,7 +179,8 @@ func (o layout) inlineValue(it item) styled {
 // fieldLines shows a change beside its path, below it, or as removed and added lines.
 func (o layout) fieldLines(it item, label styled) []styled {
 	remark := styled{it.remark}
-	if value := o.inlineValue(it); value != nil {
+	value := o.inlineValue(it)
+	if value != nil {
 		out := o.beside(label, value, o.column)
 		if label.width()+gap > o.column {
 			out = append(label.split(o.TerminalColumns(), valueIndent), o.below(value)...)

@@ -46,7 +46,8 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	}
 	head += o.markdownEffects(o.effects)
 	var folds []fold
-	if notes := o.documentNotes(r); len(notes) > 0 {
+	notes := o.documentNotes(r)
+	if len(notes) > 0 {
 		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes, open: len(r.Warnings) > 0})
 	}
 	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
@@ -123,7 +124,8 @@ func fitFolds(folds []fold, room int) string {
 			if size+len(part) > room {
 				break
 			}
-			if parts, size = append(parts, part), size+len(part); !whole {
+			parts, size = append(parts, part), size+len(part)
+			if !whole {
 				shortened++
 			}
 		}
@@ -132,10 +134,12 @@ func fitFolds(folds []fold, room int) string {
 	tooLong := sort.Search(room, func(each int) bool { parts, _, _ := fit(each); return len(parts) < len(folds) })
 	parts, size, shortened := fit(max(tooLong-1, leastFolded))
 	var gaps []string
-	if dropped := len(folds) - len(parts); shortened+dropped > 0 {
+	dropped := len(folds) - len(parts)
+	if shortened+dropped > 0 {
 		gaps = append(gaps, fmt.Sprintf("%d of %d entries are shortened, and the last %d are left out. ", shortened, len(folds), dropped))
 	}
-	if cut := addContents(folds, parts, room-size); cut > 0 {
+	cut := addContents(folds, parts, room-size)
+	if cut > 0 {
 		gaps = append(gaps, "The content of "+wording.Count(cut, "new object")+" is shortened or left out. ")
 	}
 	if gaps != nil {
@@ -161,7 +165,8 @@ func addContents(folds []fold, parts []string, room int) (cut int) {
 		if len(part)-len(parts[i]) > room {
 			cut++
 			share := room / (len(order) - done)
-			if part, _ = folds[i].withContent().markdown(share - leastFolded/2); share < leastFolded || len(part)-len(parts[i]) > room {
+			part, _ = folds[i].withContent().markdown(share - leastFolded/2)
+			if share < leastFolded || len(part)-len(parts[i]) > room {
 				continue
 			}
 		}

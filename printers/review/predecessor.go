@@ -19,7 +19,8 @@ func (o layout) addPredecessor(e *entry) {
 	name := printers.CleanCell(r.Predecessor.Name)
 	if changed, ok := r.SincePredecessor(); ok {
 		changes := changed.Changes()
-		switch count := wording.Count(len(changes), "change"); {
+		count := wording.Count(len(changes), "change")
+		switch {
 		case r.Op == plan.OpNone:
 			e.facts = unstyled("used again, " + count + " from " + name)
 		case r.Op != plan.OpCreate || r.Missing:
@@ -44,7 +45,8 @@ func (e *entry) foldConsequences(successors report.Successors) {
 	var names, checksums []string
 	folded := item{shareable: true}
 	for _, it := range e.items {
-		switch c := it.change; {
+		c := it.change
+		switch {
 		case it.label == "" || it.remark.Text != "" || !c.IsRoutine():
 			own = append(own, it)
 			continue
@@ -59,7 +61,8 @@ func (e *entry) foldConsequences(successors report.Successors) {
 		folded.shareable = folded.shareable && it.shareable
 		folded.change.Difference.RestartsPods = folded.change.Difference.RestartsPods || it.change.Difference.RestartsPods
 	}
-	if folded.folds = len(names) + len(checksums); folded.folds == 0 {
+	folded.folds = len(names) + len(checksums)
+	if folded.folds == 0 {
 		return
 	}
 	var labels, texts []string

@@ -71,7 +71,8 @@ func (o layout) entries(r *report.Plan) []entry {
 		}
 		e := o.describeObject(object)
 		e.foldConsequences(successors)
-		if next := successors.Find(object.Kind, object.Namespace, object.Name); next != nil && object.Op == plan.OpDelete {
+		next := successors.Find(object.Kind, object.Namespace, object.Name)
+		if next != nil && object.Op == plan.OpDelete {
 			e.facts = as(styleOld, "succeeded by "+printers.CleanCell(next.Name))
 		}
 		out = append(out, e)
@@ -136,7 +137,8 @@ func printClosing(p *printers.Printer, sentence styled, context string) {
 	lines := sentence.wrap(columns, 0)
 	if context != "" {
 		last, suffix := len(lines)-1, styled{{Text: "Context: "}, {printers.CleanCell(context), styleName}}
-		if joined := slices.Concat(lines[last], blanks(1), suffix); joined.width() <= columns {
+		joined := slices.Concat(lines[last], blanks(1), suffix)
+		if joined.width() <= columns {
 			lines[last] = joined
 		} else {
 			lines = append(lines, suffix.wrap(columns, 0)...)
@@ -155,7 +157,8 @@ func closing(r *report.Plan) styled {
 	}
 	among := func(op plan.Op, v plan.Verdict, words string, s style) {
 		others := func(o report.Object) bool { return o.Op != op || (o.CountVerdict(v) == 0 && !o.Missing) }
-		if n := len(slices.DeleteFunc(slices.Clone(r.Objects), others)); n > 0 {
+		n := len(slices.DeleteFunc(slices.Clone(r.Objects), others))
+		if n > 0 {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}
 	}

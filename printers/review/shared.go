@@ -34,7 +34,8 @@ func (o layout) share(all []entry) []entry {
 	sharers := map[string][]int{}
 	for i, e := range all {
 		for _, it := range e.items {
-			if s := it.signature(); s != "" && (sharers[s] == nil || sharers[s][len(sharers[s])-1] != i) {
+			s := it.signature()
+			if s != "" && (sharers[s] == nil || sharers[s][len(sharers[s])-1] != i) {
 				sharers[s] = append(sharers[s], i)
 			}
 		}
@@ -44,13 +45,15 @@ func (o layout) share(all []entry) []entry {
 	for i, e := range all {
 		var own []item
 		for _, it := range e.items {
-			if signature := it.signature(); len(sharers[signature]) < leastSharing {
+			signature := it.signature()
+			if len(sharers[signature]) < leastSharing {
 				own = append(own, it)
 			} else {
 				groups.add(i, it, signature, sharers[signature])
 			}
 		}
-		if moved := fieldsIn(e.items) - fieldsIn(own); moved > 0 {
+		moved := fieldsIn(e.items) - fieldsIn(own)
+		if moved > 0 {
 			if own == nil {
 				continue
 			}
@@ -105,7 +108,8 @@ func (s *sharings) add(i int, it item, signature string, who []int) {
 
 func (g sharing) entry(all []entry, names printers.Names) entry {
 	what := "Note on"
-	if n := fieldsIn(g.items); n > 0 {
+	n := fieldsIn(g.items)
+	if n > 0 {
 		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
 	}
 	var objects []object.Ref

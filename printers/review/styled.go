@@ -56,7 +56,8 @@ func (s styled) width() int { return ansi.StringWidth(s.String()) }
 func (s styled) slice(from, to int) styled {
 	var out styled
 	for _, p := range s {
-		if a, b := max(from, 0), min(to, len(p.Text)); a < b {
+		a, b := max(from, 0), min(to, len(p.Text))
+		if a < b {
 			out = append(out, piece{p.Text[a:b], p.Style})
 		}
 		from, to = from-len(p.Text), to-len(p.Text)

@@ -72,7 +72,8 @@ func formatValue(s fields.Value) string {
 
 // formatValues returns both values on one line each. Values of different types never look equal.
 func formatValues(c report.Change) (before, after string) {
-	if before, after = formatValue(c.Before), formatValue(c.After); before == after && before != hiddenValue {
+	before, after = formatValue(c.Before), formatValue(c.After)
+	if before == after && before != hiddenValue {
 		return printers.CompactJSON(c.Before.V), printers.CompactJSON(c.After.V)
 	}
 	return before, after
@@ -87,7 +88,8 @@ func isMultiline(s fields.Value) bool {
 func valueLines(s fields.Value) []string {
 	mapping, _ := s.V.(map[string]any)
 	list, _ := s.V.([]any)
-	switch text, _ := s.V.(string); {
+	text, _ := s.V.(string)
+	switch {
 	case !s.OK:
 		return nil
 	case isMultiline(s):
@@ -160,7 +162,8 @@ func changedWord(before, after string) styled {
 		return nil
 	}
 	head := strings.Join(a[:e.A0], "")
-	if i := strings.LastIndex(strings.TrimRight(head, " "), " "); i >= 0 {
+	i := strings.LastIndex(strings.TrimRight(head, " "), " ")
+	if i >= 0 {
 		head = "…" + head[i:]
 	}
 	out := styled{{head, ""}, {a[e.A0], styleOld}, {arrow, ""}, {b[e.B0], styleNew}}
@@ -178,7 +181,8 @@ func changedTokens(before, after string, columns int) (removed, added styled) {
 	at, same := 0, 0
 	common := func(to int, first, last bool) {
 		text := strings.Join(a[at:to], "")
-		if same += len(strings.TrimSpace(text)); long {
+		same += len(strings.TrimSpace(text))
+		if long {
 			text = aroundChanges(text, first, last)
 		}
 		removed, added = append(removed, piece{text, styleOld}), append(added, piece{text, styleNew})
@@ -212,7 +216,8 @@ func aroundChanges(text string, first, last bool) string {
 }
 
 func limitLength(text string) string {
-	if end := printers.SkipForward(text, 0, longestChange); end < len(text) {
+	end := printers.SkipForward(text, 0, longestChange)
+	if end < len(text) {
 		return fmt.Sprintf("%s… (%d characters)", text[:end], utf8.RuneCountInString(text))
 	}
 	return text

@@ -21,7 +21,8 @@ func annotate(rs []printers.Row, before, after printers.Encoded, differences []p
 		if index == nil {
 			index = newLineIndex(rs, before, after)
 		}
-		if r := index.row(d); r != nil {
+		r := index.row(d)
+		if r != nil {
 			r.AddComment(comment)
 			continue
 		}
@@ -64,7 +65,8 @@ func (x *lineIndex) row(d plan.Difference) *printers.Row {
 	if d.Verdict == plan.VerdictServer || !d.HasLive {
 		old, next = next, old
 	}
-	if r := old(); r != nil {
+	r := old()
+	if r != nil {
 		return r
 	}
 	return next()
@@ -76,7 +78,8 @@ func firstIn(l *locator, path fieldpath.Path, changed map[int]*printers.Row) *pr
 		return nil
 	}
 	for i := at.from; i < at.to; i++ {
-		if r := changed[i]; r != nil {
+		r := changed[i]
+		if r != nil {
 			return r
 		}
 	}

@@ -33,7 +33,8 @@ func (l *ExplanationList) Print(o printers.Options) error {
 	p := newPrinter(o)
 	for _, e := range l.Items {
 		p.Part()
-		if word := printers.HeadingWord(e.Object); o.Terminal {
+		word := printers.HeadingWord(e.Object)
+		if o.Terminal {
 			name := o.Names.Object(printers.NewRef(e.APIVersion, e.Kind, e.Namespace, e.Name))
 			p.Objects([]printers.ObjectRow{{Mark: printers.MarkForOp(e.Op), Name: name, Facts: printers.CleanCell(word)}})
 		} else {

@@ -29,7 +29,8 @@ func (p *printer) printConflicts(o report.Object) {
 			ownersHave(d.Authors), printers.OneLine(d.HasLive, d.Live), printers.OneLine(d.HasDesired, d.Desired))))
 	}
 	p.noteUnapplied(len(o.Differences) - contested)
-	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
+	tools := plan.OwnersToAdopt(o.Differences)
+	if len(tools) > 0 {
 		p.Note("to take over the fields that " + strings.Join(tools, " and ") + " applied server-side, and overwrite their values: use --adopt")
 	}
 	if contested > 0 {
@@ -44,7 +45,8 @@ func ownersHave(authors []compare.Author) string {
 	for i, a := range authors {
 		names[i] = strconv.Quote(a.Manager)
 	}
-	switch names = slices.Compact(names); len(names) {
+	names = slices.Compact(names)
+	switch len(names) {
 	case 0:
 		return "another manager has"
 	case 1:

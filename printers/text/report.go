@@ -25,7 +25,8 @@ func Report(r *report.Plan, o printers.Options) error {
 func Summary(r *report.Plan, o printers.Options) error {
 	p := newPrinter(o)
 	p.summary(r)
-	if lines := printers.RefusalLines(r); len(lines) > 0 {
+	lines := printers.RefusalLines(r)
+	if len(lines) > 0 {
 		p.Part()
 		p.Text(strings.Join(lines, "\n"))
 	}

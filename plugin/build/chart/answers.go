@@ -45,7 +45,8 @@ func (a *Answers) Objects() (bodies []map[string]any) {
 			items, _ = answer["items"].([]any)
 		}
 		for _, item := range items {
-			if body, _ := item.(map[string]any); len(body) > 0 {
+			body, _ := item.(map[string]any)
+			if len(body) > 0 {
 				bodies = append(bodies, body)
 			}
 		}

@@ -67,7 +67,8 @@ func rewriteDebugAction(out *strings.Builder, text string) string {
 	for token := ""; text != "" && token != "}}"; text = text[len(token):] {
 		token = actionToken.FindString(text)
 		endsCall := token == "|" || token == ")" || token == "}}" || strings.HasPrefix(text, "-}}")
-		if function := pending[depth]; function != "" && endsCall {
+		function := pending[depth]
+		if function != "" && endsCall {
 			fmt.Fprintf(out, " | %s `%s` ", debugFunc, function)
 			delete(pending, depth)
 		}

@@ -40,7 +40,8 @@ func (t keyTree) addChart(c *helmchart.Chart, global keyTree) {
 	global.addValues(shared)
 	for _, d := range c.Metadata.Dependencies {
 		for condition := range strings.SplitSeq(d.Condition, ",") {
-			if condition = strings.TrimSpace(condition); condition != "" {
+			condition = strings.TrimSpace(condition)
+			if condition != "" {
 				t.add(strings.Split(condition, ".")...)
 			}
 		}
@@ -90,10 +91,12 @@ func (t keyTree) findUndeclared(at []string, values map[string]any) (paths [][]s
 func (t keyTree) findMisspelt(path []string) []string {
 	parent, name := slices.Clip(path[:len(path)-1]), path[len(path)-1]
 	siblings := t.find(parent)
-	if nested := strings.Split(name, "."); siblings.find(nested) != nil {
+	nested := strings.Split(name, ".")
+	if siblings.find(nested) != nil {
 		return append(parent, nested...)
 	}
-	if near := wording.Correct(name, slices.Sorted(maps.Keys(siblings))); near != "" {
+	near := wording.Correct(name, slices.Sorted(maps.Keys(siblings)))
+	if near != "" {
 		return append(parent, near)
 	}
 	return nil
@@ -102,7 +105,8 @@ func (t keyTree) findMisspelt(path []string) []string {
 // findNearest returns a similar key in the same mapping, or the same key in another place. It
 // returns nil if there is neither.
 func (t keyTree) findNearest(path []string) []string {
-	if misspelt := t.findMisspelt(path); misspelt != nil {
+	misspelt := t.findMisspelt(path)
+	if misspelt != nil {
 		return misspelt
 	}
 	parent, name := slices.Clip(path[:len(path)-1]), path[len(path)-1]
@@ -111,12 +115,14 @@ func (t keyTree) findNearest(path []string) []string {
 		return append(parent, siblings[i])
 	}
 	for n := len(parent); n >= 0; n-- { // the closest mapping first
-		if below := t.find(parent[:n]).findName(name); below != nil {
+		below := t.find(parent[:n]).findName(name)
+		if below != nil {
 			return slices.Concat(parent[:n], below)
 		}
 	}
 	hint := wording.Near(name, siblings)
-	if i := slices.IndexFunc(siblings, func(key string) bool { return hint != "" && wording.Near(name, []string{key}) == hint }); i >= 0 {
+	i := slices.IndexFunc(siblings, func(key string) bool { return hint != "" && wording.Near(name, []string{key}) == hint })
+	if i >= 0 {
 		return append(parent, siblings[i])
 	}
 	return nil
@@ -145,7 +151,8 @@ func (t keyTree) findName(name string) (shortest []string) {
 		return []string{name}
 	}
 	for _, key := range slices.Sorted(maps.Keys(t)) {
-		if below := t[key].findName(name); below != nil && (shortest == nil || len(below)+1 < len(shortest)) {
+		below := t[key].findName(name)
+		if below != nil && (shortest == nil || len(below)+1 < len(shortest)) {
 			shortest = append([]string{key}, below...)
 		}
 	}
@@ -155,7 +162,8 @@ func (t keyTree) findName(name string) (shortest []string) {
 // isDeclaredElsewhere reports whether the chart declares a key outside of the data of values.yaml:
 // in its schema, or by its complete path in a template.
 func isDeclaredElsewhere(c *helmchart.Chart, path []string) bool {
-	if child := indexSubCharts(c)[path[0]]; child != nil && len(path) > 1 && isDeclaredElsewhere(child, path[1:]) {
+	child := indexSubCharts(c)[path[0]]
+	if child != nil && len(path) > 1 && isDeclaredElsewhere(child, path[1:]) {
 		return true
 	}
 	reference := []byte("Values." + strings.Join(path, "."))

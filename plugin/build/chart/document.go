@@ -39,7 +39,8 @@ func splitDocuments(file, text string) (all []document) {
 		if i < len(parts)-1 {
 			part = strings.TrimSuffix(part, marker)
 		}
-		if part = skipBlanks(part); part != "" {
+		part = skipBlanks(part)
+		if part != "" {
 			all = append(all, document{file: file, text: part, number: len(all) + 1, line: line})
 		}
 		line += strings.Count(part, "\n")
@@ -101,7 +102,8 @@ func (d document) load(strictKeys bool) (object.Set, []yamlio.Finding) {
 	lines := strings.Split(d.text, "\n")
 	for i, f := range r.Faults {
 		r.Faults[i].Document = d.number
-		if shown := shownLine(lines, f.Line-r.Offset); shown != "" {
+		shown := shownLine(lines, f.Line-r.Offset)
+		if shown != "" {
 			r.Faults[i].Text += ", at " + strconv.Quote(shown)
 		}
 	}

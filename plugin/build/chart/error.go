@@ -67,7 +67,8 @@ var tplText = regexp.MustCompile(`((?:cannot parse template|error during tpl fun
 // templateError parses the engine's error. files are the known templates by their paths.
 func templateError(err error, files map[string][]byte) error {
 	text := withoutGuards(tplText.ReplaceAllString(err.Error(), "$1 a text"), files)
-	if m := inParentheses.FindStringSubmatch(text); m != nil {
+	m := inParentheses.FindStringSubmatch(text)
+	if m != nil {
 		e := &TemplateError{Text: strings.TrimSpace(m[2]), cause: err}
 		e.File, e.Line, e.Column = splitPlace(m[1])
 		return e
@@ -87,7 +88,8 @@ type frame struct{ place, expression, text string }
 func fromFrames(frames []frame, text string, files map[string][]byte, cause error) error {
 	innermost := len(frames) - 1
 	for innermost > 0 {
-		if file, _, _ := splitPlace(frames[innermost].place); files[file] != nil {
+		file, _, _ := splitPlace(frames[innermost].place)
+		if files[file] != nil {
 			break
 		}
 		innermost--
@@ -117,7 +119,8 @@ func readTrace(text string) []frame {
 	var frames []frame
 	for line := range strings.SplitSeq(text, "\n") {
 		trimmed := strings.TrimLeft(line, " ")
-		switch indent := len(line) - len(trimmed); {
+		indent := len(line) - len(trimmed)
+		switch {
 		case indent == 0 && isPlace(line):
 			frames = append(frames, frame{place: line})
 		case len(frames) == 0 || trimmed == "":

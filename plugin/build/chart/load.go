@@ -106,7 +106,8 @@ func (r *reader) readIgnore() error {
 		if err != nil {
 			return fmt.Errorf("read chart: %w", err)
 		}
-		if r.rules, err = ignore.Parse(bytes.NewReader(data)); err != nil {
+		r.rules, err = ignore.Parse(bytes.NewReader(data))
+		if err != nil {
 			return fmt.Errorf("read %s: %w", ignore.HelmIgnore, err)
 		}
 	}
@@ -144,7 +145,8 @@ func (r *reader) readEntry(name string) error {
 	if r.skip != nil && r.skip(name) {
 		return nil
 	}
-	if r.seen++; r.seen > maxEntries {
+	r.seen++
+	if r.seen > maxEntries {
 		return fmt.Errorf("more than %d files and directories; is there a link to a parent?", maxEntries)
 	}
 	info, err := fs.Stat(r.fsys, name)
@@ -183,7 +185,8 @@ func (r *reader) read(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.left -= int64(len(data)); r.left < 0 {
+	r.left -= int64(len(data))
+	if r.left < 0 {
 		return nil, fmt.Errorf("the chart has more than %d bytes", int64(maxSize))
 	}
 	return data, nil

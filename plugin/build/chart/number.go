@@ -9,7 +9,8 @@ import (
 func Numbers(values map[string]any) map[string]any { return convertMap(values, exactInteger) }
 
 func exactInteger(i int64) any {
-	if exact := float64(i); exact < 1<<63 && int64(exact) == i {
+	exact := float64(i)
+	if exact < 1<<63 && int64(exact) == i {
 		return exact
 	}
 	return i

@@ -69,7 +69,8 @@ func outline(c *helmchart.Chart) Outline {
 
 // nest converts a.b to {a: {b: nil}}.
 func nest(dotted string) map[string]any {
-	switch key, rest, more := strings.Cut(strings.TrimPrefix(dotted, "."), "."); {
+	key, rest, more := strings.Cut(strings.TrimPrefix(dotted, "."), ".")
+	switch {
 	case key == "":
 		return nil
 	case more:

@@ -129,7 +129,8 @@ func schemaText(k jsonschema.ErrorKind) string {
 func keyPath(parts []string) string {
 	var path strings.Builder
 	for _, part := range parts {
-		switch _, err := strconv.Atoi(part); {
+		_, err := strconv.Atoi(part)
+		switch {
 		case err == nil:
 			path.WriteString("[" + part + "]")
 		case path.Len() > 0:

@@ -67,7 +67,8 @@ func rewriteActions(text string, rewrite func(out *strings.Builder, text string)
 	var out strings.Builder
 	for {
 		before, action, found := strings.Cut(text, "{{")
-		if out.WriteString(before); !found {
+		out.WriteString(before)
+		if !found {
 			return out.String()
 		}
 		out.WriteString("{{")
@@ -81,7 +82,8 @@ var actionToken = regexp.MustCompile(`(?s)^(?:/\*.*?\*/|"(?:[^"\\]|\\.)*"|'(?:[^
 // guardAction rewrites the action at the start of text, and returns the text after it.
 func guardAction(out *strings.Builder, text string) string {
 	// Most actions need no tokens. This "}}" ends the action, unless it may be in a literal or a comment.
-	if action, rest, _ := strings.Cut(text, "}}"); !strings.Contains(action, "tpl") && !strings.ContainsAny(action, "\\'`*") && strings.Count(action, `"`)%2 == 0 {
+	action, rest, _ := strings.Cut(text, "}}")
+	if !strings.Contains(action, "tpl") && !strings.ContainsAny(action, "\\'`*") && strings.Count(action, `"`)%2 == 0 {
 		out.WriteString(text[:len(text)-len(rest)])
 		return rest
 	}
@@ -90,7 +92,8 @@ func guardAction(out *strings.Builder, text string) string {
 	for token := ""; text != "" && token != "}}"; text = text[len(token):] {
 		token = actionToken.FindString(text)
 		isSpace := strings.Contains(" \t\r\n", token)
-		switch endsArgument := isSpace || token == "|" || token == ")" || token == "}}"; {
+		endsArgument := isSpace || token == "|" || token == ")" || token == "}}"
+		switch {
 		case endsArgument && len(open) > 0 && open[len(open)-1] == depth:
 			open = open[:len(open)-1]
 			out.WriteString(")")
@@ -98,7 +101,8 @@ func guardAction(out *strings.Builder, text string) string {
 			open = append(open, depth)
 			out.WriteString(guardOpen)
 		}
-		switch out.WriteString(token); token {
+		out.WriteString(token)
+		switch token {
 		case "(":
 			depth++
 		case ")":

@@ -34,7 +34,8 @@ func (k UnusedKey) String() string {
 func formatKey(path []string) string {
 	steps := slices.Clone(path)
 	for i, key := range steps {
-		if quoted := strconv.Quote(key); key == "" || strings.ContainsAny(key, ". ") || len(quoted) > len(key)+2 {
+		quoted := strconv.Quote(key)
+		if key == "" || strings.ContainsAny(key, ". ") || len(quoted) > len(key)+2 {
 			steps[i] = quoted
 		}
 	}
@@ -92,7 +93,8 @@ func (c *Chart) isSuspect(path []string, values map[string]any, declared keyTree
 func hasEntry(output any, key string, value any) bool {
 	switch output := output.(type) {
 	case map[string]any:
-		if found, ok := output[key]; ok && fmt.Sprint(found) == fmt.Sprint(value) {
+		found, ok := output[key]
+		if ok && fmt.Sprint(found) == fmt.Sprint(value) {
 			return true
 		}
 		for _, inner := range output {
@@ -149,7 +151,8 @@ func (p *prober) findUnused(ctx context.Context, paths [][]string) [][]string {
 // keepsOutput reports whether the output stays the same after an edit of some keys. It is false if
 // the chart fails or asks the cluster something new, and after maxProbes.
 func (p *prober) keepsOutput(ctx context.Context, paths [][]string, edit func(parent map[string]any, key string)) bool {
-	if p.probes++; p.probes > maxProbes {
+	p.probes++
+	if p.probes > maxProbes {
 		return false
 	}
 	r := p.request

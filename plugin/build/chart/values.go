@@ -18,7 +18,8 @@ func findMisplacedValues(c *helmchart.Chart, given map[string]any, prefix string
 	var findings []yamlio.Finding
 	for _, name := range subNames(c) {
 		value, present := all[name]
-		if _, own := c.Values[name]; !present || (value == nil && own) { // Helm drops such a null
+		_, own := c.Values[name]
+		if !present || (value == nil && own) { // Helm drops such a null
 			continue
 		}
 		sub, isMap := value.(map[string]any)

@@ -39,7 +39,8 @@ func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Char
 		if err != nil {
 			return nil, fmt.Errorf("chart %s: its dependency %s is not in charts/: %w", s, d.Name, err)
 		}
-		if dir := "charts/" + d.Name + "-" + child.Metadata().Version + "/"; !seen[dir] {
+		dir := "charts/" + d.Name + "-" + child.Metadata().Version + "/"
+		if !seen[dir] {
 			seen[dir] = true
 			for _, file := range child.Files() {
 				files = append(files, chart.File{Name: dir + file.Name, Data: file.Data})
@@ -96,7 +97,8 @@ func findLockedVersion(d chart.Dependency, c *chart.Chart) (string, error) {
 			return "", err
 		}
 		for _, l := range lock.Dependencies {
-			if _, err := chooseVersion(d.Version, []string{l.Version}); l.Name == d.Name && err == nil {
+			_, err := chooseVersion(d.Version, []string{l.Version})
+			if l.Name == d.Name && err == nil {
 				return l.Version, nil
 			}
 		}

@@ -104,7 +104,8 @@ func resolveInside(s Source) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if below, err := filepath.Rel(within, path); err != nil || !filepath.IsLocal(below) {
+	below, err := filepath.Rel(within, path)
+	if err != nil || !filepath.IsLocal(below) {
 		return "", fmt.Errorf("%s is outside the artifact", s.Path)
 	}
 	return path, nil

@@ -73,7 +73,8 @@ func (w *web) readIndex(ctx context.Context) (all index, err error) {
 	if err != nil {
 		return all, fmt.Errorf("read index.yaml: %w", err)
 	}
-	if all, err = parseIndex(data); err != nil {
+	all, err = parseIndex(data)
+	if err != nil {
 		return all, fmt.Errorf("index.yaml isn't a valid chart repository index: %w", err)
 	}
 	return all, nil
@@ -83,7 +84,8 @@ func (w *web) readIndex(ctx context.Context) (all index, err error) {
 const indexPartBytes = 4 << 20
 
 func parseIndex(data []byte) (all index, err error) {
-	if data = yamlio.Text(data); json.Valid(data) && json.Unmarshal(data, &all) == nil {
+	data = yamlio.Text(data)
+	if json.Valid(data) && json.Unmarshal(data, &all) == nil {
 		return all, nil
 	}
 	all.Entries = map[string][]indexEntry{}
@@ -109,14 +111,16 @@ func splitIndex(data []byte, size int) iter.Seq[[]byte] {
 		chartIndent, itemIndent := 0, 0
 		for line := range bytes.Lines(data) {
 			text := bytes.TrimLeft(line, " ")
-			switch indent := len(line) - len(text); {
+			indent := len(line) - len(text)
+			switch {
 			case len(bytes.TrimSpace(text)) == 0 || text[0] == '#':
 			case indent == 0:
 				section, chartIndent = line, 0
 			case text[0] != '-' && indent == cmp.Or(chartIndent, indent):
 				chart, chartIndent, itemIndent = line, indent, 0
 			case text[0] == '-' && indent == cmp.Or(itemIndent, indent) && bytes.HasPrefix(section, []byte("entries:")):
-				if itemIndent = indent; len(part) >= size {
+				itemIndent = indent
+				if len(part) >= size {
 					if !yield(part) {
 						return
 					}

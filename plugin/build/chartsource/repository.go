@@ -95,7 +95,8 @@ func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 	kept := ""
 	if len(digest) == sha256.Size*2 && filepath.IsLocal(digest) {
 		kept = w.cachePath("sha256-" + digest + ".tgz")
-		if data, err := os.ReadFile(kept); err == nil && sumOf(data) == digest {
+		data, err := os.ReadFile(kept)
+		if err == nil && sumOf(data) == digest {
 			return data, nil
 		}
 	}

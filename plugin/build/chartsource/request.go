@@ -31,7 +31,8 @@ func (w *web) getText(ctx context.Context, u *url.URL, limit int64) ([]byte, err
 	if err != nil || !isEncoded {
 		return data, err
 	}
-	if data, err = decompress(data, limit); err != nil {
+	data, err = decompress(data, limit)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", describeURL(u), err)
 	}
 	return data, nil
@@ -42,7 +43,8 @@ func (w *web) getText(ctx context.Context, u *url.URL, limit int64) ([]byte, err
 func (w *web) getArchive(ctx context.Context, u *url.URL) ([]byte, error) {
 	data, isEncoded, err := w.get(ctx, u, "identity", maxArchive)
 	if isEncoded {
-		if inner, err := decompress(data, maxArchive); err == nil && bytes.HasPrefix(inner, []byte(gzipMagic)) {
+		inner, err := decompress(data, maxArchive)
+		if err == nil && bytes.HasPrefix(inner, []byte(gzipMagic)) {
 			return inner, nil
 		}
 	}

@@ -46,13 +46,15 @@ type Capabilities struct {
 func (p Program) capabilityFlags(states []state, releases []Release) ([]string, error) {
 	var flags, forHelm []string
 	c := p.Capabilities
-	switch version := "--kube-version=" + c.KubeVersion; {
+	version := "--kube-version=" + c.KubeVersion
+	switch {
 	case c.OverridesReleases || !slices.ContainsFunc(releases, func(r Release) bool { return r.kubeVersion != "" }):
 		flags = append(flags, version)
 	case slices.ContainsFunc(releases, func(r Release) bool { return r.kubeVersion == "" }):
 		forHelm = append(forHelm, version)
 	}
-	if list := strings.Join(c.APIVersions, ","); len(list) <= maxArgumentBytes {
+	list := strings.Join(c.APIVersions, ",")
+	if len(list) <= maxArgumentBytes {
 		flags = append(flags, "--args=--api-versions="+list)
 	} else {
 		for part := range slices.Chunk(c.APIVersions, 200) { // an API has at most 381 bytes

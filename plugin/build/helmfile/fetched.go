@@ -105,7 +105,8 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 		if !ok {
 			continue
 		}
-		if second, _ := p.embed(ctx, dir, file); !slices.Equal(first, second) {
+		second, _ := p.embed(ctx, dir, file)
+		if !slices.Equal(first, second) {
 			return nil, errors.New("its value changes with every read")
 		}
 		all = append(all, first...)
@@ -161,7 +162,8 @@ func scalarsOf(data []byte) ([]scalar, error) {
 
 func appendScalars(all []scalar, key string, n *yamlio.Node) []scalar {
 	if n.Kind == yamlio.ScalarNode {
-		if raw, err := base64.StdEncoding.DecodeString(n.Value); err == nil && n.Tag == "!!binary" {
+		raw, err := base64.StdEncoding.DecodeString(n.Value)
+		if err == nil && n.Tag == "!!binary" {
 			return append(all, scalar{key, string(raw)})
 		}
 		return append(all, scalar{key, n.Value})

@@ -90,7 +90,8 @@ func (v ValuesOf) Read(dir string, read func(path string) ([]byte, error)) (map[
 			where = filepath.Join(dir, where)
 		}
 		var err error
-		if text, err = read(where); err != nil {
+		text, err = read(where)
+		if err != nil {
 			return nil, fmt.Errorf("read values: %w", err)
 		}
 	}

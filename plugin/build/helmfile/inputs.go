@@ -62,7 +62,8 @@ func (in *inputs) addHelmfile(path string) { in.addFile(path, filepath.Dir(path)
 // addFile adds a file and the files that it mentions. dir is the directory of the helmfile. A file
 // that is only mentioned isn't public, because it may be the target of an address.
 func (in *inputs) addFile(path, dir string, public bool) {
-	if wasPublic, seen := in.seen[path]; seen && (wasPublic || !public) {
+	wasPublic, seen := in.seen[path]
+	if seen && (wasPublic || !public) {
 		return
 	}
 	in.seen[path] = public
@@ -142,7 +143,8 @@ func (in *inputs) findFetchedValues(values []scalar) []string {
 	var all []string
 	for _, s := range values {
 		// A weak password can be equal to a written value of another key.
-		if key := s.key[strings.LastIndex(s.key, ".")+1:]; in.fetchedKeys[key] && !strings.Contains(strings.TrimSpace(s.value), "\n") {
+		key := s.key[strings.LastIndex(s.key, ".")+1:]
+		if in.fetchedKeys[key] && !strings.Contains(strings.TrimSpace(s.value), "\n") {
 			if !hasWord(written, key+": "+s.value) && !hasWord(written, key+`: "`+s.value+`"`) {
 				all = append(all, s.value)
 			}
@@ -151,7 +153,8 @@ func (in *inputs) findFetchedValues(values []scalar) []string {
 		var missing []string
 		mixed := false
 		for line := range strings.Lines(s.value) {
-			if line = strings.TrimSpace(line); hasWord(written, line) {
+			line = strings.TrimSpace(line)
+			if hasWord(written, line) {
 				mixed = true
 			} else if line != "" {
 				missing = append(missing, line)
@@ -176,7 +179,8 @@ func hasWord(text, word string) bool {
 		if at < 0 {
 			break
 		}
-		if from += at; !inWord(from-1) && !inWord(from+len(word)) {
+		from += at
+		if !inWord(from-1) && !inWord(from+len(word)) {
 			return true
 		}
 	}
@@ -195,7 +199,8 @@ func matchPaths(dir, pattern string) []string {
 
 // readRegular reads a file, but no pipe or device.
 func readRegular(path string) ([]byte, error) {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+	info, err := os.Stat(path)
+	if err == nil && !info.Mode().IsRegular() {
 		return nil, &fs.PathError{Op: "read", Path: path, Err: fs.ErrInvalid}
 	}
 	return os.ReadFile(path)

@@ -46,7 +46,8 @@ type Program struct {
 // Render renders all releases. secrets are the values that helmfile may have fetched from a secret
 // store. The caller must mask them.
 func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, err error) {
-	if p.dir, err = os.MkdirTemp("", "tazuna-helmfile-"); err != nil {
+	p.dir, err = os.MkdirTemp("", "tazuna-helmfile-")
+	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(p.dir)) }()
@@ -58,7 +59,8 @@ func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, 
 	if err := p.checkPostRenderer(ctx, states); err != nil {
 		return nil, nil, err
 	}
-	if all, err = p.template(ctx, in, states); err != nil || !in.fetchesSecrets() {
+	all, err = p.template(ctx, in, states)
+	if err != nil || !in.fetchesSecrets() {
 		return all, nil, err
 	}
 	secrets, err = p.fetchedValues(ctx, in, states, all)

@@ -114,7 +114,8 @@ func (p Program) addFiles(in *inputs, s state) error {
 		for _, path := range append(paths, patches...) {
 			in.addFile(path, dir, true)
 		}
-		if templates := objectTemplates(dir, one.Chart); len(templates) > 0 {
+		templates := objectTemplates(dir, one.Chart)
+		if len(templates) > 0 {
 			in.templated[one.Name] = true
 			for _, path := range templates {
 				in.addFile(path, dir, true)
@@ -162,7 +163,8 @@ func (p Program) addSecrets(in *inputs, path string) error {
 // filesOf returns the existing local files in a list of paths, patterns and inline values.
 func filesOf(in *inputs, dir, prefix string, entries []any) (paths []string, hasInline bool) {
 	for _, entry := range entries {
-		switch pattern, isPath := entry.(string); {
+		pattern, isPath := entry.(string)
+		switch {
 		case !isPath:
 			hasInline = true
 		case strings.Contains(pattern, "://"):

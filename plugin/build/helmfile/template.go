@@ -53,7 +53,8 @@ func newTemplate() *template.Template {
 // toYAML returns YAML without a trailing newline, as Helm does.
 func toYAML(value any) (string, error) {
 	text, err := yaml.Marshal(value)
-	if n := len(text); n > 0 {
+	n := len(text)
+	if n > 0 {
 		text = text[:n-1]
 	}
 	return string(text), err

@@ -111,7 +111,8 @@ func (r varReader) read() Var {
 		yamlio.Field{Key: "from", Read: func(v *yamlio.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
 		yamlio.Field{Key: "tfstate", Read: func(v *yamlio.Node, at string) {
 			given["tfstate"]++
-			if r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address)); r.of.State == "" || r.of.Address == "" {
+			r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address))
+			if r.of.State == "" || r.of.Address == "" {
 				r.Found(v, at, "wanted source and address")
 			}
 		}},

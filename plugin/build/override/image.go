@@ -104,7 +104,8 @@ func (images Images) Apply(body map[string]any) (changed map[string]any, matched
 
 // replace runs kustomize's transformer on one image. On a whole object it would respell numbers.
 func (i image) replace(old string) (replaced string, isMatch bool, err error) {
-	if name, _, _ := util.SplitImageName(old); name == i.Key && name != old && !newImage.MatchString(old) { // kustomize skips a placeholder such as ${TAG}
+	name, _, _ := util.SplitImageName(old)
+	if name == i.Key && name != old && !newImage.MatchString(old) { // kustomize skips a placeholder such as ${TAG}
 		replaced, isMatch, err = i.replace(name)
 		if i.change.NewTag+i.change.Digest == "" {
 			replaced += old[len(name):]
@@ -135,7 +136,8 @@ func (images Images) FindRemains(body map[string]any) (warnings []string) {
 				if !strings.HasPrefix(word, i.Key) || (!strings.Contains(i.Key, "/") && !strings.Contains(strings.ToLower(path.Describe(body)), "image")) {
 					continue
 				}
-				if replaced, isMatch, err := i.replace(word); err == nil && isMatch && replaced != word {
+				replaced, isMatch, err := i.replace(word)
+				if err == nil && isMatch && replaced != word {
 					warnings = append(warnings, fmt.Sprintf("%s keeps the old image, because %s only changes containers and volumes", path.Describe(body), i))
 				}
 			}
@@ -207,7 +209,8 @@ func appendImageFields(all []imageField, path []string, key string, value any) [
 			all = appendImageFields(all, append(path, cmp.Or(name, strconv.Itoa(i))), key, item)
 		}
 	case map[string]any:
-		if volume, isMap := value["image"].(map[string]any); isMap && key == "volumes" {
+		volume, isMap := value["image"].(map[string]any)
+		if isMap && key == "volumes" {
 			all = append(all, imageField{volume, "reference", strings.Join(path, "/")})
 		} else if key == "containers" || key == "initContainers" {
 			all = append(all, imageField{value, "image", strings.Join(path, "/")})

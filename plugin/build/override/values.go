@@ -116,7 +116,8 @@ func appendKeys(all []Key, at Key, value any, inList bool) []Key {
 		}
 	case []any:
 		for i, item := range value {
-			if next := at; item != nil { // the parser fills the places before an index with nil
+			next := at
+			if item != nil { // the parser fills the places before an index with nil
 				next.Key = fmt.Sprintf("%s[%d]", at.Key, i)
 				all = appendKeys(all, next, item, true)
 			}

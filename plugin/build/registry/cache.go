@@ -136,7 +136,8 @@ func (c *cache) findManifest(ref Reference, now time.Time) (ocispec.Descriptor, 
 		return ocispec.Descriptor{}, fmt.Errorf("registry cache: %w", err)
 	}
 	var s seen
-	if err := json.Unmarshal(data, &s); err != nil || s.Reference != ref.String() {
+	err = json.Unmarshal(data, &s)
+	if err != nil || s.Reference != ref.String() {
 		return ocispec.Descriptor{}, fmt.Errorf("%w: %s is damaged", ErrOffline, path)
 	}
 	c.touch(path, now)

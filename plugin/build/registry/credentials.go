@@ -45,7 +45,8 @@ func openStores(config []byte, files []string) ([]credentialStore, error) {
 		stores = append(stores, credentialStore{file: "the given docker configuration", store: store})
 	}
 	for _, file := range files {
-		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+		_, err := os.Stat(file)
+		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		store, err := credentials.NewStore(file, credentials.StoreOptions{})

@@ -84,7 +84,8 @@ func (l *layout) Close() error { return l.root.Close() }
 func (l *layout) tags() []string {
 	var tags []string
 	for _, m := range l.index.Manifests {
-		if tag := m.Annotations[ocispec.AnnotationRefName]; tag != "" {
+		tag := m.Annotations[ocispec.AnnotationRefName]
+		if tag != "" {
 			tags = append(tags, tag)
 		}
 	}

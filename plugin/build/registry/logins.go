@@ -54,8 +54,10 @@ func (l *logins) Do(r *http.Request) (*http.Response, error) {
 }
 
 func (l *logins) resend(r *http.Request, position int) (_ *http.Response, err error) {
-	if r = r.Clone(r.Context()); r.GetBody != nil {
-		if r.Body, err = r.GetBody(); err != nil {
+	r = r.Clone(r.Context())
+	if r.GetBody != nil {
+		r.Body, err = r.GetBody()
+		if err != nil {
 			return nil, err
 		}
 	}

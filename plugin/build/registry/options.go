@@ -204,7 +204,8 @@ func credentialFiles(getenv func(string) string, home string) []string {
 		}
 	}
 	add(getenv("REGISTRY_AUTH_FILE"))
-	if dir := getenv("DOCKER_CONFIG"); dir != "" {
+	dir := getenv("DOCKER_CONFIG")
+	if dir != "" {
 		add(dir, "config.json")
 	} else {
 		add(home, ".docker", "config.json")

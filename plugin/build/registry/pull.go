@@ -84,7 +84,8 @@ func (c *Client) newPuller(from *source) (*puller, error) {
 		return nil, fmt.Errorf("create a download directory: %w", err)
 	}
 	p.temp = temp
-	if p.into, err = oci.NewStorage(temp); err != nil {
+	p.into, err = oci.NewStorage(temp)
+	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(temp))
 	}
 	p.store = p.into
@@ -167,7 +168,8 @@ func (p *puller) manifest(ctx context.Context, d ocispec.Descriptor) (ocispec.De
 	if err != nil {
 		return d, nil, err
 	}
-	if data, err = p.fetchDocument(ctx, chosen); err != nil {
+	data, err = p.fetchDocument(ctx, chosen)
+	if err != nil {
 		return d, nil, err
 	}
 	return chosen, data, nil
@@ -175,7 +177,8 @@ func (p *puller) manifest(ctx context.Context, d ocispec.Descriptor) (ocispec.De
 
 // fetchDocument fetches a manifest or an index and returns its content.
 func (p *puller) fetchDocument(ctx context.Context, d ocispec.Descriptor) ([]byte, error) {
-	if limit := p.client.options.Limits.Manifest; d.Size < 0 || d.Size > limit {
+	limit := p.client.options.Limits.Manifest
+	if d.Size < 0 || d.Size > limit {
 		return nil, fmt.Errorf("%w: a manifest of %d bytes, the limit is %d", ErrTooLarge, d.Size, limit)
 	}
 	if err := p.fetch(ctx, d); err != nil {
@@ -286,7 +289,8 @@ func (l Limits) check(m ocispec.Manifest) error {
 		if layer.Size < 0 || layer.Size > l.Layer {
 			return fmt.Errorf("%w: layer %d has %d bytes, the limit is %d", ErrTooLarge, i+1, layer.Size, l.Layer)
 		}
-		if total += layer.Size; total > l.Total {
+		total += layer.Size
+		if total > l.Total {
 			return fmt.Errorf("%w: the layers have more than %d bytes in total", ErrTooLarge, l.Total)
 		}
 	}

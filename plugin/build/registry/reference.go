@@ -53,7 +53,8 @@ func parseLayout(text string) (Reference, error) {
 		return Reference{}, err
 	}
 	r := Reference{Layout: rest, Digest: sum}
-	if i := strings.LastIndexByte(rest, ':'); i > 0 && !strings.ContainsAny(rest[i:], `/\`) {
+	i := strings.LastIndexByte(rest, ':')
+	if i > 0 && !strings.ContainsAny(rest[i:], `/\`) {
 		r.Layout, r.Tag = rest[:i], rest[i+1:]
 		if r.Tag == "" {
 			return Reference{}, fmt.Errorf("reference %q: the tag after the colon is empty", text)
@@ -76,7 +77,8 @@ func parseRemote(text string) (Reference, error) {
 			"%q isn't a host (a host has a dot or a port, or is localhost)", text, host)
 	}
 	r := Reference{Host: host, Repository: path, Digest: sum}
-	if i := strings.IndexByte(path, ':'); i >= 0 {
+	i := strings.IndexByte(path, ':')
+	if i >= 0 {
 		r.Repository, r.Tag = path[:i], path[i+1:]
 		if r.Tag == "" {
 			return Reference{}, fmt.Errorf("reference %q: the tag after the colon is empty", text)

@@ -26,7 +26,8 @@ func (c *Client) scrub(text string) string {
 		}
 		return r
 	}, c.withoutSecrets(text))
-	if runes := []rune(text); len(runes) > longestText {
+	runes := []rune(text)
+	if len(runes) > longestText {
 		text = string(runes[:longestText]) + "…"
 	}
 	return text

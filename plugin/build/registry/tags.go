@@ -37,7 +37,8 @@ func (c *Client) tags(ctx context.Context, ref Reference) ([]string, error) {
 	var all []string
 	err = repository.Tags(ctx, "", func(tags []string) error {
 		all = append(all, tags...)
-		if limit := c.options.Limits.Tags; len(all) > limit {
+		limit := c.options.Limits.Tags
+		if len(all) > limit {
 			return fmt.Errorf("%w: more than %d tags", ErrTooLarge, limit)
 		}
 		return nil

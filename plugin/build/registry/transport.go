@@ -21,7 +21,8 @@ func newTransport(o Options) (stallGuard, error) {
 	base := o.Transport
 	if base == nil {
 		var err error
-		if base, err = newBase(o); err != nil {
+		base, err = newBase(o)
+		if err != nil {
 			return stallGuard{}, err
 		}
 	}

@@ -66,7 +66,8 @@ func ParseEnvFile(data []byte, path string) (Values, error) {
 		}
 		key, value, found := strings.Cut(text, "=")
 		key = strings.TrimSpace(key)
-		if fault := lineFault(key, found); fault != "" {
+		fault := lineFault(key, found)
+		if fault != "" {
 			return nil, fmt.Errorf("%s:%d: wanted KEY=VALUE: %s", path, number, fault)
 		}
 		values[key] = unquoted(strings.TrimSpace(value))

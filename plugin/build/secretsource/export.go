@@ -60,7 +60,8 @@ func (e *Exporter) Prepare(secret map[string]any, titles map[string]int) (Export
 		}
 		out.values[key] = string(raw)
 	}
-	switch count := titles[out.Title]; {
+	count := titles[out.Title]
+	switch {
 	case count > 1:
 		return out, fmt.Errorf("vault %s has %d items with the title %q", e.Vault, count, out.Title)
 	default:
@@ -178,7 +179,8 @@ func (e *Exporter) Store(ctx context.Context, x Export) error {
 	}
 	var wrong []string
 	for _, key := range slices.Sorted(maps.Keys(x.values)) {
-		if have, ok := fields.Values[key]; !ok || have != x.values[key] || slices.Contains(fields.Ambiguous, key) {
+		have, ok := fields.Values[key]
+		if !ok || have != x.values[key] || slices.Contains(fields.Ambiguous, key) {
 			wrong = append(wrong, key)
 		}
 	}

@@ -123,7 +123,8 @@ func (o *onePassword) fields(ctx context.Context, of vaultItem, label bool) (Fie
 		if label {
 			name = f.Label
 		}
-		if _, twice := out.Values[name]; twice && !slices.Contains(out.Ambiguous, name) {
+		_, twice := out.Values[name]
+		if twice && !slices.Contains(out.Ambiguous, name) {
 			out.Ambiguous = append(out.Ambiguous, name)
 		}
 		out.Values[name] = f.Value

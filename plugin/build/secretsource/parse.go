@@ -63,7 +63,8 @@ func (p parser) spec(n *yamlio.Node, at string) {
 	before := p.Findings()
 	p.Mapping(n, at,
 		yamlio.Field{Key: "provider", Read: func(v *yamlio.Node, at string) {
-			if name := p.Text(v, at); name != "" {
+			name := p.Text(v, at)
+			if name != "" {
 				s.Provider = name
 			}
 		}},
@@ -117,7 +118,8 @@ func (p parser) static(n *yamlio.Node, at string) map[string]string {
 
 // dataKey reports names that aren't valid keys of a Secret.
 func (p parser) dataKey(n *yamlio.Node, at, key string) {
-	if problems := validation.IsConfigMapKey(key); key != "" && len(problems) > 0 {
+	problems := validation.IsConfigMapKey(key)
+	if key != "" && len(problems) > 0 {
 		p.Found(n, at, "%s isn't a valid Secret key: %s", strconv.Quote(key), strings.Join(problems, "; "))
 	}
 }
@@ -145,7 +147,8 @@ func (p parser) kubernetes(n *yamlio.Node, at string, o *Output) {
 		yamlio.Field{Key: "labels", Read: func(v *yamlio.Node, at string) { o.Labels = p.TextMap(v, at) }},
 		yamlio.Field{Key: "annotations", Read: func(v *yamlio.Node, at string) { o.Annotations = p.TextMap(v, at) }},
 		yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) {
-			if kind := p.Text(v, at); kind != "" {
+			kind := p.Text(v, at)
+			if kind != "" {
 				o.Type = kind
 			}
 		}},

@@ -111,7 +111,8 @@ func (p *Providers) Resolve(ctx context.Context, s *Secret) (values Values, conc
 			return nil, nil, err
 		}
 		for _, item := range source.Items {
-			if text := fields.Doubtful[item.Field]; text != "" && p.Warn != nil {
+			text := fields.Doubtful[item.Field]
+			if text != "" && p.Warn != nil {
 				p.Warn(text)
 			}
 			if !slices.Contains(fields.Open, item.Field) || mask.IsSecretName(item.MapTo) {
@@ -127,7 +128,8 @@ func copyFields(values Values, s *Secret, source Source, fields Fields) error {
 	for _, item := range source.Items {
 		place := fmt.Sprintf("%s:%d: provider %s", s.Path, item.Line, s.Provider)
 		value, found := fields.Values[item.Field]
-		switch _, static := s.Static[item.MapTo]; {
+		_, static := s.Static[item.MapTo]
+		switch {
 		case static:
 			return fmt.Errorf("%s: key %q is in static too", place, item.MapTo)
 		case slices.Contains(fields.Ambiguous, item.Field):

@@ -93,13 +93,15 @@ func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain 
 func decryptedLines(before, after string) []string {
 	isEncrypted := map[string]bool{}
 	for line := range strings.Lines(before) {
-		if key, value, _ := strings.Cut(line, "="); strings.HasPrefix(strings.TrimSpace(value), encryptedMark) {
+		key, value, _ := strings.Cut(line, "=")
+		if strings.HasPrefix(strings.TrimSpace(value), encryptedMark) {
 			isEncrypted[strings.TrimSpace(key)] = true
 		}
 	}
 	var all []string
 	for line := range strings.Lines(after) {
-		if key, value, _ := strings.Cut(line, "="); isEncrypted[strings.TrimSpace(key)] {
+		key, value, _ := strings.Cut(line, "=")
+		if isEncrypted[strings.TrimSpace(key)] {
 			all = append(all, unquoted(strings.TrimSpace(value)))
 		}
 	}
@@ -142,7 +144,8 @@ func findDecryptedValues(before, after *yamlio.Node, path string) []string {
 	if after.Value == before.Value || identity.MatchString(path) {
 		return all
 	}
-	if raw, err := base64.StdEncoding.DecodeString(after.Value); err == nil && strings.HasPrefix(path, "Secret.data.") {
+	raw, err := base64.StdEncoding.DecodeString(after.Value)
+	if err == nil && strings.HasPrefix(path, "Secret.data.") {
 		all = append(all, string(raw))
 	}
 	return append(all, after.Value)

@@ -69,7 +69,8 @@ func (l ControllerLog) maskRecords(lines []Line, secrets []map[string]any) ([]Re
 	var named []any
 	for i, line := range lines {
 		var err error
-		if decoded[i], err = object.DecodeJSON([]byte(line.Text)); err != nil {
+		decoded[i], err = object.DecodeJSON([]byte(line.Text))
+		if err != nil {
 			decoded[i] = map[string]any{"msg": line.Text}
 		}
 		named = append(named, mask.FindByName(decoded[i])...)

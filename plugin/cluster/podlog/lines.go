@@ -41,7 +41,8 @@ func readLines(ctx context.Context, c Client, s Source, options cluster.LogOptio
 		for reader := bufio.NewReader(body); err == nil; {
 			var text string
 			text, err = readLine(reader)
-			switch line := parseLine(text); {
+			line := parseLine(text)
+			switch {
 			case err != nil && !errors.Is(err, io.EOF):
 				yield(Line{}, err)
 			case text == "":

@@ -47,7 +47,8 @@ func (r *Reader) Hide(rules []mask.Rule, live ...*unstructured.Unstructured) {
 	var bodies []map[string]any
 	for _, u := range live {
 		ref := object.RefOf(u.Object)
-		if version, isKnown := r.versions[ref]; !isKnown || version != u.GetResourceVersion() {
+		version, isKnown := r.versions[ref]
+		if !isKnown || version != u.GetResourceVersion() {
 			r.versions[ref], bodies = u.GetResourceVersion(), append(bodies, u.Object)
 		}
 	}
@@ -89,7 +90,8 @@ func (r *Reader) Lines(ctx context.Context, s Source, options cluster.LogOptions
 			return
 		}
 		for line, err := range readLines(ctx, r.client, s, options) {
-			if masker := r.currentMasker(); !yield(Line{line.Time, masker.Scrub(line.Text)}, masker.ScrubError(err)) {
+			masker := r.currentMasker()
+			if !yield(Line{line.Time, masker.Scrub(line.Text)}, masker.ScrubError(err)) {
 				return
 			}
 		}

@@ -26,7 +26,8 @@ func (r *Reader) FindOwner(ctx context.Context, namespace string, ref metav1.Own
 		return nil, err
 	}
 	all, err := r.list(ctx, m, cluster.ListOptions{Namespace: owner.Namespace, MetadataOnly: owner.GroupKind() != kinds.Pod})
-	if found := all.byUID()[ref.UID]; len(found) > 0 {
+	found := all.byUID()[ref.UID]
+	if len(found) > 0 {
 		return found[0], nil
 	}
 	return nil, err
@@ -46,7 +47,8 @@ func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Obje
 	chain := []object.Ref{ref}
 	for current := live; !isRoot(ref, current.GetLabels()); {
 		references := current.GetOwnerReferences()
-		if app, found := kinds.FindApplication(current); found && len(references) == 0 && isRoot(app, nil) {
+		app, found := kinds.FindApplication(current)
+		if found && len(references) == 0 && isRoot(app, nil) {
 			return append(chain, app), nil
 		}
 		if len(references) == 0 || len(chain) > MaxOwners {
@@ -57,18 +59,21 @@ func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Obje
 		if err != nil {
 			return nil, err
 		}
-		if ref, chain = next, append(chain, next); isRoot(ref, nil) {
+		ref, chain = next, append(chain, next)
+		if isRoot(ref, nil) {
 			break
 		}
 		owner, err := r.FindOwner(ctx, ref.Namespace, reference)
 		if owner == nil { // it may be newer than the list, or the user may only get it
 			owner, err = r.get(ctx, m, ref.Namespace, ref.Name)
 		}
-		if guess := kinds.GuessOwner(live); apierrors.IsForbidden(err) && len(chain) == 2 && guess != ref {
+		guess := kinds.GuessOwner(live)
+		if apierrors.IsForbidden(err) && len(chain) == 2 && guess != ref {
 			owner, err = &unstructured.Unstructured{}, nil
 			owner.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: guess.Group + "/", Kind: guess.Kind, Name: guess.Name}})
 		}
-		if current = owner; owner == nil || err != nil {
+		current = owner
+		if owner == nil || err != nil {
 			return nil, err
 		}
 	}

@@ -179,7 +179,8 @@ func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured
 		if reference.Target.Kind != "Secret" || !reference.IsContent() {
 			continue
 		}
-		if u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Target.Name); err != nil {
+		u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Target.Name)
+		if err != nil {
 			unread = &SecretError{reference.Target.Name, err}
 		} else if u != nil {
 			secrets = append(secrets, u)

@@ -47,7 +47,8 @@ func (r *Reader) listServed(ctx context.Context, options cluster.ListOptions, fi
 		return nil, dropAnswer(err)
 	}
 	found, err := r.list(ctx, m, options)
-	if missing := (*cluster.ErrNoKind)(nil); errors.As(err, &missing) { // discovery was out of date
+	missing := (*cluster.ErrNoKind)(nil)
+	if errors.As(err, &missing) { // discovery was out of date
 		if _, err := findMapping(); err != nil {
 			return nil, dropAnswer(err)
 		}
@@ -67,7 +68,8 @@ func (r *Reader) findMapping(ctx context.Context, kind schema.GroupKind) (cluste
 	if kind == kinds.Pod {
 		return Mapping(), nil
 	}
-	if mapper, ok := r.client.(optionalMapper); ok && !kinds.IsBuiltIn(kind.Group) {
+	mapper, ok := r.client.(optionalMapper)
+	if ok && !kinds.IsBuiltIn(kind.Group) {
 		return mapper.OptionalMapping(ctx, kind)
 	}
 	return r.client.Mapping(ctx, kind, "")
@@ -113,7 +115,8 @@ func (r *Reader) listScope(ctx context.Context, s links.Scope) (items []*unstruc
 		return items, links.Scope{Kind: s.Kind}, err
 	}
 	if s.IsWider {
-		if items, err = r.ListKind(ctx, s.Kind, ""); !apierrors.IsForbidden(err) {
+		items, err = r.ListKind(ctx, s.Kind, "")
+		if !apierrors.IsForbidden(err) {
 			return items, links.Scope{Kind: s.Kind}, err
 		}
 	}

@@ -92,7 +92,8 @@ func CheckAnswer(answer string) error {
 // a terminal. Otherwise it is the terminal of the process, because manifests may be
 // piped to standard input.
 func (e *Env) AnswerSource() (*os.File, func(), error) {
-	if f, ok := e.In.(*os.File); ok && IsTerminal(f) {
+	f, ok := e.In.(*os.File)
+	if ok && IsTerminal(f) {
 		return f, func() {}, nil
 	}
 	if IsTerminal(e.ErrOut) {

@@ -93,7 +93,8 @@ func invokedAs(arg0 string, getenv func(string) string) string {
 // Loader returns a new loader of sources.
 func (e *Env) Loader() *input.Loader {
 	loader := &input.Loader{Host: *e.Host()}
-	if newPreview := e.process().NewClaimsPreview; newPreview != nil {
+	newPreview := e.process().NewClaimsPreview
+	if newPreview != nil {
 		loader.NewClaimsPreview = func(t host.Defaults) deletion.PreviewClaims {
 			connected := e.process().For(e.Environment)
 			connected.Flags = e.flagsFor(t)
@@ -159,7 +160,8 @@ func (e *Env) scrubAnswer(text string, bodies ...map[string]any) string {
 
 // UserAgent is sent to registries and API servers.
 func (e *Env) UserAgent() string {
-	if ua := e.Getenv("TAZUNA_TEST_USER_AGENT"); ua != "" {
+	ua := e.Getenv("TAZUNA_TEST_USER_AGENT")
+	if ua != "" {
 		return ua
 	}
 	return fmt.Sprintf("kubectl-tazuna/%s (%s/%s)", e.Version, runtime.GOOS, runtime.GOARCH)
@@ -240,7 +242,8 @@ func (e *Env) printMessage(text string, fit func(string) string) {
 	p := e.process()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if live := p.live.Load(); live != nil {
+	live := p.live.Load()
+	if live != nil {
 		live.println(text)
 		return
 	}

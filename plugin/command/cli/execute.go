@@ -29,7 +29,8 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 	// processes with SIGINT ignored, so the second signal would have no effect.
 	context.AfterFunc(ctx, func() {
 		<-signals
-		if live := e.live.Load(); live != nil {
+		live := e.live.Load()
+		if live != nil {
 			live.abort()
 		}
 		e.Exit(ExitInterrupted)

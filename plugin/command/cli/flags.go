@@ -47,7 +47,8 @@ var terraformFlags = []string{
 func addSecondDash(args []string) []string {
 	args = slices.Clone(args)
 	for i, arg := range args {
-		if name, _, _ := strings.Cut(arg, "="); slices.Contains(terraformFlags, name) {
+		name, _, _ := strings.Cut(arg, "=")
+		if slices.Contains(terraformFlags, name) {
 			args[i] = "-" + arg
 		}
 	}

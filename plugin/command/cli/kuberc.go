@@ -28,7 +28,8 @@ func (e *Env) credentialPlugins() (clientcmdapi.PluginPolicy, error) {
 	}
 	var warnings bytes.Buffer
 	preferences, err := kuberc.DefaultGetPreferences("", &warnings)
-	if text := strings.TrimSpace(warnings.String()); text != "" {
+	text := strings.TrimSpace(warnings.String())
+	if text != "" {
 		e.Warn(text)
 	}
 	if err != nil || preferences == nil {

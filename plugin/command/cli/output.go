@@ -59,10 +59,12 @@ func listValues(values []string) string {
 }
 
 func (o *Output) parse() (err error) {
-	if o.format = nil; o.Value == "" || slices.Contains(o.own, o.Value) {
+	o.format = nil
+	if o.Value == "" || slices.Contains(o.own, o.Value) {
 		return nil
 	}
-	if err = formats.ErrUnknown; o.sample != nil {
+	err = formats.ErrUnknown
+	if o.sample != nil {
 		o.format, err = formats.Parse(o.Value, o.sample)
 	}
 	if errors.Is(err, formats.ErrUnknown) {

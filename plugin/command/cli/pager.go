@@ -23,7 +23,8 @@ func (e *Env) Page(ctx context.Context, stream io.Writer, command string) (out i
 		return stream, func(err error) error { return err }, nil
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", command)
-	if words := commandWord.FindAllString(command, -1); cmd.Err != nil && len(words) > 0 { // Windows has no sh
+	words := commandWord.FindAllString(command, -1)
+	if cmd.Err != nil && len(words) > 0 { // Windows has no sh
 		for i := range words {
 			words[i] = strings.Trim(words[i], `"`)
 		}
@@ -55,7 +56,8 @@ func (e *Env) PagerCommand(stream io.Writer, mode, fallback string) string {
 		return ""
 	}
 	for _, name := range []string{"TAZUNA_PAGER", "PAGER"} {
-		if value := e.Getenv(name); value != "" {
+		value := e.Getenv(name)
+		if value != "" {
 			if strings.TrimSpace(value) == "cat" {
 				return ""
 			}

@@ -56,7 +56,8 @@ func (p *profile) start() error {
 	}
 	p.write = func() error {
 		err := write()
-		if closed := file.Close(); err == nil {
+		closed := file.Close()
+		if err == nil {
 			err = closed
 		}
 		if err != nil {

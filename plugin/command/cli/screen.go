@@ -22,7 +22,8 @@ type overlay struct {
 
 // keyboard returns the terminal to read keys from, or nil. A pager behind a pipe needs the keys itself.
 func (e *Env) keyboard() *os.File {
-	if f, ok := e.In.(*os.File); ok && IsTerminal(f) && IsTerminal(e.Out) {
+	f, ok := e.In.(*os.File)
+	if ok && IsTerminal(f) && IsTerminal(e.Out) {
 		return f
 	}
 	return nil
@@ -56,7 +57,8 @@ type Screen struct {
 // ShowScreen starts an empty screen. It calls quit when the user presses q. The caller must call Close.
 func (e *Env) ShowScreen(quit func()) *Screen {
 	s := &Screen{env: e, stopKeys: func() {}, closed: make(chan struct{}), text: printers.Redrawn{Out: e.Out}}
-	if terminal := e.keyboard(); terminal != nil {
+	terminal := e.keyboard()
+	if terminal != nil {
 		s.stopKeys, s.hasKeys = readKeys(terminal, func(input []byte) {
 			for _, key := range keysIn(input) {
 				s.press(key)
@@ -79,7 +81,8 @@ func (s *Screen) press(key progress.Key) {
 		return
 	}
 	options.Columns = s.width
-	if text := s.layout.Press(key, options); text != "" {
+	text := s.layout.Press(key, options)
+	if text != "" {
 		s.draw(nil)
 		fmt.Fprintln(s.env.Out, text+"\n")
 	}
@@ -113,7 +116,8 @@ func (s *Screen) followSize() {
 		case <-ticker.C():
 		}
 		s.mu.Lock()
-		if width, height := s.env.Size(); width != s.width || height != s.height {
+		width, height := s.env.Size()
+		if width != s.width || height != s.height {
 			s.draw(s.layout)
 		}
 		s.mu.Unlock()
@@ -133,7 +137,8 @@ func (s *Screen) draw(layout Layout) {
 	s.width, s.height = s.env.Size()
 	var lines []string
 	options, err := s.env.PrintOptions()
-	if options.Columns = s.width; err == nil && layout != nil {
+	options.Columns = s.width
+	if err == nil && layout != nil {
 		lines = layout.Lines(options, max(s.height-1, 1), s.hasKeys) // the cursor needs a row
 	}
 	s.err = cmp.Or(s.err, err, s.text.Draw(lines, s.width))

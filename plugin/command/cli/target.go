@@ -34,7 +34,8 @@ func copyFlags(flags *genericclioptions.ConfigFlags) *genericclioptions.ConfigFl
 	out := cluster.Flags()
 	from, to := reflect.ValueOf(flags).Elem(), reflect.ValueOf(out).Elem()
 	for i := range from.NumField() {
-		if field := to.Field(i); field.CanSet() && field.Kind() == reflect.Pointer {
+		field := to.Field(i)
+		if field.CanSet() && field.Kind() == reflect.Pointer {
 			field.Set(from.Field(i))
 		}
 	}
@@ -44,7 +45,8 @@ func copyFlags(flags *genericclioptions.ConfigFlags) *genericclioptions.ConfigFl
 // namespaceFor returns the namespace for objects without one. A build without a cluster also works on
 // a machine that lacks the context of the environment.
 func (e *Env) namespaceFor(t host.Defaults) (string, error) {
-	if has, err := e.HasCluster(t); t.Context != "" && !has {
+	has, err := e.HasCluster(t)
+	if t.Context != "" && !has {
 		return cmp.Or(e.Namespace(), t.Namespace, "default"), err
 	}
 	namespace, _, err := e.flagsFor(t).ToRawKubeConfigLoader().Namespace()

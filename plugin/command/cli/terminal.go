@@ -26,7 +26,8 @@ func (e *Env) ErrOptions() printers.Options { return e.layoutOptions(e.ErrOut) }
 func (e *Env) layoutOptions(w io.Writer) printers.Options {
 	p := printers.DefaultOptions(w)
 	p.Columns, p.Terminal = e.columns(w), IsTerminal(w)
-	if names := e.process().names.Load(); names != nil {
+	names := e.process().names.Load()
+	if names != nil {
 		p.Names = *names
 	}
 	return p

@@ -56,7 +56,8 @@ func spanName(cmd *cobra.Command) string {
 func runFacts(cmd *cobra.Command) []trace.Attribute {
 	var all []trace.Attribute
 	for _, name := range []string{"sync", "prune", "atomic"} {
-		if f := cmd.Flags().Lookup(name); f != nil && f.Value.Type() == "bool" {
+		f := cmd.Flags().Lookup(name)
+		if f != nil && f.Value.Type() == "bool" {
 			all = append(all, trace.Attribute{Key: "apply." + name, Value: f.Value.String() == "true"})
 		}
 	}

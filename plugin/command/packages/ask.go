@@ -216,7 +216,8 @@ const nameUsage = "NAMESPACE.INSTANCE, NAMESPACE/INSTANCE, or INSTANCE with -n"
 func instanceName(env *cli.Env, text string) (string, error) {
 	namespace, name, both := strings.Cut(text, "/")
 	if !both {
-		if namespace, name, both = api.SplitInstanceName(text); !both {
+		namespace, name, both = api.SplitInstanceName(text)
+		if !both {
 			namespace, name = "", text
 		}
 	}

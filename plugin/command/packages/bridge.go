@@ -35,7 +35,8 @@ func (o *askOptions) bridge(ctx context.Context, env *cli.Env) error {
 	}
 	socket := o.socket
 	if socket == "" {
-		if socket, err = socketPath(ctx, env); err != nil {
+		socket, err = socketPath(ctx, env)
+		if err != nil {
 			return err
 		}
 	}

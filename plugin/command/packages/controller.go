@@ -149,7 +149,8 @@ func (o *controllerOptions) logger(env *cli.Env, lines *journal.Journal) (*slog.
 
 func (o *controllerOptions) check() error {
 	for _, name := range append([]string{o.systemNamespace}, o.namespaces...) {
-		if reasons := validation.IsDNS1123Label(name); len(reasons) > 0 {
+		reasons := validation.IsDNS1123Label(name)
+		if len(reasons) > 0 {
 			return fmt.Errorf("namespace %q: %s", name, reasons[0])
 		}
 	}
@@ -199,7 +200,8 @@ func (o *controllerOptions) options(ctx context.Context, env *cli.Env, log *slog
 		return serve.Options{}, err
 	}
 	limits.Memory = process.NewMemory(o.resources.hookMemory.Value())
-	if text := env.Getenv(timeoutVariable); text != "" && o.applyTimeout == release.DefaultLimit {
+	text := env.Getenv(timeoutVariable)
+	if text != "" && o.applyTimeout == release.DefaultLimit {
 		o.applyTimeout = release.ParseLimit(text)
 	}
 	admission, err := o.webhook.admission()

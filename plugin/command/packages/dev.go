@@ -141,7 +141,8 @@ func (o *devOptions) watch(ctx context.Context, env *cli.Env, client *cluster.Cl
 	})
 	printing.Go(func() { o.reportCrashes(after, env, client, g) })
 	edits.Watch(ctx, func() {
-		if err := o.apply(ctx, env, g); err != nil && ctx.Err() == nil {
+		err := o.apply(ctx, env, g)
+		if err != nil && ctx.Err() == nil {
 			env.Note("Not applied: %v", err)
 		}
 	}, slices.DeleteFunc([]string{o.sources, o.lint.in.settings, o.lint.platform.file}, func(path string) bool { return path == "" })...)
@@ -180,7 +181,8 @@ func (o *devOptions) reportCrashes(ctx context.Context, env *cli.Env, client *cl
 
 // apply installs a copy of the sources, so that running hooks don't see later edits.
 func (o *devOptions) apply(ctx context.Context, env *cli.Env, g *serve.Guest) (err error) {
-	if o.lint.of.bundle, err = os.MkdirTemp(g.Dir, "sources-"); err != nil {
+	o.lint.of.bundle, err = os.MkdirTemp(g.Dir, "sources-")
+	if err != nil {
 		return err
 	}
 	dir := o.lint.of.bundle
@@ -193,7 +195,8 @@ func (o *devOptions) apply(ctx context.Context, env *cli.Env, g *serve.Guest) (e
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(dir))
 	}
-	if o.copies = append(o.copies, dir); len(o.copies) > 3 { // the last ones may still be loaded
+	o.copies = append(o.copies, dir)
+	if len(o.copies) > 3 { // the last ones may still be loaded
 		err, o.copies = os.RemoveAll(o.copies[0]), o.copies[1:]
 	}
 	return err
@@ -208,7 +211,8 @@ func (o *devOptions) check(ctx context.Context, env *cli.Env) error {
 	if found.Errors > 0 || !slices.Equal(found.Items, o.findings) {
 		err = env.PrintResult(cli.Output{}, found, func(to printers.Options) error { return packageprinters.Findings(found, to) })
 	}
-	if o.findings = found.Items; found.Errors > 0 {
+	o.findings = found.Items
+	if found.Errors > 0 {
 		return errors.New("the package has lint errors")
 	}
 	return err

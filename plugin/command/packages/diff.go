@@ -66,7 +66,8 @@ func (o *diffOptions) run(ctx context.Context, env *cli.Env, text string) error 
 	}
 	wanted := debug.Wanted{Version: o.version}
 	var err error
-	if wanted.Settings, err = o.in.read(env); err != nil {
+	wanted.Settings, err = o.in.read(env)
+	if err != nil {
 		return o.view.Fail(err)
 	}
 	name, err := instanceName(env, text)

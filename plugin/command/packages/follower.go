@@ -63,7 +63,8 @@ func (f *follower) awaitController(ctx context.Context, failed error, ask func()
 		if !f.pause(ctx) {
 			return nil
 		}
-		if f.client, failed = f.find(ctx); failed == nil {
+		f.client, failed = f.find(ctx)
+		if failed == nil {
 			failed = ask()
 		}
 	}

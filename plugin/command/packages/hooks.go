@@ -91,7 +91,8 @@ func (o *hookOptions) addTimeout(cmd *cobra.Command) {
 }
 
 func (o *hookOptions) rule() (binding.Rule, error) {
-	switch rule := binding.Rule(o.namespaces); rule {
+	rule := binding.Rule(o.namespaces)
+	switch rule {
 	case binding.Instance, binding.Any:
 		return rule, nil
 	}
@@ -227,7 +228,8 @@ The command ignores settings.executionMinInterval.`,
 }
 
 func (o *hooksRunOptions) run(ctx context.Context, env *cli.Env, ids []string) error {
-	if i := slices.IndexFunc(ids, hasDefinition); i >= 0 {
+	i := slices.IndexFunc(ids, hasDefinition)
+	if i >= 0 {
 		return directoryError(ids[i])
 	}
 	events, err := o.readEvents(env)
@@ -300,7 +302,8 @@ func (o *hooksRunOptions) readEvents(env *cli.Env) ([]offline.Event, error) {
 func newProgressPrinter(env *cli.Env, id string) func(hook.Line) {
 	slow := false
 	return func(l hook.Line) {
-		if slow = slow || l.Early; slow {
+		slow = slow || l.Early
+		if slow {
 			env.Note("%s   %s| %s", l.Time.UTC().Format(time.TimeOnly), id, l.Text)
 		}
 	}
@@ -311,7 +314,8 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 	var data []byte
 	if o.snapshots != "" {
 		var err error
-		if data, err = readInput(env, "--snapshots", o.snapshots); err != nil {
+		data, err = readInput(env, "--snapshots", o.snapshots)
+		if err != nil {
 			return nil, err
 		}
 	}

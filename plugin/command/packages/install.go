@@ -85,7 +85,8 @@ Rights: ` + manual.PackageReference + "#rights-of-the-controller",
   # look for missing objects less often
   %[1]s packages install -- --drift-interval=15m`, env.Name),
 		Args: func(cmd *cobra.Command, args []string) error {
-			if n := cmd.ArgsLenAtDash(); len(args) > 0 && n != 0 {
+			n := cmd.ArgsLenAtDash()
+			if len(args) > 0 && n != 0 {
 				return fmt.Errorf("unexpected argument %q: put controller flags after --", args[0])
 			}
 			return nil
@@ -133,7 +134,8 @@ func addSystemNamespace(cmd *cobra.Command) {
 // returns the value of -n.
 func systemNamespace(cmd *cobra.Command, env *cli.Env) string {
 	f := cmd.Flags().Lookup(systemNamespaceFlag)
-	if given := env.Namespace(); given != "" && !f.Changed {
+	given := env.Namespace()
+	if given != "" && !f.Changed {
 		return given
 	}
 	return f.Value.String()
@@ -191,10 +193,12 @@ func (o *installOptions) warn(ctx context.Context, env *cli.Env, client *cluster
 	if o.install.Rights == install.RightsNone {
 		env.Note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
 	}
-	if text := o.install.Reach(); text != "" {
+	text := o.install.Reach()
+	if text != "" {
 		env.Warn(text)
 	}
-	switch current, err := install.ReadCurrent(ctx, client, o.install.Namespace); {
+	current, err := install.ReadCurrent(ctx, client, o.install.Namespace)
+	switch {
 	case err != nil:
 		env.Note("not checked: which settings return to their defaults: %v", err)
 	case current != nil:

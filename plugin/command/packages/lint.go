@@ -73,7 +73,8 @@ Rules: ` + manual.PackageReference,
 		},
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if o.of.bundle = "."; len(args) > 0 {
+			o.of.bundle = "."
+			if len(args) > 0 {
 				o.of.bundle = args[0]
 			}
 			return o.run(cmd.Context(), env)
@@ -133,7 +134,8 @@ func (o *lintOptions) readConfig(isBuilt bool) (config lint.Config, findings []r
 		dir = "."
 	}
 	if file == "" {
-		if file, err = lint.FindConfig(dir); file == "" {
+		file, err = lint.FindConfig(dir)
+		if file == "" {
 			return nil, nil, err
 		}
 	}

@@ -51,7 +51,8 @@ func (o *askOptions) list(ctx context.Context, env *cli.Env, all bool) error {
 	lines := &report.Applications{Items: []report.ApplicationLine{}}
 	instances, queues, err := o.instancesAndQueues(ctx, env)
 	if err != nil && len(found) > 0 {
-		if why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Clock.Now()); why != "" {
+		why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Clock.Now())
+		if why != "" {
 			env.Warn(why)
 		} else if o.given() {
 			env.Warn("running hooks aren't shown: " + err.Error())
@@ -73,7 +74,8 @@ func (o *askOptions) instancesAndQueues(ctx context.Context, env *cli.Env) (map[
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
 	transport, err := o.transport(ctx, env)
-	if _, deckhouse := transport.(remote.Platform); deckhouse || err != nil {
+	_, deckhouse := transport.(remote.Platform)
+	if deckhouse || err != nil {
 		return nil, nil, err
 	}
 	client := debug.Client{Transport: transport, Masker: env.Masker(false)}

@@ -104,7 +104,8 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env, text string) error 
 	if o.tail == 0 {
 		logs.Items = []report.LogLine{}
 	}
-	if err := o.print(env, logs); err != nil || !o.follow {
+	err = o.print(env, logs)
+	if err != nil || !o.follow {
 		return err
 	}
 	return newFollower(env, &o.ask, name, client).lines(ctx, name, logs, o.print)

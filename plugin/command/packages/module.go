@@ -108,7 +108,8 @@ func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, chan
 		if err := env.Confirm(ctx, o.yes || !isRisky || !env.CanAsk(), "Change module "+name, client.Context().Context); err != nil {
 			return err
 		}
-		if result, err = write(modules); err != nil {
+		result, err = write(modules)
+		if err != nil {
 			return err
 		}
 	}

@@ -97,7 +97,8 @@ func (o *inputOptions) prepare(ctx context.Context, env *cli.Env, p *source.Pack
 	if prepared.Guessed && prepared.Sources.Schemas.Settings != nil {
 		env.Note("no --settings: using the schema's examples and defaults")
 	}
-	if latest := len(p.Conversions) + 1; !prepared.Guessed && o.format > 0 && o.format < latest {
+	latest := len(p.Conversions) + 1
+	if !prepared.Guessed && o.format > 0 && o.format < latest {
 		env.Note("--settings is read as settingsVersion %d and converted to %d: use --settings-version for another format", o.format, latest)
 	}
 	return prepared, nil

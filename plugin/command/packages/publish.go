@@ -161,7 +161,8 @@ func (o *publishOptions) build(ctx context.Context, env *cli.Env, client *regist
 func checkBuilt(ctx context.Context, env *cli.Env, b *bundle.Bundle) error {
 	var missing []string
 	for _, f := range lint.CheckBuilt(ctx, b, env.Masker(false)) {
-		if text := f.Place() + ": " + f.Text; f.Severity == report.Error {
+		text := f.Place() + ": " + f.Text
+		if f.Severity == report.Error {
 			missing = append(missing, text)
 		} else {
 			env.Warn(text)

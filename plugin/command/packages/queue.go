@@ -73,7 +73,8 @@ func (o *queueOptions) run(ctx context.Context, env *cli.Env, args []string) err
 // warnings returns the warnings of one application, as far as they are available. The
 // queues are useful without them, for example while the API server is down.
 func (o *queueOptions) warnings(ctx context.Context, env *cli.Env, client debug.Client, name string) []string {
-	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || name == "" {
+	_, deckhouse := client.Transport.(remote.Platform)
+	if deckhouse || name == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)

@@ -118,7 +118,8 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	defer closePackage(env, p)
-	if unbuilt := slices.Sorted(maps.Values(p.UnbuiltImages())); len(unbuilt) > 0 {
+	unbuilt := slices.Sorted(maps.Values(p.UnbuiltImages()))
+	if len(unbuilt) > 0 {
 		env.Note("not built yet, so the digests are placeholders: %s", strings.Join(unbuilt, ", "))
 		p.Bundle = p.WithPlaceholders()
 	}
@@ -198,7 +199,8 @@ func askAboutApplication(cmd *cobra.Command, env *cli.Env, arg string, query fun
 	if err != nil {
 		return err
 	}
-	if err = query(cmd, env, name); err == nil || !hasDefinition(arg) {
+	err = query(cmd, env, name)
+	if err == nil || !hasDefinition(arg) {
 		return err
 	}
 	if _, none := errors.AsType[*remote.NoControllerError](err); none {

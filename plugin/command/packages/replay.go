@@ -51,7 +51,8 @@ func (o *askOptions) runs(ctx context.Context, env *cli.Env, args []string) (str
 	number := 0
 	if len(args) == 2 {
 		var err error
-		if number, err = strconv.Atoi(args[1]); err != nil || number < 1 {
+		number, err = strconv.Atoi(args[1])
+		if err != nil || number < 1 {
 			return "", nil, fmt.Errorf(`RUN: wanted a number from "packages hooks runs", found %q`, args[1])
 		}
 	}

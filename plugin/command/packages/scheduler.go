@@ -174,7 +174,8 @@ func (o *schedulerOptions) enabled() ([]schedule.Node, error) {
 		return nil, fmt.Errorf("--graph: %w", err)
 	}
 	r := &yamlio.Reader{File: o.graph}
-	if root := r.Document(data); root != nil {
+	root := r.Document(data)
+	if root != nil {
 		r.List(root, "", func(n *yamlio.Node, at string) { modules = append(modules, readModule(r, n, at)) })
 	}
 	if err := r.Err(); err != nil {

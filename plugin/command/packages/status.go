@@ -107,7 +107,8 @@ func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *ob
 	name := api.InstanceName(app.Namespace, app.Name)
 	f := overview.Facts{Application: app, IsDev: apps.IsDev()}
 	var err error
-	if f.Events, err = apps.Events(ctx, app, env.Masker(false)); err != nil {
+	f.Events, err = apps.Events(ctx, app, env.Masker(false))
+	if err != nil {
 		f.Without = append(f.Without, "events: "+err.Error())
 	}
 	client, err := o.client(ctx, env, name)
@@ -124,13 +125,15 @@ func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *ob
 // askController adds the information that only the controller has.
 func askController(ctx context.Context, client debug.Client, name string, f *overview.Facts) (err error) {
 	var none *debug.NotHeldError
-	if f.Instance, err = client.Instance(ctx, name); errors.As(err, &none) {
+	f.Instance, err = client.Instance(ctx, name)
+	if errors.As(err, &none) {
 		return errors.New("steps, tasks and hooks: the controller has not loaded the application yet")
 	}
 	if err != nil {
 		return err
 	}
-	if f.Queues, err = client.Queues(ctx, name); err != nil {
+	f.Queues, err = client.Queues(ctx, name)
+	if err != nil {
 		return err
 	}
 	node, err := client.Node(ctx, name)

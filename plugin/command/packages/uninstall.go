@@ -95,12 +95,14 @@ func (o *uninstallOptions) run(ctx context.Context, env *cli.Env) error {
 // objects are deleted or kept.
 func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) error {
 	if o.crds == crdsKeep {
-		if n := len(left.Applications); n > 0 {
+		n := len(left.Applications)
+		if n > 0 {
 			env.Note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, wording.List(left.Applications, maxNames))
 		}
 		return nil
 	}
-	if n := len(left.Applications); n > 0 {
+	n := len(left.Applications)
+	if n > 0 {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("%d Application(s) still exist: %s. Deleting the CRDs would delete them and orphan their objects. "+
 			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, wording.List(left.Applications, maxNames)))
 	}
@@ -108,7 +110,8 @@ func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) 
 	for kind, objects := range left.Others {
 		deleted = append(deleted, fmt.Sprintf("%d %s(s)", len(objects), kind))
 	}
-	if slices.Sort(deleted); len(deleted) > 0 {
+	slices.Sort(deleted)
+	if len(deleted) > 0 {
 		env.Note("Deleting the CRDs also deletes %s.", strings.Join(deleted, ", "))
 	}
 	return nil
@@ -159,7 +162,8 @@ func (o *uninstallOptions) cleanUp(ctx context.Context, client *cluster.Client, 
 	if err != nil {
 		return err
 	}
-	if n := len(left.Applications); n > 0 {
+	n := len(left.Applications)
+	if n > 0 {
 		return fmt.Errorf("the controller is removed, but %d Application(s) were created in the meantime: %s. The CRDs are kept. To remove the Applications, install the controller again", n, wording.List(left.Applications, maxNames))
 	}
 	if err := install.ForgetReleases(ctx, client, namespace); err != nil {

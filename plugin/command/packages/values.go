@@ -84,7 +84,8 @@ func (o *valuesOptions) run(ctx context.Context, env *cli.Env) error {
 
 // running prints the values of an application with their origins.
 func (o *valuesOptions) running(cmd *cobra.Command, env *cli.Env, name string) error {
-	if o.ask.secrets = o.in.showSecrets; cmd.Flags().Changed("output") {
+	o.ask.secrets = o.in.showSecrets
+	if cmd.Flags().Changed("output") {
 		o.ask.output = o.output
 	}
 	client, err := o.ask.client(cmd.Context(), env, name)

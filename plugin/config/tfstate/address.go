@@ -74,7 +74,8 @@ func nameOf(resource, instance map[string]any) []string {
 	var name []string
 	if module, ok := resource["module"].(string); ok {
 		var err error
-		if name, err = parse(module); err != nil {
+		name, err = parse(module)
+		if err != nil {
 			name = []string{module} // no address leads there
 		}
 	}
@@ -82,7 +83,8 @@ func nameOf(resource, instance map[string]any) []string {
 		name = append(name, "data")
 	}
 	name = append(name, Text(resource["type"]), Text(resource["name"]))
-	if key := instance["index_key"]; key != nil {
+	key := instance["index_key"]
+	if key != nil {
 		name = append(name, Text(key))
 	}
 	return name

@@ -10,7 +10,8 @@ func unwrap(value any) any {
 	if !isMap {
 		return value
 	}
-	if inner, exists := fields["value"]; exists && len(fields) == 2 && hasType(inner, fields["type"]) {
+	inner, exists := fields["value"]
+	if exists && len(fields) == 2 && hasType(inner, fields["type"]) {
 		return inner
 	}
 	out := make(map[string]any, len(fields))
@@ -24,7 +25,8 @@ func unwrap(value any) any {
 // block can have the fields value and type too.
 func hasType(value, written any) bool {
 	name, _ := written.(string)
-	if parts, isList := written.([]any); isList && len(parts) >= 2 {
+	parts, isList := written.([]any)
+	if isList && len(parts) >= 2 {
 		name, _ = parts[0].(string)
 		name += "(…)"
 	}

@@ -66,7 +66,8 @@ func (s *States) Lookup(ctx context.Context, name, address string) (any, error) 
 	for _, one := range s.Sources {
 		if one.Name == name && s.read[name] == nil {
 			var err error
-			if s.read[name], err = s.load(ctx, one); err != nil {
+			s.read[name], err = s.load(ctx, one)
+			if err != nil {
 				return nil, ReadError{fmt.Errorf("read tfstate %s: %w", name, err)}
 			}
 		}
@@ -104,7 +105,8 @@ func (s *States) load(ctx context.Context, from Source) (state map[string]any, e
 	if err != nil {
 		return nil, err
 	}
-	if state, err = object.DecodeJSON(yamlio.Text(data)); err != nil || state["version"] != int64(4) {
+	state, err = object.DecodeJSON(yamlio.Text(data))
+	if err != nil || state["version"] != int64(4) {
 		return nil, errors.New("wanted the JSON of a state with version 4") // err may quote a value
 	}
 	return state, nil

@@ -54,7 +54,8 @@ type Chart struct {
 func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
 	release, err := readFrom(ctx, c, "Secret", key)
 	if len(release.Objects) == 0 {
-		if other, failed := readFrom(ctx, c, "ConfigMap", key); failed == nil && len(other.Objects) > 0 {
+		other, failed := readFrom(ctx, c, "ConfigMap", key)
+		if failed == nil && len(other.Objects) > 0 {
 			return other, nil // HELM_DRIVER=configmap
 		}
 	}
@@ -77,7 +78,8 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 		if err != nil {
 			return Release{}, err
 		}
-		if newest, _ := findNewest(list); newest != nil {
+		newest, _ := findNewest(list)
+		if newest != nil {
 			return decode(newest.Object)
 		}
 	}
@@ -115,7 +117,8 @@ func decode(stored map[string]any) (Release, error) {
 // findNewest returns the revision with the highest number, or nil and 0.
 func findNewest(revisions []*unstructured.Unstructured) (newest *unstructured.Unstructured, last int) {
 	for _, u := range revisions {
-		if number, err := strconv.Atoi(u.GetLabels()[helm.VersionLabel]); err == nil && (newest == nil || number > last) {
+		number, err := strconv.Atoi(u.GetLabels()[helm.VersionLabel])
+		if err == nil && (newest == nil || number > last) {
 			newest, last = u, number
 		}
 	}
@@ -136,7 +139,8 @@ func FindListed(ctx context.Context, c Reader, namespace string, names ...string
 	}
 	listed := map[helm.Key]int{}
 	for key, list := range revisions {
-		if newest, number := findNewest(list); newest == nil || !strings.HasPrefix(newest.GetLabels()[helm.StatusLabel], "uninstall") {
+		newest, number := findNewest(list)
+		if newest == nil || !strings.HasPrefix(newest.GetLabels()[helm.StatusLabel], "uninstall") {
 			listed[key] = max(number, 1)
 		}
 	}
@@ -160,7 +164,8 @@ func Unlist(ctx context.Context, c *cluster.Client, key helm.Key) error {
 	}
 	for _, u := range revisions {
 		patch := []byte(`{"metadata":{"labels":{"owner":"` + formerOwner + `"}}}`)
-		if _, err := c.Patch(ctx, m, key.Namespace, u.GetName(), types.MergePatchType, patch, cluster.WriteOptions{}); err != nil {
+		_, err := c.Patch(ctx, m, key.Namespace, u.GetName(), types.MergePatchType, patch, cluster.WriteOptions{})
+		if err != nil {
 			return err
 		}
 	}
@@ -173,10 +178,12 @@ func listRevisions(ctx context.Context, c Reader, namespace string, names []stri
 	selector := "owner in (" + strings.Join(owners, ",") + "),name in (" + strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ",") + ")"
 	var failures []error
 	for _, kind := range []string{"Secret", "ConfigMap"} {
-		if m, err = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1"); err == nil {
+		m, err = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
+		if err == nil {
 			found, err = c.List(ctx, m, cluster.ListOptions{Namespace: namespace, LabelSelector: selector, MetadataOnly: true})
 		}
-		if failures = append(failures, err); len(found) > 0 {
+		failures = append(failures, err)
+		if len(found) > 0 {
 			return m, found, nil
 		}
 	}

@@ -44,7 +44,8 @@ func (r *Recorder) Export(ctx context.Context, c Collector) error {
 
 // name returns the endpoint without credentials, for messages.
 func (c Collector) name() string {
-	if at := strings.LastIndex(c.Endpoint, "@"); at >= 0 {
+	at := strings.LastIndex(c.Endpoint, "@")
+	if at >= 0 {
 		return c.Endpoint[at+1:]
 	}
 	return c.Endpoint

@@ -68,7 +68,8 @@ func Start(ctx context.Context, name string, attributes ...Attribute) (context.C
 	}
 	s := &Span{recorder: r, name: name, start: r.now(), attributes: attributes}
 	_, _ = rand.Read(s.id[:])
-	if parent, _ := ctx.Value(spanKey{}).(*Span); parent != nil {
+	parent, _ := ctx.Value(spanKey{}).(*Span)
+	if parent != nil {
 		s.parent = parent.id
 	}
 	return context.WithValue(ctx, spanKey{}, s), s

@@ -152,7 +152,8 @@ func FindDoubt(all []Manifest) string {
 func findOverlays(all []Manifest) []string {
 	siblings := map[string]string{}
 	for _, m := range all {
-		if found := overlayPath.FindStringSubmatch(m.Path); found != nil {
+		found := overlayPath.FindStringSubmatch(m.Path)
+		if found != nil {
 			siblings[found[3]] = m.Path
 		}
 	}

@@ -69,7 +69,8 @@ func Run(ctx context.Context, h *host.Host, client *cluster.Client, o Options) e
 	if len(list) == 0 || o.DryRun {
 		return errors.Join(failed...)
 	}
-	if err := o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets", o.Vault, wording.Count(len(list), "file"))); err != nil {
+	err = o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets", o.Vault, wording.Count(len(list), "file")))
+	if err != nil {
 		return err
 	}
 	for _, x := range list {

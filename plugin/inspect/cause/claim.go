@@ -18,12 +18,14 @@ func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstruct
 		if l.Target.GroupKind() != kinds.Claim {
 			continue
 		}
-		switch claim, err := f.Pods.Get(ctx, l.Target); {
+		claim, err := f.Pods.Get(ctx, l.Target)
+		switch {
 		case err != nil:
 		case claim == nil:
 			return Root{l.DescribeLack(nil), CureLink(l, nil)}
 		default:
-			if root := f.explainClaim(ctx, &unstructured.Unstructured{Object: claim}); root.Text != "" {
+			root := f.explainClaim(ctx, &unstructured.Unstructured{Object: claim})
+			if root.Text != "" {
 				return root
 			}
 		}
@@ -40,7 +42,8 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 		return Root{}
 	}
 	prefix := "claim " + claim.GetName() + " gets no volume: "
-	if root := f.findBrokenLink(ctx, claim, func(links.Link) bool { return true }); root.Text != "" {
+	root := f.findBrokenLink(ctx, claim, func(links.Link) bool { return true })
+	if root.Text != "" {
 		class := fields.TextAt(claim.Object, "spec", "storageClassName")
 		return Root{prefix + root.Text, Cure{"create StorageClass " + class + ", or recreate the claim with another class", "kubectl get storageclasses"}}
 	}

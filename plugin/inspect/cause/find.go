@@ -68,7 +68,8 @@ func (c Cause) IsKnown() bool { return c.Headline != "" }
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if ref := object.RefOf(live.Object); kinds.IsApplication(ref) {
+	ref := object.RefOf(live.Object)
+	if kinds.IsApplication(ref) {
 		c := f.findInApplication(ctx, ref, reported)
 		c.subject = live
 		return c
@@ -97,7 +98,8 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 	case len(warnings) > 0:
 		c.Brief = warnings[:1]
 	}
-	if c.Details = append(own, c.Details...); c.Headline == "" {
+	c.Details = append(own, c.Details...)
+	if c.Headline == "" {
 		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
 	}
 	f.addRoot(&c, f.findRoot(ctx, live, troubles, all))
@@ -110,7 +112,8 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 func (f Finder) addRoot(c *Cause, root Root) {
 	root.Text = f.Logs.Scrub(root.Text)
 	root.Cure.Advice = f.Logs.Scrub(root.Cure.Advice)
-	if c.Root = root; root.Text == "" {
+	c.Root = root
+	if root.Text == "" {
 		return
 	}
 	if c.Headline == "" {
@@ -173,7 +176,8 @@ func (f Finder) listWarnings(ctx context.Context, about *unstructured.Unstructur
 			continue
 		}
 		reported += "\n" + e.Message
-		if output := e.Output(); output != "" && !showsOutput {
+		output := e.Output()
+		if output != "" && !showsOutput {
 			e.Message = strings.TrimSuffix(e.Message, output) + mask.Hidden
 		}
 		lines = append(lines, "event "+e.Text())

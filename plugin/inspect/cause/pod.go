@@ -48,7 +48,8 @@ func (f Finder) describeTrouble(ctx context.Context, t readiness.Trouble) string
 		output = ""
 	}
 	isLocked := output != "" && f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured) != nil
-	if output = strings.TrimSpace(f.Logs.Scrub(output)); output == "" {
+	output = strings.TrimSpace(f.Logs.Scrub(output))
+	if output == "" {
 		return f.Logs.Scrub(t.Reason)
 	} else if isLocked {
 		output = mask.Hidden
@@ -90,7 +91,8 @@ func (f Finder) DescribePod(ctx context.Context, live *unstructured.Unstructured
 	pod := readiness.Pod{Unstructured: live}
 	pod.Events, _ = f.Pods.ListEvents(ctx, live) // the status has most reasons
 	trouble, _ := readiness.JudgePast(pod)
-	if troubles := readiness.JudgePods(live, []readiness.Pod{pod}); len(troubles) > 0 && readiness.Of(live).State != readiness.Ready {
+	troubles := readiness.JudgePods(live, []readiness.Pod{pod})
+	if len(troubles) > 0 && readiness.Of(live).State != readiness.Ready {
 		trouble = troubles[0]
 	}
 	return f.describeTrouble(ctx, trouble)

@@ -84,7 +84,8 @@ func (f Finder) findBehindPod(ctx context.Context, t readiness.Trouble, siblings
 	case pod.GetDeletionTimestamp() != nil:
 		return f.explainTermination(ctx, pod)
 	case t.IsUnscheduled():
-		if root := f.findPendingClaim(ctx, pod); root.Text != "" {
+		root := f.findPendingClaim(ctx, pod)
+		if root.Text != "" {
 			return root
 		}
 		return findBlockingSibling(pod, siblings)
@@ -107,7 +108,8 @@ func (f Finder) findBrokenLink(ctx context.Context, live *unstructured.Unstructu
 		if l.IsOptional || !accepts(l) {
 			continue
 		}
-		if target, err := f.Pods.Get(ctx, l.Target); err == nil && l.DescribeLack(target) != "" {
+		target, err := f.Pods.Get(ctx, l.Target)
+		if err == nil && l.DescribeLack(target) != "" {
 			return Root{l.DescribeLack(target), CureLink(l, target)}
 		}
 	}
@@ -133,10 +135,12 @@ func (f Finder) explainRefusal(ctx context.Context, live *unstructured.Unstructu
 }
 
 func (f Finder) explainTermination(ctx context.Context, pod *unstructured.Unstructured) Root {
-	if root := f.findBrokenNode(ctx, pod); root.Text != "" {
+	root := f.findBrokenNode(ctx, pod)
+	if root.Text != "" {
 		return root
 	}
-	if seconds := ptr.Deref(pod.GetDeletionGracePeriodSeconds(), 0); seconds > 0 { // the kubelet sets it to 0 when the containers have stopped
+	seconds := ptr.Deref(pod.GetDeletionGracePeriodSeconds(), 0)
+	if seconds > 0 { // the kubelet sets it to 0 when the containers have stopped
 		end := pod.GetDeletionTimestamp().UTC().Format(time.RFC3339)
 		return Root{Text: "Pod " + pod.GetName() + " is still terminating: its containers have until " + end + " to stop"}
 	}
@@ -158,7 +162,8 @@ func (f Finder) findBrokenNode(ctx context.Context, pod *unstructured.Unstructur
 		return Root{}
 	}
 	node, err := f.Pods.Get(ctx, object.Ref{Kind: "Node", Name: name})
-	if ready := readiness.FindCondition(node, "Ready"); err == nil && ready.Status != "" && ready.Status != "True" {
+	ready := readiness.FindCondition(node, "Ready")
+	if err == nil && ready.Status != "" && ready.Status != "True" {
 		return Root{"node " + name + " of Pod " + pod.GetName() + " isn't ready: " + ready.Text(), Cure{"check the node", "kubectl describe node/" + name}}
 	}
 	return Root{}

@@ -65,7 +65,8 @@ func (c Cause) Advise(with Commands) Advice {
 }
 
 func (c Cause) adviseOnObject(with Commands) Advice {
-	switch live := c.subject; {
+	live := c.subject
+	switch {
 	case live == nil:
 		return Advice{}
 	case c.Root.Text != "" && len(Steps(live)) > 1:
@@ -81,7 +82,8 @@ func (c Cause) adviseOnObject(with Commands) Advice {
 
 // spellLogs returns the command for the log of the container in trouble. follows is set for one that still runs.
 func (c Cause) spellLogs(with Commands, follows bool) string {
-	if app := c.subject; kinds.IsApplication(object.RefOf(app.Object)) { // it may have no record
+	app := c.subject
+	if kinds.IsApplication(object.RefOf(app.Object)) { // it may have no record
 		return with.Plugin + " packages logs " + app.GetNamespace() + "." + app.GetName() + " --workloads" + with.Flags
 	}
 	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container

@@ -20,7 +20,8 @@ func summarizePod(t readiness.Trouble, first string, remarks, log []string) []st
 	if len(lines) > 0 && t.Ending == readiness.Exited && t.Output == "" {
 		first += ": " + strings.TrimSpace(lines[findErrorLine(lines)])
 	}
-	if isShown := func(line string) bool { return strings.HasSuffix(first, ": "+strings.TrimSpace(line)) }; slices.ContainsFunc(lines, isShown) {
+	isShown := func(line string) bool { return strings.HasSuffix(first, ": "+strings.TrimSpace(line)) }
+	if slices.ContainsFunc(lines, isShown) {
 		lines, heading = slices.DeleteFunc(lines, isShown), "other lines in the log of "+pod+":"
 	}
 	out := append([]string{first}, remarks...)

@@ -33,8 +33,10 @@ func (c Comparison) Added(ctx context.Context, rec *state.Record, e state.Entry,
 
 func (c Comparison) findAdded(ctx context.Context, rec *state.Record, e state.Entry, f Found) ([]plan.AddedField, error) {
 	search := added.Search{Live: f.Object.Object, Rules: c.Rules, Manager: fieldManager(rec), RecordedUID: e.UID}
-	if body := e.LastApplied(); body != nil {
-		if strategy, err := rules.StrategyOf(body); err != nil || strategy.LeftAlone() {
+	body := e.LastApplied()
+	if body != nil {
+		strategy, err := rules.StrategyOf(body)
+		if err != nil || strategy.LeftAlone() {
 			return nil, err
 		}
 		search.Desired = compare.Normalize(body)
@@ -50,7 +52,8 @@ func (c Comparison) findAdded(ctx context.Context, rec *state.Record, e state.En
 			return nil, cmp.Or(err, errors.New(reason))
 		}
 	}
-	if search.Schema, err = c.Client.Schema(ctx, f.Mapping.GVK); err != nil {
+	search.Schema, err = c.Client.Schema(ctx, f.Mapping.GVK)
+	if err != nil {
 		return nil, err
 	}
 	return search.Find()

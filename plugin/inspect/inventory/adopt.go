@@ -44,7 +44,8 @@ func KappApp(ctx context.Context, c Client, namespace, app string) (Search, erro
 		LabelKey   string `json:"labelKey"`
 		LabelValue string `json:"labelValue"`
 	}
-	if err := json.Unmarshal([]byte(text), &spec); err != nil || spec.LabelKey == "" || spec.LabelValue == "" {
+	err = json.Unmarshal([]byte(text), &spec)
+	if err != nil || spec.LabelKey == "" || spec.LabelValue == "" {
 		return Search{}, fmt.Errorf("ConfigMap %s/%s: wanted a kapp app with labelKey and labelValue in .data.spec", namespace, u.GetName())
 	}
 	selector := labels.Set{spec.LabelKey: spec.LabelValue}

@@ -55,7 +55,8 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.Manifes
 	}
 	scaled := c.FindScaled(ctx, rec, live)
 	for _, e := range rec.Entries {
-		if text := scaled[e.Key]; text != "" {
+		text := scaled[e.Key]
+		if text != "" {
 			drift.Notes = append(drift.Notes, fmt.Sprintf("%s is %s", e.Key.Ref(), text))
 		}
 	}
@@ -155,7 +156,8 @@ func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state
 	}
 	out := rec.Without(nil)
 	for i, e := range out.Entries {
-		if body := bodies[e.Key.Ref()]; body != nil && HasHashedValues(e) {
+		body := bodies[e.Key.Ref()]
+		if body != nil && HasHashedValues(e) {
 			if hash, err := c.Hasher.Content(body); err == nil { // without the key, no value can be compared
 				out.Entries[i].ContentHash = hash
 			}
@@ -192,7 +194,8 @@ func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entrie
 				continue
 			}
 			o.LiveHash = c.liveHash(e, found.Object.Object)
-			if o.Reason = reason; err != nil {
+			o.Reason = reason
+			if err != nil {
 				o.Reason = err.Error()
 			}
 		}

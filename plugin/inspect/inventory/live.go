@@ -138,7 +138,8 @@ func (k *kind) read(ctx context.Context, c Client) map[state.Key]Found {
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), fewObjects, len(k.keys), func(i int) {
 		ref := k.place(k.keys[i])
 		found[i].Mapping = k.mapping
-		if u, err := c.Get(ctx, k.mapping, ref.Namespace, ref.Name); !apierrors.IsNotFound(err) {
+		u, err := c.Get(ctx, k.mapping, ref.Namespace, ref.Name)
+		if !apierrors.IsNotFound(err) {
 			found[i].Object = u
 			found[i].Err = err
 		}

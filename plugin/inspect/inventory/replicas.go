@@ -25,7 +25,8 @@ func isScalable(k state.Key) bool {
 
 // describeIdle returns "0 replicas" for a workload without Pods, or "".
 func describeIdle(k state.Key, live *unstructured.Unstructured) string {
-	if count, found, _ := unstructured.NestedInt64(live.Object, "spec", "replicas"); isScalable(k) && found && count == 0 {
+	count, found, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
+	if isScalable(k) && found && count == 0 {
 		return "0 replicas"
 	}
 	return ""

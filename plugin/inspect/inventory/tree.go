@@ -42,7 +42,8 @@ func ReadTree(ctx context.Context, c *cluster.Client, namespaces []string) (t Tr
 			}
 			for _, u := range found {
 				u.SetGroupVersionKind(m.GVK)
-				if ref := object.RefOf(u.Object); kinds.IsApplication(ref) {
+				ref := object.RefOf(u.Object)
+				if kinds.IsApplication(ref) {
 					applications[ref] = u.GetUID()
 				} else if app, found := kinds.FindApplication(u); found && len(u.GetOwnerReferences()) == 0 {
 					members[app] = append(members[app], u)

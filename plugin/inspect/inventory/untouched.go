@@ -20,7 +20,8 @@ func Untouched(ctx context.Context, c Client, rec *state.Record, config *rules.C
 	for _, e := range rec.Entries {
 		// If an object is listed in two versions, only the entry that Find returns
 		// counts.
-		if found, _ := rec.Find(e.Key.Ref()); found.Key == e.Key && e.InputKey != "" {
+		found, _ := rec.Find(e.Key.Ref())
+		if found.Key == e.Key && e.InputKey != "" {
 			best[e.Key] = e
 			entries = append(entries, e)
 		}

@@ -57,7 +57,8 @@ func (r *Reader) findContainers(pods []*corev1.Pod, options cluster.LogOptions) 
 			r.note("%s hasn't started: %s", podRef(pod), cmp.Or(pod.Status.Reason, string(pod.Status.Phase)))
 		}
 		for _, status := range statuses {
-			switch hasRestarted := status.LastTerminationState.Terminated != nil; {
+			hasRestarted := status.LastTerminationState.Terminated != nil
+			switch {
 			case r.Container != "" && status.Name != r.Container, options.Previous && !hasRestarted:
 			case status.State.Waiting != nil && !hasRestarted:
 				r.note("%s: container %s hasn't started: %s", podRef(pod), status.Name, status.State.Waiting.Reason)
@@ -86,7 +87,8 @@ func (r *Reader) track(pod *corev1.Pod, status corev1.ContainerStatus, options c
 func (c *container) read(ctx context.Context, from *podlog.Reader, follow bool) iter.Seq2[podlog.Line, error] {
 	options := c.options
 	options.Follow = follow
-	if last := c.position.rewind(); !last.IsZero() {
+	last := c.position.rewind()
+	if !last.IsZero() {
 		options.Since, options.Tail = last, -1
 	}
 	return from.Lines(ctx, podlog.Source{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name}, options)
@@ -98,7 +100,8 @@ func (r *Reader) fail(ctx context.Context, c *container, err error) {
 		return
 	}
 	topic := c.pod.Namespace
-	if c.isRefused = apierrors.IsForbidden(err); !c.isRefused {
+	c.isRefused = apierrors.IsForbidden(err)
+	if !c.isRefused {
 		topic += "/" + c.pod.Name + "/" + c.status.Name
 	}
 	r.failed, c.hasFailed = true, true

@@ -134,7 +134,8 @@ func (f *follower) sync(ctx context.Context) error {
 	var due []*container
 	planned := maps.Clone(f.streams)
 	for _, c := range found {
-		switch now := c.state(); {
+		now := c.state()
+		switch {
 		case c.isOpen, c.isRefused, c.opened != nil && *c.opened == now:
 		case planned[now.isRunning] < f.maxStreams:
 			planned[now.isRunning]++

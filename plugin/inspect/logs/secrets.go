@@ -27,7 +27,8 @@ func (r *Reader) keepMasked(ctx context.Context, containers []*container) []*con
 	live, recordedErr := pods.NewReader(r.Client), r.hideRecorded(ctx)
 	return slices.DeleteFunc(slices.Clone(containers), func(c *container) bool {
 		body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c.pod)
-		if err = cmp.Or(err, r.logs.Unlock(ctx, live, &unstructured.Unstructured{Object: body}), recordedErr); err != nil {
+		err = cmp.Or(err, r.logs.Unlock(ctx, live, &unstructured.Unstructured{Object: body}), recordedErr)
+		if err != nil {
 			r.failed, c.hasFailed, c.isRefused = true, true, apierrors.IsForbidden(err)
 			r.warn(ctx, err.Error(), fmt.Errorf("logs that may quote an unreadable Secret aren't shown. --show-secrets shows them unmasked: %w", err))
 		}
@@ -44,7 +45,8 @@ func (r *Reader) hideRecorded(ctx context.Context) error {
 	var objects []*unstructured.Unstructured
 	for _, e := range entries {
 		found := live[e.Key]
-		if _, unserved := errors.AsType[*cluster.ErrNoKind](found.Err); found.Err != nil && !unserved && !apierrors.IsForbidden(found.Err) {
+		_, unserved := errors.AsType[*cluster.ErrNoKind](found.Err)
+		if found.Err != nil && !unserved && !apierrors.IsForbidden(found.Err) {
 			err = found.Err
 		}
 		if found.Object != nil {

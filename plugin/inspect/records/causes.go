@@ -86,7 +86,8 @@ func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder,
 	live, err := inventory.Live(ctx, r.Client, entries)
 	var bodies []map[string]any
 	for _, e := range entries {
-		if u := live[e.Key].Object; u != nil {
+		u := live[e.Key].Object
+		if u != nil {
 			masker.Rules, bodies = append(masker.Rules, e.MaskRules()...), append(bodies, u.Object)
 		}
 	}

@@ -82,10 +82,12 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 		}
 		decided[ref] = true
 	}
-	if rest := rec.Without(decided); len(rest.Entries) > 0 {
+	rest := rec.Without(decided)
+	if len(rest.Entries) > 0 {
 		drift, err := comparison.DriftFrom(ctx, rest, live)
 		maps.Copy(out.objects, toDrifts(drift, live, cmp.Or(rec.FieldManager, plan.DefaultFieldManager)))
-		if out.notes = drift.Notes; err != nil {
+		out.notes = drift.Notes
+		if err != nil {
 			out.unknown = err.Error()
 		}
 	}

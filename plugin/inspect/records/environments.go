@@ -115,7 +115,8 @@ func (r *Set) ShownEnvironment(at state.Address) string {
 // unknown.
 func (r *Set) DescribeLastRun(ctx context.Context, whole *state.Record) history.Revision {
 	rec := *whole
-	if rec.LastRun = whole.LastRun.Effective(); whole.LastRun.RecordOnly && !rec.LastRun.RecordOnly {
+	rec.LastRun = whole.LastRun.Effective()
+	if whole.LastRun.RecordOnly && !rec.LastRun.RecordOnly {
 		rec.Metadata = state.Metadata{}
 	}
 	last := history.DescribeLastRun(&rec)

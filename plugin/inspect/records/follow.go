@@ -44,7 +44,8 @@ func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func
 		if ctx.Err() != nil { // the causes only say that their requests were cancelled
 			return ctx.Err()
 		}
-		if done, err := show(found, lost); done || err != nil {
+		done, err := show(found, lost)
+		if done || err != nil {
 			return err
 		}
 		select {
@@ -99,7 +100,8 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 		return next, err
 	}
 	next.versions = readVersions(first, next.versions)
-	if next.records, err = r.readShown(ctx); err != nil {
+	next.records, err = r.readShown(ctx)
+	if err != nil {
 		return next, err
 	}
 	for _, rec := range next.records {
@@ -119,7 +121,8 @@ func readVersions(live map[state.Key]inventory.Found, keys map[state.Key]string)
 	out := map[state.Key]string{}
 	for key := range keys {
 		out[key] = ""
-		if u := live[key].Object; u != nil {
+		u := live[key].Object
+		if u != nil {
 			out[key] = string(u.GetUID()) + "@" + u.GetResourceVersion()
 		}
 	}

@@ -78,11 +78,13 @@ func (u untracking) patch(live *unstructured.Unstructured) ([]byte, error) {
 	var ops fields.Patch
 	if u.heir != "" {
 		var err error
-		if ops, err = takeover.HandOver(live.GetManagedFields(), u.manager, metav1.ManagedFieldsOperationApply, u.heir); err != nil {
+		ops, err = takeover.HandOver(live.GetManagedFields(), u.manager, metav1.ManagedFieldsOperationApply, u.heir)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if label := live.GetLabels()[state.PartOfLabel]; label != "" {
+	label := live.GetLabels()[state.PartOfLabel]
+	if label != "" {
 		path := fields.Pointer("metadata", "labels", state.PartOfLabel)
 		ops = ops.Test(path, label).Remove(path)
 	}

@@ -31,7 +31,8 @@ func chooseHome(h *input.Loader, l *input.Loaded) (state.Home, error) {
 // namespace of its objects. If that is "", it uses the context's. It returns nil if the user may not look.
 func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace string) (*state.Record, error) {
 	var home state.Home
-	if current, _ := k.Client.Namespace(); k.Store.Home == "" {
+	current, _ := k.Client.Namespace()
+	if k.Store.Home == "" {
 		home = state.NewHome(cmp.Or(namespace, current))
 	}
 	if home == k.Store.Home {

@@ -30,7 +30,8 @@ func (k *Lookup) OpenEnvironment(ctx context.Context, name string) (*Lookup, err
 	if l.File.Environment.RecordNamespace != "" {
 		h.RecordNamespace = ""
 	}
-	if wanted := l.Defaults().Context; wanted != "" && wanted != k.loaded.Defaults().Context {
+	wanted := l.Defaults().Context
+	if wanted != "" && wanted != k.loaded.Defaults().Context {
 		h.Connect = func(t host.Defaults, requests int) (*cluster.Client, error) {
 			t.IgnoresFlags = true
 			return k.host.Connect(t, requests)

@@ -39,7 +39,8 @@ func (r *Set) readShown(ctx context.Context) ([]*state.Record, error) {
 	isRecorded := slices.ContainsFunc(shown, func(rec *state.Record) bool { return len(rec.Entries) > 0 })
 	if !isRecorded && r.pod == nil {
 		var err error
-		if r.pod, err = r.findOwnedPod(ctx, whole); err != nil {
+		r.pod, err = r.findOwnedPod(ctx, whole)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -82,13 +83,15 @@ func (r *Set) indexOwners(records []*state.Record) (map[object.Ref]*state.Record
 	namespaces := sets.New[string]()
 	for _, rec := range records {
 		for _, e := range rec.Entries {
-			if ref := e.Key.Ref(); kinds.MayOwnPods(ref) && (r.Filter.Namespace == "" || r.Filter.Namespace == ref.Namespace) {
+			ref := e.Key.Ref()
+			if kinds.MayOwnPods(ref) && (r.Filter.Namespace == "" || r.Filter.Namespace == ref.Namespace) {
 				owners[ref] = rec
 				namespaces.Insert(ref.Namespace)
 			}
 		}
 	}
-	if preferred, _ := r.Client.Namespace(); namespaces.Has(preferred) {
+	preferred, _ := r.Client.Namespace()
+	if namespaces.Has(preferred) {
 		return owners, append([]string{preferred}, sets.List(namespaces.Delete(preferred))...)
 	}
 	return owners, sets.List(namespaces)

@@ -47,7 +47,8 @@ func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
 			continue
 		}
 		if !r.changes[o.Key].began.Equal(began) {
-			if searches++; searches > maxCauses {
+			searches++
+			if searches > maxCauses {
 				return
 			}
 			change := pickChange(r.listChanges(ctx, l, o.Live, own), began)
@@ -65,7 +66,8 @@ func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
 func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstructured, own string) []facts.Change {
 	workload := live.Object
 	if r.pod != nil {
-		if owner, err := l.pods.Get(ctx, r.pod.owner); err == nil && owner != nil {
+		owner, err := l.pods.Get(ctx, r.pod.owner)
+		if err == nil && owner != nil {
 			workload = owner
 		}
 	}

@@ -231,7 +231,8 @@ func (r *Set) Name(at state.Address) string { return cmp.Or(r.installations[at],
 
 // Flags returns the flags that select the environment and the cluster of a record in that command.
 func (r *Set) Flags(at state.Address) string {
-	if environment := cmp.Or(r.environment, r.ShownEnvironment(at)); environment != "" && r.installations[at] == "" {
+	environment := cmp.Or(r.environment, r.ShownEnvironment(at))
+	if environment != "" && r.installations[at] == "" {
 		return " -e " + host.QuoteArgument(environment) + r.clusterFlagsAt(at)
 	}
 	return r.clusterFlagsAt(at)

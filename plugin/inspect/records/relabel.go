@@ -42,7 +42,8 @@ func relabel(ctx context.Context, client *cluster.Client, old, next *state.Recor
 		}
 		group.Go(func() error {
 			var unserved *cluster.ErrNoKind
-			if err := relabelObject(ctx, client, live[e.Key], old, next); err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &unserved) {
+			err := relabelObject(ctx, client, live[e.Key], old, next)
+			if err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &unserved) {
 				failed[i] = fmt.Errorf("label %s: %w", e.Key.Ref(), err)
 			}
 			return nil
@@ -69,7 +70,8 @@ func relabelObject(ctx context.Context, client *cluster.Client, f inventory.Foun
 	live := f.Object
 	if live.GetLabels()[state.PartOfLabel] == old.ApplySetID() {
 		var err error
-		if live, err = send(fields.Patch{}.Test(path, old.ApplySetID()).Replace(path, next.ApplySetID())); err != nil {
+		live, err = send(fields.Patch{}.Test(path, old.ApplySetID()).Replace(path, next.ApplySetID()))
+		if err != nil {
 			return err
 		}
 	}

@@ -134,7 +134,8 @@ func inherit(ctx context.Context, h *input.Loader, client *cluster.Client, old *
 	metadata := session.Record().Metadata
 	if !session.Record().Exists {
 		metadata = old.Metadata
-		if err := history.Copy(ctx, client, old, session.Record()); apierrors.IsForbidden(err) {
+		err := history.Copy(ctx, client, old, session.Record())
+		if apierrors.IsForbidden(err) {
 			h.Note("the history of manifest %s is left behind: %v", old.Manifest, err)
 		} else if err != nil {
 			return err

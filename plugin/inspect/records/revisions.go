@@ -125,10 +125,12 @@ func ListNewestFirst(ctx context.Context, k *Lookup, manifest string) ([]state.A
 		if err != nil {
 			return nil, err
 		}
-		if first[at] = (history.Revision{Time: k.Store.Clock.Now()}); !rec.NeedsMigration() {
+		first[at] = (history.Revision{Time: k.Store.Clock.Now()})
+		if !rec.NeedsMigration() {
 			continue
 		}
-		if h, err := history.Read(ctx, k.Store, rec, mask.Hasher{}); err == nil && len(h.Revisions) > 0 { // otherwise any order works
+		h, err := history.Read(ctx, k.Store, rec, mask.Hasher{})
+		if err == nil && len(h.Revisions) > 0 { // otherwise any order works
 			first[at] = h.Revisions[0]
 		}
 	}

@@ -20,7 +20,8 @@ func (k *Lookup) Place(ctx context.Context, rec *state.Record) (*state.Record, e
 		return rec, nil
 	}
 	err := k.checkNames(ctx, rec.Address())
-	if shared := rec.AtPlainName(); host.IsRefused(ctx, err) && shared != nil {
+	shared := rec.AtPlainName()
+	if host.IsRefused(ctx, err) && shared != nil {
 		return shared, nil
 	}
 	return rec, err

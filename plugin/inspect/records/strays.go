@@ -18,7 +18,8 @@ func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
 		if k.Store.IsPreview(rec.Environment) || k.Store.IsPreview(at.Environment) {
 			return true
 		}
-		if _, isDeclared := k.Store.Namespaces[at.Environment]; isDeclared || at.Environment == "" || !k.loaded.File.DescribesProject {
+		_, isDeclared := k.Store.Namespaces[at.Environment]
+		if isDeclared || at.Environment == "" || !k.loaded.File.DescribesProject {
 			return at.Environment != ""
 		}
 		l, err := k.LoadEnvironment(at.Environment) // its name may be a template
@@ -38,7 +39,8 @@ func (k *Lookup) Continue(ctx context.Context, rec *state.Record, objects []obje
 		if err != nil {
 			return nil, err
 		}
-		if next := rec.Continue(old, built, k.loaded.File.Environment.Namespace); next != nil {
+		next := rec.Continue(old, built, k.loaded.File.Environment.Namespace)
+		if next != nil {
 			return next, nil
 		}
 	}
@@ -66,7 +68,8 @@ func DescribeStray(environment string) string {
 // Orphans returns the records of the file's project whose manifests aren't in the file. For a file without
 // a project, they may belong to other files. If the source selects only some manifests, the result is empty.
 func (k *Lookup) Orphans(ctx context.Context) []state.Address {
-	if s := k.loaded.Source; !k.loaded.File.DescribesProject || len(s.Manifests) > 0 || len(s.Tags) > 0 {
+	s := k.loaded.Source
+	if !k.loaded.File.DescribesProject || len(s.Manifests) > 0 || len(s.Tags) > 0 {
 		return nil
 	}
 	found, err := k.FindRemoved(ctx)

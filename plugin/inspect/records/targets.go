@@ -58,7 +58,8 @@ func (k *Lookup) Find(ctx context.Context, q target.Request) (target.Target, *st
 	}
 	t := targets[0]
 	if rec == nil || rec.Environment != t.Environment {
-		if rec, err = k.Reader.Find(ctx, t.Manifest, t.Environment); err != nil {
+		rec, err = k.Reader.Find(ctx, t.Manifest, t.Environment)
+		if err != nil {
 			return t, nil, err
 		}
 	}
@@ -74,7 +75,8 @@ func (k *Lookup) findWithoutChoice(ctx context.Context, q target.Request) (*stat
 	if q.Environment != "" {
 		return k.Reader.Find(ctx, q.Manifest, q.Environment)
 	}
-	if first := k.Reader.FindFirst(ctx, q.Manifest); first != nil && len(k.Store.Namespaces) == 0 && q.IsSettledBy(first.Header()) {
+	first := k.Reader.FindFirst(ctx, q.Manifest)
+	if first != nil && len(k.Store.Namespaces) == 0 && q.IsSettledBy(first.Header()) {
 		return first, nil
 	}
 	return nil, nil
@@ -139,7 +141,8 @@ func (k *Lookup) CheckAssumed(t target.Target) error {
 	if wanted.Context != "" && wanted.Context != t.Context {
 		return host.Refuse(text, t.Manifest, t.Environment, "context", wanted.Context, t.Context)
 	}
-	if namespace := cmp.Or(wanted.Namespace, t.FormerNamespace); namespace != "" && namespace != current {
+	namespace := cmp.Or(wanted.Namespace, t.FormerNamespace)
+	if namespace != "" && namespace != current {
 		return host.Refuse(text, t.Manifest, t.Environment, "namespace", namespace, current)
 	}
 	return nil
@@ -148,11 +151,13 @@ func (k *Lookup) CheckAssumed(t target.Target) error {
 // FindOnlyNamespace returns the namespace of -n if it selects only a part of a record, or else "". See
 // target.IsMixed.
 func (k *Lookup) FindOnlyNamespace(ctx context.Context, t target.Target, rec *state.Record) (string, error) {
-	if used := rec.Namespaces(); !t.IsInstallation || len(used) < 2 || !slices.Contains(used, t.TypedNamespace) {
+	used := rec.Namespaces()
+	if !t.IsInstallation || len(used) < 2 || !slices.Contains(used, t.TypedNamespace) {
 		return "", nil
 	}
 	var leftover sets.Set[object.Ref]
-	switch past, err := k.ReadHistory(ctx, rec); {
+	past, err := k.ReadHistory(ctx, rec)
+	switch {
 	case err == nil:
 		for _, r := range past.Revisions {
 			if r.FilesDigest != "" && r.RollbackTo == 0 {

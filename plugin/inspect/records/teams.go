@@ -75,7 +75,8 @@ func (k *Lookup) listDeclaredHomes(ctx context.Context, manifest string) ([]stat
 		if home == k.Store.Home {
 			continue
 		}
-		switch found, err := k.listOtherHomes(ctx, home.String()); {
+		found, err := k.listOtherHomes(ctx, home.String())
+		switch {
 		case err == nil:
 			all = append(all, found...)
 		case !apierrors.IsForbidden(err):
@@ -91,7 +92,8 @@ func (k *Lookup) listDeclaredHomes(ctx context.Context, manifest string) ([]stat
 // all. Without names, it adds every manifest.
 func (r *Set) addTeams(ctx context.Context, namespace string, names []string) error {
 	headers, err := r.listOtherHomes(ctx, namespace)
-	if current, _ := r.Client.Namespace(); apierrors.IsForbidden(err) && namespace == "" {
+	current, _ := r.Client.Namespace()
+	if apierrors.IsForbidden(err) && namespace == "" {
 		r.host.Note("not checked: the records that teams keep outside the namespaces %s and %s. Use -n for each namespace", r.Store.Home, current)
 		headers, err = r.listOtherHomes(ctx, current)
 	}
@@ -115,7 +117,8 @@ func (r *Set) addTeams(ctx context.Context, namespace string, names []string) er
 }
 
 func (r *Set) hasSelectedEnvironment(h state.Header) bool {
-	if suffix := r.loaded.Source.Suffix; suffix != nil {
+	suffix := r.loaded.Source.Suffix
+	if suffix != nil {
 		return target.FormatName(h) == h.Manifest+"/"+*suffix
 	}
 	return r.environment == "" || r.environment == h.Environment

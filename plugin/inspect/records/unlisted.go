@@ -34,7 +34,8 @@ func FindUnlisted(ctx context.Context, h *input.Loader, lookup *Lookup, rec *sta
 	isSibling := func(other state.Holder) bool { return other.Name() == rec.Address().Name() }
 	var out []state.Found
 	for _, k := range keys {
-		if _, listed := rec.Find(k.Ref()); !listed && !slices.ContainsFunc(holders[k.Ref()], isSibling) {
+		_, listed := rec.Find(k.Ref())
+		if !listed && !slices.ContainsFunc(holders[k.Ref()], isSibling) {
 			out = append(out, state.Found{Key: k, UID: uids[k.Ref()]})
 		}
 	}

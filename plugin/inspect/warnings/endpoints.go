@@ -78,7 +78,8 @@ func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[
 		template := kinds.Template(object.RefOf(workload.Object), workload.Object)
 		return wanted.AsSelectorPreValidated().Matches(kinds.ReadLabels(fields.MapAt(template, "metadata", "labels")))
 	}
-	if own := s.templates[ref.Namespace]; own != nil && len(own.Find(wanted.AsSelectorPreValidated())) > 0 {
+	own := s.templates[ref.Namespace]
+	if own != nil && len(own.Find(wanted.AsSelectorPreValidated())) > 0 {
 		return nil
 	}
 	cure := cause.Cure{Advice: "compare its selector with the labels of the Pods", Command: "kubectl get pods --show-labels -n " + ref.Namespace}
@@ -88,7 +89,8 @@ func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[
 		if s.hasFailed(kind.Kind, err) && (kind.Kind == "Deployment" || cluster.IsFailedRead(err)) { // roles often lack the rarer kinds
 			return nil
 		}
-		if i := slices.IndexFunc(all, isSelected); i >= 0 {
+		i := slices.IndexFunc(all, isSelected)
+		if i >= 0 {
 			if kinds.IsIdle(all[i].Object) || readiness.Of(all[i]).State == readiness.Ready {
 				return nil
 			}
@@ -106,7 +108,8 @@ func indexTemplates(subjects map[object.Ref]Subject) map[string]*labelIndex {
 		if all[ref.Namespace] == nil {
 			all[ref.Namespace] = &labelIndex{}
 		}
-		if template := kinds.Template(ref, subject.Live.Object); template != nil {
+		template := kinds.Template(ref, subject.Live.Object)
+		if template != nil {
 			all[ref.Namespace].Add(kinds.ReadLabels(fields.MapAt(template, "metadata", "labels")), subject.Live)
 		}
 	}

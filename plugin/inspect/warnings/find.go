@@ -100,7 +100,8 @@ func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Resul
 	found := make([][]finding, len(refs))
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(refs), func(i int) {
 		for _, check := range checks {
-			if subject := subjects[refs[i]]; subject.IsReady {
+			subject := subjects[refs[i]]
+			if subject.IsReady {
 				found[i] = append(found[i], check(ctx, refs[i], subject.Live)...)
 			}
 		}
@@ -108,7 +109,8 @@ func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Resul
 	all := s.complete(ctx, slices.Concat(found...))
 	result := Result{Warnings: map[object.Ref][]Warning{}, Unchecked: s.describeUnread()}
 	for i, ref := range refs {
-		if count := len(found[i]); count > 0 {
+		count := len(found[i])
+		if count > 0 {
 			result.Warnings[ref] = all[:count:count]
 			all = all[count:]
 		}
@@ -137,7 +139,8 @@ func (f finding) toWarning(ctx context.Context, finder cause.Finder) Warning {
 	if f.explain == nil {
 		return w
 	}
-	if c := f.explain(ctx, finder); c.IsKnown() {
+	c := f.explain(ctx, finder)
+	if c.IsKnown() {
 		w.Message += ": " + c.Summary[0]
 		w.Details = c.Details
 		w.Advise = func(with cause.Commands) string { return c.Advise(with).Next }

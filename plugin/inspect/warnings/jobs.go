@@ -36,10 +36,12 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 	slices.SortStableFunc(jobs, func(a, b *unstructured.Unstructured) int {
 		return b.GetCreationTimestamp().Compare(a.GetCreationTimestamp().Time)
 	})
-	if found := s.findFailingJob(ctx, live, jobs); found != nil {
+	found := s.findFailingJob(ctx, live, jobs)
+	if found != nil {
 		return found
 	}
-	if found := s.findSkippedRun(ctx, live, jobs); found != nil {
+	found = s.findSkippedRun(ctx, live, jobs)
+	if found != nil {
 		return found
 	}
 	return findDeletedFailure(live, jobs)
@@ -48,7 +50,8 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 // findFailingJob looks at the Jobs since the last success, the newest first.
 func (s *search) findFailingJob(ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
 	for _, job := range jobs {
-		switch verdict := readiness.Of(job); {
+		verdict := readiness.Of(job)
+		switch {
 		case job.GetDeletionTimestamp() != nil:
 		case verdict.State == readiness.Ready, readTime(cron, "lastSuccessfulTime").After(job.GetCreationTimestamp().Time):
 			return nil

@@ -45,7 +45,8 @@ func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructu
 	broken := sets.New[object.Ref]()
 	followed := sets.New[object.Ref]()
 	for _, l := range listNeeded(ref, live) {
-		switch target, err := s.findTarget(ctx, l.Target); {
+		target, err := s.findTarget(ctx, l.Target)
+		switch {
 		case s.hasFailed(l.Target.Kind, err), broken.Has(l.Target):
 		case l.DescribeLack(target) != "":
 			broken.Insert(l.Target)
@@ -80,7 +81,8 @@ func (s *search) checkBackend(ctx context.Context, ref object.Ref, target map[st
 
 // findTarget returns nil if the object doesn't exist. A subject needs no request.
 func (s *search) findTarget(ctx context.Context, ref object.Ref) (map[string]any, error) {
-	if live := s.subjects[ref].Live; live != nil {
+	live := s.subjects[ref].Live
+	if live != nil {
 		return live.Object, nil
 	}
 	byName, err := s.lists.Get(links.Scope{Kind: ref.GroupKind(), Namespace: ref.Namespace}, func() (map[string]map[string]any, error) {

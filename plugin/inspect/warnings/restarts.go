@@ -52,7 +52,8 @@ func (s *search) listTroubled(ctx context.Context, namespace string) (troubled [
 	all, err := s.Pods.List(ctx, namespace, "")
 	for _, pod := range all {
 		isOver := pod.GetDeletionTimestamp() != nil || fields.TextAt(pod.Object, "status", "phase") == "Succeeded"
-		if _, at := readiness.JudgePast(readiness.Pod{Unstructured: pod}); !isOver && s.Now.Sub(at) < maxRestartAge {
+		_, at := readiness.JudgePast(readiness.Pod{Unstructured: pod})
+		if !isOver && s.Now.Sub(at) < maxRestartAge {
 			troubled = append(troubled, pastTrouble{pod, kinds.GuessOwner(pod), at})
 		}
 	}

@@ -41,7 +41,8 @@ func editValue(at Value, edits []Edit) Value {
 			break
 		}
 	}
-	switch m, _ := at.V.(map[string]any); {
+	m, _ := at.V.(map[string]any)
+	switch {
 	case len(edits) == 0:
 	case m != nil, isNil(at.V) && slices.ContainsFunc(edits, func(e Edit) bool { return e.To.OK }):
 		return Some(editMap(m, edits))
@@ -61,13 +62,15 @@ func isNil(v any) bool {
 func editMap(m map[string]any, edits []Edit) map[string]any {
 	byName := map[string][]Edit{}
 	for _, e := range edits {
-		if name := e.Path[0].FieldName; name != nil {
+		name := e.Path[0].FieldName
+		if name != nil {
 			byName[*name] = append(byName[*name], Edit{e.Path[1:], e.To})
 		}
 	}
 	out := Copy(m)
 	for name, inside := range byName {
-		if edited := editValue(Get(m, name), inside); edited.OK {
+		edited := editValue(Get(m, name), inside)
+		if edited.OK {
 			out[name] = edited.V
 		} else {
 			delete(out, name)
@@ -85,7 +88,8 @@ func editList(list []any, edits []Edit) []any {
 	}
 	out := make([]any, 0, len(list))
 	for i, v := range list {
-		if edited := editValue(Some(v), byPosition[i]); edited.OK {
+		edited := editValue(Some(v), byPosition[i])
+		if edited.OK {
 			out = append(out, edited.V)
 		}
 	}

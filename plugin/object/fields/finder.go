@@ -37,7 +37,8 @@ type listIndex struct {
 func (f *Finder) Lookup(body map[string]any, p fieldpath.Path) Value {
 	at := Map(body)
 	for _, e := range p {
-		if at, _ = f.step(at, e); !at.OK {
+		at, _ = f.step(at, e)
+		if !at.OK {
 			return Value{}
 		}
 	}
@@ -50,7 +51,8 @@ func (f *Finder) Locate(body map[string]any, p fieldpath.Path) object.Path {
 	at := Map(body)
 	for _, e := range p {
 		var position int
-		switch at, position = f.step(at, e); {
+		at, position = f.step(at, e)
+		switch {
 		case !at.OK:
 			return out
 		case e.FieldName != nil:
@@ -73,7 +75,8 @@ func (f *Finder) step(at Value, e fieldpath.PathElement) (child Value, position 
 	if !isList {
 		return Step(at, e), -1
 	}
-	if position = f.IndexOf(list, e); position < 0 {
+	position = f.IndexOf(list, e)
+	if position < 0 {
 		return Value{}, -1
 	}
 	return Some(list[position]), position
@@ -95,7 +98,8 @@ func (f *Finder) IndexOf(list []any, e fieldpath.PathElement) int {
 	for i, position := range candidates {
 		items[i] = list[position]
 	}
-	if i := IndexOf(items, e); i >= 0 {
+	i := IndexOf(items, e)
+	if i >= 0 {
 		return candidates[i]
 	}
 	return -1
@@ -140,7 +144,8 @@ func readKeys(item any, names []string) (values []any, missing uint) {
 	m, _ := item.(map[string]any)
 	for i, name := range names {
 		value, ok := m[name]
-		if values = append(values, value); !ok {
+		values = append(values, value)
+		if !ok {
 			missing |= 1 << i
 		}
 	}

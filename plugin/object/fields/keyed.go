@@ -103,7 +103,8 @@ func KeyOf(s *openapi.Schema, v any) (KeyedItem, bool) {
 	for _, name := range s.ListMapKeys() {
 		kv, ok := m[name]
 		if !ok {
-			if kv = s.KeyDefault(name); kv == nil {
+			kv = s.KeyDefault(name)
+			if kv == nil {
 				continue // without a default, a missing key is part of the identity
 			}
 		}
@@ -137,7 +138,8 @@ func Distinct(lists ...[]any) []any {
 	var out []any
 	for _, list := range lists {
 		for _, v := range list {
-			if id := elementID(v); !seen[id] {
+			id := elementID(v)
+			if !seen[id] {
 				seen[id] = true
 				out = append(out, v)
 			}

@@ -11,7 +11,8 @@ import (
 func Lookup(body map[string]any, p fieldpath.Path) Value {
 	at := Map(body)
 	for _, e := range p {
-		if at = Step(at, e); !at.OK {
+		at = Step(at, e)
+		if !at.OK {
 			return Value{}
 		}
 	}
@@ -32,7 +33,8 @@ func Step(at Value, e fieldpath.PathElement) Value {
 }
 
 func element(list []any, e fieldpath.PathElement) Value {
-	if i := IndexOf(list, e); i >= 0 {
+	i := IndexOf(list, e)
+	if i >= 0 {
 		return Some(list[i])
 	}
 	return Value{}
@@ -81,7 +83,8 @@ func matches(m map[string]any, key smdvalue.FieldList) (found, exact bool) {
 	exact = true
 	for _, f := range key {
 		have, ok := m[f.Name]
-		if want := f.Value.Unstructured(); (ok && !object.Equal(have, want)) || (!ok && !mayDefault(f.Name, want)) {
+		want := f.Value.Unstructured()
+		if (ok && !object.Equal(have, want)) || (!ok && !mayDefault(f.Name, want)) {
 			return false, false
 		}
 		exact = exact && ok

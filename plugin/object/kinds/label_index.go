@@ -32,7 +32,8 @@ func (x *LabelIndex[T]) Find(selector labels.Selector) (found []T) {
 	fewest := x.all
 	requirements, _ := selector.Requirements()
 	for _, r := range requirements {
-		if value, isExact := selector.RequiresExactMatch(r.Key()); isExact && len(x.byLabel[labelPair{r.Key(), value}]) < len(fewest) {
+		value, isExact := selector.RequiresExactMatch(r.Key())
+		if isExact && len(x.byLabel[labelPair{r.Key(), value}]) < len(fewest) {
 			fewest = x.byLabel[labelPair{r.Key(), value}]
 		}
 	}

@@ -102,7 +102,8 @@ func GuessOwner(pod metav1.Object) object.Ref {
 	child, podLabels := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), pod.GetLabels()
 	ref.Group, ref.Kind, ref.Name = child.Group, child.Kind, owner.Name
 	for kind, w := range workloads {
-		if hash := podLabels[w.HashLabel]; hash != "" && w.Child.Kind == child.Kind && strings.HasSuffix(owner.Name, "-"+hash) {
+		hash := podLabels[w.HashLabel]
+		if hash != "" && w.Child.Kind == child.Kind && strings.HasSuffix(owner.Name, "-"+hash) {
 			ref.Group, ref.Kind, ref.Name = kind.Group, kind.Kind, strings.TrimSuffix(owner.Name, "-"+hash)
 		}
 	}
@@ -114,7 +115,8 @@ func GuessOwner(pod metav1.Object) object.Ref {
 func DesiredRevision(workload map[string]any, pod string) string {
 	partition, _ := object.Field(workload, "spec", "updateStrategy", "rollingUpdate", "partition").(int64)
 	first, _ := object.Field(workload, "spec", "ordinals", "start").(int64)
-	if ordinal, err := strconv.ParseInt(pod[strings.LastIndex(pod, "-")+1:], 10, 64); err == nil && ordinal < first+partition {
+	ordinal, err := strconv.ParseInt(pod[strings.LastIndex(pod, "-")+1:], 10, 64)
+	if err == nil && ordinal < first+partition {
 		return fields.TextAt(workload, "status", "currentRevision")
 	}
 	return fields.TextAt(workload, workloads[object.RefOf(workload).GroupKind()].Revision...)

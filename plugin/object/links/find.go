@@ -96,7 +96,8 @@ func walk(l Link, value any, depth int, visit func(Link)) {
 			walk(l, item, depth, visit)
 		}
 	case map[string]any:
-		if l.Parent, l.Mapping = l.Mapping, v; depth == 1 {
+		l.Parent, l.Mapping = l.Mapping, v
+		if depth == 1 {
 			l.Holder = v
 		}
 		if depth == len(l.steps) {
@@ -143,7 +144,8 @@ func (l *Link) readName(namespace string) bool {
 	}
 	l.Target = object.Ref{Group: l.To[i].Group, Kind: l.To[i].Kind, Namespace: namespace, Name: name}
 	for _, item := range append(fields.MapsAt(l.Mapping, "items"), l.Mapping) {
-		if key := fields.TextAt(item, "key"); key != "" {
+		key := fields.TextAt(item, "key")
+		if key != "" {
 			l.Keys = append(l.Keys, key)
 		}
 	}

@@ -53,13 +53,15 @@ func guessKinds(parentKey, key string, parent map[string]any) []string {
 		return slices.DeleteFunc(both, func(other string) bool { return !strings.EqualFold(kind, other) })
 	}
 	isName := key == "name"
-	if kind := fields.TextAt(parent, "kind"); isName && kind != "" {
+	kind := fields.TextAt(parent, "kind")
+	if isName && kind != "" {
 		return only(kind)
 	}
 	if isName {
 		key = parentKey
 	}
-	if match := referenceKey.FindStringSubmatch(key); match != nil {
+	match := referenceKey.FindStringSubmatch(key)
+	if match != nil {
 		return only(match[1])
 	}
 	if isName && parent["key"] != nil { // the shape of a secretKeyRef

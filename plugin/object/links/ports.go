@@ -17,7 +17,8 @@ func readPort(mapping map[string]any, path string) string {
 		return readPort(fields.MapAt(mapping, parent), rest)
 	}
 	for key := range strings.SplitSeq(path, "|") {
-		if value := mapping[key]; value != nil && value != "" && value != int64(0) {
+		value := mapping[key]
+		if value != nil && value != "" && value != int64(0) {
 			return fmt.Sprint(value)
 		}
 	}

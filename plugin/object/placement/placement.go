@@ -36,7 +36,8 @@ func ReadNode(body map[string]any) *corev1.Node {
 
 // Fit reports whether a node takes the Pod. If the node has the required labels, taint is the key that repels the Pod.
 func (d Demands) Fit(node *corev1.Node) (fits bool, taint string) {
-	if matches, err := d.required.Match(node); err != nil || !matches {
+	matches, err := d.required.Match(node)
+	if err != nil || !matches {
 		return false, ""
 	}
 	found, repels := scheduling.FindMatchingUntoleratedTaint(klog.Logger{}, node.Spec.Taints, d.tolerations, isLastingTaint, true)

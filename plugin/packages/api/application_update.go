@@ -73,7 +73,8 @@ func (a *Application) TargetVersion() string {
 
 // InstalledVersion returns the version of the last apply, or "".
 func (a *Application) InstalledVersion() string {
-	if c := a.Status.CurrentVersion; c != nil {
+	c := a.Status.CurrentVersion
+	if c != nil {
 		return c.Version
 	}
 	return ""

@@ -35,7 +35,8 @@ func (r *bundleReader) conversions() error {
 	}
 	var all []Conversion
 	for _, entry := range entries {
-		if ext := path.Ext(entry.Name()); (ext != ".yaml" && ext != ".yml") || entry.Name() == "testcases.yaml" || Hidden(entry.Name()) {
+		ext := path.Ext(entry.Name())
+		if (ext != ".yaml" && ext != ".yml") || entry.Name() == "testcases.yaml" || Hidden(entry.Name()) {
 			continue
 		}
 		f, err := r.file(path.Join(conversionsDir, entry.Name()))

@@ -43,7 +43,8 @@ func printable(text string) string {
 // AsError returns a *yamlio.Error with all findings of severity Error, or nil if no finding is an
 // error.
 func AsError(findings []yamlio.Finding) error {
-	if wrong := ofSeverity(findings, Error); len(wrong) > 0 {
+	wrong := ofSeverity(findings, Error)
+	if len(wrong) > 0 {
 		return &yamlio.Error{Findings: wrong}
 	}
 	return nil

@@ -42,7 +42,8 @@ func (r *bundleReader) leadsOut(name string) {
 		if name[end] != '/' {
 			continue
 		}
-		if _, err := fs.Stat(r.fsys, name[:end]); LeadsOut(err) {
+		_, err := fs.Stat(r.fsys, name[:end])
+		if LeadsOut(err) {
 			link = name[:end]
 			break
 		}

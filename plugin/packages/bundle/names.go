@@ -42,7 +42,8 @@ func (r *bundleReader) warnAboutTypos(dir string, entries []fs.DirEntry, known [
 		if slices.Contains(known, name) || strings.HasPrefix(name, ".") {
 			continue
 		}
-		if meant := wording.Correct(name, known); meant != "" {
+		meant := wording.Correct(name, known)
+		if meant != "" {
 			r.add(Warning, dir+name, "is unused; did you mean %s?", dir+meant)
 		}
 	}

@@ -148,7 +148,8 @@ func (p *parser) rule(value *yamlio.Node, at string) (r VersionRule) {
 		old = append(old, "from")
 	}
 	for _, key := range old {
-		if given := p.Lookup(value, key); !yamlio.IsNull(given) {
+		given := p.Lookup(value, key)
+		if !yamlio.IsNull(given) {
 			p.Warn(given, yamlio.Join(at, key), "is a legacy key and has no effect: use step with patches, minor and major")
 		}
 	}

@@ -134,7 +134,8 @@ func (b *buckets) module(value *yamlio.Node, at, bucket string) (m ModuleRequire
 		}
 		return m, false
 	}
-	if other := b.of[m.Name]; other != "" && other != bucket {
+	other := b.of[m.Name]
+	if other != "" && other != bucket {
 		b.Found(value, at, "module %s is also listed under %s: list it only once", m.Name, other)
 		return m, false
 	}

@@ -13,7 +13,8 @@ type reader struct{ yamlio.Reader }
 // openDocument parses a file with one document. root is nil if the reader has a finding.
 func openDocument(data []byte, file string, d yamlio.Dialect) (r *reader, root *yamlio.Node) {
 	r = &reader{yamlio.Reader{File: file, Dialect: d}}
-	if root = r.Document(data); root == nil && r.Findings() == 0 {
+	root = r.Document(data)
+	if root == nil && r.Findings() == 0 {
 		r.FoundAt(0, "", "is empty")
 	}
 	return r, root

@@ -20,7 +20,8 @@ func (b *Bundle) UnbuiltImages() map[string]string {
 	for _, recipe := range []string{"Dockerfile", "werf.inc.yaml"} {
 		files, _ := fs.Glob(b.FS, "images/*/"+recipe) // only fails for an invalid pattern
 		for _, file := range files {
-			if dir := path.Dir(file); !Hidden(dir) && b.Digests[camelCase(path.Base(dir))] == "" {
+			dir := path.Dir(file)
+			if !Hidden(dir) && b.Digests[camelCase(path.Base(dir))] == "" {
 				unbuilt[camelCase(path.Base(dir))] = dir
 			}
 		}

@@ -57,7 +57,8 @@ func (r *applications) Reconcile(ctx context.Context, request reconcile.Request)
 	}
 	base := app.DeepCopy()
 	controllerutil.AddFinalizer(app, api.FinalizerApplication)
-	if err := r.client.Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
+	err = r.client.Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
+	if err != nil {
 		return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to Application %s: %w", request, err))
 	}
 	return r.submitDesired(ctx, app)
@@ -98,18 +99,21 @@ func (r *applications) submitDesired(ctx context.Context, app *api.Application) 
 		return reconcile.Result{}, r.writeStatus(ctx, app) // keep the installed version as it is: the registry settings are unknown
 	}
 	var full *QuotaError
-	if err := r.takeSettings(ctx, app, desired); errors.As(err, &full) {
+	err = r.takeSettings(ctx, app, desired)
+	if errors.As(err, &full) {
 		return reconcile.Result{RequeueAfter: quotaPause}, r.refuseSettings(ctx, app, desired, full)
 	} else if err != nil {
 		return reconcile.Result{}, err
 	}
-	if known, ok := r.store.Get(name); ok && known.Is(status.Pending) {
+	known, ok := r.store.Get(name)
+	if ok && known.Is(status.Pending) {
 		r.store.Set(name, status.False(status.Pending, "", ""))
 	}
 	if err := r.runtime.Update(desired); err != nil {
 		return reconcile.Result{}, fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
-	if err := r.writeStatus(ctx, app); err != nil || !r.waitsForTarget(app) {
+	err = r.writeStatus(ctx, app)
+	if err != nil || !r.waitsForTarget(app) {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: heldPause}, nil
@@ -143,7 +147,8 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 		}
 		d.Settings = settings
 	}
-	if c, last := app.Status.CurrentVersion, app.Status.LastAppliedConfiguration; c != nil && last != nil {
+	c, last := app.Status.CurrentVersion, app.Status.LastAppliedConfiguration
+	if c != nil && last != nil {
 		applied, err := object.DecodeJSON(last.Raw)
 		if err != nil {
 			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: not a JSON object", app.Namespace, app.Name)
@@ -179,7 +184,8 @@ func (r *applications) checkAvailable(ctx context.Context, d Desired) (*status.C
 	version := &api.ApplicationPackageVersion{}
 	err := r.client.Get(ctx, types.NamespacedName{Name: name}, version)
 	if err == nil {
-		if s := version.Spec; s.PackageRepositoryName != d.Repository || s.PackageName != d.Package || s.PackageVersion != d.Version {
+		s := version.Spec
+		if s.PackageRepositoryName != d.Repository || s.PackageName != d.Package || s.PackageVersion != d.Version {
 			return pendingCondition(status.ReasonVersionNotFound, "%s", (&takenError{name: name, by: s}).Error()), nil
 		}
 		if c, ok := isUsable(version); !ok {
@@ -208,7 +214,8 @@ func (r *applications) checkAvailable(ctx context.Context, d Desired) (*status.C
 // with a "v", or the version of a package directory.
 func (r *applications) otherVersions(ctx context.Context, d Desired) (string, error) {
 	all := &api.ApplicationPackageVersionList{}
-	if err := r.client.List(ctx, all, client.MatchingLabels{api.LabelRepository: d.Repository, api.LabelPackage: d.Package}); err != nil {
+	err := r.client.List(ctx, all, client.MatchingLabels{api.LabelRepository: d.Repository, api.LabelPackage: d.Package})
+	if err != nil {
 		return "", fmt.Errorf("list the versions of package %s: %w", d.Package, err)
 	}
 	for _, v := range all.Items {
@@ -227,7 +234,8 @@ func pendingCondition(reason, format string, args ...any) *status.Condition {
 // isUsable reports whether a version can be used. If not, why is a suffix for a message.
 func isUsable(v *api.ApplicationPackageVersion) (why string, ok bool) {
 	c := meta.FindStatusCondition(v.Status.Conditions, api.ConditionMetadataLoaded)
-	if _, draft := v.Labels[api.LabelDraft]; !draft && c != nil && c.Status == metav1.ConditionTrue {
+	_, draft := v.Labels[api.LabelDraft]
+	if !draft && c != nil && c.Status == metav1.ConditionTrue {
 		return "", true
 	}
 	if c != nil && c.Status != metav1.ConditionTrue {

@@ -22,7 +22,8 @@ func (r *applications) takeSettings(ctx context.Context, app *api.Application, d
 	}
 	name := d.InstanceName()
 	known, _ := r.store.Get(name)
-	if c := known.Get(status.Configured); c.Reason != status.ReasonNoRoom {
+	c := known.Get(status.Configured)
+	if c.Reason != status.ReasonNoRoom {
 		return nil
 	}
 	if known.Is(status.Loaded) {
@@ -37,7 +38,8 @@ func (r *applications) takeSettings(ctx context.Context, app *api.Application, d
 // settings. After a restart of the controller, these are the settings of the last apply.
 func (r *applications) refuseSettings(ctx context.Context, app *api.Application, d Desired, why *QuotaError) error {
 	name := d.InstanceName()
-	if known, _ := r.store.Get(name); known.Version == "" && d.AppliedVersion != "" {
+	known, _ := r.store.Get(name)
+	if known.Version == "" && d.AppliedVersion != "" {
 		d.Settings, d.Version, d.Format = d.Applied, d.AppliedVersion, d.AppliedFormat
 		if err := r.runtime.Update(d); err != nil {
 			return fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)

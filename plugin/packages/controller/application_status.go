@@ -44,7 +44,8 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 	if err := r.write(ctx, app, base); err != nil {
 		return ignoreStale(fmt.Errorf("write the status of Application %s/%s: %w", app.Namespace, app.Name, err))
 	}
-	if before := base.Status.Summary; before == nil || before.State != verdict.Summary.State {
+	before := base.Status.Summary
+	if before == nil || before.State != verdict.Summary.State {
 		r.log.Info("status changed", "application", name, "state", verdict.Summary.State, "message", verdict.Summary.Message)
 	}
 	return nil
@@ -100,8 +101,10 @@ func describe(app *api.Application, known status.Internal) error {
 	if settings == nil {
 		settings = map[string]any{}
 	}
-	if existing := app.Status.LastAppliedConfiguration; existing != nil {
-		if before, err := object.DecodeJSON(existing.Raw); err == nil && object.Equal(before, settings) {
+	existing := app.Status.LastAppliedConfiguration
+	if existing != nil {
+		before, err := object.DecodeJSON(existing.Raw)
+		if err == nil && object.Equal(before, settings) {
 			return nil // equal, whatever the order of the keys
 		}
 	}

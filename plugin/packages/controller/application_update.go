@@ -27,7 +27,8 @@ func (r *applications) listVersions(ctx context.Context, app *api.Application) (
 		return nil, fmt.Errorf("list the versions of package %s: %w", app.Spec.PackageName, err)
 	}
 	for i := range list.Items {
-		if v := &list.Items[i]; v.Spec.PackageRepositoryName == app.Spec.Repository() {
+		v := &list.Items[i]
+		if v.Spec.PackageRepositoryName == app.Spec.Repository() {
 			out[v.Spec.PackageVersion] = v
 		}
 	}
@@ -57,7 +58,8 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 	}
 	app.Status.Update = versions.Status(app, isSettled(app))
 	if !equality.Semantic.DeepEqual(base.Status, app.Status) {
-		if err := r.client.Status().Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
+		err := r.client.Status().Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
+		if err != nil {
 			return fmt.Errorf("write the update plan of Application %s/%s: %w", app.Namespace, app.Name, err)
 		}
 	}
@@ -119,17 +121,20 @@ func (r *applications) findUpdateObstacle(app *api.Application, from, to *api.Ap
 	if from == nil || to == nil || from == to || known.Version == to.Spec.PackageVersion {
 		return "", ""
 	}
-	if refusal := update.Check(update.ReadVersion(from), update.ReadVersion(to)); refusal.Declared {
+	refusal := update.Check(update.ReadVersion(from), update.ReadVersion(to))
+	if refusal.Declared {
 		return status.ReasonIncompatibleVersion, refusal.Text
 	}
 	if !app.Spec.Update.Automatic() || (known.Version == "" && status.UpdateHasStarted(app.Status.Conditions)) {
 		return "", ""
 	}
-	if d := r.runtime.Requirements(name, admission.ReadRequirements(to)); !d.Enabled() {
+	d := r.runtime.Requirements(name, admission.ReadRequirements(to))
+	if !d.Enabled() {
 		return status.ExternalRequirementsUnmet, d.Message
 	}
 	now := r.clock.Now()
-	switch start := update.NextStart(app.Spec.Update.Windows, now); {
+	start := update.NextStart(app.Spec.Update.Windows, now)
+	switch {
 	case start.Equal(now) || app.Annotations[api.AnnotationApplyNow] == to.Spec.PackageVersion:
 		return "", ""
 	case start.IsZero():
@@ -152,7 +157,8 @@ func (r *applications) waitsForTarget(app *api.Application) bool {
 // versionToRun returns the target version, or the installed one if the update must not start.
 func (r *applications) versionToRun(app *api.Application) string {
 	removed := !app.DeletionTimestamp.IsZero() && app.Spec.Update.Automatic()
-	if installed := app.InstalledVersion(); installed != "" && (r.isHeld(app) || removed) {
+	installed := app.InstalledVersion()
+	if installed != "" && (r.isHeld(app) || removed) {
 		return installed
 	}
 	return app.TargetVersion()

@@ -52,7 +52,8 @@ func waitForDefinitions(ctx context.Context, c client.Client, write bool) error 
 			break
 		}
 		//nolint:staticcheck // Apply wants generated types, which definitions have none of here
-		if err := c.Patch(ctx, crd.DeepCopy(), client.Apply, client.FieldOwner(FieldManager), client.ForceOwnership); err != nil {
+		err := c.Patch(ctx, crd.DeepCopy(), client.Apply, client.FieldOwner(FieldManager), client.ForceOwnership)
+		if err != nil {
 			return fmt.Errorf("apply CustomResourceDefinition %s: %w", crd.GetName(), err)
 		}
 	}
@@ -116,7 +117,8 @@ func isEstablished(crd map[string]any) bool {
 	status, _ := crd["status"].(map[string]any)
 	conditions, _ := status["conditions"].([]any)
 	for _, condition := range conditions {
-		if of, isMap := condition.(map[string]any); isMap && of["type"] == "Established" && of["status"] == "True" {
+		of, isMap := condition.(map[string]any)
+		if isMap && of["type"] == "Established" && of["status"] == "True" {
 			return true
 		}
 	}

@@ -55,7 +55,8 @@ func (k *definitionRestorer) Start(ctx context.Context) error {
 			return nil
 		case <-k.wake:
 		}
-		if err := k.checkOnce(ctx); err != nil && ctx.Err() == nil {
+		err := k.checkOnce(ctx)
+		if err != nil && ctx.Err() == nil {
 			return err
 		}
 	}

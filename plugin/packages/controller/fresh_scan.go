@@ -60,7 +60,8 @@ func (f *freshScans) findSearch(app *api.Application, now time.Time) *versionSea
 		f.latest = map[string]*freshScan{}
 	}
 	key := client.ObjectKeyFromObject(app)
-	if s := f.searches[key]; s == nil || s.uid != app.UID || s.generation != app.Generation {
+	s := f.searches[key]
+	if s == nil || s.uid != app.UID || s.generation != app.Generation {
 		f.searches[key] = &versionSearch{uid: app.UID, generation: app.Generation, since: now}
 	}
 	return f.searches[key]
@@ -85,7 +86,8 @@ func (r *applications) searchVersion(ctx context.Context, app *api.Application, 
 	}
 	// The cache may lack a version that the scan has just found.
 	name := api.VersionName(d.Repository, d.Package, d.Version)
-	switch err := r.uncached.Get(ctx, types.NamespacedName{Name: name}, &api.ApplicationPackageVersion{}); {
+	err = r.uncached.Get(ctx, types.NamespacedName{Name: name}, &api.ApplicationPackageVersion{})
+	switch {
 	case apierrors.IsNotFound(err):
 		missing.VersionFound = metav1.ConditionFalse
 	case err != nil:

@@ -158,7 +158,8 @@ func newCache(o Options, k *definitionRestorer) cache.Options {
 // withoutSchemas removes large fields that the controller doesn't read from cached objects.
 func withoutSchemas(o any) (any, error) {
 	if v, ok := o.(*api.ApplicationPackageVersion); ok {
-		if s := v.Status.PackageSchemas; s != nil { // the conversions tell the format of applied settings
+		s := v.Status.PackageSchemas
+		if s != nil { // the conversions tell the format of applied settings
 			v.Status.PackageSchemas = &api.PackageSchemas{SettingsConversions: s.SettingsConversions}
 		}
 		v.ManagedFields = nil
@@ -210,7 +211,8 @@ func indexByPackage(o client.Object) string {
 func indexByVersions(a *api.Application) []string {
 	s := a.Spec
 	names := []string{api.VersionName(s.Repository(), s.PackageName, a.TargetVersion())}
-	if c := a.Status.CurrentVersion; c != nil && c.Version != a.TargetVersion() {
+	c := a.Status.CurrentVersion
+	if c != nil && c.Version != a.TargetVersion() {
 		names = append(names, api.VersionName(s.Repository(), s.PackageName, c.Version))
 	}
 	return names

@@ -103,7 +103,8 @@ func (r *operations) adopt(ctx context.Context, o *api.PackageRepositoryOperatio
 	metav1.SetMetaDataLabel(&o.ObjectMeta, api.LabelRepository, p.Name)
 	metav1.SetMetaDataLabel(&o.ObjectMeta, api.LabelOperationType, strings.ToLower(o.Spec.Type))
 	metav1.SetMetaDataLabel(&o.ObjectMeta, api.LabelOperationTrigger, api.TriggerManual)
-	if err := r.client.Patch(ctx, o, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Patch(ctx, o, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("label PackageRepositoryOperation %s: %w", o.Name, err)
 	}
 	return nil
@@ -141,7 +142,8 @@ func (r *operations) end(ctx context.Context, o *api.PackageRepositoryOperation,
 }
 
 func (r *operations) write(ctx context.Context, o, base *api.PackageRepositoryOperation) error {
-	if err := r.client.Status().Patch(ctx, o, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Status().Patch(ctx, o, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("write the status of PackageRepositoryOperation %s: %w", o.Name, err)
 	}
 	return nil
@@ -180,7 +182,8 @@ func (r *operations) scan(ctx context.Context, p *api.PackageRepository, options
 	}
 	result.Refuse(refused)
 	scanned := outcome{result: &result}
-	if broken := result.Broken(); len(broken) > 0 {
+	broken := result.Broken()
+	if len(broken) > 0 {
 		scanned.reason, scanned.message = api.ReasonPackagesFailed, brokenText(broken)
 	}
 	return scanned, nil
@@ -226,7 +229,8 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 	p.Status.LastScanTime, p.Status.Message = &now, scanned.message
 	if scanned.result != nil {
 		p.Status.Packages, p.Status.PackagesCount = scanned.result.Packages, len(scanned.result.Packages)
-		if count := len(scanned.result.New); count > 0 {
+		count := len(scanned.result.New)
+		if count > 0 {
 			p.Status.LastChangeTime, p.Status.LastNewVersions = &now, count
 		}
 		p.Status.PartialScanAvailable = p.Status.PartialScanAvailable || full
@@ -239,7 +243,8 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, scanned.reason, scanned.message
 	}
 	meta.SetStatusCondition(&p.Status.Conditions, c)
-	if err := r.client.Status().Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Status().Patch(ctx, p, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("write the status of PackageRepository %s: %w", p.Name, err)
 	}
 	if c.Status == metav1.ConditionFalse {
@@ -258,7 +263,8 @@ func (r *operations) recordChecksum(ctx context.Context, p *api.PackageRepositor
 	}
 	base := p.DeepCopy()
 	metav1.SetMetaDataAnnotation(&p.ObjectMeta, api.AnnotationRegistryChecksum, sum)
-	if err := r.client.Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Patch(ctx, p, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("annotate PackageRepository %s: %w", p.Name, err)
 	}
 	return nil

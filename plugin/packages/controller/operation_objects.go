@@ -36,7 +36,8 @@ func (r *operations) makePackage(ctx context.Context, repository, name string, c
 	if len(channels) == 0 {
 		delete(p.Status.ReleaseChannels, repository)
 	}
-	if err := r.client.Status().Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err = r.client.Status().Patch(ctx, p, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("write the status of ApplicationPackage %s: %w", name, err)
 	}
 	return nil
@@ -86,7 +87,8 @@ func (r *operations) checkSameVersion(ctx context.Context, name, repository stri
 	if err := r.reader.Get(ctx, types.NamespacedName{Name: name}, there); err != nil {
 		return fmt.Errorf("get ApplicationPackageVersion %s: %w", name, err) // deleted since: the next try creates it
 	}
-	if s := there.Spec; s.PackageRepositoryName != repository || s.PackageName != v.Package || s.PackageVersion != v.Version {
+	s := there.Spec
+	if s.PackageRepositoryName != repository || s.PackageName != v.Package || s.PackageVersion != v.Version {
 		return &takenError{name: name, by: s}
 	}
 	return nil
@@ -105,7 +107,8 @@ func (r *operations) exists(ctx context.Context, p *api.PackageRepository, of sc
 	}
 	base := v.DeepCopy()
 	metav1.SetMetaDataLabel(&v.ObjectMeta, api.LabelExistInRegistry, there)
-	if err := r.client.Patch(ctx, v, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Patch(ctx, v, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("label ApplicationPackageVersion %s: %w", name, err)
 	}
 	return nil

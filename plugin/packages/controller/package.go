@@ -44,7 +44,8 @@ func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (re
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
 	if len(repositories) == 0 && len(users) == 0 {
-		if age := r.clock.Since(p.CreationTimestamp.Time); age < r.timing.Youth {
+		age := r.clock.Since(p.CreationTimestamp.Time)
+		if age < r.timing.Youth {
 			return reconcile.Result{RequeueAfter: r.timing.Youth - age}, nil
 		}
 		return reconcile.Result{}, client.IgnoreNotFound(r.client.Delete(ctx, p))
@@ -60,7 +61,8 @@ func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if equality.Semantic.DeepEqual(base.Status, p.Status) {
 		return reconcile.Result{}, nil
 	}
-	if err := r.client.Status().Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err = r.client.Status().Patch(ctx, p, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, fmt.Errorf("write the status of ApplicationPackage %s: %w", p.Name, err)
 	}
 	return reconcile.Result{}, nil
@@ -90,7 +92,8 @@ func (r *packages) listRepositories(ctx context.Context, name string) ([]string,
 // listApplications lists the Applications of a package, sorted.
 func (r *packages) listApplications(ctx context.Context, name string) ([]api.PackageUser, error) {
 	list := &api.ApplicationList{}
-	if err := r.client.List(ctx, list, client.MatchingFields{packageIndex: name}, client.UnsafeDisableDeepCopy); err != nil {
+	err := r.client.List(ctx, list, client.MatchingFields{packageIndex: name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
 		return nil, fmt.Errorf("list the Applications of %s: %w", name, err)
 	}
 	var all []api.PackageUser

@@ -43,7 +43,8 @@ func (r *versions) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if err := r.updateFinalizer(ctx, v, len(users) > 0); err != nil || !v.DeletionTimestamp.IsZero() {
+	err = r.updateFinalizer(ctx, v, len(users) > 0)
+	if err != nil || !v.DeletionTimestamp.IsZero() {
 		return reconcile.Result{}, ignoreStale(err)
 	}
 	return reconcile.Result{}, r.load(ctx, request, v, users)
@@ -61,7 +62,8 @@ func (r *versions) updateFinalizer(ctx context.Context, v *api.ApplicationPackag
 	if !changed {
 		return nil
 	}
-	if err := r.client.Patch(ctx, v, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
+	err := r.client.Patch(ctx, v, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("update the finalizer of ApplicationPackageVersion %s: %w", v.Name, err)
 	}
 	return nil
@@ -91,13 +93,15 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 			return errors.Join(fault, fmt.Errorf("write the status of ApplicationPackageVersion %s: %w", v.Name, err))
 		}
 	}
-	if _, draft := v.Labels[api.LabelDraft]; fault != nil || done || !draft {
+	_, draft := v.Labels[api.LabelDraft]
+	if fault != nil || done || !draft {
 		return fault
 	}
 	// The draft label is removed last, so that a version without it has a complete status.
 	base = v.DeepCopy()
 	delete(v.Labels, api.LabelDraft)
-	if err := r.client.Patch(ctx, v, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Patch(ctx, v, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("remove the draft label from ApplicationPackageVersion %s: %w", v.Name, err)
 	}
 	r.log.Info("version metadata loaded", "version", v.Name)

@@ -49,7 +49,8 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 	}
 	base := p.DeepCopy()
 	if controllerutil.AddFinalizer(p, api.FinalizerRepository) {
-		if err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
+		err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
+		if err != nil {
 			return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to PackageRepository %s: %w", p.Name, err))
 		}
 	}
@@ -66,7 +67,8 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 	if err := r.prune(ctx, operations); err != nil {
 		return reconcile.Result{}, err
 	}
-	if n := nextScan(p, r.clock.Now(), r.timing); n.in > 0 {
+	n := nextScan(p, r.clock.Now(), r.timing)
+	if n.in > 0 {
 		return reconcile.Result{RequeueAfter: n.in}, nil
 	}
 	return r.scan(ctx, p.Name)
@@ -134,7 +136,8 @@ func (r *repositories) scan(ctx context.Context, name string) (reconcile.Result,
 		return reconcile.Result{}, fmt.Errorf("list the operations of PackageRepository %s: %w", name, err)
 	}
 	for i := range list.Items {
-		if o := &list.Items[i]; o.Spec.PackageRepositoryName == name && !isCompleted(o) {
+		o := &list.Items[i]
+		if o.Spec.PackageRepositoryName == name && !isCompleted(o) {
 			return reconcile.Result{}, nil
 		}
 	}
@@ -160,7 +163,8 @@ func createScan(ctx context.Context, c client.Client, p *api.PackageRepository, 
 			PackageRepositoryName: p.Name, Type: api.OperationUpdate, Update: &api.OperationOptions{FullScan: full},
 		},
 	}
-	if err := c.Create(ctx, o); err != nil && !apierrors.IsAlreadyExists(err) {
+	err := c.Create(ctx, o)
+	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return "", fmt.Errorf("start a scan of PackageRepository %s: %w", p.Name, err)
 	}
 	return o.Name, nil
@@ -177,7 +181,8 @@ func (r *repositories) listOperations(ctx context.Context, name string) ([]api.P
 		return nil, fmt.Errorf("list the operations of PackageRepository %s: %w", name, err)
 	}
 	slices.SortFunc(list.Items, func(a, b api.PackageRepositoryOperation) int {
-		if c := b.CreationTimestamp.Compare(a.CreationTimestamp.Time); c != 0 {
+		c := b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
+		if c != 0 {
 			return c
 		}
 		return cmp.Compare(b.Name, a.Name)
@@ -188,7 +193,8 @@ func (r *repositories) listOperations(ctx context.Context, name string) ([]api.P
 // prune deletes all but the newest keptOperations operations.
 func (r *repositories) prune(ctx context.Context, newestFirst []api.PackageRepositoryOperation) error {
 	for i := keptOperations; i < len(newestFirst); i++ {
-		if err := r.client.Delete(ctx, &newestFirst[i]); client.IgnoreNotFound(err) != nil {
+		err := r.client.Delete(ctx, &newestFirst[i])
+		if client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete the old operation %s: %w", newestFirst[i].Name, err)
 		}
 	}
@@ -201,7 +207,8 @@ func (r *repositories) setPhase(ctx context.Context, p *api.PackageRepository, p
 	if equality.Semantic.DeepEqual(base.Status, p.Status) {
 		return nil
 	}
-	if err := r.client.Status().Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
+	err := r.client.Status().Patch(ctx, p, client.MergeFrom(base))
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("write the status of PackageRepository %s: %w", p.Name, err)
 	}
 	return nil
@@ -218,7 +225,8 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 	for i := range list.Items {
 		v := &list.Items[i]
 		if v.DeletionTimestamp.IsZero() {
-			if err := r.client.Delete(ctx, v); client.IgnoreNotFound(err) != nil {
+			err := r.client.Delete(ctx, v)
+			if client.IgnoreNotFound(err) != nil {
 				return fmt.Errorf("delete ApplicationPackageVersion %s: %w", v.Name, err)
 			}
 		}

@@ -73,7 +73,8 @@ func (r *SettingsQuota) admit(ctx context.Context, app *api.Application) error {
 }
 
 func (r *SettingsQuota) checkSize(app *api.Application, others int64) error {
-	if size := settingsSize(app); r.Limit > 0 && size > 0 && size+others > r.Limit {
+	size := settingsSize(app)
+	if r.Limit > 0 && size > 0 && size+others > r.Limit {
 		return &QuotaError{Namespace: app.Namespace, Settings: size, Others: others, Limit: r.Limit}
 	}
 	return nil
@@ -91,7 +92,8 @@ func (r *SettingsQuota) listOthers(ctx context.Context, app *api.Application) ([
 	}
 	var others []*api.Application
 	for i := range list.Items {
-		if other := &list.Items[i]; other.Name != app.Name && other.DeletionTimestamp.IsZero() {
+		other := &list.Items[i]
+		if other.Name != app.Name && other.DeletionTimestamp.IsZero() {
 			others = append(others, other)
 		}
 	}
@@ -115,7 +117,8 @@ func sumPrecedingBytes(app *api.Application, others []*api.Application, limit in
 	}
 	slices.SortFunc(waiting, compareAge)
 	for _, other := range waiting {
-		if more := settingsSize(other) - appliedSize(other); more > 0 && sum+more <= limit {
+		more := settingsSize(other) - appliedSize(other)
+		if more > 0 && sum+more <= limit {
 			sum += more // a larger one is refused itself
 		}
 	}

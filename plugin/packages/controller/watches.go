@@ -230,7 +230,8 @@ func applicationsBy(c client.Client, field string, key func(client.Object) strin
 func enqueueDrafts(c client.Client) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
 		list := &api.ApplicationPackageVersionList{}
-		if err := c.List(ctx, list, client.MatchingLabels{api.LabelRepository: o.GetName()}, client.HasLabels{api.LabelDraft}); err != nil {
+		err := c.List(ctx, list, client.MatchingLabels{api.LabelRepository: o.GetName()}, client.HasLabels{api.LabelDraft})
+		if err != nil {
 			return nil // the cache is closed because the process ends
 		}
 		var all []reconcile.Request

@@ -49,7 +49,8 @@ func (g *workerLimit) tryAcquire(repository string, request reconcile.Request) (
 func (g *workerLimit) release(repository string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.inside[repository]--; g.inside[repository] == 0 {
+	g.inside[repository]--
+	if g.inside[repository] == 0 {
 		delete(g.inside, repository)
 	}
 	all := g.waiting[repository]
@@ -57,7 +58,8 @@ func (g *workerLimit) release(repository string) {
 		return
 	}
 	g.queue.Add(all[0])
-	if g.waiting[repository] = all[1:]; len(all) == 1 {
+	g.waiting[repository] = all[1:]
+	if len(all) == 1 {
 		delete(g.waiting, repository)
 	}
 }

@@ -112,7 +112,8 @@ func (f *files) createEmpty() error {
 // tooLarge returns an error if a file that the hook writes is larger than the limit.
 func (f *files) tooLarge() error {
 	for _, variable := range outputs() {
-		if info, err := os.Lstat(f.path(variable)); err == nil && info.Size() > int64(f.limit) {
+		info, err := os.Lstat(f.path(variable))
+		if err == nil && info.Size() > int64(f.limit) {
 			return fmt.Errorf("%s: more than %d bytes", variable, f.limit)
 		}
 	}

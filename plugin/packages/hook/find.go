@@ -59,7 +59,8 @@ func find(dir string) (*finder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find hooks: %w", err)
 	}
-	if root, err = filepath.EvalSymlinks(root); err != nil {
+	root, err = filepath.EvalSymlinks(root)
+	if err != nil {
 		return nil, fmt.Errorf("find hooks: %w", err)
 	}
 	f := &finder{root: root}
@@ -95,7 +96,8 @@ func (f *finder) visit(full string, entry fs.DirEntry, err error) error {
 		return err
 	}
 	file := filepath.ToSlash(relative)
-	if f.visited++; f.visited > maxFiles {
+	f.visited++
+	if f.visited > maxFiles {
 		return fmt.Errorf("more than %d files", maxFiles)
 	}
 	if file == hooksDir {

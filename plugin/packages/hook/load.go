@@ -125,7 +125,8 @@ func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error
 	var listErr error
 	if c.mayBatch() {
 		var count int
-		if count, listErr = l.list(ctx, c); listErr == nil {
+		count, listErr = l.list(ctx, c)
+		if listErr == nil {
 			return l.askBatch(ctx, c, count, set)
 		}
 	}
@@ -134,7 +135,8 @@ func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error
 		return err
 	}
 	batchErr := l.askBatch(ctx, c, unlisted, set)
-	if _, failed := errors.AsType[*Error](batchErr); failed || (batchErr != nil && !c.script) {
+	_, failed := errors.AsType[*Error](batchErr)
+	if failed || (batchErr != nil && !c.script) {
 		return errors.Join(err, batchErr)
 	}
 	return batchErr
@@ -206,7 +208,8 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 	if batch.SettingsCheck {
 		set.Checks = append(set.Checks, Check{File: c.file, Path: c.path})
 	}
-	if r := batch.Readiness; r != nil {
+	r := batch.Readiness
+	if r != nil {
 		set.Ready = append(set.Ready, &Hook{
 			ID: c.file + ":ready", Kind: Batch, File: c.file, Path: c.path, Name: r.Name,
 			Config: withDefaultSchedule(r.Config), args: []string{"hook", "ready"}, ready: true,
@@ -268,7 +271,8 @@ const (
 // lastLines returns the end of standard error for an error message, or the end of standard
 // output if standard error is empty.
 func lastLines(result process.Result) string {
-	if text := result.Stderr.Last(stderrLines, stderrBytes); text != "" {
+	text := result.Stderr.Last(stderrLines, stderrBytes)
+	if text != "" {
 		return text
 	}
 	return result.Stdout.Last(stderrLines, stderrBytes)

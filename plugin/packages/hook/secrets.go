@@ -64,7 +64,8 @@ func (r Result) Contexts(limit int, hide func(binding string, fields map[string]
 		return nil
 	}
 	for _, data := range c.encoded {
-		if limit -= len(data) * len(c.triggers); limit < 0 {
+		limit -= len(data) * len(c.triggers)
+		if limit < 0 {
 			return nil
 		}
 	}

@@ -45,7 +45,8 @@ func (s *stream) add(l Line) {
 	defer s.mu.Unlock()
 	s.waiting, s.size = append(s.waiting, l), s.size+len(l.Text)
 	for len(s.waiting) > maxLines || s.size > maxLineBytes {
-		if s.dropped++; s.dropped == 1 {
+		s.dropped++
+		if s.dropped == 1 {
 			s.since = s.waiting[0].Time
 		}
 		s.waiting, s.size = s.waiting[1:], s.size-len(s.waiting[0].Text)
@@ -110,7 +111,8 @@ type lineWriter struct {
 func (w *lineWriter) Write(data []byte) (int, error) {
 	now := w.to.now()
 	for part := range bytes.Lines(data) {
-		if w.length += len(part); w.length <= maxLineBytes {
+		w.length += len(part)
+		if w.length <= maxLineBytes {
 			w.begun = append(w.begun, part...)
 		}
 		if part[len(part)-1] == '\n' {
@@ -126,7 +128,8 @@ func (w *lineWriter) end(now time.Time) {
 	if w.length > maxLineBytes {
 		text = fmt.Sprintf("(a line of %d bytes is omitted)", w.length)
 	}
-	if w.begun, w.length = w.begun[:0], 0; text != "" {
+	w.begun, w.length = w.begun[:0], 0
+	if text != "" {
 		w.to.add(Line{Time: now, Stream: w.name, Text: text})
 	}
 }

@@ -93,11 +93,13 @@ func (t Trigger) String() string {
 func (h *Hook) group(t Trigger) string {
 	switch t.Binding {
 	case binding.OnSchedule:
-		if s := h.Config.FindSchedule(t.Name); s != nil {
+		s := h.Config.FindSchedule(t.Name)
+		if s != nil {
 			return s.Group
 		}
 	case binding.OnKubernetes:
-		if k := h.Config.FindKubernetes(t.Name); k != nil {
+		k := h.Config.FindKubernetes(t.Name)
+		if k != nil {
 			return k.Group
 		}
 	}
@@ -109,7 +111,8 @@ func (h *Hook) group(t Trigger) string {
 func (h *Hook) compact(triggers []Trigger) []Trigger {
 	var kept []Trigger
 	for _, t := range triggers {
-		if last := len(kept) - 1; last >= 0 && h.group(t) != "" && h.group(t) == h.group(kept[last]) {
+		last := len(kept) - 1
+		if last >= 0 && h.group(t) != "" && h.group(t) == h.group(kept[last]) {
 			kept[last] = t
 			continue
 		}

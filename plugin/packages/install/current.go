@@ -82,7 +82,8 @@ func readDeployment(d *appsv1.Deployment) Options {
 	o.Image, o.Requests, o.Limits = container.Image, toTexts(container.Resources.Requests), toTexts(container.Resources.Limits)
 	always := args(o)
 	for _, arg := range container.Args {
-		switch flag, value, _ := strings.Cut(arg, "="); {
+		flag, value, _ := strings.Cut(arg, "=")
+		switch {
 		case flag == "--namespaces":
 			o.Namespaces = append(o.Namespaces, value)
 		case flag == "--platform-version":
@@ -110,7 +111,8 @@ func readRights(ctx context.Context, c *cluster.Client) (Rights, error) {
 		rights     Rights
 		kind, name string
 	}{{RightsCommon, "ClusterRole", nameCommon}, {RightsMinimal, "ClusterRole", nameMinimal}, {RightsAll, "ClusterRoleBinding", name}} {
-		if found, err := get(ctx, c, schema.GroupKind{Group: "rbac.authorization.k8s.io", Kind: sign.kind}, "", sign.name); found != nil || err != nil {
+		found, err := get(ctx, c, schema.GroupKind{Group: "rbac.authorization.k8s.io", Kind: sign.kind}, "", sign.name)
+		if found != nil || err != nil {
 			return sign.rights, err
 		}
 	}
@@ -124,7 +126,8 @@ func get(ctx context.Context, c *cluster.Client, kind schema.GroupKind, namespac
 	if err == nil {
 		live, err = c.Get(ctx, m, namespace, name)
 	}
-	if none := (*cluster.ErrNoKind)(nil); err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &none) {
+	none := (*cluster.ErrNoKind)(nil)
+	if err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &none) {
 		return nil, fmt.Errorf("get %s %s: %w", kind.Kind, name, err)
 	}
 	return live, nil

@@ -136,17 +136,20 @@ func (o Options) Validate() error {
 		return fmt.Errorf("--platform-version: wanted a version such as v1.70.0, found %q", o.PlatformVersion)
 	}
 	for _, name := range append([]string{o.Namespace}, o.Namespaces...) {
-		if reasons := validation.IsDNS1123Label(name); len(reasons) > 0 {
+		reasons := validation.IsDNS1123Label(name)
+		if len(reasons) > 0 {
 			return fmt.Errorf("namespace %q: %s", name, reasons[0])
 		}
 	}
 	for _, name := range o.PullSecrets {
-		if reasons := validation.IsDNS1123Subdomain(name); len(reasons) > 0 {
+		reasons := validation.IsDNS1123Subdomain(name)
+		if len(reasons) > 0 {
 			return fmt.Errorf("--image-pull-secret %q: %s", name, reasons[0])
 		}
 	}
 	for name := range o.Annotations {
-		if reasons := validation.IsQualifiedName(strings.ToLower(name)); len(reasons) > 0 {
+		reasons := validation.IsQualifiedName(strings.ToLower(name))
+		if len(reasons) > 0 {
 			return fmt.Errorf("--pod-annotation %q: %s", name, reasons[0])
 		}
 	}

@@ -52,7 +52,8 @@ func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*contro
 		if s.Reason == "" {
 			continue
 		}
-		if s.Claims, err = findDeletedClaims(ctx, c, app.Namespace, s.Application); err != nil {
+		s.Claims, err = findDeletedClaims(ctx, c, app.Namespace, s.Application)
+		if err != nil {
 			return nil, err
 		}
 		out = append(out, s)
@@ -68,11 +69,13 @@ func findReason(app *api.Application, versions []api.ApplicationPackageVersion, 
 		return "" // it has no objects
 	}
 	names := []string{api.VersionName(app.Spec.Repository(), app.Spec.PackageName, app.Spec.PackageVersion)}
-	if current := app.Status.CurrentVersion; current != nil {
+	current := app.Status.CurrentVersion
+	if current != nil {
 		names = append(names, api.VersionName(app.Spec.Repository(), app.Spec.PackageName, current.Version))
 	}
 	for _, name := range names {
-		if i := slices.IndexFunc(versions, func(v api.ApplicationPackageVersion) bool { return v.Name == name }); i >= 0 {
+		i := slices.IndexFunc(versions, func(v api.ApplicationPackageVersion) bool { return v.Name == name })
+		if i >= 0 {
 			return facts.Suspends(admission.ReadRequirements(&versions[i]))
 		}
 	}

@@ -39,7 +39,8 @@ func (r Run) Record() report.RecordedRun {
 	} else if r.Err != nil {
 		result.Error = m.Scrub(r.Err.Error())
 	}
-	if after, err := r.Result.Patch.Apply(r.Request.Values); err == nil && !r.Result.Patch.Empty() { // r.Err has the error
+	after, err := r.Result.Patch.Apply(r.Request.Values)
+	if err == nil && !r.Result.Patch.Empty() { // r.Err has the error
 		result.Values = report.ValueChanges(r.Request.Values, after, hideValues)
 	}
 	for _, o := range r.Result.Operations {
@@ -58,7 +59,8 @@ func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any
 		if body, ok := fields["object"].(map[string]any); ok {
 			masked["object"] = r.Result.Masker.One(body)
 		}
-		if result, ok := fields["filterResult"]; ok && ofSecret {
+		result, ok := fields["filterResult"]
+		if ok && ofSecret {
 			masked["filterResult"] = mask.Scalars(result)
 		} else if ok {
 			masked["filterResult"] = result
@@ -108,10 +110,12 @@ func exitCode(err error) int {
 
 // tail returns the last lines of masked output, without the directory that differs in each run.
 func (r Run) tail(text string) []string {
-	if text = strings.TrimRight(text, "\n"); text == "" {
+	text = strings.TrimRight(text, "\n")
+	if text == "" {
 		return nil
 	}
-	if text = strings.ReplaceAll(text, r.Result.Dir+"/", ""); len(text) > maxOutputBytes {
+	text = strings.ReplaceAll(text, r.Result.Dir+"/", "")
+	if len(text) > maxOutputBytes {
 		text = "(earlier output is omitted)\n" + strings.ToValidUTF8(text[len(text)-maxOutputBytes:], "")
 	}
 	return strings.Split(text, "\n")

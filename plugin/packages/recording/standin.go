@@ -38,7 +38,8 @@ func (s *standIns) replace(original, masked any, path string, encoded bool) any 
 		return masked
 	}
 	s.paths = append(s.paths, path)
-	if text, _ := masked.(string); strings.Contains(text, mask.Hidden) {
+	text, _ := masked.(string)
+	if strings.Contains(text, mask.Hidden) {
 		return strings.ReplaceAll(text, mask.Hidden, standIn)
 	}
 	return ofType(original, encoded)
@@ -48,7 +49,8 @@ func (s *standIns) replace(original, masked any, path string, encoded bool) any 
 func ofType(secret any, encoded bool) any {
 	switch v := secret.(type) {
 	case string:
-		if _, err := base64.StdEncoding.DecodeString(v); encoded && err == nil {
+		_, err := base64.StdEncoding.DecodeString(v)
+		if encoded && err == nil {
 			return base64.StdEncoding.EncodeToString([]byte(standIn))
 		}
 		return standIn

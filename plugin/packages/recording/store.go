@@ -104,7 +104,8 @@ func (s *Store) Runs(name string, number int, now time.Time) []json.RawMessage {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	all := []json.RawMessage{}
-	if h := s.apps[name]; h != nil {
+	h := s.apps[name]
+	if h != nil {
 		s.trim(h, now)
 		for _, k := range h.runs {
 			if number == 0 || k.number == number {
@@ -119,7 +120,8 @@ func (s *Store) Runs(name string, number int, now time.Time) []json.RawMessage {
 func (s *Store) Forget(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if h := s.apps[name]; h != nil {
+	h := s.apps[name]
+	if h != nil {
 		s.size -= h.size
 		delete(s.apps, name)
 	}

@@ -168,7 +168,8 @@ func (r Request) withDeletionHooks() Request {
 	all := r.Objects
 	r.Objects, r.Hooks = nil, slices.Clone(r.Hooks)
 	for _, o := range all {
-		switch rules, err := nelm.Read(o); {
+		rules, err := nelm.Read(o)
+		switch {
 		case err != nil || !rules.During(nelm.Uninstall) || rules.During(nelm.Install) || rules.During(nelm.Upgrade):
 			r.Objects = append(r.Objects, o)
 		case rules.At(nelm.Uninstall, nelm.After):

@@ -38,7 +38,8 @@ func (s *Service) HasClaims(ctx context.Context, namespace, instance string) (bo
 
 // checkAPIs refuses an unattended upgrade whose objects rest on a guess. The retry finds out when the API is back.
 func (u *upgrade) checkAPIs() error {
-	if apis := u.listUnknownAPIs(); apis != "" && u.IsUnattended && !u.Maintenance && u.last().Deployed() {
+	apis := u.listUnknownAPIs()
+	if apis != "" && u.IsUnattended && !u.Maintenance && u.last().Deployed() {
 		return fmt.Errorf("the templates check for %s, which doesn't answer, so the objects stay as they are", apis)
 	}
 	return nil
@@ -58,7 +59,8 @@ func (u *upgrade) spareData(st *stage) {
 		return u.IsUnattended || (u.last() != nil && slices.Contains(u.last().rendering.KeptClaims, claim))
 	}
 	st.plan.Objects = slices.DeleteFunc(st.plan.Objects, func(o *plan.Object) bool {
-		switch claims := listLostData(o); {
+		claims := listLostData(o)
+		switch {
 		case hooks[o.Ref] && (o.Op != plan.OpReplace || len(claims) == 0):
 			return false
 		case o.Op == plan.OpDelete && apis != "":
@@ -78,7 +80,8 @@ func (u *upgrade) spareData(st *stage) {
 
 func (u *upgrade) findRecorded(ref object.Ref) (newest object.Object) {
 	for _, r := range possiblyLive(u.record.revisions) {
-		if i := slices.IndexFunc(r.Objects, func(o object.Object) bool { return o.Name() == ref.Name && o.Ref().GroupKind() == ref.GroupKind() }); i >= 0 {
+		i := slices.IndexFunc(r.Objects, func(o object.Object) bool { return o.Name() == ref.Name && o.Ref().GroupKind() == ref.GroupKind() })
+		if i >= 0 {
 			newest = r.Objects[i]
 		}
 	}

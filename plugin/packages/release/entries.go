@@ -45,7 +45,8 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 				e.Order = len(order)
 			} else {
 				e.Order = before.Order
-				if same, err := (mask.Hasher{}).Matches(o.Body, before.ContentHash); err == nil && same {
+				same, err := (mask.Hasher{}).Matches(o.Body, before.ContentHash)
+				if err == nil && same {
 					continue // a later revision has the same content
 				}
 			}

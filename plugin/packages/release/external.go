@@ -76,7 +76,8 @@ func (s *Service) kindOf(ctx context.Context, e nelm.External) (cluster.Mapping,
 func (s *Service) followExternal(ctx context.Context, id identity, m cluster.Mapping, e nelm.External, last *string) error {
 	namespace := ""
 	if m.Namespaced {
-		if namespace = e.Namespace; namespace == "" {
+		namespace = e.Namespace
+		if namespace == "" {
 			namespace = id.namespace
 		}
 	}

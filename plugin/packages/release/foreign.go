@@ -42,7 +42,8 @@ func (id identity) explainForeign(o *plan.Object, r nelm.Rules) string {
 // release. Hooks and shared objects never have them.
 func (id identity) hasApplied(live object.Object) bool {
 	u := live.Unstructured()
-	if instance := u.GetLabels()[api.LabelInstance]; instance != "" && instance != id.instance {
+	instance := u.GetLabels()[api.LabelInstance]
+	if instance != "" && instance != id.instance {
 		return false
 	}
 	return slices.ContainsFunc(u.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Manager == fieldManager })

@@ -58,7 +58,8 @@ func (s *Service) SavedValues(ctx context.Context, of Request) ([]byte, error) {
 	if last == nil || last.trust != proven {
 		return nil, nil
 	}
-	switch err := r.store.load(ctx, r.seal, last); {
+	err = r.store.load(ctx, r.seal, last)
+	switch {
 	case errors.Is(err, errContent):
 		return nil, nil // the next upgrade reports this
 	case err != nil:

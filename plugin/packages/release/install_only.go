@@ -43,7 +43,8 @@ func (u *upgrade) keepInstallOnly(ctx context.Context) error {
 		return nil
 	}
 	for i, p := range installed.parts {
-		if _, isDropped := dropped[p.object.Ref()]; isDropped && p.rules.During(nelm.Install) && !p.rules.Passing() {
+		_, isDropped := dropped[p.object.Ref()]
+		if isDropped && p.rules.During(nelm.Install) && !p.rules.Passing() {
 			u.keepInstallPart(p, install.Objects[i])
 		}
 	}
@@ -55,7 +56,8 @@ func (u *upgrade) findDroppedData() map[object.Ref]object.Object {
 	dropped := map[object.Ref]object.Object{}
 	for _, r := range possiblyLive(u.record.revisions) {
 		for _, o := range r.Objects {
-			if ref := o.Ref(); isClaimOrSecret(ref) {
+			ref := o.Ref()
+			if isClaimOrSecret(ref) {
 				ref.Namespace = u.Namespace
 				dropped[ref] = o
 			}
@@ -78,7 +80,8 @@ func (u *upgrade) keepInstallPart(p part, rendered object.Object) {
 	p.rules.On = []nelm.Moment{{Action: nelm.Upgrade, Stage: stage}}
 	p.rules.DeletePolicies, p.rules.ResourcePolicies = nil, append(p.rules.ResourcePolicies, nelm.SkipUpdate)
 	ref := p.object.Ref()
-	if at := slices.IndexFunc(u.arranged.parts, func(other part) bool { return other.object.Ref() == ref }); at >= 0 {
+	at := slices.IndexFunc(u.arranged.parts, func(other part) bool { return other.object.Ref() == ref })
+	if at >= 0 {
 		u.arranged.parts[at] = p // its annotation deploy-on excludes upgrades
 	} else {
 		u.arranged.parts, u.Objects = append(u.arranged.parts, p), append(u.Objects, rendered)
@@ -102,7 +105,8 @@ func (u *upgrade) leaveUnchanged(objects map[object.Ref]object.Object, why error
 func (r *Revision) listKept() []drift.Object {
 	var out []drift.Object
 	for _, k := range r.rendering.Kept {
-		if ref := (object.Ref{Kind: k.Kind, Namespace: r.Namespace, Name: k.Name}); isClaimOrSecret(ref) {
+		ref := (object.Ref{Kind: k.Kind, Namespace: r.Namespace, Name: k.Name})
+		if isClaimOrSecret(ref) {
 			out = append(out, drift.Object{Ref: ref, Version: "v1"})
 		}
 	}

@@ -63,7 +63,8 @@ func (u *upgrade) nextMode() Mode {
 // render returns the request with the objects and hooks of a mode.
 func (r Request) render(ctx context.Context, m Mode) (_ Request, err error) {
 	if r.Render != nil {
-		if r.Objects, r.Hooks, err = r.Render(ctx, m); err != nil {
+		r.Objects, r.Hooks, err = r.Render(ctx, m)
+		if err != nil {
 			return r, err
 		}
 	}

@@ -79,7 +79,8 @@ func rankRemoved(o *plan.Object) int {
 
 // whyPreview says whether the planned changes would be applied.
 func (u *upgrade) whyPreview(due bool) string {
-	switch last := u.last(); {
+	last := u.last()
+	switch {
 	case last != nil && last.Status == common.StatusUninstalling:
 		return "an interrupted uninstall of the release is completed first, which deletes its objects"
 	case due:

@@ -35,7 +35,8 @@ const maxUnsignedRevision = 1 << 40
 func (s *Service) record(ctx context.Context, id identity) (*record, error) {
 	r := &record{store: s.store(), id: id}
 	var err error
-	if r.seal, err = r.index.open(ctx, id.name); err != nil {
+	r.seal, err = r.index.open(ctx, id.name)
+	if err != nil {
 		return nil, err
 	}
 	all, err := r.list(ctx, id)
@@ -50,7 +51,8 @@ func (s *Service) record(ctx context.Context, id identity) (*record, error) {
 			r.revisions = append(r.revisions, one)
 		}
 	}
-	if last := latest(r.revisions); r.seal.signs() && (last == nil || last.Number < r.seal.number) {
+	last := latest(r.revisions)
+	if r.seal.signs() && (last == nil || last.Number < r.seal.number) {
 		r.revisions = append(r.revisions, r.newPlaceholder(r.seal.number))
 	}
 	for _, one := range r.others {

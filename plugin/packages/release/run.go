@@ -44,7 +44,8 @@ func (r *runner) runStages(ctx context.Context, stages []*stage) error {
 	var failed error
 	for i, st := range stages {
 		r.isPastMain = st.name == nelm.After
-		if failed = r.runStage(ctx, i, st); failed != nil {
+		failed = r.runStage(ctx, i, st)
+		if failed != nil {
 			break
 		}
 	}
@@ -76,7 +77,8 @@ func (r *runner) runStage(ctx context.Context, index int, st *stage) error {
 			r.waits(toPending(e.Pending))
 		}
 		if e.Type == apply.EventFailed || e.Type == apply.EventRefused {
-			if rules, ok := st.rules[e.Ref()]; ok && rules.FailMode == nelm.FailAtOnce {
+			rules, ok := st.rules[e.Ref()]
+			if ok && rules.FailMode == nelm.FailAtOnce {
 				stop(errFailed)
 			}
 		}
@@ -136,7 +138,8 @@ func (r *runner) collect(st *stage, result apply.Result) {
 			continue
 		}
 		failed := o.Outcome == apply.OutcomeFailed
-		if done := o.Outcome == apply.OutcomeApplied && o.Ready; (done && rules.Deletes(nelm.Succeeded)) || (failed && o.Written && rules.Deletes(nelm.Failed)) {
+		done := o.Outcome == apply.OutcomeApplied && o.Ready
+		if (done && rules.Deletes(nelm.Succeeded)) || (failed && o.Written && rules.Deletes(nelm.Failed)) {
 			r.swept = append(r.swept, planned)
 		}
 		if failed && rules.FailMode == nelm.Ignore {

@@ -55,7 +55,8 @@ func (u *upgrade) listFormerlyKept(ctx context.Context, statefulSet map[string]a
 
 func withRetainedClaims(statefulSet object.Object) object.Object {
 	statefulSet = statefulSet.DeepCopy()
-	if policy, isSet := object.Field(statefulSet.Body, "spec", "persistentVolumeClaimRetentionPolicy").(map[string]any); isSet {
+	policy, isSet := object.Field(statefulSet.Body, "spec", "persistentVolumeClaimRetentionPolicy").(map[string]any)
+	if isSet {
 		policy["whenScaled"] = "Retain"
 	}
 	return statefulSet

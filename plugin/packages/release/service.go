@@ -166,7 +166,8 @@ func (s *Service) ListRevisions(ctx context.Context, namespace, instance string)
 // FindInstalledVersion returns the version of a package that the release of an application has, or "".
 func (s *Service) FindInstalledVersion(ctx context.Context, app *api.Application) (string, error) {
 	all, err := s.ListRevisions(ctx, app.Namespace, app.Name)
-	if installed := findInstalled(all); installed != nil && installed.Package == app.Spec.PackageName {
+	installed := findInstalled(all)
+	if installed != nil && installed.Package == app.Spec.PackageName {
 		return installed.Version, nil
 	}
 	return "", err

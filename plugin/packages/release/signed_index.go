@@ -148,7 +148,8 @@ func readSignedIndex(secret *unstructured.Unstructured) (map[string][]byte, erro
 	texts, _, err := unstructured.NestedStringMap(secret.Object, "data")
 	data := map[string][]byte{}
 	for name, text := range texts {
-		if data[name], err = base64.StdEncoding.DecodeString(text); err != nil {
+		data[name], err = base64.StdEncoding.DecodeString(text)
+		if err != nil {
 			break
 		}
 	}
@@ -188,7 +189,8 @@ func (b *signedIndex) assignEpoch(ctx context.Context, s seal) (_ seal, err erro
 	if b.namespace == "" || s.signs() {
 		return s, nil
 	}
-	if s.key, err = b.ensureKey(ctx); err != nil {
+	s.key, err = b.ensureKey(ctx)
+	if err != nil {
 		return s, fmt.Errorf("create the signing key in Secret %s/%s: %w", b.namespace, IndexName, err)
 	}
 	epoch := make([]byte, 8)
@@ -216,7 +218,8 @@ func (b *signedIndex) deleteEntry(ctx context.Context, release string, s seal) e
 	if !s.signs() {
 		return nil
 	}
-	if err := b.set(ctx, release, s, nil); err != nil && !apierrors.IsNotFound(err) {
+	err := b.set(ctx, release, s, nil)
+	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("remove release %s from Secret %s/%s: %w", release, b.namespace, IndexName, err)
 	}
 	return nil
@@ -239,7 +242,8 @@ func (b *signedIndex) set(ctx context.Context, release string, before seal, entr
 			case stored != nil && string(stored) != before.entry():
 				return errTaken
 			}
-			if err = b.patch(ctx, release, entry); !apierrors.IsConflict(err) {
+			err = b.patch(ctx, release, entry)
+			if !apierrors.IsConflict(err) {
 				break
 			}
 		}
@@ -264,7 +268,8 @@ func (b *signedIndex) patch(ctx context.Context, release string, entry []byte) e
 	}
 	b.version = written.GetResourceVersion()
 	b.view(func(data map[string][]byte) {
-		if data[release] = entry; entry == nil {
+		data[release] = entry
+		if entry == nil {
 			delete(data, release)
 		}
 	})
@@ -280,7 +285,8 @@ func (b *signedIndex) releases(ctx context.Context) ([]Found, error) {
 	err := b.read(ctx, func(data map[string][]byte) {
 		for name, entry := range data {
 			namespace, instance, ok := api.SplitInstanceName(name)
-			if known, err := parseSeal(nil, string(entry)); ok && err == nil {
+			known, err := parseSeal(nil, string(entry))
+			if ok && err == nil {
 				out = append(out, Found{Namespace: namespace, Name: name, Instance: instance, Revision: known.number})
 			}
 		}

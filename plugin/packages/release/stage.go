@@ -140,7 +140,8 @@ func findLateDependencies(stages []*stage) error {
 	for i := len(stages) - 1; i >= 0; i-- {
 		for _, o := range stages[i].plan.Objects {
 			for _, need := range order.PodNeeds(o.Ref, o.Desired.Body) {
-				if later, ok := created[need]; ok && o.Op.Writes() {
+				later, ok := created[need]
+				if ok && o.Op.Writes() {
 					faults = append(faults, fmt.Errorf(
 						"%s is deployed in stage %s and its Pods need %s, which is created only in stage %s: deploy that object earlier (helm.sh/hook or %s)",
 						o.Ref, stages[i].name, need, later, nelm.DeployOnAnnotation))

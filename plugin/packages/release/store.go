@@ -47,7 +47,8 @@ func (s store) list(ctx context.Context, id identity) ([]*Revision, error) {
 	}
 	var out []*Revision
 	for _, u := range list {
-		if r := outlineOf(u); r != nil && r.Name == id.name {
+		r := outlineOf(u)
+		if r != nil && r.Name == id.name {
 			out = append(out, r)
 		}
 	}

@@ -319,7 +319,8 @@ func (t *tracking) report(now bool) {
 	t.settleMeta()
 	t.fresh, t.reportedAt = false, t.clock.Now()
 	defer func() { // a panic of the listener must not stop the apply
-		if cause := recover(); cause != nil {
+		cause := recover()
+		if cause != nil {
 			t.tell, t.panicked = nil, cause
 		}
 	}()

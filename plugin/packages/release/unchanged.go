@@ -24,7 +24,8 @@ func (u *upgrade) isUnchanged(ctx context.Context, last *Revision) (bool, error)
 		if err := u.useMode(ctx, m); err != nil {
 			return false, err
 		}
-		if same, err := u.matches(ctx, last); err != nil || !same {
+		same, err := u.matches(ctx, last)
+		if err != nil || !same {
 			return false, err
 		}
 	}
@@ -40,7 +41,8 @@ func (u *upgrade) matches(ctx context.Context, last *Revision) (bool, error) {
 	if err := u.load(ctx); err != nil {
 		return false, err
 	}
-	if sum, err := (Request{Objects: u.Objects, Hooks: last.Hooks}).Checksum(); err != nil || sum != last.Checksum {
+	sum, err := (Request{Objects: u.Objects, Hooks: last.Hooks}).Checksum()
+	if err != nil || sum != last.Checksum {
 		return false, err
 	}
 	stored, rendered := withoutTests(last.Hooks), withoutTests(u.Hooks)
@@ -82,7 +84,8 @@ func matchesValue(stored, first, second any) bool {
 		old, _ := stored.(map[string]any)
 		again, _ := second.(map[string]any)
 		for key, value := range first {
-			if _, exists := old[key]; !exists || !matchesValue(old[key], value, again[key]) {
+			_, exists := old[key]
+			if !exists || !matchesValue(old[key], value, again[key]) {
 				return false
 			}
 		}

@@ -64,7 +64,8 @@ func (s *Service) startUninstall(ctx context.Context, r *record) (arranged, erro
 	if last == nil {
 		return arranged{}, nil
 	}
-	if err := r.setStatus(ctx, last, common.StatusUninstalling, "Deletion in progress (or silently failed)"); err != nil {
+	err := r.setStatus(ctx, last, common.StatusUninstalling, "Deletion in progress (or silently failed)")
+	if err != nil {
 		return arranged{}, err
 	}
 	hooks, err := s.arrange(ctx, r.id, dropInvalid(last.Objects), readableHooks(last.Hooks))

@@ -24,8 +24,10 @@ func (u *upgrade) handleUnsigned(ctx context.Context) (due bool, err error) {
 		return false, err
 	}
 	same := false
-	if last = u.last(); last.stored != nil {
-		if same, err = u.hasSameObjects(last); err != nil {
+	last = u.last()
+	if last.stored != nil {
+		same, err = u.hasSameObjects(last)
+		if err != nil {
 			return false, err
 		}
 	}

@@ -30,7 +30,8 @@ func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
 	}
 	u := &upgrade{Service: s, Request: r, id: identity{r.Namespace, r.Instance, r.Name()}, deadline: s.clock().Now().Add(s.limit())}
 	err := u.run(ctx)
-	if last := u.last(); last != nil {
+	last := u.last()
+	if last != nil {
 		u.outcome.Revision, u.outcome.Deployed, u.outcome.KeptClaims = last.Number, last.Deployed(), u.listKeptClaims(ctx, last)
 	}
 	if err != nil {
@@ -78,7 +79,8 @@ func (u *upgrade) run(ctx context.Context) error {
 	if err := u.read(ctx); err != nil {
 		return err
 	}
-	if last := u.last(); last != nil && last.Status == common.StatusUninstalling && last.trust == proven {
+	last := u.last()
+	if last != nil && last.Status == common.StatusUninstalling && last.trust == proven {
 		if err := u.finishUninstall(ctx); err != nil {
 			return err
 		}
@@ -154,14 +156,17 @@ func (u *upgrade) finishUninstall(ctx context.Context) error {
 // decide determines whether an upgrade is necessary.
 func (u *upgrade) decide(ctx context.Context) (due bool, err error) {
 	isUnchanged := false
-	if last := u.last(); last.Deployed() && last.Checksum != "" {
-		if isUnchanged, err = u.isUnchanged(ctx, last); err != nil {
+	last := u.last()
+	if last.Deployed() && last.Checksum != "" {
+		isUnchanged, err = u.isUnchanged(ctx, last)
+		if err != nil {
 			return false, err
 		}
 	}
 	decision := Decide(u.last(), isUnchanged, u.Maintenance)
 	if decision.Look {
-		if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
+		u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks)
+		if err != nil {
 			return false, err
 		}
 		u.outcome.Expected = append(u.arranged.listExpected(), u.last().listKept()...)
@@ -180,7 +185,8 @@ func (u *upgrade) prepare(ctx context.Context, m Mode) (err error) {
 	if err := u.useMode(ctx, m); err != nil {
 		return err
 	}
-	if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
+	u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks)
+	if err != nil {
 		return err
 	}
 	u.warn(u.arranged.warnings)
@@ -316,13 +322,15 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	} else {
 		u.warn([]string{"the values of hooks are larger than 128 KiB, so they won't survive a restart of the controller"})
 	}
-	if last := u.last(); last != nil {
+	last := u.last()
+	if last != nil {
 		revision.Number, revision.First = last.Number+1, last.First
 		revision.Status, revision.Description = common.StatusPendingUpgrade, "Preparing upgrade"
 	}
 	for _, old := range u.record.revisions {
 		if old.Status.IsPending() {
-			if err := u.record.setStatus(ctx, old, common.StatusFailed, "interrupted: a later revision has started"); err != nil {
+			err := u.record.setStatus(ctx, old, common.StatusFailed, "interrupted: a later revision has started")
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -57,7 +57,8 @@ func listenersOf(route object.Object, all []object.Object) []listener {
 			continue
 		}
 		for _, l := range mappings(object.Path{"spec", "listeners"}.In(all[i].Body)) {
-			if host, _ := l["hostname"].(string); allows(parent["sectionName"], l["name"]) && allows(parent["port"], l["port"]) {
+			host, _ := l["hostname"].(string)
+			if allows(parent["sectionName"], l["name"]) && allows(parent["port"], l["port"]) {
 				out = append(out, listener{host, l["protocol"] == "HTTPS"})
 			}
 		}
@@ -67,7 +68,8 @@ func listenersOf(route object.Object, all []object.Object) []listener {
 
 func routePaths(route object.Object) []string {
 	atLeastOne := func(list any) []map[string]any {
-		if found := mappings(list); len(found) > 0 {
+		found := mappings(list)
+		if len(found) > 0 {
 			return found
 		}
 		return []map[string]any{nil}
@@ -76,7 +78,8 @@ func routePaths(route object.Object) []string {
 	for _, rule := range atLeastOne(object.Path{"spec", "rules"}.In(route.Body)) {
 		for _, match := range atLeastOne(rule["matches"]) {
 			path, _ := match["path"].(map[string]any)
-			if value, _ := path["value"].(string); path["type"] != "RegularExpression" {
+			value, _ := path["value"].(string)
+			if path["type"] != "RegularExpression" {
 				out = append(out, value)
 			}
 		}

@@ -35,7 +35,8 @@ func Labels(packageName string, i Instance, maintenance bool) (map[string]string
 		labels[MaintenanceLabel] = ""
 	}
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		if reasons := validation.IsValidLabelValue(labels[key]); len(reasons) > 0 {
+		reasons := validation.IsValidLabelValue(labels[key])
+		if len(reasons) > 0 {
 			return nil, fmt.Errorf("label %s: %q: %s", key, labels[key], strings.Join(reasons, "; "))
 		}
 	}

@@ -86,7 +86,8 @@ func (p *Prepared) read() (err error) {
 	if !p.Bundle.Renders {
 		return nil
 	}
-	if p.Template, err = New(p.Bundle); err != nil {
+	p.Template, err = New(p.Bundle)
+	if err != nil {
 		return err
 	}
 	p.Sources.Static, err = p.Template.Static()
@@ -95,13 +96,16 @@ func (p *Prepared) read() (err error) {
 
 func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	given := in.Settings
-	if p.Guessed = given == nil; p.Guessed {
+	p.Guessed = given == nil
+	if p.Guessed {
 		given, in.Format = p.Sources.Guess(), 0
 	}
 	var err error
 	p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format})
-	if s := p.Sources.Schemas.Settings; err != nil && p.Guessed && s != nil {
-		if p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{}); err != nil {
+	s := p.Sources.Schemas.Settings
+	if err != nil && p.Guessed && s != nil {
+		p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{})
+		if err != nil {
 			_, ofDefaults := p.Sources.Settings(ctx, map[string]any{}, values.Change{})
 			noExample := fmt.Errorf("%w: %s", ErrNoExample, err.Error())
 			return cmp.Or(keepSharedFaults(err, ofDefaults), noExample)
@@ -128,7 +132,8 @@ func (p *Prepared) Render(ctx context.Context, r Request) (*Result, error) {
 	if p.Template == nil {
 		return nil, fmt.Errorf("render package %s: %w", p.Bundle.Definition.Name, ErrNoChart)
 	}
-	if s := p.Sources.Schemas.Values; s != nil && s.RequiresForRendering() {
+	s := p.Sources.Schemas.Values
+	if s != nil && s.RequiresForRendering() {
 		if err := p.CheckValues(ctx, schema.Check{Rendering: true}); err != nil {
 			return nil, fmt.Errorf("render package %s: %w", p.Bundle.Definition.Name, err)
 		}

@@ -84,7 +84,8 @@ func (r Request) space() confine.Space {
 // lookup implements the template function lookup. It rejects access outside the space of the
 // instance.
 func (r Request) lookup(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
-	if err := r.space().CheckLookup(apiVersion, kind, namespace, name); err != nil || r.Lookup == nil {
+	err := r.space().CheckLookup(apiVersion, kind, namespace, name)
+	if err != nil || r.Lookup == nil {
 		return nil, err
 	}
 	return r.Lookup(ctx, apiVersion, kind, namespace, name)

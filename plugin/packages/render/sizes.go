@@ -97,7 +97,8 @@ func setResources(workload object.Object, c api.ContainerRequest, ignore func(st
 	}
 	resources, err := object.DecodeJSON(c.Resources.Raw)
 	for _, key := range slices.Sorted(maps.Keys(resources)) {
-		if amounts, ok := resources[key].(map[string]any); ok && (key == "requests" || key == "limits") {
+		amounts, ok := resources[key].(map[string]any)
+		if ok && (key == "requests" || key == "limits") {
 			maps.Copy(child(child(containers[i], "resources"), key), amounts)
 		} else {
 			ignore(".containers[" + c.Name + "].resources." + key + " has no effect: use requests and limits")

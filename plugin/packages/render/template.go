@@ -143,7 +143,8 @@ func (t *Template) render(ctx context.Context, r Request) (*Result, error) {
 // Helm accepts them as defaults, but here the defaults are passed as values too.
 func withoutEmptySections(c *chart.Chart, values map[string]any) map[string]any {
 	for _, d := range c.Metadata().Dependencies {
-		if name := cmp.Or(d.Alias, d.Name); values[name] == nil {
+		name := cmp.Or(d.Alias, d.Name)
+		if values[name] == nil {
 			delete(values, name)
 		}
 	}

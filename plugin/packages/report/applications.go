@@ -51,7 +51,8 @@ func LineOf(a *api.Application, now time.Time) ApplicationLine {
 	if a.Status.CurrentVersion != nil {
 		line.Installed = a.Status.CurrentVersion.Version
 	}
-	if s := a.Status.Summary; s != nil {
+	s := a.Status.Summary
+	if s != nil {
 		line.State, line.Message = string(s.State), s.Message
 	}
 	return line

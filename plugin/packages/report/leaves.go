@@ -24,7 +24,8 @@ func Leaves(values map[string]any) map[string]Leaf {
 	walk = func(m map[string]any, above []string, path string) {
 		for key, value := range m {
 			keys := append(slices.Clone(above), key)
-			if below, _ := value.(map[string]any); len(below) > 0 {
+			below, _ := value.(map[string]any)
+			if len(below) > 0 {
 				walk(below, keys, Below(path, key))
 			} else {
 				all[Below(path, key)] = Leaf{keys, value}
@@ -48,7 +49,8 @@ func (l Leaf) In(values map[string]any) (value any, found bool) {
 	value = values
 	for _, key := range l.Keys {
 		m, _ := value.(map[string]any)
-		if value, found = m[key]; !found {
+		value, found = m[key]
+		if !found {
 			return nil, false
 		}
 	}

@@ -18,7 +18,8 @@ func (w *walker) isDefault(n node) bool {
 	if n.live.V == nil || (n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V)) {
 		return true
 	}
-	if m, ok := n.live.V.(map[string]any); ok && len(m) > 0 {
+	m, ok := n.live.V.(map[string]any)
+	if ok && len(m) > 0 {
 		return !slices.ContainsFunc(fields.SortedKeys(m), func(key string) bool { return !w.isDefault(w.child(n, fields.Name(key))) })
 	}
 	if !kinds.IsBuiltIn(w.ref.Group) {
@@ -68,7 +69,8 @@ func findDefault(kind, parent, name string, siblings map[string]any) string {
 
 func findPullPolicy(image string) string {
 	name, _, hasDigest := strings.Cut(image[strings.LastIndex(image, "/")+1:], "@")
-	if _, tag, hasTag := strings.Cut(name, ":"); tag == "latest" || (!hasTag && !hasDigest) {
+	_, tag, hasTag := strings.Cut(name, ":")
+	if tag == "latest" || (!hasTag && !hasDigest) {
 		return "Always"
 	}
 	return "IfNotPresent"

@@ -54,7 +54,8 @@ func (s Search) Find() ([]plan.AddedField, error) {
 	root := node{schema: s.Schema, live: fields.Map(live), desired: fields.Map(s.Desired), people: fieldpath.NewSet(), others: fieldpath.NewSet()}
 	isTakeover := s.awaitsTakeover(owners)
 	for _, o := range owners {
-		switch a := o.Author; {
+		a := o.Author
+		switch {
 		case s.Rules.IsByHand(a.Manager, a.Operation) && !(isTakeover && takeover.IsEarlierTool(a)):
 			w.people, root.people = append(w.people, o), root.people.Union(o.Fields)
 		case a.Manager != s.Manager || s.Desired == nil:
@@ -150,7 +151,8 @@ func (w *walker) isOneEntry(n node) bool {
 
 // isCollection reports whether the keys of a mapping are independent of each other.
 func isCollection(p fieldpath.Path) bool {
-	switch name := nameFromEnd(p, 0); name {
+	name := nameFromEnd(p, 0)
+	switch name {
 	case "metadata":
 		return true
 	case "labels", "annotations":
@@ -162,7 +164,8 @@ func isCollection(p fieldpath.Path) bool {
 // findLastAuthor returns the person's tool with the latest write among the owners of a path.
 func (w *walker) findLastAuthor(p fieldpath.Path) (last compare.Author) {
 	for _, o := range w.people {
-		if a := o.Author; compare.Holds(o.Fields, p) && (last.Time == nil || (a.Time != nil && a.Time.After(*last.Time))) {
+		a := o.Author
+		if compare.Holds(o.Fields, p) && (last.Time == nil || (a.Time != nil && a.Time.After(*last.Time))) {
 			last = a
 		}
 	}
@@ -172,7 +175,8 @@ func (w *walker) findLastAuthor(p fieldpath.Path) (last compare.Author) {
 // nameFromEnd returns the name of the last field of a path, or of an earlier one. It is empty for
 // an item of a list.
 func nameFromEnd(p fieldpath.Path, back int) string {
-	if i := len(p) - 1 - back; i >= 0 && p[i].FieldName != nil {
+	i := len(p) - 1 - back
+	if i >= 0 && p[i].FieldName != nil {
 		return *p[i].FieldName
 	}
 	return ""

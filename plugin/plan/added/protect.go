@@ -13,7 +13,8 @@ import (
 // whyProtected returns why a field is never removed, or "". The planner asks the server about other
 // immutable fields.
 func (w *walker) whyProtected(n node, author compare.Author) string {
-	switch list := nameFromEnd(n.path, 1); {
+	list := nameFromEnd(n.path, 1)
+	switch {
 	case author.Subresource == "scale" || hasField(n, isReplicaCount):
 		return "replica count"
 	case list == "finalizers" || nameFromEnd(n.path, 0) == "finalizers":
@@ -39,7 +40,8 @@ func isReplicaCount(name string) bool {
 // hasField reports whether the name of the field, or of a field inside it, matches. The keys of
 // labels, annotations and data are no field names.
 func hasField(n node, matches func(string) bool) bool {
-	if parent := nameFromEnd(n.path, 1); parent == "labels" || parent == "annotations" || parent == "data" {
+	parent := nameFromEnd(n.path, 1)
+	if parent == "labels" || parent == "annotations" || parent == "data" {
 		return false
 	}
 	return matches(nameFromEnd(n.path, 0)) || containsField(n.live.V, matches)

@@ -34,7 +34,8 @@ func WithoutValue(message string) string {
 	}
 	depth, quoted := 0, false
 	for i := 0; i < len(rest); i++ {
-		switch c := rest[i]; {
+		c := rest[i]
+		switch {
 		case c == '"':
 			quoted = !quoted
 		case quoted && c == '\\':

@@ -59,7 +59,8 @@ func (p place) Validate(value any) *validate.Result {
 	if value == nil || !p.schema.IsKnown() || p.plain(value) {
 		return nil
 	}
-	if fields, ok := value.(map[string]any); ok && p.hasRightFields(fields) {
+	fields, ok := value.(map[string]any)
+	if ok && p.hasRightFields(fields) {
 		for name, field := range fields {
 			place{p.checker, p.schema.Field(name), p.step(name)}.Validate(field)
 		}
@@ -149,7 +150,8 @@ func (p place) rules(value any) spec.Schema {
 }
 
 func (p place) types() spec.StringOrArray {
-	switch expected := p.schema.Type(); {
+	expected := p.schema.Type()
+	switch {
 	case p.schema.IsQuantity():
 		return spec.StringOrArray{"string", "number"}
 	case p.schema.IsIntOrString():

@@ -59,7 +59,8 @@ func Names(objects []object.Object) (warnings []string) {
 		if rule, isLimited := findNameRule(ref); isLimited {
 			judge("this name", ref.Name, rule)
 		}
-		if judge("the name of its namespace", ref.Namespace, labelRule); !kinds.IsWorkload(ref) {
+		judge("the name of its namespace", ref.Namespace, labelRule)
+		if !kinds.IsWorkload(ref) {
 			continue
 		}
 		pod := kinds.PodSpec(ref, o.Body)

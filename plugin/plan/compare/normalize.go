@@ -68,7 +68,8 @@ func WithoutMetadata(body map[string]any, field string, keys ...string) map[stri
 		return body
 	}
 	out, meta := fields.Copy(body), fields.Copy(meta)
-	if meta[field] = left; len(left) == 0 {
+	meta[field] = left
+	if len(left) == 0 {
 		delete(meta, field)
 	}
 	out["metadata"] = meta
@@ -97,7 +98,8 @@ func WithoutIgnoredStatus(body map[string]any) map[string]any {
 // WhyStatusIsIgnored returns the reason why the status in a file isn't applied. It is empty if the
 // status is applied or missing.
 func WhyStatusIsIgnored(body map[string]any) string {
-	switch status, ok := body["status"]; {
+	status, ok := body["status"]
+	switch {
 	case !ok:
 		return ""
 	case isExported(body):

@@ -36,7 +36,8 @@ func (r sideFilter) visible(s *openapi.Schema, b, w, d, a fields.Value) (before,
 	case r.verified && !b.OK && d.OK && w.OK:
 		return b, keepDesiredFields(s, w, d)
 	}
-	if bm, wm, ok := bothMaps(b, w); ok && !(r.verified && s.IsAtomicMap()) {
+	bm, wm, ok := bothMaps(b, w)
+	if ok && !(r.verified && s.IsAtomicMap()) {
 		return r.maps(s, bm, wm, d, a)
 	}
 	bl, bok := b.V.([]any)
@@ -66,7 +67,8 @@ func keepDesiredFields(s *openapi.Schema, w, d fields.Value) fields.Value {
 		}
 		out := map[string]any{}
 		for k, v := range got {
-			if dv := fields.Get(desired, k); dv.OK {
+			dv := fields.Get(desired, k)
+			if dv.OK {
 				out[k] = keepDesiredFields(s.Field(k), fields.Some(v), dv).V
 			}
 		}
@@ -159,7 +161,8 @@ func (r sideFilter) positions(s *openapi.Schema, b, w, d, a []any) (fields.Value
 	var bo, wo []any
 	for i := range max(len(b), len(w)) {
 		bv, wv := fields.Index(b, i), fields.Index(w, i)
-		if dv := fields.Index(d, i); dv.OK && bv.OK && wv.OK {
+		dv := fields.Index(d, i)
+		if dv.OK && bv.OK && wv.OK {
 			bv, wv = r.visible(s.Item(), bv, wv, dv, fields.Index(a, i))
 		}
 		if bv.OK {
@@ -176,7 +179,8 @@ func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any,
 	var ix [4]fields.KeyIndex
 	for i, list := range [][]any{b, w, d, a} {
 		var ok bool
-		if ix[i], ok = fields.IndexByKey(s, list); !ok {
+		ix[i], ok = fields.IndexByKey(s, list)
+		if !ok {
 			return nil, nil, false
 		}
 	}
@@ -185,12 +189,14 @@ func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any,
 	}
 	bo, wo := []any{}, []any{}
 	for _, item := range ix[0].Items {
-		if v, _ := cut(item.ID); v.OK {
+		v, _ := cut(item.ID)
+		if v.OK {
 			bo = append(bo, v.V)
 		}
 	}
 	for _, item := range ix[1].Items {
-		if _, v := cut(item.ID); v.OK {
+		_, v := cut(item.ID)
+		if v.OK {
 			wo = append(wo, v.V)
 		}
 	}
@@ -202,7 +208,8 @@ func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any,
 func sortLike(like, set []any) []any {
 	out, index := make([]any, 0, len(set)), fields.IndexByValue(set)
 	for _, v := range fields.Distinct(like, set) {
-		if have := index.Find(v); have.OK {
+		have := index.Find(v)
+		if have.OK {
 			out = append(out, have.V)
 		}
 	}

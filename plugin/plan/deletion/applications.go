@@ -28,7 +28,8 @@ func checkApplications(ctx context.Context, c *check) {
 		if !kinds.IsApplication(o.Ref) || o.Op != plan.OpUpdate || c.PreviewClaims == nil {
 			continue
 		}
-		if desired := o.PredictResult(); !object.Equal(o.Live["spec"], desired["spec"]) {
+		desired := o.PredictResult()
+		if !object.Equal(o.Live["spec"], desired["spec"]) {
 			c.checkApplication(ctx, o, desired)
 		}
 	}
@@ -82,7 +83,8 @@ func selectClaims(all []member, namespace string, names []string) (selected []me
 	for _, name := range names {
 		m := member{Unstructured: &unstructured.Unstructured{}, ref: object.Ref{Kind: kinds.Claim.Kind, Namespace: namespace, Name: name}}
 		m.SetName(name)
-		if i := slices.IndexFunc(all, func(other member) bool { return other.ref == m.ref }); i >= 0 {
+		i := slices.IndexFunc(all, func(other member) bool { return other.ref == m.ref })
+		if i >= 0 {
 			m = all[i]
 		}
 		selected = append(selected, m)

@@ -50,7 +50,8 @@ func describeCascades(ctx context.Context, c *check) {
 		c.censuses[o] = found
 		o.Dependents = append(o.Dependents, found.dependents...)
 		o.Owned = found.owned
-		if text := c.describeContents(o, found); text != "" {
+		text := c.describeContents(o, found)
+		if text != "" {
 			o.Notes = append(o.Notes, text)
 		}
 	}
@@ -142,7 +143,8 @@ func describeUntracked(count int, complete bool) string {
 // checkCascades refuses deletions that would also delete objects that must stay.
 func checkCascades(_ context.Context, c *check) {
 	for o, found := range c.censuses {
-		if text := found.describeProtected(len(c.plan.Omitted) > 0); text != "" {
+		text := found.describeProtected(len(c.plan.Omitted) > 0)
+		if text != "" {
 			refuseOrNote(o, text, c.Policy.PruneDependents, plan.PruneDependents)
 		}
 	}

@@ -29,7 +29,8 @@ func WithRemnants(namespace state.CreatedNamespace, rec *state.Record) state.Cre
 		}
 	}
 	for _, e := range rec.Entries {
-		switch kind := e.Key.Ref().GroupKind(); {
+		kind := e.Key.Ref().GroupKind()
+		switch {
 		case e.Key.Namespace != namespace.Name:
 		case kind == schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}:
 			add(state.Remnant{Kind: secretKind.Kind, Name: fields.TextAt(e.LastApplied(), "spec", "secretName")})
@@ -80,7 +81,8 @@ func checkCreatedNamespaces(_ context.Context, c *check) {
 				namespace = WithRemnants(namespace, m.Record)
 			}
 		}
-		if reason := c.explainKeptNamespace(o, namespace.Remnants); reason != "" {
+		reason := c.explainKeptNamespace(o, namespace.Remnants)
+		if reason != "" {
 			c.forget(o, "is kept and dropped from the record, because "+reason)
 		}
 	}
@@ -91,7 +93,8 @@ func (c *check) forget(o *plan.Object, predicate string) {
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(other *plan.Object) bool { return other == o })
 	c.plan.Warnings = append(c.plan.Warnings, o.Ref.String()+" "+predicate)
 	for i := range c.plan.Manifests {
-		if m := &c.plan.Manifests[i]; m.Name == o.Manifest {
+		m := &c.plan.Manifests[i]
+		if m.Name == o.Manifest {
 			m.Gone = append(m.Gone, o.Key)
 			m.NoteKept(o.Ref, "it "+predicate)
 		}

@@ -25,7 +25,8 @@ func LosesData(o *plan.Object) bool { return prune.IsProtected(o.Ref) || len(o.L
 // replacement, and gets its dependents. run is the plan around the hook, and gets the notes. A failed read is an error,
 // since no later run would repeat the hook.
 func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (reason string, err error) {
-	switch isMarked := prune.HasKeepMark(o.Live) || prune.HasKeepMark(o.Send); {
+	isMarked := prune.HasKeepMark(o.Live) || prune.HasKeepMark(o.Send)
+	switch {
 	case !prune.IsProtected(o.Ref):
 	case isMarked:
 		return "it has a keep mark", nil

@@ -72,14 +72,16 @@ func (c *check) newAncestry() ancestry {
 // gone, because the cluster then deletes its dependents.
 func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, depth int) (roots []*plan.Object, gone bool, err error) {
 	refs := u.GetOwnerReferences()
-	if app, found := prune.FindDeletingApplication(u.Object); found && len(refs) == 0 && a.applications[app] != nil {
+	app, found := prune.FindDeletingApplication(u.Object)
+	if found && len(refs) == 0 && a.applications[app] != nil {
 		return []*plan.Object{a.applications[app]}, true, nil
 	}
 	if len(refs) == 0 {
 		return nil, false, nil
 	}
 	for _, ref := range refs {
-		if o := a.planned[ref.UID]; o != nil {
+		o := a.planned[ref.UID]
+		if o != nil {
 			roots = append(roots, o)
 			continue
 		}

@@ -26,7 +26,8 @@ const maxPodListAge = time.Second
 func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, unread error) {
 	index, unread := a.users.Get(used.Namespace, func() (usersByObject, error) { return a.indexUsers(ctx, used.Namespace) })
 	for _, pod := range slices.Compact(slices.Clone(index[used])) {
-		switch _, gone, err := a.findRoots(ctx, pod, 0); {
+		_, gone, err := a.findRoots(ctx, pod, 0)
+		switch {
 		case err != nil:
 			if !cluster.IsFailedRead(unread) {
 				unread = err
@@ -73,7 +74,8 @@ func Recheck(c pods.Client, p *plan.Plan, policy Policy, now func() time.Time) f
 			read = now()
 		}
 		for _, ref := range needable {
-			switch users, err := owners.findUsingPods(ctx, ref); {
+			users, err := owners.findUsingPods(ctx, ref)
+			switch {
 			case len(users) > 0:
 				found := usage{deleted: o.Ref, used: ref, users: users}
 				return &prune.Kept{Filter: "in-use", Reason: found.describeWithRemedy()}

@@ -37,7 +37,8 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 			continue
 		}
 		for _, pod := range newMembers(kinds.Pod, pods) {
-			if owner := metav1.GetControllerOf(pod); owner != nil && owner.UID == o.UID {
+			owner := metav1.GetControllerOf(pod)
+			if owner != nil && owner.UID == o.UID {
 				o.Dependents = append(o.Dependents, newDependent(pod))
 			}
 		}
@@ -61,7 +62,8 @@ func noteLostFields(_ context.Context, c *check) {
 			if entry.Manager == c.FieldManager || entry.Manager == "kube-controller-manager" || entry.Subresource == "status" {
 				continue
 			}
-			if lost := findLostFields(entry, o.Send); len(lost) > 0 {
+			lost := findLostFields(entry, o.Send)
+			if len(lost) > 0 {
 				o.Notes = append(o.Notes, fmt.Sprintf("the new object loses the fields of manager %s: %s", entry.Manager, wording.List(lost, maxNames)))
 			}
 		}

@@ -55,7 +55,8 @@ func spreadHolds(c *check) {
 	held := map[types.UID]error{}
 	var forAll error
 	for _, o := range slices.Concat(c.leftOver, c.plan.Objects) {
-		if failure := c.failures[o]; failure != nil && o.Op == plan.OpDelete {
+		failure := c.failures[o]
+		if failure != nil && o.Op == plan.OpDelete {
 			held[o.UID] = failure
 			if forAll == nil && needsController(o) {
 				forAll = failure
@@ -95,7 +96,8 @@ func settle(c *check, usages map[*plan.Object]*usage) (hasChanged bool) {
 		}
 		stays := plan.NewLeftover(o.Manifest, o.Key)
 		stays.Reason = usages[o].describeWithRemedy()
-		if stays.InUse = usages[o] != nil; !stays.InUse {
+		stays.InUse = usages[o] != nil
+		if !stays.InUse {
 			stays.Reason = describeFailure(failure)
 			stays.Unchecked = true
 			stays.IsHeld = true

@@ -33,7 +33,8 @@ func findUsage(ctx context.Context, c *check) map[*plan.Object]*usage {
 	found := map[*plan.Object]*usage{}
 	for _, o := range c.plan.Objects {
 		for _, ref := range listNeedable(o) {
-			if users := search().find(ctx, o, ref); len(users) > 0 {
+			users := search().find(ctx, o, ref)
+			if len(users) > 0 {
 				found[o] = &usage{deleted: o.Ref, used: ref, users: users}
 				break
 			}

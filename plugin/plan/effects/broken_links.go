@@ -61,7 +61,8 @@ func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
 		f.quoted, f.mayRepeat = b.live, isNeed(b.Row) || b.Use == links.AsClass
 		out = append(out, f)
 	}
-	if out = append(out, s.findLostRights(ctx)...); len(s.failures) > 0 {
+	out = append(out, s.findLostRights(ctx)...)
+	if len(s.failures) > 0 {
 		out = append(out, notChecked(cmp.Or(s.suspect, w.changes[0]).Ref, "broken links", s.failures...))
 	}
 	return out
@@ -85,7 +86,8 @@ func (s *linkSearch) findAll(ctx context.Context, skips func(source *change, l l
 			if skips(c, pair.after) || (!pair.isEdited && !s.isAtRisk(pair.after)) {
 				continue
 			}
-			if lack, causes := s.judge(ctx, pair); lack != "" {
+			lack, causes := s.judge(ctx, pair)
+			if lack != "" {
 				if c != nil && (pair.isEdited || len(causes) == 0) {
 					causes = []*change{c}
 				}
@@ -116,7 +118,8 @@ func pairLinks(before, after []links.Link) (pairs []linkPair) {
 	for _, l := range before {
 		key := newLinkKey(l)
 		equal[key] = l
-		if remaining[key]--; remaining[key] < 0 {
+		remaining[key]--
+		if remaining[key] < 0 {
 			removed[l.Row] = append(removed[l.Row], l)
 		}
 	}
@@ -133,7 +136,8 @@ func pairLinks(before, after []links.Link) (pairs []linkPair) {
 // judge returns what a link lacks after the plan, and the changes of its former targets. It returns "" if
 // the link works, may come to work, or was dead before.
 func (s *linkSearch) judge(ctx context.Context, pair linkPair) (lack string, causes []*change) {
-	if l := pair.after; l.Selector != nil && l.Selector.Empty() && l.Port == "" {
+	l := pair.after
+	if l.Selector != nil && l.Selector.Empty() && l.Port == "" {
 		return "", nil // it applies to whatever the namespace has
 	}
 	after := s.resolve(ctx, pair.after, afterPlan)
@@ -154,7 +158,8 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 		exact := listExactLabels(l.Selector)
 		return pair.isEdited && len(exact) > 0 && (s.mayOperatorLabel(l.Namespaces[0], exact, old) || (s.comparesFiles && addsUnknownLabels(exact, old)))
 	}
-	switch o := s.planned[l.Target]; {
+	o := s.planned[l.Target]
+	switch {
 	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || (o != nil && o.Op == plan.OpExists) || s.creators.isDeclared(l.Target):
 		return true
 	case o != nil:

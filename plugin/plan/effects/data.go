@@ -72,7 +72,8 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 	}
 	for _, volume := range fields.MapsAt(pod, "volumes") {
 		s := storage{name: fields.TextAt(volume, "name")}
-		if claim := fields.TextAt(volume, "persistentVolumeClaim", "claimName"); claim != "" {
+		claim := fields.TextAt(volume, "persistentVolumeClaim", "claimName")
+		if claim != "" {
 			s.claims = []string{claim}
 		}
 		if s.claims != nil || volume["emptyDir"] != nil || volume["ephemeral"] != nil || len(volume) == 1 {
@@ -110,7 +111,8 @@ func (w *world) compareStorage(ctx context.Context, c *change, before, after []s
 		if !found {
 			continue
 		}
-		switch filled, isEmpty, err := w.inspectClaims(ctx, c.Ref.Namespace, old, next); {
+		filled, isEmpty, err := w.inspectClaims(ctx, c.Ref.Namespace, old, next)
+		switch {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "empty volumes", err))
 		case len(filled) > 0 && isEmpty:
@@ -132,7 +134,8 @@ func findSuccessor(old storage, before, after []storage, k kinship) (storage, bo
 			return k == sameRole && s.claims != nil && !slices.ContainsFunc(before, s.continues)
 		},
 	} {
-		if i := slices.IndexFunc(after, isSuccessor); i >= 0 {
+		i := slices.IndexFunc(after, isSuccessor)
+		if i >= 0 {
 			isScaledToZero := after[i].template != nil && after[i].claims == nil
 			return after[i], !isScaledToZero
 		}
@@ -158,7 +161,8 @@ func (w *world) inspectClaims(ctx context.Context, namespace string, old, next s
 	// A claim of the older files counts as bound.
 	isFilled := func(claim map[string]any) bool { return isBound(claim) || (w.comparesFiles && claim != nil) }
 	for _, name := range old.claims {
-		if claim := live[newRef(claimKind, namespace, name)]; isFilled(claim) {
+		claim := live[newRef(claimKind, namespace, name)]
+		if isFilled(claim) {
 			filled = append(filled, name+" ("+readSize(claim)+")")
 		}
 	}
@@ -205,7 +209,8 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 	if isBound(claim) {
 		volume, err = w.findAfter(ctx, newRef(volumeKind, "", fields.TextAt(claim, "spec", "volumeName")))
 	}
-	switch policy := fields.TextAt(volume, "spec", "persistentVolumeReclaimPolicy"); {
+	policy := fields.TextAt(volume, "spec", "persistentVolumeReclaimPolicy")
+	switch {
 	case err != nil:
 		return []finding{notChecked(ref, "a destroyed volume", err).causedBy(cause)}
 	case policy == "" || policy == "Retain":
@@ -216,7 +221,8 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 
 // checkApplication reports the answer of the packages controller. Without one, it judges by the version.
 func (w *world) checkApplication(ctx context.Context, c *change) (out []finding) {
-	if names := c.NameLostClaims(); len(names) > 0 {
+	names := c.NameLostClaims()
+	if len(names) > 0 {
 		out = append(out, warn(c.Ref, "deletes %s with this version and these settings", describeClaims("", names)))
 	}
 	if c.Preview.Err != nil {
@@ -236,11 +242,13 @@ func (w *world) checkDowngrade(ctx context.Context, c *change) []finding {
 	}
 	var names []string
 	for ref, claim := range live {
-		if app, found := prune.FindDeletingApplication(claim); found && app == c.Ref && isBound(claim) {
+		app, found := prune.FindDeletingApplication(claim)
+		if found && app == c.Ref && isBound(claim) {
 			names = append(names, ref.Name+" ("+readSize(claim)+")")
 		}
 	}
-	if slices.Sort(names); len(names) == 0 {
+	slices.Sort(names)
+	if len(names) == 0 {
 		return nil
 	}
 	return []finding{warn(c.Ref, "gets a lower version, which may delete %s", describeClaims("", names))}

@@ -49,7 +49,8 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 		}
 		oldMounts, mounts := indexClaimMounts(c.Ref, c.before), indexClaimMounts(c.Ref, c.after)
 		for _, old := range before {
-			if _, isReplaced := findSuccessor(old, before, after, sameWorkload); isReplaced || len(old.claims) == 0 {
+			_, isReplaced := findSuccessor(old, before, after, sameWorkload)
+			if isReplaced || len(old.claims) == 0 {
 				continue
 			}
 			ref := newRef(claimKind, c.Ref.Namespace, old.claims[0])
@@ -57,7 +58,8 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 			if text == "" || w.deletes(ref) {
 				continue
 			}
-			if live, err := w.listBefore(ctx, claimKind, ref.Namespace); err != nil || isBound(live[ref]) {
+			live, err := w.listBefore(ctx, claimKind, ref.Namespace)
+			if err != nil || isBound(live[ref]) {
 				out = append(out, warn(c.Ref, "%s", text).noteIf(mounts[ref.Name] == nil && released().Has(ref)))
 			}
 		}
@@ -104,7 +106,8 @@ func describeLostMount(claim string, before, after []mount) string {
 
 // findRoot returns a text that is equal for two mounts that show the same file at the same path.
 func (m mount) findRoot() string {
-	if root, isBelow := strings.CutSuffix(m.path, "/"+m.subPath); isBelow || m.subPath == "." {
+	root, isBelow := strings.CutSuffix(m.path, "/"+m.subPath)
+	if isBelow || m.subPath == "." {
 		return root
 	}
 	return m.path + ":" + m.subPath

@@ -51,7 +51,8 @@ type departed struct {
 func (w *world) indexDeparted() map[place][]object.Ref {
 	index := map[place][]object.Ref{}
 	add := func(manifest string, ref object.Ref) {
-		if at := (place{manifest, ref.Namespace}); runsContinuously(ref) {
+		at := (place{manifest, ref.Namespace})
+		if runsContinuously(ref) {
 			index[at] = append(index[at], ref)
 		}
 	}
@@ -97,7 +98,8 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 // listTraits returns the programs of a workload, its name, the labels of its Pods and its Services in the files.
 func (d *departures) listTraits(ref object.Ref, body map[string]any, at moment) []trait {
 	all := []trait{{sameRole, "name " + ref.Name}}
-	if podLabels := readTargetOfSelector(ref, body).labels; len(podLabels) > 0 {
+	podLabels := readTargetOfSelector(ref, body).labels
+	if len(podLabels) > 0 {
 		all = append(all, trait{sameRole, "labels " + podLabels.String()})
 	}
 	for _, service := range d.services()[at][ref] {
@@ -123,7 +125,8 @@ func (w *world) indexServices() map[moment]map[object.Ref][]string {
 		}
 		for _, service := range w.knownByList()[listKey{kind: serviceKind, namespace: namespace}] {
 			states := map[moment]map[string]any{beforePlan: w.known[service], afterPlan: w.known[service]}
-			if c := w.changed[service]; c != nil {
+			c := w.changed[service]
+			if c != nil {
 				states[afterPlan] = c.after
 			}
 			for at, body := range states {

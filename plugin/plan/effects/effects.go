@@ -107,7 +107,8 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 			}
 			stopped[found.ref] = stopped[found.ref] || found.stopsPods
 			e := w.newEffect(c.name, found)
-			if key := [2]string{e.Type, e.Message}; !seen[key] && !errors.Is(cmp.Or(found.errs...), errNoCluster) {
+			key := [2]string{e.Type, e.Message}
+			if !seen[key] && !errors.Is(cmp.Or(found.errs...), errNoCluster) {
 				seen[key], out = true, append(out, e)
 			}
 		}
@@ -163,7 +164,8 @@ func notChecked(ref object.Ref, risk string, all ...error) finding {
 func describeErrors(actor plan.Actor, all []error) string {
 	reasons, denied, verb := sets.New[string](), sets.New[string](), ""
 	for _, err := range all {
-		if request := (*cluster.Error)(nil); errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
+		request := (*cluster.Error)(nil)
+		if errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
 			verb = request.Verb
 			denied.Insert(strings.NewReplacer("sss", "sses", "cys", "cies").Replace(request.GroupKind.Kind + "s"))
 		} else if request != nil && request.Verb == "list" {
@@ -204,7 +206,8 @@ func (w *world) newEffect(name string, f finding) plan.Effect {
 		e.Sources = append(e.Sources, c.Object)
 		e.Accepted = e.Accepted && slices.Contains(readAccepted(c.Object), name)
 	}
-	if o := w.planned[f.ref]; o != nil {
+	o := w.planned[f.ref]
+	if o != nil {
 		e.Sources = append(e.Sources, o)
 		e.Accepted = e.Accepted || slices.Contains(readAccepted(o), name)
 	} else if f.quoted != nil {

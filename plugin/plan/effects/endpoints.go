@@ -47,7 +47,8 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 		var pods []pod
 		if len(services) > 0 {
 			var podsErr error
-			if pods, podsErr = w.listPods(ctx, namespace); podsErr != nil {
+			pods, podsErr = w.listPods(ctx, namespace)
+			if podsErr != nil {
 				pods, err = nil, podsErr
 			}
 		}
@@ -182,7 +183,8 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later b
 	first, last := selectBackends(after, now), selectBackends(after, later)
 	var text string
 	report := warn
-	switch all := describeAll(len(served), "ready Pod"); {
+	all := describeAll(len(served), "ready Pod")
+	switch {
 	case len(last) == 0 && w.mayOperatorLabel(ref.Namespace, selector, served[0]):
 	case len(last) == 0 && w.mayLabelItself(selector, served[0]):
 		report, text = inform, fmt.Sprintf("loses %s until a new Pod labels itself with %s", all, findUnmatched(selector, later))
@@ -263,9 +265,10 @@ func describeLostPorts(before, after map[string]any, served, first, last []backe
 	}
 	var lost []string
 	for _, port := range fields.MapsAt(fields.MapAt(after, "spec"), "ports") {
-		switch worked := slices.ContainsFunc(fields.MapsAt(fields.MapAt(before, "spec"), "ports"), func(old map[string]any) bool {
+		worked := slices.ContainsFunc(fields.MapsAt(fields.MapAt(before, "spec"), "ports"), func(old map[string]any) bool {
 			return (object.Equal(old["port"], port["port"]) || old["name"] == port["name"]) && resolves(old, served)
-		}); {
+		})
+		switch {
 		case worked && !resolves(port, last):
 			lost = append(lost, fmt.Sprintf("port %v: no Pod will have a port named %s", port["port"], port["targetPort"]))
 		case worked && !resolves(port, first):

@@ -15,7 +15,8 @@ import (
 
 // staysForHandover reports whether a Pod runs until new ones are ready.
 func (b backend) staysForHandover() bool {
-	switch c := b.source; {
+	c := b.source
+	switch {
 	case c == nil:
 		return true
 	case c.Op == plan.OpDelete:
@@ -63,7 +64,8 @@ func listMovedPorts(before, after map[string]any) (moved []movedPort) {
 		if i < 0 {
 			i = slices.IndexFunc(former, func(old map[string]any) bool { return old["name"] == port["name"] })
 		}
-		if to := readTarget(port); i >= 0 && links.IsNumber(to) && to != readTarget(former[i]) {
+		to := readTarget(port)
+		if i >= 0 && links.IsNumber(to) && to != readTarget(former[i]) {
 			moved = append(moved, movedPort{fmt.Sprint(port["port"]), readTarget(former[i]), to})
 		}
 	}

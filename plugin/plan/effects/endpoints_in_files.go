@@ -15,7 +15,8 @@ func (w *world) findUnmatchedServices() []finding {
 	var services []object.Ref
 	before, after := map[string][]backend{}, map[string][]backend{}
 	for _, ref := range sortRefs(w.planned) {
-		switch o := w.planned[ref]; {
+		o := w.planned[ref]
+		switch {
 		case o.Desired.Body == nil:
 		case ref.GroupKind() == serviceKind && !isMoved(o):
 			services = append(services, ref)

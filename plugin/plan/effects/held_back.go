@@ -47,7 +47,8 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 			holds[c.Object] = plan.Hold{By: ends[i], Reason: reason}
 		}
 	}
-	if failure := cmp.Or(actual.failure.Load(), intended.failure.Load()); failure != nil {
+	failure := cmp.Or(actual.failure.Load(), intended.failure.Load())
+	if failure != nil {
 		return nil, fmt.Errorf("find the changes that need a refused object: %w", *failure)
 	}
 	return holds, nil

@@ -26,7 +26,8 @@ type servedHost struct {
 
 func listServedHosts(ref object.Ref, body map[string]any) (all []servedHost) {
 	var classes []string
-	if class := cmp.Or(fields.TextAt(body, "spec", "ingressClassName"), fields.TextAt(body, "metadata", "annotations", "kubernetes.io/ingress.class")); class != "" {
+	class := cmp.Or(fields.TextAt(body, "spec", "ingressClassName"), fields.TextAt(body, "metadata", "annotations", "kubernetes.io/ingress.class"))
+	if class != "" {
 		classes = []string{class}
 	}
 	for _, parent := range fields.MapsAt(fields.MapAt(body, "spec"), "parentRefs") {
@@ -80,7 +81,8 @@ func findLostHosts(ctx context.Context, w *world) (out []finding) {
 				continue
 			}
 			index, err := w.indexLiveHosts(ctx, live, listKey{kind: c.Ref.GroupKind(), namespace: c.Ref.Namespace})
-			switch loss := h.describeLoss(slices.Concat(others, index.find(h.name))); {
+			loss := h.describeLoss(slices.Concat(others, index.find(h.name)))
+			switch {
 			case err != nil && !w.comparesFiles:
 				out = append(out, notChecked(c.Ref, "lost hosts", err))
 			case loss != "":
@@ -96,7 +98,8 @@ func findLostHosts(ctx context.Context, w *world) (out []finding) {
 func (w *world) indexPlannedHosts() hostIndex {
 	index := hostIndex{}
 	for ref := range w.planned {
-		switch c := w.changed[ref]; {
+		c := w.changed[ref]
+		switch {
 		case !links.HasBackends(ref.GroupKind()):
 		case c != nil:
 			index.add(ref, c.after)

@@ -116,7 +116,8 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[moment]*backends, error) {
 	all := map[moment]*backends{beforePlan: {}, afterPlan: {}}
 	add := func(at moment, b backend, c *change) {
-		if b.source = c; b.spec != nil {
+		b.source = c
+		if b.spec != nil {
 			all[at].index.Add(b.labels, b)
 		}
 	}
@@ -129,7 +130,8 @@ func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[momen
 		if kinds.HasEnded(live[ref]) {
 			continue
 		}
-		switch add(beforePlan, b, c); {
+		add(beforePlan, b, c)
+		switch {
 		case c == nil, key.kind == kinds.Pod && !kinds.IsWorkload(c.Ref) && c.after != nil:
 			add(afterPlan, b, nil)
 		case key.kind == kinds.Pod && c.after != nil:
@@ -138,7 +140,8 @@ func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[momen
 	}
 	for _, ref := range s.plannedTargets()[key] {
 		before, c := readTargetOfSelector(ref, s.known[ref]), s.changed[ref]
-		if add(beforePlan, before, c); c == nil {
+		add(beforePlan, before, c)
+		if c == nil {
 			add(afterPlan, before, nil)
 		} else {
 			add(afterPlan, readTargetOfSelector(ref, c.after), c)

@@ -23,7 +23,8 @@ func (s *linkSearch) indexGrants(live ...bodies) (before, after grants) {
 	before, after = grants{map[object.Ref][]object.Ref{}, s.findBefore}, grants{map[object.Ref][]object.Ref{}, s.findAfter}
 	for _, all := range live {
 		for ref, body := range all {
-			if before.add(ref, body); s.changed[ref] == nil {
+			before.add(ref, body)
+			if s.changed[ref] == nil {
 				after.add(ref, body)
 			}
 		}
@@ -66,7 +67,8 @@ func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
 			continue
 		}
 		b := readBinding(ref, body)
-		if role := s.changed[b.role]; role != nil && len(fields.MapsAt(role.after, "rules")) == 0 {
+		role := s.changed[b.role]
+		if role != nil && len(fields.MapsAt(role.after, "rules")) == 0 {
 			c = role
 		} else if c == nil || (!c.differsAt("subjects") && !c.differsAt("roleRef")) {
 			continue

@@ -21,7 +21,8 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 	}
 	sources := slices.Clone(w.unselected)
 	for _, ref := range sortRefs(w.planned) {
-		if o := w.planned[ref]; !o.IsRemovedFromFiles() {
+		o := w.planned[ref]
+		if !o.IsRemovedFromFiles() {
 			sources = append(sources, o.Desired)
 		}
 	}
@@ -33,7 +34,8 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 			named = append(named, slices.DeleteFunc(links.ListMentions(ref, source.Body), sets.New(judged...).Has)...)
 		}
 		for _, target := range named {
-			if c := deleted[target]; c != nil {
+			c := deleted[target]
+			if c != nil {
 				out = append(out, warn(ref, "still names %s, which is deleted", need{ref: target}).causedBy(c))
 			}
 		}

@@ -68,7 +68,8 @@ func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 		isExpected := func(holder map[string]any) bool {
 			return w.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && w.creators.maySync(c, n.ref))
 		}
-		switch text, err := w.describeMissing(ctx, n, isExpected); {
+		text, err := w.describeMissing(ctx, n, isExpected)
+		switch {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "missing references", err))
 		case text != "" && !seen.Has(text):
@@ -162,7 +163,8 @@ func (w *world) indexUsers(ctx context.Context, namespace string) (map[object.Re
 	}
 	index := map[object.Ref]map[object.Ref][]need{}
 	for user, needs := range users {
-		if c := w.changed[user]; user.Kind == "Job" || (c != nil && (c.after == nil || c.startsPods())) {
+		c := w.changed[user]
+		if user.Kind == "Job" || (c != nil && (c.after == nil || c.startsPods())) {
 			continue
 		}
 		seen := sets.New[need]()

@@ -42,7 +42,8 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 			out = append(out, inform(c.Ref, "%s", text))
 		}
 	}
-	if i := slices.IndexFunc(failures, func(err error) bool { return err != nil }); i >= 0 {
+	i := slices.IndexFunc(failures, func(err error) bool { return err != nil })
+	if i >= 0 {
 		out = append(out, notChecked(w.changes[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool { return err == nil })...))
 	}
 	return out
@@ -50,7 +51,8 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 
 func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []string, unread error) {
 	for _, describe := range []func(context.Context, *change) (string, error){w.describeFullQuota, w.describeMissingClass, w.describeMissingBackend} {
-		switch text, err := describe(ctx, c); {
+		text, err := describe(ctx, c)
+		switch {
 		case err != nil:
 			unread = err
 		case text != "":
@@ -67,7 +69,8 @@ func (w *world) describeFullQuota(ctx context.Context, c *change) (string, error
 	}
 	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
 	for _, b := range budgets {
-		switch peak := b.used + b.growth + b.freedLast; {
+		peak := b.used + b.growth + b.freedLast
+		switch {
 		case b.isUnspecifiedIn(kinds.PodSpec(c.Ref, c.after)):
 			return "can't start Pods: ResourceQuota " + b.quota.Name + " requires " + string(b.name) + " in each container", err
 		case peak > b.hard && b.measureGrowth(c) > 0:
@@ -124,7 +127,8 @@ func (w *world) describeMissingBackend(ctx context.Context, c *change) (string, 
 		if w.mayGetService(ref) {
 			continue
 		}
-		if service, err := w.findAfter(ctx, ref); service == nil {
+		service, err := w.findAfter(ctx, ref)
+		if service == nil {
 			return "has no backend: neither the cluster nor the plan has Service " + ref.Name, err
 		}
 	}
@@ -133,7 +137,8 @@ func (w *world) describeMissingBackend(ctx context.Context, c *change) (string, 
 
 // mayGetService reports whether the files, a hook or an operator provide a Service.
 func (w *world) mayGetService(ref object.Ref) bool {
-	if o := w.planned[ref]; o != nil {
+	o := w.planned[ref]
+	if o != nil {
 		return !o.IsRemovedFromFiles() && !w.omitted[o]
 	}
 	return w.hooks[ref] != nil || w.creators.isDeclared(ref) || w.creators.mayCreate(need{ref: ref}, nil, true)

@@ -23,7 +23,8 @@ func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 	})
 	for _, namespace := range namespaces {
 		found, err := w.checkBudgets(ctx, namespace)
-		if out = append(out, found...); err != nil {
+		out = append(out, found...)
+		if err != nil {
 			out = append(out, notChecked(suspects[namespace][0].Ref, "blocked evictions", err))
 		}
 	}
@@ -40,7 +41,8 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 	after, _ := w.listAfter(ctx, disruptionBudgetKind, namespace) // it has the same error
 	blocked := sets.New[string]()                                 // names and selectors, since either may change
 	for ref, body := range before {
-		if selector := links.FindSelector(ref, body); selector != nil && explainNoEviction(body, len(now.index.Find(selector))) != "" {
+		selector := links.FindSelector(ref, body)
+		if selector != nil && explainNoEviction(body, len(now.index.Find(selector))) != "" {
 			blocked.Insert(ref.Name, selector.String())
 		}
 	}
@@ -51,7 +53,8 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 		}
 		selected := later.index.Find(selector)
 		causes := listCauses(nil, selected)
-		if why := explainNoEviction(after[ref], countReplicas(selected)); why != "" && (len(causes) > 0 || w.changed[ref] != nil) {
+		why := explainNoEviction(after[ref], countReplicas(selected))
+		if why != "" && (len(causes) > 0 || w.changed[ref] != nil) {
 			f := warn(ref, "allows no eviction, so nodes can't be drained: %s", why).causedBy(causes...)
 			f.quoted = before[ref]
 			out = append(out, f)

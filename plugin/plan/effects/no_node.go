@@ -38,7 +38,8 @@ func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
 			out = append(out, notChecked(c.Ref, "nodes that take its Pods", err))
 			continue
 		}
-		switch why := explainNoNode(kinds.PodSpec(c.Ref, c.after), nodes); {
+		why := explainNoNode(kinds.PodSpec(c.Ref, c.after), nodes)
+		switch {
 		case why == "" || explainNoNode(kinds.PodSpec(c.Ref, c.before), nodes) != "":
 		case isAutoscaled():
 			out = append(out, inform(c.Ref, "needs a new node from the autoscaler: %s", why))
@@ -64,7 +65,8 @@ func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
 		}
 		taints.Insert(taint)
 	}
-	switch taints.Delete(""); {
+	taints.Delete("")
+	switch {
 	case len(taints) > 0:
 		return "they don't tolerate the taint " + wording.List(sets.List(taints), maxNames)
 	case fields.MapAt(spec, "affinity", "nodeAffinity") == nil:
@@ -83,7 +85,8 @@ func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
 			}
 		}
 	}
-	if pools, err := w.listBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, ""); err == nil && len(pools) > 0 {
+	pools, err := w.listBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, "")
+	if err == nil && len(pools) > 0 {
 		return true
 	}
 	status, err := w.findBefore(ctx, newRef(configMapKind, metav1.NamespaceSystem, "cluster-autoscaler-status"))

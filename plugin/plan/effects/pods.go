@@ -138,7 +138,8 @@ func (c *change) readRollout() (surge, unavailable int) {
 		n, _ := intstr.GetScaledValueFromIntOrPercent(&fallback, total, roundUp) // the server refuses invalid values
 		return n
 	}
-	switch quarter := intstr.FromString("25%"); {
+	quarter := intstr.FromString("25%")
+	switch {
 	case c.deletesPods() || c.isRecreated():
 		return 0, total
 	case c.keepsAllOldPods():
@@ -190,7 +191,8 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 		if r.admitted == nil || (c != nil && c.changesTemplate()) {
 			r.admitted = r.after
 		}
-		if all[ref] = r; body == nil || kinds.IsIdle(body) {
+		all[ref] = r
+		if body == nil || kinds.IsIdle(body) {
 			delete(all, ref)
 		}
 	}

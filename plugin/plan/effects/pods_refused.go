@@ -78,7 +78,8 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		text = apierror.Message(err)
 	}
 	judge, isStale := w.findJudge(c, text)
-	switch account := fields.TextAt(kinds.PodSpec(c.Ref, c.after), "serviceAccountName"); {
+	account := fields.TextAt(kinds.PodSpec(c.Ref, c.after), "serviceAccountName")
+	switch {
 	case isStale:
 		return []finding{cannotJudge(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
 	case judge != "", apierrors.IsInvalid(err):
@@ -137,7 +138,8 @@ func newProbe(c *change) map[string]any {
 	template := kinds.Template(c.Ref, c.after)
 	meta, spec := fields.Copy(fields.MapAt(template, "metadata")), fields.Copy(fields.MapAt(template, "spec"))
 	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
-	if child := kinds.FindWorkload(c.Ref.GroupKind()).Child; !child.Empty() {
+	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
+	if !child.Empty() {
 		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
 	}
 	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"

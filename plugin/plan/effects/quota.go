@@ -141,7 +141,8 @@ func (b budget) measurePeak(c *change, withSurge bool) float64 {
 // measureSpec returns the amount that one Pod uses. spec may be nil.
 func (b budget) measureSpec(spec map[string]any) float64 {
 	pod, isCounted := b.completePod(spec)
-	switch name, isLimit := strings.CutPrefix(string(b.name), "limits."); {
+	name, isLimit := strings.CutPrefix(string(b.name), "limits.")
+	switch {
 	case !isCounted:
 		return 0
 	case name == "pods" || name == "count/pods":

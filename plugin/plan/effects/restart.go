@@ -30,7 +30,8 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		if isUncounted {
 			all = "all its Pods"
 		}
-		switch _, unavailable := c.readRollout(); {
+		_, unavailable := c.readRollout()
+		switch {
 		case c.countPodsAfter() == 0 && c.differsAt("spec", "replicas"):
 			out = append(out, warn(c.Ref, "stops %s: replicas is 0", all).noteIf(w.isRelieved(ctx, c, &served)))
 		case c.deletesPods():
@@ -99,7 +100,8 @@ func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, 
 	now, _ := w.predictBackends(namespace, pods)
 	for ref, before := range services {
 		after := before
-		if c := w.changed[ref]; c != nil {
+		c := w.changed[ref]
+		if c != nil {
 			after = c.after
 		}
 		remaining := slices.DeleteFunc(selectBackends(after, now), func(b backend) bool { return b.source != nil && b.source.countPodsAfter() == 0 })

@@ -17,7 +17,8 @@ func findEarlyStops(_ context.Context, w *world) (out []finding) {
 		var causes []*change
 		var names []plan.EffectObject
 		for _, o := range c.Handover.Successors {
-			if successor := w.changed[o.Ref]; successor != nil {
+			successor := w.changed[o.Ref]
+			if successor != nil {
 				causes = append(causes, successor)
 				names = append(names, plan.EffectObject(o.Ref))
 			}
@@ -50,7 +51,8 @@ func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
 		if !c.is(deploymentKind) || !c.isEdit() || !c.RestartsPods() || c.countPodsBefore() == 0 || c.stopsAllPodsFirst() {
 			continue
 		}
-		if name, mode := w.findKeptClaim(ctx, c); name != "" {
+		name, mode := w.findKeptClaim(ctx, c)
+		if name != "" {
 			f := warn(c.Ref, "may wait for its own claim %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate", name, mode)
 			out = append(out, f.noteIf(!c.withOldStrategy().stopsAllPodsFirst()))
 		}
@@ -67,7 +69,8 @@ func (w *world) findKeptClaim(ctx context.Context, c *change) (name, mode string
 			continue
 		}
 		claim, err := w.findAfter(ctx, newRef(claimKind, c.Ref.Namespace, use.Name))
-		if mode := kinds.FindExclusiveMode(claim); err == nil && mode != "" {
+		mode := kinds.FindExclusiveMode(claim)
+		if err == nil && mode != "" {
 			return use.Name, mode
 		}
 	}

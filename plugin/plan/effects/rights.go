@@ -115,7 +115,8 @@ func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, sus
 // addGains adds the rights of a binding that its subjects don't have yet.
 func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 	role, causes := r.after.resolve(ctx, b.role), []*change(nil)
-	if c := r.changed[b.ref]; mayGrant(c) {
+	c := r.changed[b.ref]
+	if mayGrant(c) {
 		causes = append(causes, c)
 		if role.err != nil {
 			r.unchecked = append(r.unchecked, notChecked(b.ref, gainedRights, role.err))
@@ -144,7 +145,8 @@ func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 // listHeld returns the rules that a subject has now in a namespace, or in the whole cluster.
 func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject object.Ref) ruleIndex {
 	key := heldKey{namespace, subject}
-	if index := r.held[key]; index != nil {
+	index := r.held[key]
+	if index != nil {
 		return index
 	}
 	var held []rbacv1.PolicyRule
@@ -167,7 +169,8 @@ func newRight(namespace string, rule rbacv1.PolicyRule) right {
 	if group == "" && resource == "secrets" {
 		isSensitive = len(rule.ResourceNames) == 0
 	}
-	if base, sub, _ := strings.Cut(resource, "/"); group != "" {
+	base, sub, _ := strings.Cut(resource, "/")
+	if group != "" {
 		resource = strings.TrimSuffix(base+"."+group+"/"+sub, "/")
 	}
 	if len(rule.ResourceNames) > 0 {
@@ -219,7 +222,8 @@ func (r *rightsCheck) describeSubjects(subjects []object.Ref) (out []finding) {
 			}
 		}
 		key := strings.Join(sets.List(parts), "")
-		if groups[key] = append(groups[key], subject); len(groups[key]) == 1 {
+		groups[key] = append(groups[key], subject)
+		if len(groups[key]) == 1 {
 			keys = append(keys, key)
 		}
 	}
@@ -232,7 +236,8 @@ func (r *rightsCheck) describeSubjects(subjects []object.Ref) (out []finding) {
 		}
 		for _, subject := range groups[key] {
 			out = append(out, r.gains[subject].describe(subject))
-			if others := len(groups[key]) - 1; others > 0 && len(namespaces) > maxNames {
+			others := len(groups[key]) - 1
+			if others > 0 && len(namespaces) > maxNames {
 				out[len(out)-1].text += fmt.Sprintf(", like %s; %d namespaces bind the role", wording.Count(others, "other subject"), len(namespaces))
 				break
 			}
@@ -251,7 +256,8 @@ func (r *rightsCheck) isNewlyInstalled(subject object.Ref, applied sets.Set[stri
 func (r *rightsCheck) listAppliedManifests() sets.Set[string] {
 	applied := sets.New[string]()
 	for _, o := range slices.Concat(r.plan.Objects, r.plan.Omitted) {
-		if kind := o.Ref.GroupKind(); (o.Live != nil || o.Missing) && kind != namespaceKind && kind != kinds.CustomResourceDefinition {
+		kind := o.Ref.GroupKind()
+		if (o.Live != nil || o.Missing) && kind != namespaceKind && kind != kinds.CustomResourceDefinition {
 			applied.Insert(o.Manifest)
 		}
 	}
@@ -265,7 +271,8 @@ func (r *rightsCheck) listAppliedManifests() sets.Set[string] {
 func (g gain) describe(subject object.Ref) finding {
 	sensitive, other := gain{}, gain{}
 	for added, causes := range g {
-		if _, isEverywhere := g[right{"", added.resource, added.verb, added.isSensitive}]; isEverywhere && added.namespace != "" {
+		_, isEverywhere := g[right{"", added.resource, added.verb, added.isSensitive}]
+		if isEverywhere && added.namespace != "" {
 			continue
 		}
 		if added.isSensitive {

@@ -106,7 +106,8 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 	for i := 0; i < len(role.parts); i++ {
 		body, err := s.find(ctx, role.parts[i])
 		selectors := fields.MapsAt(fields.MapAt(body, "aggregationRule"), "clusterRoleSelectors")
-		if role.err = cmp.Or(role.err, err); len(selectors) == 0 {
+		role.err = cmp.Or(role.err, err)
+		if len(selectors) == 0 {
 			role.rules = append(role.rules, readRules(body)...)
 			continue
 		}

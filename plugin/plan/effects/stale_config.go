@@ -41,7 +41,8 @@ func findStaleConfig(ctx context.Context, w *world) []finding {
 
 // readKey returns one value of a ConfigMap or Secret.
 func readKey(body map[string]any, key string) fields.Value {
-	if value := fields.Get(fields.MapAt(body, "binaryData"), key); value.OK {
+	value := fields.Get(fields.MapAt(body, "binaryData"), key)
+	if value.OK {
 		return value
 	}
 	return fields.Get(fields.MapAt(body, "data"), key)
@@ -74,7 +75,8 @@ func (w *world) findStaleReaders(ctx context.Context, config *change, changed se
 		if !p.isRunning() || p.owner.Group == "batch" || w.changed[p.owner].endsAllPods() {
 			continue
 		}
-		if stale := findKeysReadAtStart(fields.MapAt(p.body, "spec"), p.references, changed); len(stale) > 0 {
+		stale := findKeysReadAtStart(fields.MapAt(p.body, "spec"), p.references, changed)
+		if len(stale) > 0 {
 			owners[p.owner], keys[p.owner] = p.body, keys[p.owner].Union(stale)
 			counts[p.owner]++
 		}
@@ -86,7 +88,8 @@ func (w *world) findStaleReaders(ctx context.Context, config *change, changed se
 			continue
 		}
 		n := counts[owner]
-		if c := w.changed[owner]; c != nil && c.RestartsPods() {
+		c := w.changed[owner]
+		if c != nil && c.RestartsPods() {
 			n = min(n, c.readPartition())
 		}
 		out = append(out, describeStale(owner, n, config, sets.List(keys[owner])).causedBy(config))

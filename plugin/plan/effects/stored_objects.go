@@ -114,13 +114,16 @@ func (w *world) checkStored(d definitionChange, stored bodies) []finding {
 	dropped, users := sets.New[string](), []string(nil)
 	for _, ref := range sortRefs(stored) {
 		body, versions := stored[ref], listWrittenVersions(stored[ref])
-		if o := w.planned[ref]; o != nil && !o.IsRemovedFromFiles() && !w.omitted[o] {
+		o := w.planned[ref]
+		if o != nil && !o.IsRemovedFromFiles() && !w.omitted[o] {
 			versions = sets.New(o.Desired.GVK().Version)
 		}
-		if c := w.changed[ref]; c != nil {
+		c := w.changed[ref]
+		if c != nil {
 			body = c.after
 		}
-		if lost := d.findLosses(stored[ref], body, versions); body != nil && len(lost) > 0 {
+		lost := d.findLosses(stored[ref], body, versions)
+		if body != nil && len(lost) > 0 {
 			dropped.Insert(lost...)
 			users = append(users, strings.TrimPrefix(ref.Namespace+"/"+ref.Name, "/"))
 		}
@@ -171,7 +174,8 @@ func (d definitionChange) findLosses(stored, body map[string]any, written sets.S
 			if !fault.Undeclared || fault.Path[0] == "metadata" || fault.Path[0] == "status" || fault.Path.In(stored) == nil {
 				continue
 			}
-			if name, old := describeField(body, fault.Path, d.old); !isDefault(fault.Path.In(body), old) {
+			name, old := describeField(body, fault.Path, d.old)
+			if !isDefault(fault.Path.In(body), old) {
 				lost = append(lost, "the field "+name)
 			}
 		}

@@ -52,7 +52,8 @@ func (w *world) checkLevel(ctx context.Context, namespace *change) (out []findin
 			pod := decode[corev1.PodTemplateSpec](body)
 			return policy.AggregateCheckResults(evaluator.EvaluatePod(level, &pod.ObjectMeta, &pod.Spec))
 		}
-		if result := judge(level, residents[ref].admitted); !result.Allowed && judge(readLevel(namespace.before), residents[ref].before).Allowed {
+		result := judge(level, residents[ref].admitted)
+		if !result.Allowed && judge(readLevel(namespace.before), residents[ref].before).Allowed {
 			why := fmt.Sprintf("they violate the new Pod Security level %s (%s)", level.Level, wording.List(result.ForbiddenReasons, maxNames))
 			out = append(out, cannotStart(ref, why).causedBy(namespace))
 		}

@@ -146,7 +146,8 @@ func newWorld(f Finder, p *plan.Plan) *world {
 	}
 	for _, o := range slices.Concat(p.HookDeletions, p.Omitted, p.Objects) {
 		w.planned[o.Ref] = o
-		switch hasOnlyMetadata := len(o.Live) <= identityFields; {
+		hasOnlyMetadata := len(o.Live) <= identityFields
+		switch {
 		case o.Live == nil:
 		case o.Op == plan.OpNone && hasOnlyMetadata && !o.IsRemovedFromFiles():
 			w.known[o.Ref] = object.FoldStringData(o.Desired.Body)
@@ -169,7 +170,8 @@ func (w *world) buildIndexes() {
 		w.omitted[o] = true
 	}
 	for _, c := range w.changes {
-		if reserved := fields.MapAt(c.after, "spec", "claimRef"); c.is(volumeKind) {
+		reserved := fields.MapAt(c.after, "spec", "claimRef")
+		if c.is(volumeKind) {
 			w.reservedClaims[newRef(claimKind, fields.TextAt(reserved, "namespace"), fields.TextAt(reserved, "name"))] = true
 		}
 		w.changesPolicy = w.changesPolicy || isPolicy(c.Ref)
@@ -254,7 +256,8 @@ func (w *world) listAfter(ctx context.Context, kind schema.GroupKind, namespace 
 
 // findBefore returns a live object, or nil if it doesn't exist. An object of the plan needs no request.
 func (w *world) findBefore(ctx context.Context, ref object.Ref) (map[string]any, error) {
-	if body := w.known[ref]; body != nil || w.creates(ref) {
+	body := w.known[ref]
+	if body != nil || w.creates(ref) {
 		return body, nil
 	}
 	all, err := w.listBefore(ctx, ref.GroupKind(), ref.Namespace)
@@ -263,7 +266,8 @@ func (w *world) findBefore(ctx context.Context, ref object.Ref) (map[string]any,
 
 // findAfter is findBefore with the changes of the plan.
 func (w *world) findAfter(ctx context.Context, ref object.Ref) (map[string]any, error) {
-	if c := w.changed[ref]; c != nil {
+	c := w.changed[ref]
+	if c != nil {
 		return c.after, nil
 	}
 	return w.findBefore(ctx, ref)

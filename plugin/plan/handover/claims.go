@@ -25,7 +25,8 @@ func (s *search) describeSharedClaim(ctx context.Context, old *Departing, o *pla
 			continue
 		}
 		claim, err := s.findClaim(ctx, newClaimRef(o.Ref, use), former)
-		switch mode := kinds.FindExclusiveMode(claim); {
+		mode := kinds.FindExclusiveMode(claim)
+		switch {
 		case err != nil:
 			return "", err
 		case mode != "" && use.Writes && former.Writes:

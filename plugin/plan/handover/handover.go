@@ -114,7 +114,8 @@ func (s *search) findLive(ctx context.Context, ref object.Ref) (map[string]any, 
 
 // findResult returns an object as it will be after the run, or nil. An object of the files needs no request.
 func (s *search) findResult(ctx context.Context, ref object.Ref) (map[string]any, error) {
-	if o := s.desired[ref]; o != nil {
+	o := s.desired[ref]
+	if o != nil {
 		return readResult(o), nil
 	}
 	return s.findLive(ctx, ref)

@@ -37,7 +37,8 @@ func listHostPorts(ref object.Ref, body map[string]any) (all []hostPort) {
 	}
 	for _, container := range kinds.Containers(pod) {
 		for _, port := range fields.MapsAt(container, "ports") {
-			if number, _ := port[field].(int64); number > 0 {
+			number, _ := port[field].(int64)
+			if number > 0 {
 				all = append(all, hostPort{number, cmp.Or(fields.TextAt(port, "protocol"), "TCP"), cmp.Or(fields.TextAt(port, "hostIP"), anyAddress)})
 			}
 		}
@@ -52,7 +53,8 @@ func (s *search) describeSharedPort(ctx context.Context, old *Departing, o *plan
 	if i < 0 {
 		return "", nil
 	}
-	if competes, err := s.competeForNodes(ctx, old, o); !competes {
+	competes, err := s.competeForNodes(ctx, old, o)
+	if !competes {
 		return "", err
 	}
 	return fmt.Sprintf("both need the host port %d", wanted[i].number), nil
@@ -79,7 +81,8 @@ func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Ob
 	demands := placement.ReadDemands(spec)
 	var free, blocked int64
 	for _, node := range nodes {
-		switch fits, _ := demands.Fit(placement.ReadNode(node.Object)); {
+		fits, _ := demands.Fit(placement.ReadNode(node.Object))
+		switch {
 		case fits && taken.Has(node.GetName()):
 			blocked++
 		case fits:

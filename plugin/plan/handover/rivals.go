@@ -36,7 +36,8 @@ func (s *search) planRivals(ctx context.Context) error {
 	}
 	obstacle := slices.IndexFunc(s.plan.Objects, keepsDeletions)
 	for _, r := range all {
-		switch why := r.old.explainStaying(); {
+		why := r.old.explainStaying()
+		switch {
 		case why != "":
 			r.refuse("", "The old one stays: "+why+". Delete it or scale it to zero first.")
 		case r.old.deletion == nil:
@@ -68,7 +69,8 @@ func (r rivalry) refuse(remedy plan.Remedy, wayOn string) {
 
 // explainStaying returns why --prune can't delete a workload first, or "".
 func (d *Departing) explainStaying() string {
-	switch o := d.deletion; {
+	o := d.deletion
+	switch {
 	case o == nil:
 		return d.WhyStays
 	case o.Op != plan.OpDelete:
@@ -159,7 +161,8 @@ func findCandidates(holders map[resource][]*Departing, o *plan.Object) (found []
 // describeShared returns what two workloads can't share, or "". A workload without replicas and Pods needs nothing.
 func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Object) (string, error) {
 	if countReplicas(old.Live) == 0 {
-		if running, err := s.listUnfinishedPods(ctx, old); len(running) == 0 {
+		running, err := s.listUnfinishedPods(ctx, old)
+		if len(running) == 0 {
 			return "", err
 		}
 	}

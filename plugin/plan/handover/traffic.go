@@ -30,7 +30,8 @@ func (s *search) planTraffic(ctx context.Context) {
 	for _, o := range s.plan.Objects {
 		var moves []move
 		var err error
-		switch kind := o.Ref.GroupKind(); {
+		kind := o.Ref.GroupKind()
+		switch {
 		case !o.Op.Writes() || o.IsRemovedFromFiles():
 		case kind == serviceKind:
 			moves, err = s.findSelectorMove(ctx, o)
@@ -71,13 +72,15 @@ func (s *search) findBackendMoves(ctx context.Context, o *plan.Object) (moves []
 				continue
 			}
 			m := move{to: to}
-			if m.from, err = s.findServing(ctx, slices.DeleteFunc(slices.Clone(before[host]), func(ref object.Ref) bool { return ref == to })); err != nil {
+			m.from, err = s.findServing(ctx, slices.DeleteFunc(slices.Clone(before[host]), func(ref object.Ref) bool { return ref == to }))
+			if err != nil {
 				return nil, err
 			}
 			if len(m.from) == 0 {
 				continue
 			}
-			if m.service, err = s.findResult(ctx, to); err != nil {
+			m.service, err = s.findResult(ctx, to)
+			if err != nil {
 				return nil, err
 			}
 			moves = append(moves, m)
@@ -97,7 +100,8 @@ func (s *search) listFormerBackends(o *plan.Object) map[string][]object.Ref {
 func indexDeletedBackends(p *plan.Plan) map[listKey]map[string][]object.Ref {
 	index := map[listKey]map[string][]object.Ref{}
 	for _, o := range p.Objects {
-		if key := (listKey{o.Ref.GroupKind(), o.Ref.Namespace}); o.Op == plan.OpDelete && links.HasBackends(key.kind) {
+		key := (listKey{o.Ref.GroupKind(), o.Ref.Namespace})
+		if o.Op == plan.OpDelete && links.HasBackends(key.kind) {
 			backends := links.ListBackends(o.Ref, o.Live)
 			maps.Copy(backends, index[key])
 			index[key] = backends
@@ -156,11 +160,13 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 	if selector != nil && len(ready) == 0 && !slices.Contains(h.Unserved, m.to) {
 		h.Unserved = append(h.Unserved, m.to)
 	}
-	if service := s.desired[m.to]; service != nil && service != o && service.Op != plan.OpNone {
+	service := s.desired[m.to]
+	if service != nil && service != o && service.Op != plan.OpNone {
 		addWait(o, plan.Wait{For: m.to, Until: plan.UntilWritten})
 	}
 	targets := s.selectStarting(m.to.Namespace, selector)
-	if why := s.explainTrafficFirst(o, m, targets); why != "" {
+	why := s.explainTrafficFirst(o, m, targets)
+	if why != "" {
 		h.WhyUnawaited = why
 		return nil
 	}

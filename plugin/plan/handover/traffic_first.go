@@ -65,7 +65,8 @@ func mountsNewCertificate(workload object.Ref, body map[string]any, ingress *pla
 // ConfigMaps in the files, but not the program and the variables for telemetry, which often have the name of the Service.
 func (s *search) listSettings(workload object.Ref, body map[string]any) (texts []string) {
 	addVariable := func(name string, value any) {
-		if text, isText := value.(string); isText && !strings.HasPrefix(name, "OTEL_") && !strings.HasPrefix(name, "DD_") {
+		text, isText := value.(string)
+		if isText && !strings.HasPrefix(name, "OTEL_") && !strings.HasPrefix(name, "DD_") {
 			texts = append(texts, text)
 		}
 	}

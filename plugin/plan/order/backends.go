@@ -28,7 +28,8 @@ func afterBackends(s *orderSide) {
 	}
 	const name = "workloads"
 	for _, i := range s.members {
-		switch ref := s.objects[i].Ref; {
+		ref := s.objects[i].Ref
+		switch {
 		case ref.Group == "batch" && linkPatched(s, callers, i):
 		case kinds.IsWorkload(ref):
 			s.link(s.group(name), Edge{On: i, Why: name})
@@ -119,7 +120,8 @@ func mentionsObject(words []string, kind, name string) bool {
 func workloadsByNamespace(s *orderSide) map[string][]int {
 	out := map[string][]int{}
 	for _, i := range s.members {
-		if ref := s.objects[i].Ref; kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends {
+		ref := s.objects[i].Ref
+		if kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends {
 			out[ref.Namespace] = append(out[ref.Namespace], i)
 		}
 	}

@@ -130,7 +130,8 @@ func (a *changeAdder) add(r rules.Relation) {
 // last already form a cycle, so large groups get no further edges.
 func (a *changeAdder) addInside(r rules.Relation, members []int) {
 	key := insider{gate: gateKey(r), weight: r.Weight}
-	if a.insiders[key]++; a.insiders[key] > 2 && len(members) > maxTrials/10 {
+	a.insiders[key]++
+	if a.insiders[key] > 2 && len(members) > maxTrials/10 {
 		return
 	}
 	for _, m := range members {

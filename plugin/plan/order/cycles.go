@@ -70,7 +70,8 @@ func removeFreeNodes(left []bool, holds []int, next func(int) []int) {
 		free = free[:len(free)-1]
 		left[i] = false
 		for _, n := range next(i) {
-			if holds[n]--; holds[n] == 0 && left[n] {
+			holds[n]--
+			if holds[n] == 0 && left[n] {
 				free = append(free, n)
 			}
 		}
@@ -85,7 +86,8 @@ func (g *Graph) isAcyclic() bool {
 		for _, e := range n.After {
 			later[e.On] = append(later[e.On], i)
 		}
-		if open[i] = len(n.After); open[i] == 0 {
+		open[i] = len(n.After)
+		if open[i] == 0 {
 			free = append(free, i)
 		}
 	}
@@ -94,7 +96,8 @@ func (g *Graph) isAcyclic() bool {
 		i := free[len(free)-1]
 		free = free[:len(free)-1]
 		for _, next := range later[i] {
-			if open[next]--; open[next] == 0 {
+			open[next]--
+			if open[next] == 0 {
 				free = append(free, next)
 			}
 		}

@@ -58,7 +58,8 @@ func linkDuplicateDefinition(s *orderSide, defined map[schema.GroupKind]int, i i
 	if !kinds.IsDefinition(s.objects[i].Ref) {
 		return
 	}
-	if first, ok := defined[kinds.ReadDefinition(s.body(i)).GroupKind]; ok && first < i {
+	first, ok := defined[kinds.ReadDefinition(s.body(i)).GroupKind]
+	if ok && first < i {
 		s.link(i, Edge{On: first, Need: NeedReady, Why: "another definition of its kind"})
 	}
 }
@@ -71,7 +72,8 @@ func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, servic
 		ref, body := s.objects[i].Ref, s.body(i)
 		switch {
 		case kinds.IsDefinition(ref):
-			if gk := kinds.ReadDefinition(body).GroupKind; gk.Kind != "" {
+			gk := kinds.ReadDefinition(body).GroupKind
+			if gk.Kind != "" {
 				if _, twice := defined[gk]; !twice {
 					defined[gk] = i
 				}
@@ -81,7 +83,8 @@ func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, servic
 		case ref.Group == groupRegistration && ref.Kind == "APIService":
 			// The name is version.group. An APIService without a service is for a group
 			// that the API server serves itself.
-			if _, group, ok := strings.Cut(ref.Name, "."); ok && fields.MapAt(body, "spec", "service") != nil {
+			_, group, ok := strings.Cut(ref.Name, ".")
+			if ok && fields.MapAt(body, "spec", "service") != nil {
 				services[group] = i
 			}
 		}
@@ -102,7 +105,8 @@ func afterRepository(s *orderSide) {
 func afterStorage(s *orderSide) {
 	const name = "storage classes and volumes"
 	for _, i := range s.members {
-		switch ref := s.objects[i].Ref; {
+		ref := s.objects[i].Ref
+		switch {
 		case ref.Group == "storage.k8s.io", ref.Group == "" && ref.Kind == "PersistentVolume":
 			s.link(s.group(name), Edge{On: i})
 		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", kinds.IsWorkload(ref):

@@ -25,7 +25,8 @@ func (g Graph) WithLinks(groups []string, links []Link) (Graph, error) {
 		out.addGroup(name)
 	}
 	for _, l := range links {
-		if l.Origin = Asked; l.Later != l.On {
+		l.Origin = Asked
+		if l.Later != l.On {
 			out.Nodes[l.Later].After = append(out.Nodes[l.Later].After, l.Edge)
 		}
 	}

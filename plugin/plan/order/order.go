@@ -198,7 +198,8 @@ func (g *Graph) addGroup(name string) int {
 }
 
 func (g *Graph) name(i int) string {
-	if at := g.Nodes[i].Object; at >= 0 {
+	at := g.Nodes[i].Object
+	if at >= 0 {
 		return g.objects[at].Ref.String()
 	}
 	return g.Nodes[i].Group

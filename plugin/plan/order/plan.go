@@ -49,7 +49,8 @@ func CheckStages(p *plan.Plan, stages []Stage) {
 
 // reportOrder tells a plan that it has no order, or which of its waits the order has dropped.
 func reportOrder(p *plan.Plan, graph Graph, err error) {
-	if p.OrderErr = err; err != nil {
+	p.OrderErr = err
+	if err != nil {
 		p.Warnings = append(p.Warnings, "the plan can't be applied: "+err.Error())
 		return
 	}

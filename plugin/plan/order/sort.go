@@ -21,7 +21,8 @@ func (e *CycleError) Error() string {
 	for i, m := range e.Members {
 		next := e.Members[(i+1)%len(e.Members)]
 		b.WriteString("\n  " + m + " waits for " + next)
-		if why := e.Why[i]; why != "" && why != m && why != next {
+		why := e.Why[i]
+		if why != "" && why != m && why != next {
 			b.WriteString(": " + why)
 		}
 	}
@@ -59,7 +60,8 @@ func (g *Graph) topological() (nodes, open []int) {
 		i, _ := heap.Pop(free).(int)
 		nodes = append(nodes, i)
 		for _, next := range later[i] {
-			if open[next]--; open[next] == 0 {
+			open[next]--
+			if open[next] == 0 {
 				heap.Push(free, next)
 			}
 		}

@@ -68,7 +68,8 @@ func failsClosed(configuration map[string]any) bool {
 func findResource(s *orderSide, defined map[schema.GroupKind]int, i int) string {
 	gk := s.objects[i].Ref.GroupKind()
 	if crd, ok := defined[gk]; ok {
-		if plural := kinds.ReadDefinition(s.body(crd)).Plural; plural != "" {
+		plural := kinds.ReadDefinition(s.body(crd)).Plural
+		if plural != "" {
 			return plural
 		}
 	}
@@ -139,7 +140,8 @@ func afterConversion(s *orderSide, defined map[schema.GroupKind]int) {
 // storedVersion returns the version in which a CustomResourceDefinition stores its objects.
 func storedVersion(crd map[string]any) string {
 	for _, version := range fields.MapsAt(fields.MapAt(crd, "spec"), "versions") {
-		if stored, _ := version["storage"].(bool); stored {
+		stored, _ := version["storage"].(bool)
+		if stored {
 			return fields.TextAt(version, "name")
 		}
 	}

@@ -19,7 +19,8 @@ func findAdded(_ context.Context, t *target) (err error) {
 	if !t.recorded || !c.policy.FindAdded {
 		return nil
 	}
-	if t.Added, err = newAddedSearch(t, c.files, t.Live).Find(); err == nil && len(t.Added) > 0 {
+	t.Added, err = newAddedSearch(t, c.files, t.Live).Find()
+	if err == nil && len(t.Added) > 0 {
 		err = exemptFromTakeover(c, t.Added)
 	}
 	if err != nil {

@@ -50,7 +50,8 @@ func removeAdded(ctx context.Context, t *target) error {
 		return r.err
 	}
 	for _, f := range candidates {
-		switch after := fields.Lookup(r.result, f.At); {
+		after := fields.Lookup(r.result, f.At)
+		switch {
 		case r.fields == nil && c.dryRunErr != nil: // the server refuses the update itself
 		case !slices.Contains(r.fields, f):
 			f.Protected = "the server refuses its removal"
@@ -69,7 +70,8 @@ func removeAdded(ctx context.Context, t *target) error {
 func listRemovable(t *target) []*plan.AddedField {
 	var out []*plan.AddedField
 	for i := range t.Added {
-		switch f := &t.Added[i]; {
+		f := &t.Added[i]
+		switch {
 		case f.Protected != "" || f.Overwritten:
 		case t.Strategy.Update == rules.UpdateSkip:
 			f.Protected = "the object is never updated"
@@ -91,7 +93,8 @@ func findAcceptedRemoval(ctx context.Context, t *target, candidates []*plan.Adde
 		if slices.Contains(accepted.fields, f) {
 			continue
 		}
-		switch r := dryRunRemoval(ctx, t, append(slices.Clip(accepted.fields), f)); {
+		r := dryRunRemoval(ctx, t, append(slices.Clip(accepted.fields), f))
+		switch {
 		case r.err == nil:
 			accepted = r
 		case !isRefusedRemoval(r.err):
@@ -119,7 +122,8 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 	trial, o := *t, *t.Object
 	trial.Object = &o
 	r := removal{fields: list}
-	if body := update.Without(update.Merge(), paths); t.Mapping.SupportsOnlyPut() {
+	body := update.Without(update.Merge(), paths)
+	if t.Mapping.SupportsOnlyPut() {
 		trial.Send = body
 		r.result, r.err = dryRunPut(ctx, &trial)
 	} else {
@@ -141,7 +145,8 @@ func planRemoval(t *target, r removal) {
 		}
 		removed.Insert(f.At)
 		c.obstacles = append(c.obstacles, obstacle{path: f.At, verdict: plan.VerdictRemove, because: becauseAdded})
-		if finding := (compare.Finding{Path: f.At, Live: c.finder.Lookup(c.live, f.At)}); !known.Overlaps(finding) {
+		finding := (compare.Finding{Path: f.At, Live: c.finder.Lookup(c.live, f.At)})
+		if !known.Overlaps(finding) {
 			c.local.Findings = append(c.local.Findings, finding)
 		}
 	}

@@ -25,7 +25,8 @@ func skipOlderDefinition(ctx context.Context, t *target) error {
 	if !isTakeover || t.Op == plan.OpError || t.planner.Policy.ForceConflicts {
 		return nil
 	}
-	switch loss, err := findDefinitionLoss(ctx, t); {
+	loss, err := findDefinitionLoss(ctx, t)
+	switch {
 	case cluster.IsFailedRead(err):
 		return fmt.Errorf("check its stored objects: %w", err)
 	case err != nil:
@@ -54,7 +55,8 @@ func findDefinitionLoss(ctx context.Context, t *target) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if loss := findLoss(t.Desired.Body, name, stored); loss != "" {
+		loss := findLoss(t.Desired.Body, name, stored)
+		if loss != "" {
 			return loss, nil
 		}
 	}

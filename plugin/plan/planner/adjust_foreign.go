@@ -8,8 +8,10 @@ import (
 
 // refuseForeign refuses an object that has another owner according to the policy.
 func refuseForeign(_ context.Context, t *target) error {
-	if foreign := t.planner.Policy.Foreign; foreign != nil && t.Op != plan.OpError {
-		if reason := foreign(t.Object); reason != "" {
+	foreign := t.planner.Policy.Foreign
+	if foreign != nil && t.Op != plan.OpError {
+		reason := foreign(t.Object)
+		if reason != "" {
 			t.SetOp(plan.OpRefuse, reason)
 		}
 	}

@@ -18,7 +18,8 @@ func refuseOtherRelease(ctx context.Context, t *target) error {
 	if !t.hasCharts || key == (helm.Key{}) || t.run.ownReleases[key] || t.planner.Policy.AdoptApplied || t.entry.ContentHash != "" || !t.changesValues() {
 		return nil
 	}
-	if body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live); body != nil || err != nil { // an unreadable release may exist
+	body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live)
+	if body != nil || err != nil { // an unreadable release may exist
 		t.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
 	}
 	return nil

@@ -21,7 +21,8 @@ func recreateBlocked(ctx context.Context, t *target) error {
 		}
 		return nil
 	}
-	if refusal := tryReplace(ctx, t); refusal != "" {
+	refusal := tryReplace(ctx, t)
+	if refusal != "" {
 		t.Reason += "; not replaced, because the server also refuses the new object: " + refusal
 	}
 	return nil
@@ -30,7 +31,8 @@ func recreateBlocked(ctx context.Context, t *target) error {
 // tryReplace plans a replacement. A replacement deletes first, so the server must accept the new
 // object. Otherwise tryReplace changes nothing and returns the server's reason.
 func tryReplace(ctx context.Context, t *target) (refusal string) {
-	if asNew := t.comparison.sendAsNew; asNew != nil {
+	asNew := t.comparison.sendAsNew
+	if asNew != nil {
 		t.Send = asNew // admission would rewrite its own values again
 	}
 	if _, err := dryRunAsNew(ctx, t); err != nil {

@@ -27,7 +27,8 @@ const claimTemplateNote = "a new claim template only applies to new claims. A re
 // blockRejected handles the server's refusal of an update. The object is blocked if a replacement
 // would help. Otherwise it fails.
 func blockRejected(ctx context.Context, t *target) error {
-	switch err := t.comparison.dryRunErr; {
+	err := t.comparison.dryRunErr
+	switch {
 	case err == nil:
 	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, t, err):
 		t.SetOp(plan.OpBlocked, describeRefusal(t, err))
@@ -59,7 +60,8 @@ func isOnlyRefusedAsUpdate(ctx context.Context, t *target, err error) bool {
 
 // newUpdateError prefers the file lines that don't match the schema to the server's text.
 func newUpdateError(t *target, err error) error {
-	switch faults := findFaults(t); {
+	faults := findFaults(t)
+	switch {
 	case len(faults) > 0 && faults[0].Certain:
 		return plan.LocatedError(newSchemaError(t, faults).Error())
 	case apierrors.IsInvalid(err):

@@ -13,13 +13,15 @@ import (
 
 // markUnverified handles a dry-run that says nothing about the object.
 func markUnverified(_ context.Context, t *target) error {
-	switch c := t.comparison; {
+	c := t.comparison
+	switch {
 	case c.dryRunErr == nil:
 	case needsNewDefinition(t, c.dryRunErr):
 		t.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
 		t.Status, c.dryRunErr = c.changedStatus(), nil
 	default:
-		if t.Unverified = whyUnanswered(t, c.dryRunErr); t.Unverified != "" {
+		t.Unverified = whyUnanswered(t, c.dryRunErr)
+		if t.Unverified != "" {
 			c.dryRunErr = nil
 		}
 	}

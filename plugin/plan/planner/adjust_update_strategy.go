@@ -15,7 +15,8 @@ func applyUpdateStrategy(ctx context.Context, t *target) error {
 		t.SetOp(plan.OpSkip, t.Reason)
 		t.note("it is never updated: kapp.k14s.io/update-strategy is skip")
 	case t.Strategy.Update == rules.AlwaysReplace && t.Op == plan.OpUpdate:
-		if refusal := tryReplace(ctx, t); refusal != "" {
+		refusal := tryReplace(ctx, t)
+		if refusal != "" {
 			t.SetOp(plan.OpBlocked, "not replaced, because the server refuses the new object: "+refusal)
 		}
 	}

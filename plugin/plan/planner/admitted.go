@@ -77,7 +77,8 @@ func findAdmitted(t *target) (out []compare.Finding) {
 // from the files too.
 func mustKeepAdmitted(c *comparison, f compare.Finding, a state.Admitted, isRewritten bool) bool {
 	mayBeDefault := isAddedField(f)
-	switch result := c.finder.Lookup(c.result, f.Path); {
+	result := c.finder.Lookup(c.result, f.Path)
+	switch {
 	case c.result == nil:
 		return !mayBeDefault || apierrors.IsInvalid(c.dryRunErr)
 	case result.OK == f.Live.OK && object.Equal(result.V, f.Live.V):
@@ -128,7 +129,8 @@ func (r Result) Admitted(o *plan.Object, answer map[string]any, created bool) []
 	hasSecrets := len(rewritten) > 0 && len(r.Planner.Hasher.Hidden(o.Desired.Body)) > 0
 	for _, f := range rewritten {
 		// The key of a list item is part of a path, and may be secret.
-		if a := newAdmitted(f, created); !hasSecrets || o.Scrub(a.Path) == a.Path {
+		a := newAdmitted(f, created)
+		if !hasSecrets || o.Scrub(a.Path) == a.Path {
 			out = append(out, a)
 		}
 	}

@@ -38,7 +38,8 @@ func (p Pairs) Against(desired, base []object.Object, config *rules.Config, secr
 		}
 	}
 	for o, ref := range findPredecessors(out.Objects[:len(desired)], out.Objects[len(desired):]) {
-		if body := old[ref]; body != nil {
+		body := old[ref]
+		if body != nil {
 			setPredecessor(o, &plan.Object{Ref: ref, Live: body}, body)
 		}
 	}
@@ -54,7 +55,8 @@ func planAgainstFile(o object.Object, base map[string]any) *plan.Object {
 	}
 	out.Diff.Before = compare.Normalize(base)
 	// Both sides are files, so a null or an empty list is intentional.
-	if out.Differences = judgeWithoutOwners(compare.Files(out.Diff.After, out.Diff.Before)); len(out.Differences) > 0 {
+	out.Differences = judgeWithoutOwners(compare.Files(out.Diff.After, out.Diff.Before))
+	if len(out.Differences) > 0 {
 		out.SetOp(plan.OpUpdate, "")
 		addFacts(out)
 	}

@@ -25,7 +25,8 @@ func PairAcrossNamespaces(desired, base map[object.Ref]string) Pairs {
 	for _, move := range p.pairs.listNamespaces() {
 		p.add(object.Ref{Kind: "Namespace", Name: move[0]}, object.Ref{Kind: "Namespace", Name: move[1]})
 		for from := range p.base {
-			if to := from; from.Namespace == move[0] {
+			to := from
+			if from.Namespace == move[0] {
 				to.Namespace = move[1]
 				p.add(from, to)
 			}
@@ -44,7 +45,8 @@ type pairer struct {
 // add pairs two objects if both exist and are unpaired.
 func (p pairer) add(from, to object.Ref) {
 	_, hasFrom := p.base[from]
-	if _, hasTo := p.desired[to]; !hasFrom || !hasTo {
+	_, hasTo := p.desired[to]
+	if !hasFrom || !hasTo {
 		return
 	}
 	delete(p.base, from)
@@ -71,7 +73,8 @@ func (p pairer) addUnique(scope func(manifest string) string) {
 	}
 	candidates := group(p.desired)
 	for key, from := range group(p.base) {
-		if to := candidates[key]; len(from) == 1 && len(to) == 1 && from[0].Namespace != to[0].Namespace {
+		to := candidates[key]
+		if len(from) == 1 && len(to) == 1 && from[0].Namespace != to[0].Namespace {
 			p.add(from[0], to[0])
 		}
 	}

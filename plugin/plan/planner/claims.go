@@ -28,7 +28,8 @@ func (c Claims) FindOutside(ctx context.Context, ref object.Ref) (Claim, error) 
 
 func (c Claims) find(ctx context.Context, ref object.Ref, matches func(Claim) bool) (Claim, error) {
 	all, err := c(ctx, ref)
-	if i := slices.IndexFunc(all, matches); i >= 0 {
+	i := slices.IndexFunc(all, matches)
+	if i >= 0 {
 		return all[i], nil
 	}
 	return Claim{}, err
@@ -67,7 +68,8 @@ func findClaim(ctx context.Context, t *target) (Claim, error) {
 	if claim.Manifest != "" || err != nil || claims == nil || t.label == "" || t.hasLabelOfSibling() {
 		return claim, err
 	}
-	switch claim, err = claims.FindOutside(ctx, t.Ref); {
+	claim, err = claims.FindOutside(ctx, t.Ref)
+	switch {
 	case apierrors.IsForbidden(err):
 		return Claim{}, nil
 	case err != nil:

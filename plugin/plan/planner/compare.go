@@ -105,7 +105,8 @@ func findOwnedFields(desired, live map[string]any, own compare.Ownership) []comp
 			continue
 		}
 		p = findMissingElement(&finder, desired, all, p).Copy()
-		if l := finder.Lookup(live, p); l.OK && !found.Covers(p) {
+		l := finder.Lookup(live, p)
+		if l.OK && !found.Covers(p) {
 			out = append(out, compare.Finding{Path: p, Live: l, Guessed: !compare.Holds(ours, p)})
 			found.Add(out[len(out)-1])
 		}
@@ -165,7 +166,8 @@ func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, kn
 // Without such an element it returns p.
 func findMissingElement(finder *fields.Finder, desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
 	for i := range p {
-		if at := p[:i+1]; compare.IsItem(at) && owned.Has(at) && !finder.Lookup(desired, at).OK {
+		at := p[:i+1]
+		if compare.IsItem(at) && owned.Has(at) && !finder.Lookup(desired, at).OK {
 			return at
 		}
 	}

@@ -61,7 +61,8 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			m.Gone = append(m.Gone, e.entry.Key)
 			continue
 		}
-		switch kept := prune.First(guards, e.candidate(live)); {
+		kept := prune.First(guards, e.candidate(live))
+		switch {
 		case kept == nil:
 			d.plan.Objects = append(d.plan.Objects, newDeletion(d, e))
 		case kept.Refused:
@@ -115,7 +116,8 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 	setLive(o, d.live[e.ref])
 	o.Diff.Before = object.StripServerFields(compare.WithoutStatus(o.Live))
 	var err error
-	if o.Added, err = (added.Search{Live: o.Live, Rules: d.planner.Rules, Manager: d.planner.FieldManager, RecordedUID: e.entry.UID}).Find(); err != nil {
+	o.Added, err = (added.Search{Live: o.Live, Rules: d.planner.Rules, Manager: d.planner.FieldManager, RecordedUID: e.entry.UID}).Find()
+	if err != nil {
 		o.Masking.Unknown = true
 	}
 	for i := range o.Added {

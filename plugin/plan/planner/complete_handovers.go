@@ -32,7 +32,8 @@ func listStaying(d *draft) (all []handover.Departing) {
 		reasons[l.Ref()] = l.Reason
 	}
 	for _, e := range d.removed {
-		if live := d.live[e.ref]; live != nil && e.movedTo == "" && !isPlanned[e.ref] {
+		live := d.live[e.ref]
+		if live != nil && e.movedTo == "" && !isPlanned[e.ref] {
 			all = append(all, handover.Departing{Ref: e.ref, Live: live.Object, WhyStays: cmp.Or(e.whyForgotten, reasons[e.ref])})
 		}
 	}
@@ -51,7 +52,8 @@ func dryRunSuccessors(ctx context.Context, d *draft) error {
 		if t.Op != plan.OpCreate || d.planner.DryRunCreates || whyNoDryRun(t) != "" || !slices.ContainsFunc(t.Handover.Waits, isSuccessor) {
 			continue
 		}
-		switch _, err := dryRunCreate(ctx, t, t.Send); {
+		_, err := dryRunCreate(ctx, t, t.Send)
+		switch {
 		case isInterrupted(err):
 			return err
 		case err != nil:

@@ -35,7 +35,8 @@ func pairPredecessors(ctx context.Context, d *draft) {
 		live := d.live[ref]
 		if live == nil { // no record lists it, for example without --manifest
 			var err error
-			if live, err = getOne(ctx, d.planner.Cluster, t.Mapping, ref); err != nil {
+			live, err = getOne(ctx, d.planner.Cluster, t.Mapping, ref)
+			if err != nil {
 				t.note(fmt.Sprintf("not compared with %s: %s", ref.Name, t.Scrub(err.Error())))
 			}
 		}
@@ -61,14 +62,16 @@ func findPredecessors(desired, removed []*plan.Object) map[*plan.Object]object.R
 	isRemoved, newest := map[object.Ref]bool{}, map[object.Ref]*plan.Object{}
 	for _, o := range removed {
 		isRemoved[o.Ref] = true
-		if family := withoutSuffix(o.Ref); hasHash(o.Ref) && (newest[family] == nil || isNewer(o, newest[family])) {
+		family := withoutSuffix(o.Ref)
+		if hasHash(o.Ref) && (newest[family] == nil || isNewer(o, newest[family])) {
 			newest[family] = o
 		}
 	}
 	for ref, o := range configs {
 		old, isReferenced := renames[ref]
 		family := withoutSuffix(ref)
-		switch last := newest[family]; {
+		last := newest[family]
+		switch {
 		case o.Predecessor != nil || o.Op == plan.OpError:
 		case isReferenced && (isRemoved[old] || hasHash(old)):
 			out[o] = old
@@ -111,7 +114,8 @@ var hashSuffix = regexp.MustCompile(`-([2456789bcdfghkmt]{10}|[0-9a-f]{6,64})$`)
 func hasHash(ref object.Ref) bool { return hashSuffix.MatchString(ref.Name) }
 
 func withoutSuffix(ref object.Ref) object.Ref {
-	if at := strings.LastIndex(ref.Name, "-"); at > 0 {
+	at := strings.LastIndex(ref.Name, "-")
+	if at > 0 {
 		ref.Name = ref.Name[:at]
 	}
 	return ref

@@ -17,14 +17,16 @@ import (
 func planNew(ctx context.Context, t *target) error {
 	readSchema(ctx, t, false)
 	desired, status := buildRequest(t)
-	if t.repeats = findRepeats(t.Ref, desired); len(t.repeats) > 0 {
+	t.repeats = findRepeats(t.Ref, desired)
+	if len(t.repeats) > 0 {
 		desired, t.Send = fields.Apply(desired, removals(t.repeats)), fields.Apply(t.Send, removals(t.repeats))
 	}
 	t.SetOp(plan.OpCreate, "")
 	t.Status, t.Diff.After = status, desired
 	wasApplied := t.entry.UID != "" && t.entry.ContentHash != ""
 	t.Missing = wasApplied && t.lastRun().Result != state.ResultRunning // a killed run may have deleted it
-	if n := t.Strategy.ReplicasOnCreation; n != nil {
+	n := t.Strategy.ReplicasOnCreation
+	if n != nil {
 		t.Send, t.Diff.After = fields.Set(t.Send, replicasPath(), *n), fields.Set(desired, replicasPath(), *n)
 	}
 	if err := checkNew(ctx, t, desired); err != nil {
@@ -51,7 +53,8 @@ func checkNew(ctx context.Context, t *target, desired map[string]any) error {
 	case noDryRun != "" || (!t.planner.DryRunCreates && len(faults) == 0):
 		return nil
 	}
-	switch result, err := dryRunCreate(ctx, t, t.Send); {
+	result, err := dryRunCreate(ctx, t, t.Send)
+	switch {
 	case isInterrupted(err):
 		return err
 	case err != nil:
@@ -78,7 +81,8 @@ func whyNoDryRun(t *target) string {
 // handleRefusedCreate handles the server's refusal of a new object. faults are the uncertain faults
 // from the schema check.
 func handleRefusedCreate(t *target, faults []check.Fault, err error) {
-	switch unanswered := whyUnanswered(t, err); {
+	unanswered := whyUnanswered(t, err)
+	switch {
 	case unanswered != "" && len(faults) > 0:
 		t.Fail(newSchemaError(t, faults))
 	case unanswered != "":

@@ -150,7 +150,8 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 		record: in.Record, hasCharts: len(in.Releases) > 0, tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
 	}
 	t.entry, t.recorded = in.findEntry(ref)
-	if t.previous.ref = in.Versions.previous[ref]; t.previous.ref != (object.Ref{}) {
+	t.previous.ref = in.Versions.previous[ref]
+	if t.previous.ref != (object.Ref{}) {
 		t.previous.entry, _ = in.findEntry(t.previous.ref)
 	}
 	t.Awaited, t.Masking = t.entry.Awaited, newMasking(p, t.entry, t.previous.entry)
@@ -172,7 +173,8 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 
 func findMapping(ctx context.Context, t *target) error {
 	gvk := t.Desired.GVK()
-	switch m, err := t.planner.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version); {
+	m, err := t.planner.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
+	switch {
 	case err == nil && len(m.Verbs) > 0 && !m.Can("get"):
 		return fmt.Errorf("the server doesn't store objects of kind %s, so they can't be applied", gvk.Kind)
 	case err == nil:

@@ -38,7 +38,8 @@ func dryRunUpdate(ctx context.Context, t *target) error {
 		}
 		c.result, c.dryRunErr = dryRunApply(ctx, t)
 	}
-	switch err := c.dryRunErr; {
+	err := c.dryRunErr
+	switch {
 	case apierrors.IsConflict(err):
 		return fmt.Errorf("%w: %s", errChangedMeanwhile, t.Scrub(err.Error()))
 	case isInterrupted(err):

@@ -47,10 +47,12 @@ func (c *comparison) newDifference(j judged) plan.Difference {
 
 // because returns the reason for a verdict.
 func because(j judged, c *comparison) string {
-	if by := c.decidedBy(j.Path); by != "" {
+	by := c.decidedBy(j.Path)
+	if by != "" {
 		return by
 	}
-	if in := c.obstacleAt(j.Path); in != nil && j.verdict == in.verdict {
+	in := c.obstacleAt(j.Path)
+	if in != nil && j.verdict == in.verdict {
 		return in.because
 	}
 	switch j.verdict {
@@ -63,7 +65,8 @@ func because(j judged, c *comparison) string {
 	case plan.VerdictRemove:
 		return "the field was removed from the files, and no other manager owns it"
 	case plan.VerdictRelease:
-		if others := c.ownership.Others(j.Finding); len(others) > 0 {
+		others := c.ownership.Others(j.Finding)
+		if len(others) > 0 {
 			return "the field was removed from the files, but " + listManagers(others) + " keeps it"
 		}
 		return "the field was removed from the files, but the server's default has the same value"

@@ -73,7 +73,8 @@ func (c *comparison) decidedBy(p fieldpath.Path) string {
 			exclusions: rules.Exclusions(c.policy.Rules, c.schema, c.desired, c.applied, c.live),
 		}
 	}
-	if i := slices.IndexFunc(c.leftBecause, func(f leftField) bool { return f.path.Equals(p) }); i >= 0 {
+	i := slices.IndexFunc(c.leftBecause, func(f leftField) bool { return f.path.Equals(p) })
+	if i >= 0 {
 		return c.leftBecause[i].because
 	}
 	by, ruled := c.byRules.RuleAt(p)

@@ -25,7 +25,8 @@ func findFaults(t *target) []check.Fault {
 		return nil
 	}
 	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), kinds.IsBuiltIn(t.Ref.Group))
-	if certain := slices.DeleteFunc(slices.Clone(all), func(f check.Fault) bool { return !f.Certain }); len(certain) > 0 {
+	certain := slices.DeleteFunc(slices.Clone(all), func(f check.Fault) bool { return !f.Certain })
+	if len(certain) > 0 {
 		return certain
 	}
 	return all
@@ -91,10 +92,12 @@ func locate(o *plan.Object, path object.Path, text string) string {
 		ref.Group = ""
 	}
 	parts := []string{ref.String(), text}
-	if field := path.Describe(o.Desired.Body); field != "" {
+	field := path.Describe(o.Desired.Body)
+	if field != "" {
 		parts = []string{ref.String(), field, text}
 	}
-	if position := o.Desired.Position(path); position != "" {
+	position := o.Desired.Position(path)
+	if position != "" {
 		parts = append([]string{position}, parts...)
 	}
 	return strings.Join(parts, ": ")

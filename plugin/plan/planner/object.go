@@ -53,7 +53,8 @@ func planObject(ctx context.Context, t *target, live *unstructured.Unstructured)
 			t.failAtOrigin(err)
 			return nil
 		}
-		if live, err = getOne(ctx, t.planner.Cluster, t.Mapping, t.Ref); err != nil {
+		live, err = getOne(ctx, t.planner.Cluster, t.Mapping, t.Ref)
+		if err != nil {
 			return fmt.Errorf("read %s again: %w", t.Ref, err)
 		}
 		*t.Object = start

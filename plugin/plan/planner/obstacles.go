@@ -70,8 +70,10 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusal error) (map[s
 			return result, err
 		}
 	}
-	if found := findDisplacingFields(c, body, at); len(found) > 0 {
-		if result, err := removeFewest(ctx, t, body, found); !apierrors.IsInvalid(err) {
+	found := findDisplacingFields(c, body, at)
+	if len(found) > 0 {
+		result, err := removeFewest(ctx, t, body, found)
+		if !apierrors.IsInvalid(err) {
 			return result, err
 		}
 	}
@@ -129,7 +131,8 @@ func findChangedMappings(c *comparison, body map[string]any) []fieldpath.Path {
 		if last < 1 || f.Order || f.Path[last].FieldName == nil || *f.Path[0].FieldName == "metadata" {
 			continue
 		}
-		if parent := f.Path[:last]; !slices.ContainsFunc(out, parent.Equals) {
+		parent := f.Path[:last]
+		if !slices.ContainsFunc(out, parent.Equals) {
 			out = append(out, parent)
 		}
 	}

@@ -35,7 +35,8 @@ func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []o
 			continue
 		}
 		for unit, n := f.Unit(), len(f.Unit())-1; n > 0; n-- {
-			switch mapping := unit[:n:n]; {
+			mapping := unit[:n:n]
+			switch {
 			case !at.names(mapping):
 			case v == plan.VerdictRemove:
 				add(f.Path, v)
@@ -55,7 +56,8 @@ func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []o
 func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
 	isEdited := f.Applied.OK && !object.Equal(f.Applied.V, f.Live.V)
 	_, isMapping := f.Desired.V.(map[string]any) // such as emptyDir: {}
-	switch v := judge(f, c.ownership); {
+	v := judge(f, c.ownership)
+	switch {
 	case f.Excluded || (f.Guessed && !isMapping):
 		return ""
 	case v == plan.VerdictDrift:
@@ -74,7 +76,8 @@ func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
 func mayBlockOnlyAChange(c *comparison, foreign fieldpath.Path) bool {
 	isNew, isDisplaced := false, false
 	for _, f := range c.local.Findings {
-		if last := len(foreign) - 1; len(f.Path) == len(foreign) && f.Path[:last].Equals(foreign[:last]) && f.Desired.OK {
+		last := len(foreign) - 1
+		if len(f.Path) == len(foreign) && f.Path[:last].Equals(foreign[:last]) && f.Desired.OK {
 			isNew = isNew || !object.Equal(f.Desired.V, f.Applied.V)
 			isDisplaced = isDisplaced || judgeDisplaced(c, f) != ""
 		}
@@ -87,7 +90,8 @@ func mayBlockOnlyAChange(c *comparison, foreign fieldpath.Path) bool {
 func eachForeignField(c *comparison, body map[string]any, mapping fieldpath.Path, visit func(fieldpath.Path)) {
 	inside, _ := fields.Lookup(body, mapping).V.(map[string]any)
 	for _, k := range fields.SortedKeys(inside) {
-		switch p := append(slices.Clip(mapping), fields.Name(k)); {
+		p := append(slices.Clip(mapping), fields.Name(k))
+		switch {
 		case fields.Lookup(c.desired, p).OK, fields.SchemaAt(c.schema, p).HasAnyKeys():
 			eachForeignField(c, body, p, visit)
 		case len(c.ownership.AllButUs(compare.Finding{Path: p})) > 0:
@@ -114,7 +118,8 @@ func removeFewest(ctx context.Context, t *target, body map[string]any, candidate
 	}
 	for i := len(candidates) - 1; i >= 0 && err == nil && len(candidates) > 1; i-- {
 		patch, obstacles, fewer := t.Patch, c.obstacles, slices.Delete(slices.Clone(candidates), i, i+1)
-		if answer, refusal := try(fewer); apierrors.IsInvalid(refusal) {
+		answer, refusal := try(fewer)
+		if apierrors.IsInvalid(refusal) {
 			t.Patch, c.obstacles = patch, obstacles
 		} else {
 			result, err, candidates = answer, refusal, fewer

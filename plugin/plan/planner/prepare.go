@@ -58,7 +58,8 @@ func (t *target) rewrite(change func(body map[string]any) map[string]any) {
 // edit changes the desired object, and the last-applied object if that is known.
 func (t *target) edit(inDesired, inApplied []fields.Edit) {
 	t.rewrite(func(body map[string]any) map[string]any { return fields.Apply(body, inDesired) })
-	if c := t.comparison; c.applied != nil {
+	c := t.comparison
+	if c.applied != nil {
 		c.applied = fields.Apply(c.applied, inApplied)
 	}
 }

@@ -25,7 +25,8 @@ func keepInjected(_ context.Context, t *target) error {
 			Desired: c.finder.Lookup(c.desired, p), Applied: c.finder.Lookup(c.applied, p), Live: c.finder.Lookup(c.live, p),
 		}
 		owners := c.ownership.AllButUs(f)
-		switch _, isList := f.Live.V.([]any); {
+		_, isList := f.Live.V.([]any)
+		switch {
 		case !f.Live.OK || slices.ContainsFunc(owners, c.isByHand):
 		case isList && f.Atomic != nil:
 			keepInjectedItems(t, f, len(c.ownership.Others(f)) > 0)
@@ -81,7 +82,8 @@ func findExtraItems(live, ours []any, custom bool) []int {
 	for _, matches := range []func(want, have any) bool{object.Equal, hasFields} {
 		var unmatched []any
 		for _, item := range ours {
-			if at := slices.IndexFunc(extra, func(i int) bool { return matches(item, live[i]) }); at >= 0 {
+			at := slices.IndexFunc(extra, func(i int) bool { return matches(item, live[i]) })
+			if at >= 0 {
 				extra = slices.Delete(extra, at, at+1)
 			} else {
 				unmatched = append(unmatched, item)

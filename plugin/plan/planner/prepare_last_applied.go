@@ -27,7 +27,8 @@ func appliedByRecord(t *target) (map[string]any, plan.Basis) {
 	if t.entry.ContentHash == "" {
 		return nil, plan.BasisFields
 	}
-	switch c, last := t.comparison, compare.WithoutIgnoredStatus(t.entry.LastApplied()); {
+	c, last := t.comparison, compare.WithoutIgnoredStatus(t.entry.LastApplied())
+	switch {
 	case t.hasRecordedContent():
 		return withStatus(c.desired, last), plan.BasisUnchanged
 	case last != nil:
@@ -69,7 +70,8 @@ func withStatus(body, from map[string]any) map[string]any {
 // reveal makes the secret values of an entry comparable. It replaces each keyed hash with the
 // desired or live value that has this hash. A hash without a match stays and equals no value.
 func reveal(h mask.Hasher, entry state.Entry, a, desired, live map[string]any) map[string]any {
-	if rules := entry.HiddenPaths(); len(rules) > 0 {
+	rules := entry.HiddenPaths()
+	if len(rules) > 0 {
 		a = h.Reveal(a, rules, desired, live)
 	}
 	if !object.IsSecret(a) {
@@ -82,7 +84,8 @@ func reveal(h mask.Hasher, entry state.Entry, a, desired, live map[string]any) m
 	for _, candidate := range []map[string]any{desired, live} {
 		keyed, _ := h.Keyed(candidate) // without a key, all hashes stay
 		for key, hash := range fields.MapAt(keyed, "data") {
-			if stored, found := known[key]; found && stored == hash {
+			stored, found := known[key]
+			if found && stored == hash {
 				known[key] = object.Field(candidate, "data", key)
 			}
 		}

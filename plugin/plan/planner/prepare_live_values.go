@@ -34,7 +34,8 @@ func withLiveValues(body, live map[string]any, own compare.Ownership, paths []fi
 	var finder fields.Finder
 	var edits []fields.Edit
 	for _, p := range paths {
-		switch l := finder.Lookup(live, p); {
+		l := finder.Lookup(live, p)
+		switch {
 		case !l.OK:
 		case compare.Holds(ours, p):
 			edits = append(edits, fields.Edit{Path: p, To: l})

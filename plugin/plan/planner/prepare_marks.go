@@ -12,7 +12,8 @@ import (
 // the user's files set them. kapp stores its own labels in its last-applied object.
 func ignoreMarks(_ context.Context, t *target) error {
 	c := t.comparison
-	if c.marks = takeover.MarksIn(c.desired); c.basis != plan.BasisKapp {
+	c.marks = takeover.MarksIn(c.desired)
+	if c.basis != plan.BasisKapp {
 		c.marks = takeover.MarksIn(c.desired, c.applied)
 	}
 	c.live = takeover.WithoutMarks(c.live, c.marks)

@@ -78,7 +78,8 @@ func indexWorkloads(inputs []Input) map[string][]object.Object {
 	index := map[string][]object.Object{}
 	for _, in := range inputs {
 		for _, o := range in.Objects {
-			if ref := o.Ref(); !in.Unselected && kinds.FindWorkload(ref.GroupKind()).RollsOut {
+			ref := o.Ref()
+			if !in.Unselected && kinds.FindWorkload(ref.GroupKind()).RollsOut {
 				index[ref.Namespace] = append(index[ref.Namespace], o)
 			}
 		}

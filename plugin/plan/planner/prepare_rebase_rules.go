@@ -13,7 +13,8 @@ func applyRebaseRules(_ context.Context, t *target) error {
 	c := t.comparison
 	c.files, c.last = c.desired, c.applied
 	c.byRules = rules.Rebase(c.policy.Rules, c.schema, c.desired, c.live)
-	if removed := c.byRules.Removed; len(removed) > 0 {
+	removed := c.byRules.Removed
+	if len(removed) > 0 {
 		t.rewrite(func(body map[string]any) map[string]any { return fields.Remove(body, removed...) })
 	}
 	c.left = append(c.left, c.byRules.Left...)

@@ -36,7 +36,8 @@ func dropRepeatedItems(_ context.Context, t *target) error {
 		changes := compare.NewIndex(compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings)
 		isSame := !changes.Touches(fields.Path(kinds.TemplatePath(t.Ref))) && !t.planner.WriteUnchanged
 		c.sendsRepeats = (len(inFiles) > 0 && isSame) || len(removals(inFiles)) < len(inFiles)
-		if inApplied = nil; c.sendsRepeats {
+		inApplied = nil
+		if c.sendsRepeats {
 			return nil
 		}
 	}
@@ -92,7 +93,8 @@ func findRepeats(ref object.Ref, body map[string]any) (out []repeat) {
 // itemsAt returns the items of a list at their positions, or nil if one of them isn't a mapping.
 func itemsAt(m map[string]any, key string) []map[string]any {
 	items := fields.MapsAt(m, key)
-	if list, _ := m[key].([]any); len(items) != len(list) {
+	list, _ := m[key].([]any)
+	if len(items) != len(list) {
 		return nil
 	}
 	return items
@@ -119,7 +121,8 @@ func eachRepeatedPort(ports []map[string]any, visit func(i int, hasEffect bool))
 	for i, port := range ports {
 		number, _ := object.NumberText(port["containerPort"])
 		key := number + cmp.Or(fields.TextAt(port, "protocol"), "TCP")
-		switch at, isRepeated := kept[key]; {
+		at, isRepeated := kept[key]
+		switch {
 		case !isRepeated:
 		case !coversPort(port, ports[at]) && coversPort(ports[at], port):
 			visit(i, false)

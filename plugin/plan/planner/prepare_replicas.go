@@ -43,7 +43,8 @@ func leaveReplicas(ctx context.Context, t *target) error {
 		if err != nil {
 			return err
 		}
-		if c.autoscalerDeparted = isKnown && !exists; !c.autoscalerDeparted {
+		c.autoscalerDeparted = isKnown && !exists
+		if !c.autoscalerDeparted {
 			t.note(leftToAutoscaler)
 			c.leave(p, "left to the autoscaler")
 		}

@@ -33,7 +33,8 @@ func revealStatus(_ context.Context, t *target) error {
 	}
 	var edits []fields.Edit
 	for _, f := range compare.Bodies(desired, desired, map[string]any{"status": c.live["status"]}, c.schema, c.custom, nil).Findings {
-		if live := c.finder.Lookup(c.live, f.Unit()); live.OK {
+		live := c.finder.Lookup(c.live, f.Unit())
+		if live.OK {
 			edits = append(edits, fields.Edit{Path: f.Unit(), To: live})
 		}
 	}

@@ -45,14 +45,16 @@ func rememberUnchanged(t *target) {
 	if cache == nil || t.Op != plan.OpNone || len(t.Hidden) > 0 || t.UID == "" || t.Unverified != "" || !isReady(t, t.Live) {
 		return
 	}
-	if key := inputKey(t); key != "" && !mayHaveAdded(t, t.Live) {
+	key := inputKey(t)
+	if key != "" && !mayHaveAdded(t, t.Live) {
 		cache.Remember(string(t.UID), t.ResourceVersion, key+stamp(t.Live, t.planner.Policy.Rules))
 	}
 }
 
 // rememberProven caches the record's proof for a kind with a status. The next run then reads only metadata.
 func rememberProven(t *target) {
-	if cache := t.planner.Verdicts; cache != nil && t.Mapping.HasStatus() && !t.HasOnlyMetadata() {
+	cache := t.planner.Verdicts
+	if cache != nil && t.Mapping.HasStatus() && !t.HasOnlyMetadata() {
 		cache.Remember(string(t.UID), t.ResourceVersion, inputKey(t)+stamp(t.Live, t.planner.Policy.Rules))
 	}
 }

@@ -77,10 +77,12 @@ func readLive(ctx context.Context, d *draft) error {
 	go readSchemasAhead(ctx, d.planner, listChangedKinds(reads))
 	lists := make([][]*unstructured.Unstructured, len(reads))
 	if err := forEach(ctx, d.planner.Concurrency, len(reads), func(i int) (err error) {
-		if lists[i] = reads[i].findAll(d.planner.Live); lists[i] != nil {
+		lists[i] = reads[i].findAll(d.planner.Live)
+		if lists[i] != nil {
 			return nil
 		}
-		if lists[i], err = reads[i].read(ctx); err != nil {
+		lists[i], err = reads[i].read(ctx)
+		if err != nil {
 			lists[i], err = reads[i].handleError(ctx, err)
 		}
 		return err
@@ -90,7 +92,8 @@ func readLive(ctx context.Context, d *draft) error {
 	d.live = map[object.Ref]*unstructured.Unstructured{}
 	for i, r := range reads {
 		for _, u := range lists[i] {
-			if ref := newRef(u, r.mapping); r.refs[ref] {
+			ref := newRef(u, r.mapping)
+			if r.refs[ref] {
 				d.live[ref] = u
 			}
 		}

@@ -51,7 +51,8 @@ func (r *kindRead) selector() string {
 // back to one list per namespace, then to single gets.
 func (r *kindRead) listNamespaces(ctx context.Context, o cluster.ListOptions) ([]*unstructured.Unstructured, error) {
 	if len(r.namespaces) > 1 {
-		if list, err := r.cluster.List(ctx, r.mapping, o); !isListRefused(err) {
+		list, err := r.cluster.List(ctx, r.mapping, o)
+		if !isListRefused(err) {
 			return list, err
 		}
 	}

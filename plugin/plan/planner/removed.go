@@ -52,12 +52,14 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 			return slices.ContainsFunc(holders[ref], func(by Input) bool { return by.Manifest == in.Manifest })
 		}
 		for _, e := range in.entries() {
-			if ref := e.Key.Ref(); isDesired(ref) || in.Versions.Keeps(ref) || slices.Contains(in.Kept, ref) {
+			ref := e.Key.Ref()
+			if isDesired(ref) || in.Versions.Keeps(ref) || slices.Contains(in.Kept, ref) {
 				continue
 			}
 			// The original tool records cluster-scoped objects with a namespace, which the ref of
 			// a removed entry doesn't have.
-			if removed := newRemovedEntry(ctx, p.Cluster, in, e, holders[e.Key.Ref()]); !isDesired(removed.ref) {
+			removed := newRemovedEntry(ctx, p.Cluster, in, e, holders[e.Key.Ref()])
+			if !isDesired(removed.ref) {
 				out = append(out, removed)
 			}
 		}

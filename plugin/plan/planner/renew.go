@@ -41,7 +41,8 @@ func getNewest(ctx context.Context, c Reader, o object.Object, existing []object
 	for _, version := range existing {
 		name, n, ok := rules.SplitVersion(version.Name)
 		base := version
-		if base.Name = name; ok && n > highest && base == o.Ref() && rules.IsVersioned(o) {
+		base.Name = name
+		if ok && n > highest && base == o.Ref() && rules.IsVersioned(o) {
 			ref, highest = version, n
 		}
 	}

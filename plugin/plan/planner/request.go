@@ -21,13 +21,15 @@ func buildRequest(t *target) (desired, status map[string]any) {
 	}
 	desired = object.DropNulls(compare.Normalize(t.Desired.Body), isNullable)
 	if _, has := desired["status"]; has {
-		if why := compare.WhyStatusIsIgnored(t.Desired.Body); why != "" {
+		why := compare.WhyStatusIsIgnored(t.Desired.Body)
+		if why != "" {
 			desired = compare.WithoutStatus(desired)
 			t.note("the status in the file is ignored: " + why)
 		}
 	}
 	t.Send = fields.Copy(desired)
-	if own, ok := desired["status"].(map[string]any); ok && t.Mapping.HasStatus() {
+	own, ok := desired["status"].(map[string]any)
+	if ok && t.Mapping.HasStatus() {
 		status = own
 		delete(t.Send, "status")
 	}

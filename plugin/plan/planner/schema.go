@@ -21,7 +21,8 @@ func readSchema(ctx context.Context, t *target, exists bool) {
 		return
 	}
 	var err error
-	if t.schema, err = t.planner.Cluster.Schema(ctx, t.Mapping.GVK); err != nil {
+	t.schema, err = t.planner.Cluster.Schema(ctx, t.Mapping.GVK)
+	if err != nil {
 		effect := "lists are compared by position"
 		if !exists {
 			effect = "its fields aren't checked"
@@ -105,7 +106,8 @@ func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*ob
 	for _, o := range objects {
 		var s *openapi.Schema
 		var err error
-		if kind := defined[o.Ref().GroupKind()]; kind != nil {
+		kind := defined[o.Ref().GroupKind()]
+		if kind != nil {
 			s = kind.schema(o.GVK().Version)
 		} else if s, err = c.Schema(ctx, o.GVK()); err != nil {
 			continue // the server decides

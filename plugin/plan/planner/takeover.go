@@ -24,7 +24,8 @@ const movesNote = "it moves from another manifest of the file"
 func planTakeover(ctx context.Context, t *target) (err error) {
 	c := t.comparison
 	if !t.recorded {
-		if t.claim, err = findClaim(ctx, t); err != nil {
+		t.claim, err = findClaim(ctx, t)
+		if err != nil {
 			return err
 		}
 		switch {

@@ -102,7 +102,8 @@ func confirm(v plan.Verdict, f compare.Finding, server *compare.Index) plan.Verd
 // judgeServerChange judges a change that only the dry-run found. Inside a desired atomic value,
 // another user added the field. Other changes usually come from the server.
 func judgeServerChange(f compare.Finding, c *comparison) plan.Verdict {
-	if in := c.obstacleAt(f.Path); in != nil {
+	in := c.obstacleAt(f.Path)
+	if in != nil {
 		return in.verdict
 	}
 	if f.Order {

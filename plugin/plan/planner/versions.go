@@ -139,7 +139,8 @@ func listLiveVersions(ctx context.Context, c Reader, o object.Object) ([]object.
 // uses the recorded hash, or else the live object. A missing version counts as equal, since it can
 // be recreated.
 func isSameVersion(ctx context.Context, p *Planner, in Input, want object.Object, ref object.Ref) (bool, error) {
-	if entry, _ := in.findEntry(ref); entry.ContentHash != "" {
+	entry, _ := in.findEntry(ref)
+	if entry.ContentHash != "" {
 		same, err := p.Hasher.Matches(want.Body, entry.ContentHash)
 		if !errors.Is(err, mask.ErrNoHashKey) {
 			return same, err
@@ -175,7 +176,8 @@ func diffPreviousVersion(ctx context.Context, t *target, desired map[string]any)
 	readSchema(ctx, t, true)
 	live := withName(compare.Normalize(t.previous.live.Object), t.Ref.Name)
 	last, known := compare.LastApplied(t.previous.live.Object, compare.KappOriginal)
-	if applied := compare.WithoutIgnoredStatus(t.previous.entry.LastApplied()); applied != nil {
+	applied := compare.WithoutIgnoredStatus(t.previous.entry.LastApplied())
+	if applied != nil {
 		last, known = reveal(t.planner.Hasher, t.previous.entry, applied, desired, live), true
 	}
 	if known {

@@ -47,7 +47,8 @@ func (f Annotations) Keep(c Candidate) *Kept {
 			text, _ = object.Field(metadata(c), "labels", key).(string)
 		}
 		for _, value := range strings.Split(strings.ToLower(text), ",") {
-			if value = strings.TrimSpace(value); slices.Contains(keepValues, value) {
+			value = strings.TrimSpace(value)
+			if slices.Contains(keepValues, value) {
 				return Forget(fmt.Sprintf("has the annotation %s: %s, so it is kept and dropped from the record", key, value))
 			}
 		}

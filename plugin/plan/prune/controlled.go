@@ -14,7 +14,8 @@ func (Controlled) Keep(c Candidate) *Kept {
 	owners, _ := metadata(c)["ownerReferences"].([]any)
 	for _, item := range owners {
 		owner, _ := item.(map[string]any)
-		if controller, _ := owner["controller"].(bool); controller {
+		controller, _ := owner["controller"].(bool)
+		if controller {
 			return &Kept{Reason: fmt.Sprintf("it is controlled by %v %v", owner["kind"], owner["name"])}
 		}
 	}

@@ -117,7 +117,8 @@ func DefaultFilters(protected bool) []Filter {
 // returns nil if the object may be deleted.
 func First(filters []Filter, c Candidate) *Kept {
 	for _, f := range filters {
-		if kept := f.Keep(c); kept != nil {
+		kept := f.Keep(c)
+		if kept != nil {
 			kept.Filter = f.Name()
 			return kept
 		}

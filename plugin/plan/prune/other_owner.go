@@ -20,7 +20,8 @@ func (OtherOwner) Name() string { return "other-owner" }
 func (f OtherOwner) Keep(c Candidate) *Kept {
 	annotations, _ := metadata(c)["annotations"].(map[string]any)
 	for _, key := range slices.Sorted(maps.Keys(f.Own)) {
-		if found, ok := annotations[key]; ok && found != f.Own[key] {
+		found, ok := annotations[key]
+		if ok && found != f.Own[key] {
 			return &Kept{Reason: fmt.Sprintf("its annotation %s: %v names another owner: it is dropped from the record", key, found), Forget: true}
 		}
 	}

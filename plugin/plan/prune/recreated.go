@@ -18,7 +18,8 @@ func (Recreated) Keep(c Candidate) *Kept {
 	if c.Entry.UID == "" || c.Entry.UID == c.UID {
 		return nil
 	}
-	if label, _, _ := unstructured.NestedString(c.Live, "metadata", "labels", state.PartOfLabel); label != "" && label == c.Entry.Label {
+	label, _, _ := unstructured.NestedString(c.Live, "metadata", "labels", state.PartOfLabel)
+	if label != "" && label == c.Entry.Label {
 		return &Kept{Reason: "it has the record's label but a new uid, as after a restore from a backup: apply files that have it to confirm it, " +
 			"or delete it with kubectl, or keep it with state forget --keep-objects"}
 	}

@@ -65,7 +65,8 @@ func (f TakenOver) ownsMark(live map[string]any, m ownerMark) bool {
 		if entry["manager"] != f.Manager {
 			continue
 		}
-		if _, owns, _ := unstructured.NestedFieldNoCopy(entry, "fieldsV1", "f:metadata", "f:"+m.field, "f:"+m.key); owns {
+		_, owns, _ := unstructured.NestedFieldNoCopy(entry, "fieldsV1", "f:metadata", "f:"+m.field, "f:"+m.key)
+		if owns {
 			return true
 		}
 	}

@@ -52,7 +52,8 @@ func NewAdded(o *plan.Object, masker mask.Masker) []AddedField {
 		if !shown.Removed {
 			shown.Protected = f.Protected
 		}
-		if value := masker.ByHand(findMainValue(f.At, finder.Lookup(live, f.At).V)); !mask.IsMark(value) {
+		value := masker.ByHand(findMainValue(f.At, finder.Lookup(live, f.At).V))
+		if !mask.IsMark(value) {
 			shown.Value = value
 		}
 		out = append(out, shown)
@@ -62,7 +63,8 @@ func NewAdded(o *plan.Object, masker mask.Masker) []AddedField {
 
 // findMainValue reduces an item with only a name and a value to its value.
 func findMainValue(at fieldpath.Path, v any) any {
-	if item := asMap(v); compare.IsItem(at) && len(item) == 2 && item["name"] != nil && item["value"] != nil {
+	item := asMap(v)
+	if compare.IsItem(at) && len(item) == 2 && item["name"] != nil && item["value"] != nil {
 		return item["value"]
 	}
 	return v
@@ -155,7 +157,8 @@ func nameByKeys(e fieldpath.PathElement) string {
 	for _, key := range *e.Key {
 		item[key.Name] = key.Value.Unstructured()
 	}
-	if key := findItemKey([]any{item}, nil); key != "" {
+	key := findItemKey([]any{item}, nil)
+	if key != "" {
 		return itemName(item, key)
 	}
 	text := e.String()

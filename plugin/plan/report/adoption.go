@@ -23,7 +23,8 @@ func (r *Plan) noteAdoptions(planned []*plan.Object) {
 		if !isAdopted(o) {
 			continue
 		}
-		if adopted[o.Manifest] = append(adopted[o.Manifest], o); len(adopted[o.Manifest]) == 2 {
+		adopted[o.Manifest] = append(adopted[o.Manifest], o)
+		if len(adopted[o.Manifest]) == 2 {
 			manifests = append(manifests, o.Manifest)
 		}
 	}

@@ -107,7 +107,8 @@ func (b builder) object(o *plan.Object) Object {
 		orphans:    o.Strategy.Propagation == metav1.DeletePropagationOrphan,
 	}
 	for _, w := range o.Handover.Waits {
-		if wait := (Wait{plan.EffectObject(w.For), w.Until}); !slices.Contains(out.WaitsFor, wait) {
+		wait := (Wait{plan.EffectObject(w.For), w.Until})
+		if !slices.Contains(out.WaitsFor, wait) {
 			out.WaitsFor = append(out.WaitsFor, wait)
 		}
 	}

@@ -38,7 +38,8 @@ func position(i int) Step { return Step{Name: strconv.Itoa(i), IsItem: true, ByP
 
 // stable returns the path up to its first index. An inserted item changes all later indexes.
 func (p Path) stable() Path {
-	if i := slices.IndexFunc(p, func(s Step) bool { return s.ByPosition }); i >= 0 {
+	i := slices.IndexFunc(p, func(s Step) bool { return s.ByPosition })
+	if i >= 0 {
 		return p[:i]
 	}
 	return p
@@ -62,7 +63,8 @@ func (o Object) Changes() []Change {
 	}
 	index, paths := newChangeIndex(out), pathNamer{lists: map[[2]*any]namedLists{}}
 	for _, d := range o.Differences {
-		if path := paths.name(d.At, o.Before, o.After); !index.assign(path, d) {
+		path := paths.name(d.At, o.Before, o.After)
+		if !index.assign(path, d) {
 			unshown = append(unshown, Change{
 				Path: path, Before: fields.Value{V: d.Live, OK: d.HasLive}, After: fields.Value{V: d.Desired, OK: d.HasDesired}, Difference: d,
 			})

@@ -18,7 +18,8 @@ func walk(path Path, a, b fields.Value) []Change {
 	case mapA != nil && mapB != nil, oneSided && len(mapA)+len(mapB) > 0:
 		return walkMaps(path, mapA, mapB)
 	case listA != nil && listB != nil, oneSided && len(listA)+len(listB) > 0:
-		if key := findItemKey(listA, listB); key != "" {
+		key := findItemKey(listA, listB)
+		if key != "" {
 			return walkByKey(path, listA, listB, key)
 		}
 		return walkByPosition(path, listA, listB)
@@ -31,7 +32,8 @@ func walk(path Path, a, b fields.Value) []Change {
 func walkMaps(path Path, a, b map[string]any) []Change {
 	var parts [][]Change // a Change is large, so they are copied only once
 	for _, key := range fields.Keys(a, b) {
-		if changes := walk(path.with(Step{Name: key}), fields.Get(a, key), fields.Get(b, key)); len(changes) > 0 {
+		changes := walk(path.with(Step{Name: key}), fields.Get(a, key), fields.Get(b, key))
+		if len(changes) > 0 {
 			parts = append(parts, changes)
 		}
 	}
@@ -49,7 +51,8 @@ func walkByKey(path Path, a, b []any, key string) []Change {
 		out = append(out, walk(path.with(Step{Name: name, IsItem: true}), withoutKey(fields.Get(inA, name), key), withoutKey(fields.Get(inB, name), key))...)
 	}
 	for _, item := range a {
-		if name := itemName(item, key); inB[name] == nil {
+		name := itemName(item, key)
+		if inB[name] == nil {
 			visit(name)
 		} else {
 			orderA = append(orderA, name)
@@ -57,7 +60,8 @@ func walkByKey(path Path, a, b []any, key string) []Change {
 	}
 	for _, item := range b {
 		name := itemName(item, key)
-		if visit(name); inA[name] != nil {
+		visit(name)
+		if inA[name] != nil {
 			orderB = append(orderB, name)
 		}
 	}
@@ -122,7 +126,8 @@ func findItemKey(a, b []any) string {
 func indexBy(list []any, key string) map[string]any {
 	out := map[string]any{}
 	for _, item := range list {
-		if name := itemName(item, key); name != "" {
+		name := itemName(item, key)
+		if name != "" {
 			out[name] = item
 		}
 	}

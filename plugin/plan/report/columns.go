@@ -10,7 +10,8 @@ import (
 
 // strategyName returns the name of the strategy that chose an operation, for kapp's table.
 func strategyName(o *plan.Object) string {
-	switch s, op := o.Strategy, o.Op; {
+	s, op := o.Strategy, o.Op
+	switch {
 	case op == plan.OpUpdate && len(o.OverriddenOwners()) > 0:
 		return "force conflicts"
 	case op == plan.OpCreate && s.Create == rules.CreateOrUpdate:
@@ -60,7 +61,8 @@ func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	if o.UID == "" || o.Strategy.Noop || (onlyIfFailed && !hasReadiness(o, config)) {
 		return "", ""
 	}
-	switch verdict := o.Readiness(o.Live, config); verdict.State {
+	verdict := o.Readiness(o.Live, config)
+	switch verdict.State {
 	case readiness.Ready:
 		state = stateOK
 	case readiness.Failed:
@@ -68,7 +70,8 @@ func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	default:
 		state, info = stateOngoing, verdict.Reason
 	}
-	if deletion := readiness.Deletion(o.Live); deletion != "" && o.IsRemovedFromFiles() {
+	deletion := readiness.Deletion(o.Live)
+	if deletion != "" && o.IsRemovedFromFiles() {
 		state, info = stateOngoing, deletion // the run won't recreate it
 	}
 	if onlyIfFailed && state != stateFail {

@@ -44,7 +44,8 @@ func ParseDiffFilter(text string) (*DiffFilter, error) {
 	if err := dec.Decode(&f); err != nil {
 		return nil, fmt.Errorf("read the diff filter: %w", err)
 	}
-	if _, err := dec.Token(); err != io.EOF {
+	_, err := dec.Token()
+	if err != io.EOF {
 		return nil, fmt.Errorf("read the diff filter: unexpected text after the JSON value")
 	}
 	return &f, f.validate()

@@ -24,7 +24,8 @@ func (b builder) effects(list []plan.Effect) []plan.Effect {
 		var bodies []map[string]any
 		if slices.ContainsFunc(e.Sources, hidesValues) {
 			for _, o := range e.Sources {
-				if quoted := listQuotedBodies(o); len(quoted) > 0 {
+				quoted := listQuotedBodies(o)
+				if len(quoted) > 0 {
 					masker.Rules, bodies = append(slices.Clip(masker.Rules), o.MaskRules(b.rules)...), append(bodies, quoted...)
 				}
 			}
@@ -52,7 +53,8 @@ func hideShortWords(text string, masker mask.Masker) string {
 	return messageWord.ReplaceAllStringFunc(text, func(match string) string {
 		word := strings.TrimPrefix(match, "=")
 		isCount := strings.Trim(match, "0123456789") == ""
-		if quoted := `"` + word + `"`; isCount || masker.Scrub(quoted) == quoted {
+		quoted := `"` + word + `"`
+		if isCount || masker.Scrub(quoted) == quoted {
 			return match
 		}
 		return strings.TrimSuffix(match, word) + mask.Hidden

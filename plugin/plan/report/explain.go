@@ -23,7 +23,8 @@ func Explain(p *plan.Plan, s Selection, masker mask.Masker) []Explanation {
 	var out []Explanation
 	b := newBuilder(p, masker)
 	for _, o := range p.Objects {
-		if shown := b.object(o); s.selects(shown) {
+		shown := b.object(o)
+		if s.selects(shown) {
 			out = append(out, explain(o, shown, b.maskerFor(o)))
 		}
 	}

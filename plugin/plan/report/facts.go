@@ -25,7 +25,8 @@ type Fact struct {
 func (o Object) MainFacts() []Fact {
 	var facts []Fact
 	add := func(label string, values ...any) {
-		if values = slices.DeleteFunc(values, func(v any) bool { return v == nil }); len(values) > 0 {
+		values = slices.DeleteFunc(values, func(v any) bool { return v == nil })
+		if len(values) > 0 {
 			facts = append(facts, Fact{Label: label, Values: values})
 		}
 	}
@@ -44,7 +45,8 @@ func (o Object) MainFacts() []Fact {
 	add("", collectField(spec["versions"], "name")...)
 	add("", object.Field(spec, "resources", "requests", "storage"))
 	if o.Kind == "NetworkPolicy" {
-		if selector, isMap := spec["podSelector"].(map[string]any); isMap && len(selector) == 0 {
+		selector, isMap := spec["podSelector"].(map[string]any)
+		if isMap && len(selector) == 0 {
 			add("restricts", "all Pods")
 		} else {
 			add("restricts Pods", spec["podSelector"])
@@ -65,7 +67,8 @@ func nameSubjects(subjects any) []any {
 	var out []any
 	for _, subject := range asList(subjects) {
 		name := strings.TrimPrefix(itemName(subject, "namespace")+"/", "/") + itemName(subject, "name")
-		if text := strings.TrimSpace(itemName(subject, "kind") + " " + name); text != "" {
+		text := strings.TrimSpace(itemName(subject, "kind") + " " + name)
+		if text != "" {
 			out = append(out, text)
 		}
 	}
@@ -85,7 +88,8 @@ func collectField(list any, key string) []any {
 func findContainers(body map[string]any) any {
 	spec := asMap(body["spec"])
 	for _, template := range []string{"jobTemplate", "template"} {
-		if inner := object.Field(spec, template, "spec"); inner != nil {
+		inner := object.Field(spec, template, "spec")
+		if inner != nil {
 			spec = asMap(inner)
 		}
 	}

@@ -108,7 +108,8 @@ func joinObjects(plans []*Plan, places []place) Object {
 	o := plans[places[0].plan].Objects[places[0].object]
 	var namespaces []string
 	for _, at := range places {
-		if namespace := plans[at.plan].Objects[at.object].Namespace; !slices.Contains(namespaces, namespace) {
+		namespace := plans[at.plan].Objects[at.object].Namespace
+		if !slices.Contains(namespaces, namespace) {
 			namespaces = append(namespaces, namespace)
 		}
 	}

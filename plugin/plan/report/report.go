@@ -150,7 +150,8 @@ func (r *Plan) Compared() (rest *Plan, unread int) {
 	out.Leftover = slices.DeleteFunc(slices.Clone(r.Leftover), func(l plan.Leftover) bool {
 		return l.Unchecked && !l.IsHeld && l.Kind == "Secret" && l.APIVersion == "v1"
 	})
-	if unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover); unread == 0 {
+	unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover)
+	if unread == 0 {
 		return r, 0
 	}
 	out.Summary = summarise(&out)

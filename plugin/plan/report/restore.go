@@ -45,7 +45,8 @@ func parsePath(finder *fields.Finder, text string, a, b any) fieldpath.Path {
 			return append(out, fields.Name(text))
 		}
 		item := func(list any) any {
-			if i := finder.IndexOf(asList(list), e); i >= 0 {
+			i := finder.IndexOf(asList(list), e)
+			if i >= 0 {
 				return asList(list)[i]
 			}
 			return nil
@@ -59,7 +60,8 @@ func parsePath(finder *fields.Finder, text string, a, b any) fieldpath.Path {
 func findLeadingKey(path string, a, b map[string]any) string {
 	key := path
 	for end := len(path); end > 0; end = strings.LastIndexAny(path[:end], ".[") {
-		if key = path[:end]; fields.Get(a, key).OK || fields.Get(b, key).OK {
+		key = path[:end]
+		if fields.Get(a, key).OK || fields.Get(b, key).OK {
 			break
 		}
 	}
@@ -74,7 +76,8 @@ var (
 
 // cutElement parses [0], [="v"] or [name="a",port=80] at the beginning of a path.
 func cutElement(text string) (e fieldpath.PathElement, rest string, ok bool) {
-	if m := indexElement.FindStringSubmatch(text); m != nil {
+	m := indexElement.FindStringSubmatch(text)
+	if m != nil {
 		index, err := strconv.Atoi(m[1])
 		return fieldpath.PathElement{Index: &index}, text[len(m[0]):], err == nil
 	}
@@ -85,10 +88,12 @@ func cutElement(text string) (e fieldpath.PathElement, rest string, ok bool) {
 			return e, "", false
 		}
 		value := fields.PathValue(parseScalar(m[2]))
-		if rest = rest[len(m[0]):]; m[1] == "" {
+		rest = rest[len(m[0]):]
+		if m[1] == "" {
 			return fieldpath.PathElement{Value: value}, rest, m[3] == "]"
 		}
-		if keys = append(keys, smdvalue.Field{Name: m[1], Value: *value}); m[3] == "]" {
+		keys = append(keys, smdvalue.Field{Name: m[1], Value: *value})
+		if m[3] == "]" {
 			return fieldpath.PathElement{Key: &keys}, rest, true
 		}
 	}

@@ -15,7 +15,8 @@ import (
 // A change that was already made doesn't count, no matter by whom. So an interrupted job can
 // continue with the same plan.
 func Changes(was, now *File) []string {
-	if out := compareDigests(was, now); len(out) > 0 {
+	out := compareDigests(was, now)
+	if len(out) > 0 {
 		return out
 	}
 	return reportChanges(was, now)
@@ -23,7 +24,8 @@ func Changes(was, now *File) []string {
 
 func compareDigests(was, now *File) []string {
 	var out []string
-	if text := was.Cluster.DescribeMismatch(now.Cluster); text != "" {
+	text := was.Cluster.DescribeMismatch(now.Cluster)
+	if text != "" {
 		return []string{text} // all other differences follow from this one
 	}
 	found := map[object.Ref]Object{}
@@ -34,7 +36,8 @@ func compareDigests(was, now *File) []string {
 	for _, o := range was.Objects {
 		current, ok := found[o.ref()]
 		delete(found, o.ref())
-		if text := o.describeChange(current, ok); text != "" {
+		text := o.describeChange(current, ok)
+		if text != "" {
 			out = append(out, o.ref().String()+": "+text+describeFields(shown[o.ref()], differing[o.ref()]))
 		}
 	}

@@ -35,7 +35,8 @@ func NewKey(secret []byte) []byte {
 // them is an object with secret values and there is no key.
 func (d Digester) digest(values ...any) (string, error) {
 	for _, v := range values {
-		if body, ok := v.(map[string]any); ok && len(d.Key) == 0 && d.hasSecrets(body) {
+		body, ok := v.(map[string]any)
+		if ok && len(d.Key) == 0 && d.hasSecrets(body) {
 			return "", ErrNoKey
 		}
 	}

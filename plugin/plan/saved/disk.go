@@ -85,7 +85,8 @@ func parse(data []byte) (*File, error) {
 	if err := decoder.Decode(&f); err != nil {
 		return nil, err
 	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
+	_, err := decoder.Token()
+	if !errors.Is(err, io.EOF) {
 		return nil, errors.New("unexpected text after the plan")
 	}
 	switch f.KeyedBy {

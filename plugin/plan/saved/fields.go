@@ -40,7 +40,8 @@ func describeFields(was, now []plan.Difference) string {
 	if len(fields) == 0 {
 		return ""
 	}
-	if more := len(fields) - maxNamedFields; more > 1 {
+	more := len(fields) - maxNamedFields
+	if more > 1 {
 		fields = append(fields[:maxNamedFields], fmt.Sprintf("and %d more", more))
 	}
 	return " (" + strings.Join(fields, "; ") + ")"

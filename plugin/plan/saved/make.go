@@ -44,7 +44,8 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		Report: report.New(withoutDryRuns(p), masker), Format: formatWithGenerated, leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
 	var err error
-	if f.Hooks, err = digestHooks(about.Hooks, d); err != nil {
+	f.Hooks, err = digestHooks(about.Hooks, d)
+	if err != nil {
 		return nil, fmt.Errorf("a hook of a chart: %w", err)
 	}
 	for _, m := range p.Manifests {
@@ -113,7 +114,8 @@ func digestHooks(hooks []Hook, d Digester) (string, error) {
 // listInputs returns the values that identify a desired object. Instead of generated values they have
 // the object's sample and, if the digest has a key, the inputs of its chart.
 func (d Digester) listInputs(o *plan.Object) ([]any, error) {
-	switch g := o.Desired.Generated; {
+	g := o.Desired.Generated
+	switch {
 	case g == nil:
 		return []any{o.Desired.Body}, nil
 	case len(d.Key) > 0:
@@ -134,7 +136,8 @@ func digestObject(o *plan.Object, d Digester) (Object, error) {
 	var err error
 	if o.Desired.Body != nil {
 		var input []any
-		if input, err = d.listInputs(o); err == nil {
+		input, err = d.listInputs(o)
+		if err == nil {
 			out.Input, err = d.digest(input...)
 		}
 		if err != nil {
@@ -144,7 +147,8 @@ func digestObject(o *plan.Object, d Digester) (Object, error) {
 	if o.Op == plan.OpNone {
 		return out, nil
 	}
-	if out.Effect, err = digestChange(o, o.FullChange(), d); err != nil || len(o.Diff.LeftToCluster) == 0 {
+	out.Effect, err = digestChange(o, o.FullChange(), d)
+	if err != nil || len(o.Diff.LeftToCluster) == 0 {
 		return out, err
 	}
 	fixed, err := digestChange(o, o.Change(), d)
@@ -159,7 +163,8 @@ func digestChange(o *plan.Object, c plan.Change, d Digester) (Effect, error) {
 	var err error
 	if o.Live != nil {
 		// The uid stands for everything that isn't compared. A recreated object has another one.
-		if out.Seen, err = d.digest(string(o.UID), withKind(c.Before, o), c.Differences); err != nil {
+		out.Seen, err = d.digest(string(o.UID), withKind(c.Before, o), c.Differences)
+		if err != nil {
 			return out, err
 		}
 	}

@@ -28,7 +28,8 @@ func reportChanges(was, now *File) []string {
 	for i, o := range now.Objects {
 		old, found := shown[o.ref()]
 		current := now.Report.Objects[i]
-		switch added := findAdded(old.Dependents, current.Dependents); {
+		added := findAdded(old.Dependents, current.Dependents)
+		switch {
 		case !found || o.Op == plan.OpNone:
 		case was.Format > 0 && added != nil:
 			out = append(out, fmt.Sprintf("%s: deleting it now also deletes %s", o.ref(), added.Ref()))

@@ -36,7 +36,8 @@ func (a *Adoptables) AppliedFields(ctx context.Context, m cluster.Mapping, live 
 		asked, ok = compare.LastApplied(live.Object, compare.KubectlLastApplied)
 	}
 	if !ok {
-		if asked, err = a.releases.LastApplied(ctx, a.Reader, ref, live.Object); err != nil {
+		asked, err = a.releases.LastApplied(ctx, a.Reader, ref, live.Object)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -65,7 +66,8 @@ func withKindAndName(body, live map[string]any) map[string]any {
 	out, meta := fields.Copy(body), fields.Copy(fields.MapAt(body, "metadata"))
 	out["apiVersion"], out["kind"] = live["apiVersion"], live["kind"]
 	for _, k := range []string{"name", "namespace"} {
-		if v := fields.MapAt(live, "metadata")[k]; v != nil {
+		v := fields.MapAt(live, "metadata")[k]
+		if v != nil {
 			meta[k] = v
 		}
 	}

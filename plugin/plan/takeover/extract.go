@@ -34,7 +34,8 @@ func extractAt(s *openapi.Schema, v any, set *fieldpath.Set, e fieldpath.PathEle
 	case !member:
 		return nil, false
 	}
-	if _, isMap := v.(map[string]any); isMap && s.IsKnown() && !s.IsAtomicMap() {
+	_, isMap := v.(map[string]any)
+	if isMap && s.IsKnown() && !s.IsAtomicMap() {
 		return map[string]any{}, true
 	}
 	return v, true
@@ -46,7 +47,8 @@ func extractElements(s *openapi.Schema, list []any, set *fieldpath.Set) []any {
 	var finder fields.Finder
 	named := map[int]fieldpath.PathElement{}
 	note := func(e fieldpath.PathElement) {
-		if i := finder.IndexOf(list, e); i >= 0 {
+		i := finder.IndexOf(list, e)
+		if i >= 0 {
 			named[i] = e
 		}
 	}
@@ -59,9 +61,11 @@ func extractElements(s *openapi.Schema, list []any, set *fieldpath.Set) []any {
 			continue
 		}
 		kept, _ := extractAt(s.Item(), v, set, e)
-		if m, isMap := kept.(map[string]any); isMap && len(m) == 0 {
+		m, isMap := kept.(map[string]any)
+		if isMap && len(m) == 0 {
 			for _, key := range s.ListMapKeys() {
-				if have := fields.Lookup(asMap(v), fieldpath.MakePathOrDie(key)); have.OK {
+				have := fields.Lookup(asMap(v), fieldpath.MakePathOrDie(key))
+				if have.OK {
 					m[key] = have.V
 				}
 			}

@@ -29,7 +29,8 @@ func HandOver(entries []metav1.ManagedFieldsEntry, from string, by metav1.Manage
 	if other < 0 {
 		return ops.Replace(at(own)+"/manager", to).Replace(at(own)+"/operation", metav1.ManagedFieldsOperationApply), nil
 	}
-	if a, b := entries[own].APIVersion, entries[other].APIVersion; a != b && by == metav1.ManagedFieldsOperationApply {
+	a, b := entries[own].APIVersion, entries[other].APIVersion
+	if a != b && by == metav1.ManagedFieldsOperationApply {
 		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
 	}
 	both, err := mergeFields(entries[own].FieldsV1, entries[other].FieldsV1)

@@ -49,7 +49,8 @@ func (h Hashed) IsUnchanged(ctx context.Context, m cluster.Mapping, live *unstru
 	}
 	own := compare.Ownership{Manager: h.Manager, Adopted: IsEarlierTool, Entries: entries, Puts: m.SupportsOnlyPut()}
 	for _, candidate := range rebuildObjects(s, live.Object, own, e.Key) {
-		if same, err := h.Hasher.Matches(candidate, e.ContentHash); same && err == nil {
+		same, err := h.Hasher.Matches(candidate, e.ContentHash)
+		if same && err == nil {
 			return true, "", nil
 		}
 	}
@@ -72,7 +73,8 @@ func rebuildObjects(s *openapi.Schema, live map[string]any, own compare.Ownershi
 	}
 	body["apiVersion"] = k.APIVersion()
 	all := []map[string]any{body}
-	if text := withStringData(body); text != nil {
+	text := withStringData(body)
+	if text != nil {
 		all = append(all, text)
 	}
 	return all
@@ -107,7 +109,8 @@ const maxPaths = 3
 func describeLaterWrites(o compare.Ownership) string {
 	var last time.Time
 	for _, e := range o.Entries {
-		if at := e.Author.Time; at != nil && (o.IsOurs(e.Author) || o.Adopted(e.Author)) && at.After(last) {
+		at := e.Author.Time
+		if at != nil && (o.IsOurs(e.Author) || o.Adopted(e.Author)) && at.After(last) {
 			last = *at
 		}
 	}

@@ -50,7 +50,8 @@ func (w fieldCollector) field(s *openapi.Schema, in map[string]any, k string, at
 	at = append(at[:len(at):len(at)], fields.Name(k))
 	below := s.Field(k)
 	w.value(below, in[k], at)
-	if m, isMap := in[k].(map[string]any); (isMap && len(m) == 0) || !below.IsKnown() || s.HasAnyKeys() {
+	m, isMap := in[k].(map[string]any)
+	if (isMap && len(m) == 0) || !below.IsKnown() || s.HasAnyKeys() {
 		w.set.Insert(at)
 	}
 }

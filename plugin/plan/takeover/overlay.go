@@ -52,7 +52,8 @@ func overlayKeyed(s *openapi.Schema, live, want fields.KeyIndex) []any {
 	out := []any{}
 	for _, id := range mergeOrder(live.Ids(), want.Ids()) {
 		v := live.Get(id)
-		if w := want.Get(id); w.OK {
+		w := want.Get(id)
+		if w.OK {
 			v = overlay(s.Item(), v, w)
 		}
 		out = append(out, v.V)

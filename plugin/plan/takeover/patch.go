@@ -69,7 +69,8 @@ func replaceFields(parent string, from, to map[string]any, skip func(string) boo
 	var patch fields.Patch
 	for _, k := range fields.Keys(from, to) {
 		have, want := fields.Get(from, k), fields.Get(to, k)
-		switch path := parent + fields.Pointer(k); {
+		path := parent + fields.Pointer(k)
+		switch {
 		case skip(k) || (have.OK && want.OK && object.Equal(have.V, want.V)):
 		case !want.OK:
 			// Add the field first, because removing a missing field is invalid. An outdated patch

@@ -88,7 +88,8 @@ func (u Update) outermostRemoved() []fieldpath.Path {
 	var finder fields.Finder
 	seen := fieldpath.NewSet()
 	for _, p := range u.Removed {
-		if p = outermost(&finder, u.Schema, u.Desired, p); !seen.Has(p) {
+		p = outermost(&finder, u.Schema, u.Desired, p)
+		if !seen.Has(p) {
 			seen.Insert(p)
 			out = append(out, p)
 		}

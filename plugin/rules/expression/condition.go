@@ -49,7 +49,8 @@ func CompileFor(variable, text string) (*Condition, error) {
 	if err := issues.Err(); err != nil {
 		return nil, fmt.Errorf("not a CEL expression over %s: %w", variable, err)
 	}
-	if out := ast.OutputType(); !out.IsExactType(cel.BoolType) && !out.IsExactType(cel.DynType) {
+	out := ast.OutputType()
+	if !out.IsExactType(cel.BoolType) && !out.IsExactType(cel.DynType) {
 		return nil, fmt.Errorf("wanted an expression that is true or false, found one of type %s", out)
 	}
 	program, err := env.Program(ast, cel.CostLimit(maxCost), cel.EvalOptions(cel.OptOptimize))

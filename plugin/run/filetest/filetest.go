@@ -43,7 +43,8 @@ func Compile(t config.Test) (*Test, error) {
 	if t.Type != config.WaitUntil {
 		return p, nil
 	}
-	if p.condition, err = expression.CompileFor(variable, t.Condition); err != nil {
+	p.condition, err = expression.CompileFor(variable, t.Condition)
+	if err != nil {
 		return nil, fmt.Errorf("%s:%d: condition: %w", t.File, t.Line, err)
 	}
 	return p, nil
@@ -164,7 +165,8 @@ func (r *run) round(ctx context.Context) error {
 				return r.countError(ctx, next.err)
 			}
 			now = next.live
-			if good, _ := r.judge(now); again != nil && good == (r.good > 0) {
+			good, _ := r.judge(now)
+			if again != nil && good == (r.good > 0) {
 				continue
 			}
 			stopTicker()

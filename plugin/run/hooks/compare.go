@@ -27,8 +27,10 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook) 
 	shown := h.Object.DeepCopy()
 	shown.Unstructured().SetNamespace(cmp.Or(h.namespace, shown.Namespace()))
 	o := planner.Against([]object.Object{shown}, nil, nil, nil).Objects[0]
-	if change, hidden := h.compareWithLive(ctx, shown); change != nil {
-		if o = change; len(o.Differences) == 0 {
+	change, hidden := h.compareWithLive(ctx, shown)
+	if change != nil {
+		o = change
+		if len(o.Differences) == 0 {
 			return nil
 		}
 		o.Masking.Recorded = mask.HidePaths(o.Ref, slices.Concat(mask.AnchorPaths(o.Live, hidden), mask.AnchorPaths(shown.Body, r.Hasher.Hidden(shown.Body))))

@@ -46,7 +46,8 @@ func (h *hook) run(ctx context.Context) error {
 	if old != nil && !h.belongsToRelease(old) {
 		return errors.New("an object of this name already exists and is kept, because it is neither a hook nor part of the release")
 	}
-	if h.replaces = old != nil && h.mayDelete(helm.BeforeCreation); h.replaces {
+	h.replaces = old != nil && h.mayDelete(helm.BeforeCreation)
+	if h.replaces {
 		if err := h.delete(ctx, old); err != nil {
 			return fmt.Errorf("delete the object of an earlier run: %w", err)
 		}
@@ -153,7 +154,8 @@ var ErrFailed = errors.New("failed")
 
 // explain names the hook in an error, and hides the values of a Secret.
 func (h *hook) explain(err error) error {
-	if text := mask.ScrubAnswer(err.Error(), h.Object.Body); text != err.Error() {
+	text := mask.ScrubAnswer(err.Error(), h.Object.Body)
+	if text != err.Error() {
 		err = errors.New(text)
 	}
 	return fmt.Errorf("the %s hook %s %s of release %s %w: %w", h.event, h.Object.GVK().Kind, h.Object.Name(), h.release, ErrFailed, err)

@@ -28,7 +28,8 @@ func (c Choice) List() []saved.Image {
 	var all []saved.Image
 	for _, manifest := range sets.List(sets.KeySet(c.Own)) {
 		for _, name := range c.listNames(manifest) {
-			if image, err := c.choose(manifest, name); err == nil && image.Image != "" { // Check reports the error
+			image, err := c.choose(manifest, name)
+			if err == nil && image.Image != "" { // Check reports the error
 				all = append(all, image)
 			}
 		}

@@ -107,7 +107,8 @@ func (all timeline) findConfirmed(name string, live map[place]string) Deployed {
 			return Deployed{Image: item.Value, Revision: r.Number}
 		}
 	}
-	if i := all.indexLastComplete(); i >= 0 && all[i].findImage(name) == "" {
+	i := all.indexLastComplete()
+	if i >= 0 && all[i].findImage(name) == "" {
 		applied, err := all[i].listImages()
 		if err == nil && hasOnly(live, func(at place, image string) bool { return applied[at] == image }) {
 			return Deployed{Revision: all[i].Number}
@@ -129,7 +130,8 @@ func (all timeline) findLastComplete(name string) Deployed {
 	image := all[i].findImage(name)
 	for _, later := range all[i+1:] {
 		hasWritten := later.Result != history.RolledBack && later.Counts.Created+later.Counts.Updated > 0
-		if other := later.findImage(name); hasWritten && other != "" && other != image {
+		other := later.findImage(name)
+		if hasWritten && other != "" && other != image {
 			return Deployed{Unknown: fmt.Errorf("revision %d was partly applied with %s", later.Number, other)}
 		}
 	}

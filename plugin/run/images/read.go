@@ -75,7 +75,8 @@ func describeRecord(rec *state.Record, reason error) Installation {
 		found.Unknown = reason
 	}
 	for _, name := range rec.LastRun.Overrides {
-		if item := override.ParseName(name); item.Flag == override.FlagImage {
+		item := override.ParseName(name)
+		if item.Flag == override.FlagImage {
 			found.ByName[item.Key] = Deployed{Unknown: reason}
 		}
 	}

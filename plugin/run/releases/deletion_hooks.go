@@ -28,7 +28,8 @@ func (s Set) releasesWithDeletionHooks(manifest string) []Hooked {
 func withDeletionHooks(manifest string, releases []build.Release) []Hooked {
 	var out []Hooked
 	for _, r := range releases {
-		if hooked := (Hooked{r, manifest, helm.PreDelete, helm.PostDelete}); hooked.hasHooks() {
+		hooked := (Hooked{r, manifest, helm.PreDelete, helm.PostDelete})
+		if hooked.hasHooks() {
 			out = append(out, hooked)
 		}
 	}
@@ -51,12 +52,14 @@ func toRecordedHooks(releases []Hooked) []state.ReleaseHooks {
 // removed charts while objects of these charts remain. The result is nil for a manifest that wasn't
 // built.
 func (s Set) HooksToRecord(current *plan.Plan, manifest string) []state.ReleaseHooks {
-	if _, built := s.findResult(manifest); !built || slices.Contains(s.RecordOnly, manifest) {
+	_, built := s.findResult(manifest)
+	if !built || slices.Contains(s.RecordOnly, manifest) {
 		return nil
 	}
 	out := toRecordedHooks(s.releasesWithDeletionHooks(manifest))
 	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest && !l.Outlives }
-	if rec := s.Records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
+	rec := s.Records[manifest]
+	if rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
 		out = append(out, state.Missing(rec.DeleteHooks, out)...)
 	}
 	return out

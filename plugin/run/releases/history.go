@@ -68,7 +68,8 @@ func (h history) Exists(ctx context.Context, r build.Release) (bool, error) {
 // HelmRevision implements build.History. It is 0 if the user may not read Helm's releases.
 func (h history) HelmRevision(ctx context.Context, r build.Release) (int, error) {
 	last, recorded := findRendering(h.set.Records[h.manifest], r)
-	if _, isSaved := h.findSaved(r); isSaved || (recorded && last.Inputs == r.Inputs) {
+	_, isSaved := h.findSaved(r)
+	if isSaved || (recorded && last.Inputs == r.Inputs) {
 		return 0, nil
 	}
 	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.key(r))

@@ -63,7 +63,8 @@ func (s Set) AddHookSamples(ctx context.Context) error {
 				continue
 			}
 			var err error
-			if r.HookSamples, err = r.FindHookSamples(ctx); err != nil {
+			r.HookSamples, err = r.FindHookSamples(ctx)
+			if err != nil {
 				return fmt.Errorf("render release %s again, to find the generated values of its hooks: %w", r.Name, err)
 			}
 		}
@@ -94,7 +95,8 @@ func (s Set) CompareHooks(current *plan.Plan, compare func(manifest, release str
 	for _, r := range s.toDeploy(current) {
 		hooks, _ := s.findChangedHooks(r)
 		for _, h := range hooks {
-			if o := compare(r.manifest, r.Name, h); o != nil {
+			o := compare(r.manifest, r.Name, h)
+			if o != nil {
 				all = append(all, o)
 			}
 		}

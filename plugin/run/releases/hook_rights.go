@@ -20,7 +20,8 @@ func (s Set) mayHookDelete(r Hooked, o *plan.Object) bool {
 	var accounts []string
 	for _, h := range r.hooksAt(r.before) {
 		all = append(all, h.Object)
-		if spec := kinds.PodSpec(h.Object.Ref(), h.Object.Body); spec != nil {
+		spec := kinds.PodSpec(h.Object.Ref(), h.Object.Body)
+		if spec != nil {
 			accounts = append(accounts, cmp.Or(fields.TextAt(spec, "serviceAccountName"), fields.TextAt(spec, "serviceAccount"), "default"))
 		}
 	}

@@ -140,7 +140,8 @@ func (s Set) AnnounceHooks(current *plan.Plan) {
 func setRepair(current *plan.Plan, manifest, reason string) {
 	writes := slices.ContainsFunc(current.Objects, func(o *plan.Object) bool { return o.Manifest == manifest && o.Op.Writes() })
 	for i := range current.Manifests {
-		if m := &current.Manifests[i]; m.Name == manifest && !writes {
+		m := &current.Manifests[i]
+		if m.Name == manifest && !writes {
 			m.Repair = cmp.Or(m.Repair, reason)
 		}
 	}

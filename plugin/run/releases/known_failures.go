@@ -29,7 +29,8 @@ func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 		}
 	}
 	for _, r := range s.listApplied() {
-		if by := s.findBlockedWorkload(current, r); by != nil {
+		by := s.findBlockedWorkload(current, r)
+		if by != nil {
 			reason := fmt.Sprintf("apply writes nothing of release %s, because its pre-upgrade hook would run although %s can't be updated", r.Name, by.Ref.Brief())
 			add(plan.Hold{By: by, Reason: reason}, func(o *plan.Object) bool { return o.IsRemovedFromFiles() || contains(r.Release, o.Ref) })
 		}

@@ -42,7 +42,8 @@ func (t Takeover) Revision(hasher mask.Hasher) (revisions.Revision, []state.Entr
 	for i, o := range t.deployed {
 		e := state.Entry{Key: state.KeyOf(t.Manifest, o), Order: i, Hidden: hasher.Hidden(o.Body)}
 		var err error
-		if e.ContentHash, err = hasher.Content(o.Body); err == nil {
+		e.ContentHash, err = hasher.Content(o.Body)
+		if err == nil {
 			e.Body, err = hasher.Keyed(o.Body)
 		}
 		if err != nil {

@@ -57,7 +57,8 @@ func (s Set) FindListed(ctx context.Context) (map[helm.Key]int, error) {
 	names := map[string][]string{}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
-			if key := newKey(release); s.Selected[r.Manifest] {
+			key := newKey(release)
+			if s.Selected[r.Manifest] {
 				names[key.Namespace] = append(names[key.Namespace], key.Name)
 			}
 		}

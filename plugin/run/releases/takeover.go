@@ -80,7 +80,8 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 	var out []helm.Key
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
-		if key := newKey(r); s.Listed[key] > 0 {
+		key := newKey(r)
+		if s.Listed[key] > 0 {
 			out = append(out, key)
 		}
 	}
@@ -91,7 +92,8 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 func (s Set) noteUnknownReleases(manifest string) {
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
-		if key := newKey(r); s.Listed[key] == 0 && s.Selected[manifest] {
+		key := newKey(r)
+		if s.Listed[key] == 0 && s.Selected[manifest] {
 			s.Remarks.AddNote("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
 		}
 	}
@@ -243,7 +245,8 @@ func AnnounceTakeovers(current *plan.Plan, takeovers []Takeover, prune bool) {
 			}
 		}
 		for i := range current.Manifests {
-			if m := &current.Manifests[i]; m.Name == t.Manifest && !writes {
+			m := &current.Manifests[i]
+			if m.Name == t.Manifest && !writes {
 				m.Repair = fmt.Sprintf("Helm still lists release %s", t.Name)
 			}
 		}
@@ -264,7 +267,8 @@ func (s Set) WarnAboutOthers(current *plan.Plan) {
 		if seen[key] || !o.Op.Writes() || o.IsRemovedFromFiles() {
 			continue
 		}
-		if built, _ := s.findResult(o.Manifest); len(built.Releases) > 0 {
+		built, _ := s.findResult(o.Manifest)
+		if len(built.Releases) > 0 {
 			seen[key] = true
 			current.Warnings = append(current.Warnings, fmt.Sprintf("manifest %s: it applies objects of Helm release %s in namespace %s, "+
 				"which stays with Helm and can still delete them. To take the release over, use its name and namespace for the chart",

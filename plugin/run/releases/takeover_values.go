@@ -23,7 +23,8 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 		if newKey(r) != key || r.Values == nil {
 			continue
 		}
-		if missing := listMissingKeys(stored.Values, r.Values); len(missing) > 0 {
+		missing := listMissingKeys(stored.Values, r.Values)
+		if len(missing) > 0 {
 			// With a revision, Helm reads its Secret by name. That still works after the takeover.
 			s.Remarks.AddWarning("manifest %s: Helm's release %s has values that this run lacks: %s. "+
 				"To keep them, add the output of: helm get values %[2]s -n %[4]s --revision %d -o yaml",

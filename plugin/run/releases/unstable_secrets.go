@@ -56,7 +56,8 @@ func explainUnstable(ctx context.Context, r build.Release, ref object.Ref, live,
 	old, _ := live["data"].(map[string]any)
 	replaced := map[string]bool{}
 	for key, value := range old {
-		if next := object.Field(desired, "data", key); next != nil && !object.Equal(next, value) {
+		next := object.Field(desired, "data", key)
+		if next != nil && !object.Equal(next, value) {
 			replaced[key] = true
 		}
 	}

@@ -207,7 +207,8 @@ func (r Run) findEntryBefore(o *plan.Object) (state.Entry, string) {
 // them for departing ones, which a restored workload would have to wait for.
 func (b *Rollback) ListUntouchedWorkloads(rec *state.Record) (refs []object.Ref) {
 	for _, e := range rec.Entries {
-		if ref := e.Key.Ref(); kinds.IsWorkload(ref) && !b.allowed[ref] && !b.unwritten[ref] {
+		ref := e.Key.Ref()
+		if kinds.IsWorkload(ref) && !b.allowed[ref] && !b.unwritten[ref] {
 			refs = append(refs, ref)
 		}
 	}
@@ -239,7 +240,8 @@ func (b *Rollback) Restrict(p *plan.Plan) {
 				continue
 			}
 			_, isRestored := b.hidden[k.Ref()]
-			if reason := m.Kept[k.Ref()]; reason != "" && !isRestored {
+			reason := m.Kept[k.Ref()]
+			if reason != "" && !isRestored {
 				b.lose(k.Ref(), reason)
 			}
 		}

@@ -87,7 +87,8 @@ func takeBundles(body, other map[string]any, prefers func(own, other string) boo
 		switch v := value.(type) {
 		case map[string]any:
 			own, hasOwn := v[bundleField].(string)
-			if theirs, found := object.Field(other, bundleField).(string); hasOwn && found && prefers(own, theirs) {
+			theirs, found := object.Field(other, bundleField).(string)
+			if hasOwn && found && prefers(own, theirs) {
 				v[bundleField] = theirs
 			}
 			for key, item := range v {

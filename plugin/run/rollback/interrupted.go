@@ -86,7 +86,8 @@ func (i *Interrupted) ListLastObjects(p *plan.Plan, hashKey []byte) (wanted *Res
 	planned := indexObjects(p)
 	for _, e := range i.Last {
 		body := wanted.reveal(e, i.Live[e.Key.Ref()].Body)
-		if o := planned[e.Key.Ref()]; o != nil && strings.HasPrefix(o.ContentHash, e.ContentHash) {
+		o := planned[e.Key.Ref()]
+		if o != nil && strings.HasPrefix(o.ContentHash, e.ContentHash) {
 			body = o.Desired.Body
 		}
 		if len(body) == 0 || containsHash(body) {

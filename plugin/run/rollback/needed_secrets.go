@@ -36,7 +36,8 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 			if _, ok := known[ref]; !ok {
 				known[ref] = read(ref)
 			}
-			switch lack := describeLack(ref, use, known[ref]); {
+			lack := describeLack(ref, use, known[ref])
+			switch {
 			case cluster.IsFailedRead(known[ref].Err):
 				return "", fmt.Errorf("check the Secrets of %s: %w", o.Ref, known[ref].Err)
 			case known[ref].Err != nil:

@@ -115,7 +115,8 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 		r.restoreEntry(e, live[e.Key.Ref()])
 	}
 	for _, e := range t.Record.Entries {
-		if ref := e.Key.Ref(); t.isOutside(e) {
+		ref := e.Key.Ref()
+		if t.isOutside(e) {
 			r.Kept = append(r.Kept, ref)
 		} else if kinds.IsDefinition(ref) && !selected[ref] {
 			r.Kept, r.definitions = append(r.Kept, ref), append(r.definitions, ref)
@@ -203,7 +204,8 @@ func (r *Restoration) refuse(e state.Entry, reason string) {
 func (r *Restoration) Hasher(byRules func(map[string]any) []mask.Rule) mask.Hasher {
 	plain, more := mask.Hasher{Key: r.target.HashKey, Hide: byRules}, map[object.Ref][]object.Path{}
 	for _, o := range r.Objects {
-		if paths := r.hidden[o.Ref()]; len(paths) > 0 {
+		paths := r.hidden[o.Ref()]
+		if len(paths) > 0 {
 			keyed, _ := plain.Keyed(o.Body) // without a key, all paths stay
 			more[o.Ref()] = slices.DeleteFunc(slices.Clone(paths), func(p object.Path) bool { return mask.IsKeyed(p.In(keyed)) })
 		}

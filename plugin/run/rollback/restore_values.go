@@ -149,7 +149,8 @@ func matchItems(list []any, other any) func(i int) any {
 		byName[itemName(item)] = item
 	}
 	return func(i int) any {
-		if name := itemName(list[i]); name != "" {
+		name := itemName(list[i])
+		if name != "" {
 			return byName[name]
 		} else if len(items) == len(list) {
 			return items[i]
@@ -159,7 +160,8 @@ func matchItems(list []any, other any) func(i int) any {
 }
 
 func itemName(item any) string {
-	if name, ok := object.Field(item, "name").(string); ok && !mask.IsKeyed(name) {
+	name, ok := object.Field(item, "name").(string)
+	if ok && !mask.IsKeyed(name) {
 		return name
 	}
 	return ""

@@ -26,7 +26,8 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 		p.Warnings = append(p.Warnings, "not rolled back: "+l.String())
 	}
 	for _, o := range p.Objects {
-		if text := describeRecreation(o); text != "" {
+		text := describeRecreation(o)
+		if text != "" {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s", o.Ref, text))
 		}
 	}
@@ -63,7 +64,8 @@ func describe(r history.Revision) string {
 func describeRecreation(o *plan.Object) string {
 	spec := o.Desired.Body["spec"]
 	hasSource := object.Field(spec, "volumeName") != nil || object.Field(spec, "dataSource") != nil || object.Field(spec, "dataSourceRef") != nil
-	switch kind := o.Ref.GroupKind().String(); {
+	kind := o.Ref.GroupKind().String()
+	switch {
 	case o.Op != plan.OpCreate && o.Op != plan.OpReplace:
 	case kind == "PersistentVolumeClaim" && hasSource:
 		return "is recreated from its volume or data source, and may be empty: a rollback doesn't restore data"

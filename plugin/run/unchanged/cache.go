@@ -48,7 +48,8 @@ func Open(dir, scope string, now time.Time) *Cache {
 	if err != nil {
 		return m
 	}
-	if err := json.Unmarshal(data, &m.entries); err != nil || m.entries == nil {
+	err = json.Unmarshal(data, &m.entries)
+	if err != nil || m.entries == nil {
 		m.entries = map[string]entry{}
 	}
 	for uid, e := range m.entries {
@@ -91,7 +92,8 @@ func (m *Cache) Remember(uid, resourceVersion, inputKey string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	next := entry{ResourceVersion: resourceVersion, InputKey: inputKey, Unix: m.now.Unix()}
-	if have, ok := m.entries[uid]; ok && have.ResourceVersion == resourceVersion && have.InputKey == inputKey {
+	have, ok := m.entries[uid]
+	if ok && have.ResourceVersion == resourceVersion && have.InputKey == inputKey {
 		return
 	}
 	m.entries[uid], m.dirty = next, true
@@ -128,7 +130,8 @@ func (m *Cache) write() error {
 		return err
 	}
 	_, err = tmp.Write(data)
-	if closed := tmp.Close(); err == nil {
+	closed := tmp.Close()
+	if err == nil {
 		err = closed
 	}
 	if err == nil {

@@ -12,7 +12,8 @@ func (h *History) catchUp(rec *state.Record) {
 		return
 	}
 	h.learn(rec.Entries)
-	if last, _ := h.Last(); last.Result == Running {
+	last, _ := h.Last()
+	if last.Result == Running {
 		h.endKilledRun(rec)
 	}
 	if countChanges(h.versions.at(latest), h.versions.convert(latest, rec.Entries)) != (Counts{}) {
@@ -25,7 +26,8 @@ func (h *History) catchUp(rec *state.Record) {
 func (h *History) endKilledRun(rec *state.Record) {
 	last, recorded := &h.Revisions[len(h.Revisions)-1], DescribeLastRun(rec)
 	last.Result = Interrupted
-	switch next := runStart(last.Number + 1); {
+	next := runStart(last.Number + 1)
+	switch {
 	case last.Settings.IsAnnounced && recorded.Number < last.Number && !recorded.Time.After(last.Time): // it has written nothing
 		start := runStart(last.Number)
 		h.Revisions, h.versions = h.Revisions[:len(h.Revisions)-1], h.versions.set(start, h.versions.convert(start, rec.Entries))

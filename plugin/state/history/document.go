@@ -54,11 +54,13 @@ type storedBody struct {
 func encodeBody(e state.Entry, x hider) (storedBody, error) {
 	b := storedBody{Key: e.Key.String(), ContentHash: e.ContentHash, Order: e.Order, Hidden: e.Hidden}
 	body := x.hide(e)
-	if isNew := e.Body != nil; body == nil || (isNew && !state.IsStorable(body, e.Hidden)) { // stored bodies were checked before
+	isNew := e.Body != nil
+	if body == nil || (isNew && !state.IsStorable(body, e.Hidden)) { // stored bodies were checked before
 		return b, nil
 	}
 	var err error
-	if b.Body, err = object.EncodeJSON(body); err != nil {
+	b.Body, err = object.EncodeJSON(body)
+	if err != nil {
 		return b, fmt.Errorf("encoding %s: %w", e.Key.Ref(), err)
 	}
 	return b, nil

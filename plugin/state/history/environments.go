@@ -14,7 +14,8 @@ import (
 func (d document) divide(rec *state.Record) map[string]document {
 	former, isWhole, succeeds := rec.FormerEnvironment()
 	stored := d.Parts
-	switch isAlone := len(rec.Neighbours()) == 0; {
+	isAlone := len(rec.Neighbours()) == 0
+	switch {
 	case stored != nil:
 	case isAlone && (d.Environment != nil || !d.namesOthers(rec.Environment, former)):
 		return map[string]document{rec.Environment: d}
@@ -24,7 +25,8 @@ func (d document) divide(rec *state.Record) map[string]document {
 	parts := map[string]document{}
 	for _, environment := range append(rec.Neighbours(), rec.Environment) {
 		part, isStored := stored[environment]
-		switch inherits := succeeds && environment == rec.Environment; {
+		inherits := succeeds && environment == rec.Environment
+		switch {
 		case isStored:
 		case stored == nil && inherits && isWhole:
 			part = d.extract(rec, environment, former)

@@ -104,7 +104,8 @@ func (h *History) Before(number int) ([]state.Entry, error) {
 func (h *History) FindLastChange(ref object.Ref) int {
 	readHash := func(at moment) string {
 		for _, v := range h.versions.at(at) {
-			if key, err := state.ParseKey(v.Key); err == nil && key.Ref() == ref {
+			key, err := state.ParseKey(v.Key)
+			if err == nil && key.Ref() == ref {
 				return v.Hash
 			}
 		}
@@ -144,7 +145,8 @@ func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 func (h *History) learn(entries []state.Entry) {
 	for _, e := range entries {
 		id := identify(e)
-		if _, known := h.bodies[id]; e.ContentHash != "" && (e.HasBody() || (!known && len(e.Hidden) > 0)) {
+		_, known := h.bodies[id]
+		if e.ContentHash != "" && (e.HasBody() || (!known && len(e.Hidden) > 0)) {
 			h.bodies[id] = e
 		}
 	}

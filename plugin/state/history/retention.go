@@ -54,7 +54,8 @@ func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []c
 	}
 	for _, v := range h.versions {
 		isPlanned := last.Result == Running && v.From == runEnd(last.Number)
-		switch _, known := h.bodies[v.contentID]; {
+		_, known := h.bodies[v.contentID]
+		switch {
 		case !known:
 		case !recorded[v.contentID] && !isPlanned:
 			selected[v.contentID] = true

@@ -88,7 +88,8 @@ func (s *secret) read(ctx context.Context) (*History, error) {
 
 // readOwn returns the record's part of the document, or nil.
 func (s *secret) readOwn(ctx context.Context) (*document, error) {
-	if err := s.fetch(ctx); err != nil || len(s.packed) == 0 {
+	err := s.fetch(ctx)
+	if err != nil || len(s.packed) == 0 {
 		return nil, err
 	}
 	d, err := decode(s.packed)
@@ -97,7 +98,8 @@ func (s *secret) readOwn(ctx context.Context) (*document, error) {
 	}
 	s.others = d.divide(s.record)
 	own, found := s.others[s.record.Environment]
-	if delete(s.others, s.record.Environment); !found {
+	delete(s.others, s.record.Environment)
+	if !found {
 		return nil, nil
 	}
 	return &own, nil
@@ -116,7 +118,8 @@ func (s *secret) replace(ctx context.Context, own *document) error {
 }
 
 func (s *secret) fetch(ctx context.Context) (err error) {
-	if s.first, err = s.get(ctx, 0); s.first == nil {
+	s.first, err = s.get(ctx, 0)
+	if s.first == nil {
 		return err
 	}
 	last, _ := strconv.Atoi(s.first.GetAnnotations()[annotationLastPart]) // 0 if it is missing

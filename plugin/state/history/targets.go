@@ -83,7 +83,8 @@ func (w *Writer) Backdate(r Revision, entries []state.Entry) {
 	}
 	h.learn(entries)
 	for _, e := range entries {
-		if from := since[e.Key.Ref()]; from != latest {
+		from := since[e.Key.Ref()]
+		if from != latest {
 			h.versions = append(h.versions, version{contentID: identify(e), From: from})
 		}
 	}

@@ -53,7 +53,8 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 	rec := record.Record()
 	w := &Writer{secret: newSecret(client, rec), record: record}
 	h, err := w.secret.read(ctx)
-	if w.WasDamaged = errors.Is(err, ErrDamaged); w.WasDamaged {
+	w.WasDamaged = errors.Is(err, ErrDamaged)
+	if w.WasDamaged {
 		h = newHistory(rec)
 	} else if err != nil {
 		return nil, err
@@ -129,7 +130,8 @@ func (w *Writer) MarkEnd() {
 // Finish stores the end of the run, after MarkEnd and after the record was saved. complete adds the
 // result to the revision, if the run has one.
 func (w *Writer) Finish(ctx context.Context, complete func(*Revision)) error {
-	if revisions := w.history.Revisions; w.number > 0 {
+	revisions := w.history.Revisions
+	if w.number > 0 {
 		complete(&revisions[len(revisions)-1])
 	}
 	return w.amend(ctx, w.record.Entries())
@@ -178,7 +180,8 @@ func (w *Writer) save(ctx context.Context, recorded []state.Entry) error {
 				err = s.write(ctx, packed)
 			}
 		}
-		if refused := min(len(packed), s.partBytes); apierrors.IsRequestEntityTooLargeError(err) && refused > minPartBytes {
+		refused := min(len(packed), s.partBytes)
+		if apierrors.IsRequestEntityTooLargeError(err) && refused > minPartBytes {
 			s.partBytes = max(refused*2/3, minPartBytes)
 			continue
 		}

@@ -72,7 +72,8 @@ func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set
 		if len(stored) == 0 {
 			continue
 		}
-		if err := target.edit(ctx, sets.New(namespace), func(_ string, values mask.Originals) { maps.Copy(values, stored) }); err != nil {
+		err = target.edit(ctx, sets.New(namespace), func(_ string, values mask.Originals) { maps.Copy(values, stored) })
+		if err != nil {
 			return err
 		}
 	}

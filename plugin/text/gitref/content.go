@@ -20,7 +20,8 @@ var (
 
 // readContent returns a file of the revision as it would be in this work tree.
 func (n *node) readContent() ([]byte, error) {
-	if info, err := os.Lstat(n.path); err != nil || !info.Mode().IsRegular() {
+	info, err := os.Lstat(n.path)
+	if err != nil || !info.Mode().IsRegular() {
 		_, data, err := n.readBlob()
 		return data, err
 	}
@@ -34,7 +35,8 @@ func (n *node) readContent() ([]byte, error) {
 	}
 	stored, data, err := n.readBlob()
 	if hasID(bytes.ReplaceAll(current, crlf, lf), staged[0]) && !bytes.Contains(stored, crlf) { // git sees no change of line ends
-		if data = bytes.ReplaceAll(data, crlf, lf); bytes.Contains(current, crlf) {
+		data = bytes.ReplaceAll(data, crlf, lf)
+		if bytes.Contains(current, crlf) {
 			data = bytes.ReplaceAll(data, lf, crlf)
 		}
 	}
@@ -44,7 +46,8 @@ func (n *node) readContent() ([]byte, error) {
 // readBlob returns a file as git stores it, and as git would check it out.
 func (n *node) readBlob() (stored, data []byte, err error) {
 	r := n.repository
-	if stored, err = r.readObject(n.id); err != nil {
+	stored, err = r.readObject(n.id)
+	if err != nil {
 		return nil, nil, err
 	}
 	pointer := lfsPointer.FindStringSubmatch(string(stored))

@@ -21,7 +21,8 @@ func (t *Tree) Copy(path string) (string, error) {
 			return n.path, nil
 		}
 		if t.copyDir == "" {
-			if t.copyDir, err = os.MkdirTemp("", "tazuna-ref-"); err == nil {
+			t.copyDir, err = os.MkdirTemp("", "tazuna-ref-")
+			if err == nil {
 				t.copyDir, err = filepath.EvalSymlinks(t.copyDir)
 			}
 			if err == nil {

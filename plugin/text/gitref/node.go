@@ -51,13 +51,16 @@ func (n *node) newChild(name string, mode fs.FileMode) *node {
 
 // walk returns the node for a path from a directory, and follows all links. It returns nil for a missing path.
 func (t *Tree) walk(at *node, path string, links int) (_ *node, err error) {
-	if volume := filepath.VolumeName(path); filepath.IsAbs(path) {
+	volume := filepath.VolumeName(path)
+	if filepath.IsAbs(path) {
 		at, path = &node{path: volume + string(filepath.Separator), mode: fs.ModeDir}, path[len(volume):]
 	}
 	for name := range strings.SplitSeq(filepath.ToSlash(path), "/") {
-		if at, err = t.findChild(at, name); at != nil && at.mode&fs.ModeSymlink != 0 {
+		at, err = t.findChild(at, name)
+		if at != nil && at.mode&fs.ModeSymlink != 0 {
 			var target string
-			if target, err = at.readLink(); err != nil || links == maxLinks {
+			target, err = at.readLink()
+			if err != nil || links == maxLinks {
 				return nil, err
 			}
 			at, err = t.walk(at.parent, target, links+1)
@@ -107,7 +110,8 @@ func (t *Tree) readChildren(dir *node) (err error) {
 	}
 	var data []byte
 	if dir.id != "" && dir.IsDir() {
-		if data, err = dir.repository.readObject(dir.id + "^{tree}"); err != nil {
+		data, err = dir.repository.readObject(dir.id + "^{tree}")
+		if err != nil {
 			return err
 		}
 	}
@@ -126,7 +130,8 @@ func (t *Tree) readChildren(dir *node) (err error) {
 }
 
 func (t *Tree) enterSubmodule(dir *node) error {
-	if entries, err := os.ReadDir(dir.path); err == nil && len(entries) == 0 {
+	entries, err := os.ReadDir(dir.path)
+	if err == nil && len(entries) == 0 {
 		dir.id = "" // it is empty in the work tree too
 		return nil
 	}
@@ -164,14 +169,16 @@ func (t *Tree) findOnDisk(dir *node, name string) (*node, error) {
 			return n, nil
 		}
 	}
-	if isIgnored, err := dir.repository.isIgnored(child.name); isIgnored || err != nil {
+	isIgnored, err := dir.repository.isIgnored(child.name)
+	if isIgnored || err != nil {
 		child.repository = nil
 		return child, err
 	}
 	if !info.IsDir() || isRepository(child.path) {
 		return nil, nil
 	}
-	if below, err := t.listChildren(child); len(below) == 0 {
+	below, err := t.listChildren(child)
+	if len(below) == 0 {
 		return nil, err
 	}
 	return child, nil
@@ -197,7 +204,8 @@ func (t *Tree) listChildren(dir *node) (all []*node, err error) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(dir.children)) {
-		if n := dir.children[name]; n != nil && n.Name() == name {
+		n := dir.children[name]
+		if n != nil && n.Name() == name {
 			all = append(all, n)
 		}
 	}

@@ -32,7 +32,8 @@ var hookVariable = regexp.MustCompile(`^GIT_(DIR|WORK_TREE|INDEX_FILE|PREFIX|COM
 
 // findRepository returns the repository that contains a file or directory.
 func findRepository(ctx context.Context, path string) (*repository, error) {
-	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+	info, err := os.Stat(path)
+	if err != nil || !info.IsDir() {
 		path = filepath.Dir(path)
 	}
 	env := append(slices.DeleteFunc(os.Environ(), hookVariable.MatchString),
@@ -55,7 +56,8 @@ func findRepository(ctx context.Context, path string) (*repository, error) {
 
 // makeAbsolute keeps "..", because it may follow a link.
 func makeAbsolute(path string) string {
-	if wd, err := os.Getwd(); err == nil && !filepath.IsAbs(path) {
+	wd, err := os.Getwd()
+	if err == nil && !filepath.IsAbs(path) {
 		return wd + string(filepath.Separator) + path
 	}
 	return path
@@ -74,7 +76,8 @@ func (r *repository) resolve(ref string) (string, error) {
 	if !wantsBase {
 		return commit, nil
 	}
-	if commit, err = r.readLine("merge-base", commit, "HEAD"); err != nil {
+	commit, err = r.readLine("merge-base", commit, "HEAD")
+	if err != nil {
 		return "", fmt.Errorf("%s and HEAD have no merge base: in a shallow clone, run git fetch --unshallow", name)
 	}
 	return r.readLine("rev-parse", "--short", commit)
@@ -89,7 +92,8 @@ func (r *repository) newCommand(args ...string) *exec.Cmd {
 
 func (r *repository) read(args ...string) ([]byte, error) {
 	out, err := r.newCommand(args...).Output()
-	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
+	failed, ok := errors.AsType[*exec.ExitError](err)
+	if ok && len(failed.Stderr) > 0 {
 		err = errors.New(strings.TrimPrefix(strings.TrimSpace(string(failed.Stderr)), "fatal: "))
 	}
 	return out, err
@@ -144,7 +148,8 @@ var errNotInClone = errors.New("its old content isn't in this clone: fetch it fi
 func (r *repository) readObject(id string) ([]byte, error) {
 	head, err := r.ask(id+"\n", 1, "cat-file", "--batch")
 	var size int
-	if _, invalid := fmt.Sscan(strings.Join(head, ""), new(string), new(string), &size); err != nil || invalid != nil {
+	_, invalid := fmt.Sscan(strings.Join(head, ""), new(string), new(string), &size)
+	if err != nil || invalid != nil {
 		return nil, errNotInClone // in a partial clone, git exits instead of answering
 	}
 	data := make([]byte, size+1)

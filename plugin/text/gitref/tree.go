@@ -40,7 +40,8 @@ func Open(ctx context.Context, path, ref string) (*Tree, error) {
 		return nil, err
 	}
 	t := &Tree{root: &node{path: r.root, mode: fs.ModeDir, repository: r}, repositories: []*repository{r}, shared: map[string]bool{}}
-	if t.Commit, err = r.resolve(ref); err == nil {
+	t.Commit, err = r.resolve(ref)
+	if err == nil {
 		t.root.id, err = r.readLine("rev-parse", t.Commit)
 	}
 	return t, err

@@ -222,7 +222,8 @@ func (d *differ) emit(a0, a1, b0, b1 int) {
 	if a0 == a1 && b0 == b1 {
 		return
 	}
-	if n := len(d.edits); n > 0 && d.edits[n-1].A1 == a0 && d.edits[n-1].B1 == b0 {
+	n := len(d.edits)
+	if n > 0 && d.edits[n-1].A1 == a0 && d.edits[n-1].B1 == b0 {
 		d.edits[n-1].A1, d.edits[n-1].B1 = a1, b1
 		return
 	}
@@ -276,7 +277,8 @@ func bestShift(lines []string, from, to, room, after int) int {
 	}
 	best, least := 0, math.MaxInt
 	for shift := -up; shift <= down; shift++ {
-		if n := indentation(lines[from+shift]); n <= least {
+		n := indentation(lines[from+shift])
+		if n <= least {
 			best, least = shift, n
 		}
 	}

@@ -10,7 +10,8 @@ func Count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
-	if stem, ok := strings.CutSuffix(noun, "y"); ok && strings.TrimRight(stem, "aeou") == stem {
+	stem, ok := strings.CutSuffix(noun, "y")
+	if ok && strings.TrimRight(stem, "aeou") == stem {
 		noun = stem + "ie"
 	}
 	return strconv.Itoa(n) + " " + noun + "s"

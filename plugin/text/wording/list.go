@@ -12,7 +12,8 @@ func Shorten[T any](items []T, limit int) []string {
 	for _, item := range items[:min(len(items), limit)] {
 		texts = append(texts, fmt.Sprint(item))
 	}
-	if more := len(items) - limit; more > 0 {
+	more := len(items) - limit
+	if more > 0 {
 		texts = append(texts, fmt.Sprintf("and %d more", more))
 	}
 	return texts

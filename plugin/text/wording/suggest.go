@@ -11,7 +11,8 @@ const Suggestion = "; did you mean"
 // DidYouMean returns the end of a message about an unknown word. It suggests the most similar known
 // word. If none is similar, it lists all of them.
 func DidYouMean(word string, known []string) string {
-	if hint := Near(word, known); hint != "" || len(known) == 0 {
+	hint := Near(word, known)
+	if hint != "" || len(known) == 0 {
 		return hint
 	}
 	return "; known: " + strings.Join(known, ", ")
@@ -21,7 +22,8 @@ func DidYouMean(word string, known []string) string {
 func Near(word string, known []string) string {
 	best, least := "", len(word)/3+2
 	for _, k := range known {
-		if d := distance(word, k, 1); d < least {
+		d := distance(word, k, 1)
+		if d < least {
 			best, least = k, d
 		}
 	}
@@ -37,7 +39,8 @@ func Near(word string, known []string) string {
 func Correct(word string, known []string) string {
 	best, least := "", 3
 	for _, k := range known {
-		if d := distance(word, k, 2); d < least && 2*d < len(k) {
+		d := distance(word, k, 2)
+		if d < least && 2*d < len(k) {
 			best, least = k, d
 		}
 	}

@@ -20,7 +20,8 @@ func literalHeader(text string) (header string, ok bool) {
 			return "", false
 		}
 	}
-	if last := core[strings.LastIndexByte(core, '\n')+1:]; strings.TrimSpace(last) == "" {
+	last := core[strings.LastIndexByte(core, '\n')+1:]
+	if strings.TrimSpace(last) == "" {
 		return "", false // some parsers remove trailing blanks
 	}
 	header = "|"

@@ -81,7 +81,8 @@ func (e *Error) Error() string {
 	for _, f := range e.Findings[:min(len(e.Findings), maxShown)] {
 		lines = append(lines, f.String())
 	}
-	if more := len(e.Findings) - maxShown; more > 0 {
+	more := len(e.Findings) - maxShown
+	if more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(lines, "\n")

@@ -35,7 +35,8 @@ func (r *Reader) Mapping(n *Node, at string, fields ...Field) bool {
 	pairs, ok := r.Pairs(n, at)
 	r.rememberUnset(at, fields, pairs)
 	for _, p := range pairs {
-		switch i := slices.IndexFunc(fields, func(f Field) bool { return f.Key == p.Key.Value }); {
+		i := slices.IndexFunc(fields, func(f Field) bool { return f.Key == p.Key.Value })
+		switch {
 		case i < 0 && r.Unknown != nil:
 			r.Unknown(p.Key, at, Keys(fields))
 		case i < 0:

@@ -130,7 +130,8 @@ func (p *jsonParser) readString() (text string) {
 
 func (p *jsonParser) word() string {
 	word := p.text[p.offset:]
-	if end := bytes.IndexAny(word, " \t\r\n,]}"); end >= 0 {
+	end := bytes.IndexAny(word, " \t\r\n,]}")
+	if end >= 0 {
 		word = word[:end]
 	}
 	p.offset += len(word)

@@ -53,7 +53,8 @@ func looksLikeList(p part) bool {
 // expanded aliases. It also finds anchors that contain themselves.
 func (r *Reader) checkExpansion(root *Node, size int) bool {
 	w := weigher{anchors: map[*Node]extent{}, limit: max(MaxDocumentBytes, maxExpansion*size)}
-	switch total := w.weigh(root, 1); {
+	total := w.weigh(root, 1)
+	switch {
 	case w.cycle != nil:
 		r.refuseSize(w.cycle.Line, "the anchor %q contains itself", w.cycle.Value)
 	case w.deep != nil:

@@ -80,7 +80,8 @@ func (l *loader) load(isOther func(*Node) bool) {
 	case isOther != nil && isOther(root):
 		l.other = root
 	default:
-		if value := l.value(root, nil); l.Findings() == 0 {
+		value := l.value(root, nil)
+		if l.Findings() == 0 {
 			l.expand(value, root)
 		}
 	}

@@ -75,7 +75,8 @@ func (c identityCheck) metadata() {
 		return
 	}
 	c.name(metadata)
-	if namespace := metadata["namespace"]; namespace != nil {
+	namespace := metadata["namespace"]
+	if namespace != nil {
 		if _, ok := namespace.(string); !ok {
 			c.refuse([]string{"metadata", "namespace"}, "wanted text, found %s; quote it", object.TypeName(namespace))
 		}
@@ -108,7 +109,8 @@ func (c identityCheck) texts(metadata map[string]any, key string) {
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(m)) {
-		if _, ok := m[name].(string); !ok && m[name] != nil {
+		_, ok := m[name].(string)
+		if !ok && m[name] != nil {
 			c.refuse(append(path, name), "wanted text, found %s; quote it", object.TypeName(m[name]))
 		}
 	}

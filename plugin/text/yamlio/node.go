@@ -42,7 +42,8 @@ func IsText(n *Node) bool { return KindOf(n) == object.TypeName("") }
 
 // KindOf describes the type of a node for a message.
 func KindOf(n *Node) string {
-	switch n = Resolve(n); n.Kind {
+	n = Resolve(n)
+	switch n.Kind {
 	case MappingNode:
 		return object.TypeName(map[string]any{})
 	case SequenceNode:

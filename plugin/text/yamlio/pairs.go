@@ -12,7 +12,8 @@ type Pair struct{ Key, Value *Node }
 
 // Pairs returns the entries of a mapping and of its merge keys. Each key occurs once.
 func (r *Reader) Pairs(n *Node, at string) ([]Pair, bool) {
-	if n = Resolve(n); n.Kind != MappingNode {
+	n = Resolve(n)
+	if n.Kind != MappingNode {
 		r.Found(n, at, "wanted a mapping, found %s", KindOf(n))
 		return nil, false
 	}
@@ -34,7 +35,8 @@ func (r *Reader) pairs(n *Node, at *path) []Pair {
 		if named == nil {
 			continue
 		}
-		if first := written[named.Value]; first == nil {
+		first := written[named.Value]
+		if first == nil {
 			written[named.Value] = named
 		} else if !r.acceptRepeated(key, first, at) {
 			continue
@@ -64,11 +66,13 @@ func (r *Reader) acceptRepeated(key, first *Node, at *path) bool {
 func (r *Reader) override(all *pairList, key *Node, merged []Pair, written map[string]*Node, at *path) {
 	var lost []string
 	for _, p := range merged {
-		if all.set(p); written[p.Key.Value] != nil {
+		all.set(p)
+		if written[p.Key.Value] != nil {
 			lost = append(lost, p.Key.Value)
 		}
 	}
-	if slices.Sort(lost); len(lost) > 0 {
+	slices.Sort(lost)
+	if len(lost) > 0 {
 		r.doubt(key, at, "the merge key << overrides %s, which is defined before it; put << first", strings.Join(lost, ", "))
 	}
 }
@@ -87,7 +91,8 @@ func (r *Reader) readMergeKey(n *Node, at *path) []Pair {
 	}
 	var all pairList
 	for _, source := range sources {
-		if source = Resolve(source); source.Kind != MappingNode {
+		source = Resolve(source)
+		if source.Kind != MappingNode {
 			r.Found(source, at.String(), "wanted a mapping after <<, found %s", KindOf(source))
 			continue
 		}

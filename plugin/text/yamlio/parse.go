@@ -50,7 +50,8 @@ func (r *Reader) Documents(data []byte) []Document {
 	var documents []Document
 	before := r.Findings()
 	for i, p := range r.split(data) {
-		if root := r.parse(p); root != nil {
+		root := r.parse(p)
+		if root != nil {
 			documents = append(documents, Document{Root: root, Number: i + 1})
 		}
 	}
@@ -76,7 +77,8 @@ func (r *Reader) Documents(data []byte) []Document {
 func (r *Reader) First(data []byte) *Node {
 	before := r.Findings()
 	for _, p := range r.split(data) {
-		if root := r.parse(p); root != nil || r.Findings() > before {
+		root := r.parse(p)
+		if root != nil || r.Findings() > before {
 			return root
 		}
 	}
@@ -106,7 +108,8 @@ func (r *Reader) parse(p part) *Node {
 	var err error
 	switch {
 	case p.isJSON:
-		if root, err = parseJSON(p.text, p.line); err != nil {
+		root, err = parseJSON(p.text, p.line)
+		if err != nil {
 			r.refuseSize(p.line, "%v", err)
 		}
 	case r.Dialect == JSON:
@@ -126,7 +129,8 @@ func (r *Reader) parseYAML(p part) *Node {
 		err = nil
 	}
 	if err != nil || !r.Dialect.allowsNoBreakSpace() {
-		if line, problem := findMistyped(p.text, root, err); line > 0 {
+		line, problem := findMistyped(p.text, root, err)
+		if line > 0 {
 			r.FoundAt(p.line+line-1, "", "%s", problem)
 			return nil
 		}
@@ -157,7 +161,8 @@ func decodeYAML(text []byte) (root *Node, err error) {
 	err = guard(func() error {
 		decoder := yaml.NewDecoder(bytes.NewReader(text))
 		var first, next Node
-		if err := decoder.Decode(&first); err != nil || len(first.Content) == 0 {
+		err := decoder.Decode(&first)
+		if err != nil || len(first.Content) == 0 {
 			return err
 		}
 		root = first.Content[0]
@@ -201,7 +206,8 @@ func hasBareTag(text []byte) bool {
 			return false
 		}
 		end += at + 1
-		if around := text[max(0, end-2):min(len(text), end+1)]; bytes.Count(around, []byte("!")) == 1 && bareTag.Match(around) {
+		around := text[max(0, end-2):min(len(text), end+1)]
+		if bytes.Count(around, []byte("!")) == 1 && bareTag.Match(around) {
 			return true
 		}
 	}
@@ -213,7 +219,8 @@ func restoreBareTags(root *Node, text []byte) {
 	if !hasBareTag(text) {
 		return
 	}
-	if tagged, _ := decodeYAML(bareTag.ReplaceAll(text, []byte("$1!!str$2"))); tagged != nil {
+	tagged, _ := decodeYAML(bareTag.ReplaceAll(text, []byte("$1!!str$2")))
+	if tagged != nil {
 		copyTags(root, tagged)
 	}
 }

@@ -39,7 +39,8 @@ func classify(text string) scalarKind {
 	if text == "" {
 		return nullScalar
 	}
-	switch c := text[0]; {
+	c := text[0]
+	switch {
 	case c == '<' || c == '.':
 		return unusual
 	case c == '+' || c == '-' || ('0' <= c && c <= '9'):
@@ -115,7 +116,8 @@ func scalarValue(n *Node) (any, error) {
 	if n.Style == jsonNumberStyle {
 		return object.ExactNumber(json.Number(n.Value)), nil
 	}
-	if source := unusualSource(n); source != "" {
+	source := unusualSource(n)
+	if source != "" {
 		value, err := askKubectl("v: %s", source)
 		return object.Field(value, "v"), err
 	}
@@ -137,7 +139,8 @@ func scalarValue(n *Node) (any, error) {
 
 // keyText converts a scalar to a key of JSON, as kubectl does. ok is false for null.
 func keyText(n *Node) (text string, ok bool) {
-	if source := unusualSource(n); source != "" {
+	source := unusualSource(n)
+	if source != "" {
 		value, err := askKubectl("? %s", source)
 		keys, _ := value.(map[string]any)
 		for text = range keys {

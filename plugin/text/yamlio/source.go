@@ -64,7 +64,8 @@ func (t *SourceText) object(line int) *Node {
 
 // addObjects adds the items of a list, and then n itself. The first object of a line counts.
 func (t *SourceText) addObjects(n *Node) {
-	if _, items := t.child(n, "items"); items != nil && items.Kind == SequenceNode {
+	_, items := t.child(n, "items")
+	if items != nil && items.Kind == SequenceNode {
 		for _, item := range items.Content {
 			t.addObjects(Resolve(item))
 		}
@@ -76,7 +77,8 @@ func (t *SourceText) addObjects(n *Node) {
 
 // child returns a field of a mapping with its key, or an item of a list.
 func (t *SourceText) child(n *Node, step string) (key, value *Node) {
-	if i, err := strconv.Atoi(step); err == nil && n.Kind == SequenceNode && i >= 0 && i < len(n.Content) {
+	i, err := strconv.Atoi(step)
+	if err == nil && n.Kind == SequenceNode && i >= 0 && i < len(n.Content) {
 		return n.Content[i], Resolve(n.Content[i])
 	}
 	if t.pairs[n] == nil && n.Kind == MappingNode {

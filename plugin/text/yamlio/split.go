@@ -15,7 +15,8 @@ type part struct {
 
 // split divides an input into its documents.
 func (r *Reader) split(data []byte) []part {
-	if data = Text(data); !r.checkEncoding(data) {
+	data = Text(data)
+	if !r.checkEncoding(data) {
 		return nil
 	}
 	if r.Dialect == JSON {
@@ -32,7 +33,8 @@ func (r *Reader) split(data []byte) []part {
 		if isMarker(text, "---") {
 			text = text[len("---"):]
 		}
-		if trimmed := bytes.TrimSpace(text); len(trimmed) > 0 && (trimmed[0] == '{' || trimmed[0] == '[') {
+		trimmed := bytes.TrimSpace(text)
+		if len(trimmed) > 0 && (trimmed[0] == '{' || trimmed[0] == '[') {
 			parts = append(parts, splitJSON(chunk, text)...)
 		} else {
 			parts = append(parts, chunk)
@@ -59,7 +61,8 @@ func chunks(data []byte, d Dialect) []part {
 	c := chunker{line: 1, dialect: d}
 	for offset, line := 0, 1; offset < len(data); line++ {
 		end := len(data)
-		if i := bytes.IndexByte(data[offset:], '\n'); i >= 0 {
+		i := bytes.IndexByte(data[offset:], '\n')
+		if i >= 0 {
 			end = offset + i + 1
 		}
 		c.add(data, offset, end, line)

@@ -50,7 +50,8 @@ func withoutLine(err error) string {
 // grammar errors, and from 1 for others. It never reports its first line.
 func reportedLine(err error) int {
 	line := 0
-	if m := linePrefix.FindStringSubmatch(err.Error()); m != nil {
+	m := linePrefix.FindStringSubmatch(err.Error())
+	if m != nil {
 		line, _ = strconv.Atoi(m[1])
 	}
 	if strings.HasPrefix(withoutLine(err), "did not find expected ") {
@@ -120,7 +121,8 @@ func findMistyped(text []byte, root *Node, err error) (line int, problem string)
 	}
 	broken := err != nil && !errors.Is(err, errRest)
 	for one := range bytes.Lines(text) {
-		switch line++; {
+		line++
+		switch {
 		case structuralSpace.Match(one) && (plain[line] || broken):
 			return line, "found a no-break space (U+00A0), which YAML doesn't read as a space: replace it"
 		case !broken:

@@ -14,7 +14,8 @@ import (
 func Decode(data []byte, file string, d Dialect) (any, error) {
 	r := &Reader{File: file, Dialect: d}
 	var value any
-	if root := r.Document(data); root != nil {
+	root := r.Document(data)
+	if root != nil {
 		value = r.Value(root, "")
 	}
 	return value, r.Err()
@@ -24,7 +25,8 @@ func Decode(data []byte, file string, d Dialect) (any, error) {
 func DecodeMap(data []byte, file string, d Dialect) (map[string]any, error) {
 	r := &Reader{File: file, Dialect: d}
 	values := map[string]any{}
-	if root := r.Document(data); root != nil {
+	root := r.Document(data)
+	if root != nil {
 		values = r.Map(root, "")
 	}
 	return values, r.Err()
@@ -60,9 +62,11 @@ func (r *Reader) Map(n *Node, at string) map[string]any {
 }
 
 func (r *Reader) value(n *Node, at *path) any {
-	switch n = Resolve(n); n.Kind {
+	n = Resolve(n)
+	switch n.Kind {
 	case MappingNode:
-		if m := r.readSimpleMapping(n, at); m != nil {
+		m := r.readSimpleMapping(n, at)
+		if m != nil {
 			return m
 		}
 		return r.values(r.pairs(n, at), at)
@@ -83,7 +87,8 @@ func (r *Reader) readSimpleMapping(n *Node, at *path) map[string]any {
 	m := make(map[string]any, len(n.Content)/2)
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i]
-		if m[key.Value] = nil; len(m) <= i/2 || key.Kind != ScalarNode || key.Style != 0 || isMergeKey(key) || classify(key.Value) != textScalar {
+		m[key.Value] = nil
+		if len(m) <= i/2 || key.Kind != ScalarNode || key.Style != 0 || isMergeKey(key) || classify(key.Value) != textScalar {
 			return nil
 		}
 	}
@@ -123,7 +128,8 @@ func (r *Reader) scalar(n *Node, at *path) any {
 	}
 	// kubectl's parser rounds to 64 bits. The text is exact.
 	text := json.Number(strings.TrimPrefix(strings.ReplaceAll(n.Value, "_", ""), "+"))
-	if written, err := text.Float64(); err == nil && written == read && isPlain(n) && json.Valid([]byte(text)) {
+	written, err := text.Float64()
+	if err == nil && written == read && isPlain(n) && json.Valid([]byte(text)) {
 		return object.ExactNumber(text)
 	}
 	return number

@@ -48,10 +48,12 @@ func start(args []string, memory int64) (*child, error) {
 	c.command.Args[0] = os.Args[0]
 	c.command.Env = []string{"GOTRACEBACK=none"} // the child gets no credentials
 	c.command.Stderr, c.command.SysProcAttr = c.errors, attributes()
-	if c.in, err = c.command.StdinPipe(); err != nil {
+	c.in, err = c.command.StdinPipe()
+	if err != nil {
 		return nil, fmt.Errorf("start a process for templates: %w", err)
 	}
-	if c.out, err = c.command.StdoutPipe(); err != nil {
+	c.out, err = c.command.StdoutPipe()
+	if err != nil {
 		return nil, fmt.Errorf("start a process for templates: %w", err)
 	}
 	if err := c.command.Start(); err != nil {
@@ -121,7 +123,8 @@ func (c *child) exchange(ctx context.Context, o order, lookup chart.LookupFunc) 
 		}
 		var a answer
 		found, err := lookup(ctx, said.Question.APIVersion, said.Question.Kind, said.Question.Namespace, said.Question.Name)
-		if a.Object = found; err != nil {
+		a.Object = found
+		if err != nil {
 			a = answer{Error: err.Error()}
 		}
 		if err := c.write(c.in, a); err != nil {

@@ -29,7 +29,8 @@ func Serve(in io.Reader, out io.Writer, memory int64) error {
 	go func() { ended <- s.listen(in) }()
 	go func() { ended <- s.work() }()
 	go func() { ended <- watchMemory(memory) }()
-	if err := <-ended; !errors.Is(err, io.EOF) {
+	err = <-ended
+	if !errors.Is(err, io.EOF) {
 		return err
 	}
 	return nil
@@ -57,7 +58,8 @@ func (s *server) work() error {
 	for {
 		said := s.render(<-s.frames)
 		said.Last = needsRestart(s.memory)
-		if err := s.write(s.out, said); err != nil || said.Last {
+		err := s.write(s.out, said)
+		if err != nil || said.Last {
 			return err
 		}
 	}
@@ -65,7 +67,8 @@ func (s *server) work() error {
 
 func (s *server) render(frame []byte) (said reply) {
 	defer func() {
-		if cause := recover(); cause != nil {
+		cause := recover()
+		if cause != nil {
 			said = reply{Failure: &failure{Text: "the template engine panicked: " + mask.PanicText(cause)}}
 		}
 	}()
@@ -94,7 +97,8 @@ func (s *server) renderChart(o order) (*chart.Result, error) {
 
 // lookup sends a lookup to the caller and waits for the answer.
 func (s *server) lookup(_ context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
-	if err := s.write(s.out, reply{Question: &chart.Lookup{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name}}); err != nil {
+	err := s.write(s.out, reply{Question: &chart.Lookup{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name}})
+	if err != nil {
 		return nil, err
 	}
 	var a answer

@@ -89,7 +89,8 @@ func (x *Extractor) clean(name string) (string, error) {
 	if !filepath.IsLocal(filepath.FromSlash(clean)) {
 		return "", fmt.Errorf("%w: a path outside the directory", ErrUnsafe)
 	}
-	if depth := strings.Count(clean, "/") + 1; depth > x.limits.Depth {
+	depth := strings.Count(clean, "/") + 1
+	if depth > x.limits.Depth {
 		return "", fmt.Errorf("%w: %d directories deep, the limit is %d", ErrTooLarge, depth, x.limits.Depth)
 	}
 	return clean, nil
@@ -99,7 +100,8 @@ func (x *Extractor) clean(name string) (string, error) {
 // entry of an earlier archive. there reports whether the path is already a directory,
 // as required.
 func (x *Extractor) preparePath(name string, directory bool) (there bool, err error) {
-	if file, seen := x.written[name]; seen && (file || !directory) {
+	file, seen := x.written[name]
+	if seen && (file || !directory) {
 		return false, fmt.Errorf("%w: duplicate entry", ErrFormat)
 	}
 	if err := x.createParents(path.Dir(name)); err != nil {

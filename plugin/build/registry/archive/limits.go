@@ -57,13 +57,15 @@ const headerRoom = 64 << 20
 
 // checkLimits checks the limits for one entry before it is unpacked.
 func (x *Extractor) checkLimits(size int64) error {
-	if x.entries++; x.entries > x.limits.Entries {
+	x.entries++
+	if x.entries > x.limits.Entries {
 		return fmt.Errorf("%w: more than %d entries", ErrTooLarge, x.limits.Entries)
 	}
 	if size < 0 || size > x.limits.File {
 		return fmt.Errorf("%w: %d bytes, the limit per file is %d", ErrTooLarge, size, x.limits.File)
 	}
-	if x.bytes += size; x.bytes > x.limits.Bytes {
+	x.bytes += size
+	if x.bytes > x.limits.Bytes {
 		return fmt.Errorf("%w: more than %d bytes in total", ErrTooLarge, x.limits.Bytes)
 	}
 	return nil

@@ -41,7 +41,8 @@ func (x *Extractor) hardlink(name, target string) error {
 // isFile requires a regular file whose path contains no link.
 func (x *Extractor) isFile(name string) error {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-		if info, err := x.root.Lstat(dir); err == nil && info.Mode()&fs.ModeSymlink != 0 {
+		info, err := x.root.Lstat(dir)
+		if err == nil && info.Mode()&fs.ModeSymlink != 0 {
 			return fmt.Errorf("%w: the directory %q is a link", ErrUnsafe, dir)
 		}
 	}
@@ -71,7 +72,8 @@ func (x *Extractor) checkLinks() error {
 		if err != nil {
 			return err
 		}
-		switch _, err := x.root.Stat(name); {
+		_, err = x.root.Stat(name)
+		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q has no target", ErrUnsafe, target)}
 		case err != nil:

@@ -133,7 +133,8 @@ type boundedReader struct {
 // Read implements io.Reader.
 func (b *boundedReader) Read(p []byte) (int, error) {
 	n, err := b.in.Read(p)
-	if b.left -= int64(n); b.left < 0 {
+	b.left -= int64(n)
+	if b.left < 0 {
 		return n, fmt.Errorf("%w: the archive is longer than its limits allow", ErrTooLarge)
 	}
 	return n, err

@@ -42,7 +42,8 @@ func (c Config) limit(setting string, severity report.Severity) (report.Severity
 func FindConfig(dir string) (string, error) {
 	for ; ; dir = filepath.Join(dir, "..") {
 		file := filepath.Join(dir, ConfigFile)
-		switch info, err := os.Stat(file); {
+		info, err := os.Stat(file)
+		switch {
 		case err == nil && info.Mode().IsRegular():
 			return file, nil
 		case err == nil:
@@ -50,7 +51,8 @@ func FindConfig(dir string) (string, error) {
 		case !errors.Is(err, fs.ErrNotExist):
 			return "", err
 		}
-		if full, err := filepath.Abs(dir); err != nil || full == filepath.Dir(full) {
+		full, err := filepath.Abs(dir)
+		if err != nil || full == filepath.Dir(full) {
 			return "", err
 		}
 	}
@@ -64,7 +66,8 @@ func ParseConfig(data []byte, file string, isBuilt bool) (Config, []report.Findi
 		r.Warn(key, at, "%q can't be configured here, and is ignored%s", key.Value, wording.DidYouMean(key.Value, known))
 	}
 	config, static, built := Config{}, Config{}, Config{}
-	if root := r.Document(data); root != nil && !yamlio.IsNull(root) {
+	root := r.Document(data)
+	if root != nil && !yamlio.IsNull(root) {
 		r.Mapping(root, "",
 			yamlio.Field{Key: "version", Read: func(*yamlio.Node, string) {}},
 			r.linters(config), // the older format has no scopes

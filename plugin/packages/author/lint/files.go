@@ -19,7 +19,8 @@ import (
 const docsFile = "docs/README.md"
 
 func checkDocs(p *Package, found func(report.Severity, string, string)) {
-	if _, err := fs.Stat(p.Files, docsFile); errors.Is(err, fs.ErrNotExist) {
+	_, err := fs.Stat(p.Files, docsFile)
+	if errors.Is(err, fs.ErrNotExist) {
 		found(report.Warning, docsFile, "is missing: describe the package in this file")
 	}
 }
@@ -71,7 +72,8 @@ func unreadableIcons(p *Package, found func(report.Severity, string, string)) {
 func newIconRule(mistake func(name string, data []byte) string) func(*Package, func(report.Severity, string, string)) {
 	return func(p *Package, found func(report.Severity, string, string)) {
 		readIcons(p, func(name string, data []byte, err error) {
-			if text := mistake(name, data); err == nil && text != "" {
+			text := mistake(name, data)
+			if err == nil && text != "" {
 				found(report.Error, name, text)
 			}
 		})
@@ -79,7 +81,8 @@ func newIconRule(mistake func(name string, data []byte) string) func(*Package, f
 }
 
 func iconFormat(name string, data []byte) string {
-	if _, _, err := image.DecodeConfig(bytes.NewReader(data)); err != nil && path.Ext(name) != ".svg" {
+	_, _, err := image.DecodeConfig(bytes.NewReader(data))
+	if err != nil && path.Ext(name) != ".svg" {
 		return "wanted PNG, JPEG or SVG: " + err.Error()
 	}
 	return ""
@@ -93,7 +96,8 @@ func iconSize(_ string, data []byte) string {
 }
 
 func iconShape(_ string, data []byte) string {
-	if c, _, err := image.DecodeConfig(bytes.NewReader(data)); err == nil && max(c.Width, c.Height) > maxIconPixels {
+	c, _, err := image.DecodeConfig(bytes.NewReader(data))
+	if err == nil && max(c.Width, c.Height) > maxIconPixels {
 		return fmt.Sprintf("wanted at most %d×%d pixels, found %d×%d", maxIconPixels, maxIconPixels, c.Width, c.Height)
 	}
 	return ""

@@ -29,7 +29,8 @@ func blindHooks(p *Package, found func(report.Severity, string, string)) {
 			found(report.Warning, h.File, fmt.Sprintf("hook %q has no bindings, so it never runs", h.Name))
 		}
 		for _, k := range h.Config.Kubernetes {
-			if why := explainBlindBinding(p, &h.Config, k); why != "" {
+			why := explainBlindBinding(p, &h.Config, k)
+			if why != "" {
 				found(report.Warning, h.File, fmt.Sprintf("binding %q never shows the hook an object: %s", k.Name, why))
 			}
 		}
@@ -80,7 +81,8 @@ func isMisspelt(k binding.Kubernetes) bool {
 		return false
 	}
 	for kind := range scheme.Scheme.KnownTypes(gv) {
-		if plural, _ := meta.UnsafeGuessKindToResource(gv.WithKind(kind)); strings.EqualFold(kind, k.Kind) || strings.EqualFold(plural.Resource, k.Kind) {
+		plural, _ := meta.UnsafeGuessKindToResource(gv.WithKind(kind))
+		if strings.EqualFold(kind, k.Kind) || strings.EqualFold(plural.Resource, k.Kind) {
 			return false
 		}
 	}

@@ -116,7 +116,8 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 		i.addError("settings", err)
 		return
 	}
-	if s := p.Sources.Schemas.Settings; s != nil {
+	s := p.Sources.Schemas.Settings
+	if s != nil {
 		i.looked.SettingsProperties = s.Properties()
 	}
 	i.looked.Values, i.looked.Schemas = p.Values, p.Sources.Schemas
@@ -150,7 +151,8 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 func findNamespaceFollowers(ctx context.Context, p *render.Prepared, r render.Request) map[object.Origin]bool {
 	r.Instance.Namespace = fmt.Sprintf("lint-%x", crc32.ChecksumIEEE([]byte(r.Instance.Namespace)))
 	follows := map[object.Origin]bool{}
-	if moved, _ := p.Render(ctx, r); moved != nil {
+	moved, _ := p.Render(ctx, r)
+	if moved != nil {
 		for _, o := range moved.All() {
 			follows[o.Origin] = o.Namespace() == r.Instance.Namespace
 		}
@@ -176,7 +178,8 @@ func (i *inspector) linksOut(files fs.FS, err error) {
 		case name == "hooks" && entry.IsDir():
 			return fs.SkipDir
 		case entry.Type()&fs.ModeSymlink != 0:
-			if _, err := fs.Stat(files, name); bundle.LeadsOut(err) {
+			_, err := fs.Stat(files, name)
+			if bundle.LeadsOut(err) {
 				links = append(links, name)
 			}
 		}

@@ -23,7 +23,8 @@ func (p *Package) prefix() string { return namePrefix + p.Instance + "-" }
 
 func instancePrefix(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
-		if suffix, ok := strings.CutPrefix(o.Name(), p.prefix()); !ok || suffix == "" {
+		suffix, ok := strings.CutPrefix(o.Name(), p.prefix())
+		if !ok || suffix == "" {
 			found(report.Error, templateOf(o), fmt.Sprintf(
 				"%s: wanted a name that begins with d8a-INSTANCE- (%s), so that two instances can share a namespace", nameObject(o), p.prefix()))
 		}

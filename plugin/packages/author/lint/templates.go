@@ -47,7 +47,8 @@ func findUnstable(ctx context.Context, p *render.Prepared, r render.Request, fir
 
 func checkGeneratedValues(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Unstable {
-		if rules, err := nelm.Read(o); err == nil && rules.During(nelm.Upgrade) && !rules.Has(nelm.SkipUpdate) {
+		rules, err := nelm.Read(o)
+		if err == nil && rules.During(nelm.Upgrade) && !rules.Has(nelm.SkipUpdate) {
 			found(report.Warning, templateOf(o), nameObject(o)+" has a generated value, which every restart of the controller changes. Read the existing value with lookup")
 		}
 	}

@@ -47,7 +47,8 @@ func CheckBuilt(ctx context.Context, b *bundle.Bundle, masker mask.Masker) []rep
 	add := func(severity report.Severity, file string, line int, text string) {
 		all = append(all, report.Finding{Severity: severity, Rule: unbuiltRule, File: file, Line: line, Text: text})
 	}
-	if dir := b.UncompiledHooks(); dir != "" {
+	dir := b.UncompiledHooks()
+	if dir != "" {
 		add(report.Error, dir, 0, uncompiledText(dir))
 	}
 	unbuilt, reads := b.UnbuiltImages(), missingImageReads(b)

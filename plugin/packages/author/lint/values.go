@@ -21,7 +21,8 @@ func undeclaredValues(p *Package) []report.Finding {
 		}
 		path := read.Path[start:]
 		at, similar := of.Undeclared(path)
-		if _, static := (report.Leaf{Keys: path[:at+1]}).In(p.Values); at < 0 || (static && start == 1) {
+		_, static := (report.Leaf{Keys: path[:at+1]}).In(p.Values)
+		if at < 0 || (static && start == 1) {
 			continue
 		}
 		text := "." + strings.Join(read.Path[:start+at+1], ".") + " is not declared in a schema, so it is always empty"
@@ -54,7 +55,8 @@ func hasSubchart(p *Package, name string) bool {
 // checkNulls finds fields of rendered objects that are null. A template has often read a missing value.
 func checkNulls(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
-		if paths := nullsIn(o.Body, ""); len(paths) > 0 {
+		paths := nullsIn(o.Body, "")
+		if len(paths) > 0 {
 			slices.Sort(paths)
 			found(report.Warning, templateOf(o), fmt.Sprintf("%s has null in %s: set a value, or omit the field", nameObject(o), strings.Join(paths, ", ")))
 		}

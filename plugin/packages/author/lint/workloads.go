@@ -125,7 +125,8 @@ func containerImages(value any) []string {
 	containers, _ := value.([]any)
 	var all []string
 	for _, entry := range containers {
-		if container, ok := entry.(map[string]any); ok && container["name"] != nil {
+		container, ok := entry.(map[string]any)
+		if ok && container["name"] != nil {
 			image, _ := container["image"].(string)
 			all = append(all, image)
 		}

@@ -45,7 +45,8 @@ func (c *Cluster) Play(ctx context.Context, e Event) ([]hook.Pending, error) {
 	}
 	ref := object.RefOf(e.Object)
 	before := c.objects[ref]
-	if c.objects[ref] = e.Object; e.Type == binding.Deleted {
+	c.objects[ref] = e.Object
+	if e.Type == binding.Deleted {
 		delete(c.objects, ref)
 	}
 	var runs []hook.Pending

@@ -62,7 +62,8 @@ type recording struct {
 
 func (r *recording) load(ctx context.Context, root *yamlio.Node) (*Cluster, error) {
 	r.Entries(root, "", func(key, value *yamlio.Node, id string) {
-		if h := r.set.Find(id); h == nil {
+		h := r.set.Find(id)
+		if h == nil {
 			r.Found(key, id, "the package has no such hook; it has %s", wording.ListOrNone(ids(r.set)))
 		} else if !yamlio.IsNull(value) {
 			r.hook(ctx, h, value)

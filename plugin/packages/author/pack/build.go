@@ -49,7 +49,8 @@ func Build(fsys fs.FS, o Options) (*Images, []yamlio.Finding, error) {
 	if err != nil {
 		return nil, findings, fmt.Errorf("build package %s: %w", b.Definition.Name, err)
 	}
-	if own := b.Definition.Version; own != "" && own != "dev" && own != version {
+	own := b.Definition.Version
+	if own != "" && own != "dev" && own != version {
 		findings = append(findings, yamlio.Finding{
 			Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version",
 			Text: fmt.Sprintf("%s is replaced by %s, the version of this build", own, version),
@@ -92,7 +93,8 @@ func build(fsys fs.FS, d bundle.Definition, version string, o Options) (*Images,
 		return nil, err
 	}
 	images := &Images{Name: d.Name, Version: version, Left: left}
-	if images.Bundle, err = image(files, d, version); err != nil {
+	images.Bundle, err = image(files, d, version)
+	if err != nil {
 		return nil, err
 	}
 	images.Metadata, err = image(metadata, d, version)

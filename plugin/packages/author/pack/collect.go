@@ -43,7 +43,8 @@ func (c *collector) visit(name string, entry fs.DirEntry, err error) error {
 	if err != nil {
 		return err
 	}
-	if reason := leftOut(name, entry.IsDir()); reason != "" {
+	reason := leftOut(name, entry.IsDir())
+	if reason != "" {
 		c.left = append(c.left, Left{Path: name, Reason: reason})
 		if entry.IsDir() {
 			return fs.SkipDir
@@ -69,7 +70,8 @@ func (c *collector) visit(name string, entry fs.DirEntry, err error) error {
 		return err
 	}
 	isHook := runtime.GOOS == "windows" && strings.HasPrefix(name, "hooks/") && programStart.Match(data) // files have no mode there
-	if first, _, _ := bytes.Cut(data, []byte("\n")); isHook && first[0] == '#' && bytes.HasSuffix(first, []byte("\r")) {
+	first, _, _ := bytes.Cut(data, []byte("\n"))
+	if isHook && first[0] == '#' && bytes.HasSuffix(first, []byte("\r")) {
 		return fmt.Errorf("%s has the line ends of Windows, so it can't start: save it with LF", name)
 	}
 	c.files = append(c.files, file{name: name, executable: isHook || info.Mode()&0o100 != 0, data: data})
@@ -94,7 +96,8 @@ func (c *collector) read(name string) ([]byte, error) {
 	if err = errors.Join(err, in.Close()); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	if c.room -= int64(len(data)); c.room < 0 {
+	c.room -= int64(len(data))
+	if c.room < 0 {
 		return nil, fmt.Errorf("%s: this file makes the package too large", name)
 	}
 	return data, nil

@@ -16,7 +16,8 @@ func (fs files) putVersion(version string) error {
 		if f.name != bundle.DefinitionFile {
 			continue
 		}
-		if d, _ := bundle.ParseDefinition(f.data, f.name); d.Version == version {
+		d, _ := bundle.ParseDefinition(f.data, f.name)
+		if d.Version == version {
 			return nil
 		}
 		data, err := withVersion(f.data, version)

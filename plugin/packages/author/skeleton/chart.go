@@ -23,7 +23,8 @@ func FromChart(c *chart.Chart, name string) ([]File, []Omitted, error) {
 	if err := CheckName(name); err != nil {
 		return nil, nil, err
 	}
-	if m := c.Metadata(); m.Library {
+	m := c.Metadata()
+	if m.Library {
 		return nil, nil, fmt.Errorf("chart %s is a library, which can't be installed", m.Name)
 	}
 	kept, omitted, err := selectFiles(c)
@@ -42,7 +43,8 @@ func selectFiles(c *chart.Chart) (kept []File, omitted []Omitted, err error) {
 	all := c.Files()
 	hasDocs := slices.ContainsFunc(all, func(f chart.File) bool { return f.Name == readmeFile })
 	for _, f := range all {
-		switch top := strings.SplitAfter(f.Name, "/")[0]; {
+		top := strings.SplitAfter(f.Name, "/")[0]
+		switch {
 		case isReserved(top) && c.Mentions(`"`+top, nil):
 			return nil, nil, fmt.Errorf("chart %s reads %s, but packages reserve this name: rename it in the chart", c.Metadata().Name, top)
 		case isReserved(top):
@@ -113,7 +115,8 @@ func describeChart(m chart.Metadata, name string) map[string]any {
 		"descriptions": map[string]any{"en": cmp.Or(m.Description, "Installs the chart "+m.Name+".")},
 	}
 	// As a requirement, an upper bound would uninstall the application when the cluster is upgraded.
-	if bound := lowerBound.FindStringSubmatch(m.KubeVersion); bound != nil {
+	bound := lowerBound.FindStringSubmatch(m.KubeVersion)
+	if bound != nil {
 		about["requirements"] = map[string]any{"kubernetes": map[string]any{"constraint": ">= " + bound[1]}}
 	}
 	return about

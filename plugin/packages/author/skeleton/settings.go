@@ -29,7 +29,8 @@ func markSecrets(parent, key string, value any) map[string]any {
 	below, _ := value.(map[string]any)
 	properties := map[string]any{}
 	for name, inner := range below {
-		if schema := markSecrets(key, name, inner); len(schema) > 0 {
+		schema := markSecrets(key, name, inner)
+		if len(schema) > 0 {
 			properties[name] = schema
 		}
 	}

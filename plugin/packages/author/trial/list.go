@@ -33,7 +33,8 @@ func List(name string, set *hook.Set) *report.HookList {
 
 func hookOf(h *hook.Hook) report.Hook {
 	out := report.Hook{ID: h.ID, Type: string(h.Kind), File: h.File, Bindings: []report.Binding{}}
-	if s := h.Config.Settings; s.MinInterval > 0 {
+	s := h.Config.Settings
+	if s.MinInterval > 0 {
 		out.MinInterval, out.Burst = s.MinInterval.String(), s.Burst
 	}
 	for _, stage := range binding.Stages() {

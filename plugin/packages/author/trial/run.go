@@ -84,7 +84,8 @@ func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline
 		if err != nil {
 			return err
 		}
-		if calls = slices.DeleteFunc(calls, func(call hook.Pending) bool { return !filter(call) }); len(calls) == 0 {
+		calls = slices.DeleteFunc(calls, func(call hook.Pending) bool { return !filter(call) })
+		if len(calls) == 0 {
 			all.NotRun = append(all.NotRun, name+": no binding selects this object and event, or the result of its filter is unchanged")
 		}
 		for _, call := range calls {

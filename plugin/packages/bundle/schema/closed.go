@@ -16,7 +16,8 @@ type closer struct {
 // type.
 func (c closer) convertRoot(raw map[string]any) any {
 	out := c.schema(raw, false, false)
-	if of, isMap := out.(map[string]any); isMap && of["$ref"] == nil && of["additionalProperties"] == nil {
+	of, isMap := out.(map[string]any)
+	if isMap && of["$ref"] == nil && of["additionalProperties"] == nil {
 		of["additionalProperties"] = false
 	}
 	return out
@@ -45,7 +46,8 @@ func (c closer) schema(value any, branch, loose bool) any {
 	if raw["nullable"] == true {
 		allowNull(out)
 	}
-	if _, said := out["additionalProperties"]; !said && !loose && c.closes(raw, branch) {
+	_, said := out["additionalProperties"]
+	if !said && !loose && c.closes(raw, branch) {
 		out["additionalProperties"] = false
 	}
 	return withReference(out)
@@ -135,7 +137,8 @@ func allowNull(schema map[string]any) {
 			schema["type"] = append(slices.Clone(t), "null")
 		}
 	}
-	if enum, isList := schema["enum"].([]any); isList && !slices.Contains(enum, nil) {
+	enum, isList := schema["enum"].([]any)
+	if isList && !slices.Contains(enum, nil) {
 		schema["enum"] = append(slices.Clone(enum), nil)
 	}
 }

@@ -18,14 +18,16 @@ func (s *Schema) Undeclared(path []string) (index int, similar string) {
 			if (n.open && len(n.propertySchemas(key)) == 0) || (key == "*" && len(n.properties) > 0) {
 				return -1, ""
 			}
-			if below = append(below, n.propertySchemas(key)...); key == "*" && n.items != nil {
+			below = append(below, n.propertySchemas(key)...)
+			if key == "*" && n.items != nil {
 				below = append(below, n.items)
 			}
 			for name := range n.properties {
 				declared[name], closed = true, true
 			}
 		}
-		if nodes = below; len(below) == 0 && closed {
+		nodes = below
+		if len(below) == 0 && closed {
 			return i, wording.Correct(key, slices.Sorted(maps.Keys(declared)))
 		}
 	}

@@ -51,7 +51,8 @@ func (f *filler) fill(n *node, value any, made []*node) {
 		f.fillMap(n, v, made)
 	case []any:
 		for i, item := range v {
-			if p := n.ofItem(i); p != nil {
+			p := n.ofItem(i)
+			if p != nil {
 				f.fillExisting(p, item, made, func(filled any) { v[i] = filled })
 			}
 		}

@@ -55,7 +55,8 @@ func (s *Schema) schemaFaults(err error) []yamlio.Finding {
 	var findings []yamlio.Finding
 	var leaves func(*jsonschema.ValidationError)
 	leaves = func(e *jsonschema.ValidationError) {
-		if _, isEither := e.ErrorKind.(*kind.AnyOf); isEither && len(e.Causes) > 0 {
+		_, isEither := e.ErrorKind.(*kind.AnyOf)
+		if isEither && len(e.Causes) > 0 {
 			leaves(mostSpecific(e))
 			return
 		}
@@ -97,7 +98,8 @@ var platformFormats = []string{
 // format returns the check of the platform for a format.
 func format(name string) *jsonschema.Format {
 	return &jsonschema.Format{Name: name, Validate: func(v any) error {
-		if text, isText := v.(string); isText && !strfmt.Default.Validates(name, text) {
+		text, isText := v.(string)
+		if isText && !strfmt.Default.Validates(name, text) {
 			return errors.New("invalid format")
 		}
 		return nil

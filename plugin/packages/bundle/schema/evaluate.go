@@ -50,7 +50,8 @@ func (e *evaluation) walk(n *node, path []string, value, old any) {
 		}
 	case []any:
 		for i, item := range v {
-			if p := n.ofItem(i); p != nil {
+			p := n.ofItem(i)
+			if p != nil {
 				e.walk(p, append(path[:len(path):len(path)], strconv.Itoa(i)), item, nil)
 			}
 		}
@@ -100,7 +101,8 @@ func (e *evaluation) message(p *program, r *rule, n *node, value, old any) strin
 		return r.message
 	}
 	text, err := e.run(p, p.message, r, value, old)
-	if words, isText := text.(string); err == nil && isText && strings.TrimSpace(words) != "" {
+	words, isText := text.(string)
+	if err == nil && isText && strings.TrimSpace(words) != "" {
 		return words
 	}
 	return r.message

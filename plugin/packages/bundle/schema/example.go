@@ -36,7 +36,8 @@ type exampleBuilder struct {
 }
 
 func (e *exampleBuilder) value(n *node, within []*node) any {
-	if e.left--; e.left < 0 || slices.Contains(within, n) {
+	e.left--
+	if e.left < 0 || slices.Contains(within, n) {
 		return nil
 	}
 	within = append(within[:len(within):len(within)], n)
@@ -64,10 +65,12 @@ func (e *exampleBuilder) addMissing(n *node, value any, within []*node) any {
 		return value
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.properties)) {
-		if _, there := given[name]; there || (e.onlyRequired && !slices.Contains(n.required, name)) {
+		_, there := given[name]
+		if there || (e.onlyRequired && !slices.Contains(n.required, name)) {
 			continue
 		}
-		if made := e.value(n.properties[name], within); made != nil {
+		made := e.value(n.properties[name], within)
+		if made != nil {
 			given[name] = made
 		}
 	}
@@ -89,7 +92,8 @@ func (e *exampleBuilder) placeholder(n *node, within []*node) any {
 		if item == nil {
 			return []any{}
 		}
-		if made := e.value(item, within); made != nil {
+		made := e.value(item, within)
+		if made != nil {
 			return []any{made}
 		}
 		return []any{}

@@ -45,16 +45,19 @@ func (s *source) withParent(parent *source) *source {
 	maps.Copy(merged.places, s.places)
 	delete(merged.raw, extendKey)
 	for _, key := range mergedMaps {
-		if both := mergeMaps(parent.raw[key], s.raw[key]); both != nil {
+		both := mergeMaps(parent.raw[key], s.raw[key])
+		if both != nil {
 			merged.raw[key] = both
 		}
 	}
-	if required := union(parent.raw["required"], s.raw["required"]); required != nil {
+	required := union(parent.raw["required"], s.raw["required"])
+	if required != nil {
 		merged.raw["required"] = required
 	}
 	for key, value := range parent.raw {
 		inherited := key == "title" || key == "description" || strings.HasPrefix(key, "x-")
-		if _, own := merged.raw[key]; inherited && !own {
+		_, own := merged.raw[key]
+		if inherited && !own {
 			merged.raw[key] = value
 		}
 	}
@@ -88,7 +91,8 @@ func union(parent, child any) any {
 	}
 	all := slices.Clone(of)
 	for _, name := range more {
-		if _, isText := name.(string); !isText || !slices.Contains(all, name) {
+		_, isText := name.(string)
+		if !isText || !slices.Contains(all, name) {
 			all = append(all, name)
 		}
 	}

@@ -63,7 +63,8 @@ func (s *Schema) undeclaredFaults(e *jsonschema.ValidationError, names []string)
 	for _, name := range names {
 		f := s.fault(e, "forbidden property, not declared in the "+string(s.kind)+" schema")
 		f.Path = keyOf(append(e.InstanceLocation[:len(e.InstanceLocation):len(e.InstanceLocation)], name))
-		if _, isSetting := s.besides[name]; isSetting && len(e.InstanceLocation) == 0 {
+		_, isSetting := s.besides[name]
+		if isSetting && len(e.InstanceLocation) == 0 {
 			f.Text += ", which doesn't extend the settings schema (x-extend)"
 		} else if meant := wording.Correct(name, slices.Sorted(maps.Keys(properties))); meant != "" {
 			f.Text += "; did you mean " + meant + "?"
@@ -96,9 +97,11 @@ func (s *Schema) alternatives(e *jsonschema.ValidationError) string {
 	var reasons []string
 	for i, cause := range e.Causes {
 		reason := "doesn't match"
-		if faults := s.faults(cause); len(faults) > 0 {
+		faults := s.faults(cause)
+		if len(faults) > 0 {
 			reason = faults[0].Text
-			if inner := faults[0].Path; inner != keyOf(e.InstanceLocation) {
+			inner := faults[0].Path
+			if inner != keyOf(e.InstanceLocation) {
 				reason = inner + " " + reason
 			}
 		}

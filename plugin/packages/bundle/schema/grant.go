@@ -20,7 +20,8 @@ func (s *Schema) Effective(given map[string]any, catalogues map[string]Catalogue
 	effective := s.Default(given)
 	s.eachGrant(s.root, nil, nil, func(n *node, path []string) {
 		chosen := valueAt(given, path)
-		if c := catalogues[n.grant]; c.Default != "" && (chosen == nil || chosen == "") {
+		c := catalogues[n.grant]
+		if c.Default != "" && (chosen == nil || chosen == "") {
 			set(effective, path, c.Default)
 		}
 	})

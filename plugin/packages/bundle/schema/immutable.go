@@ -50,7 +50,8 @@ func (f *frozen) walk(n *node, path []string, was, is any) {
 	case []any:
 		after, _ := is.([]any)
 		for i := range min(len(before), len(after)) {
-			if p := n.ofItem(i); p != nil {
+			p := n.ofItem(i)
+			if p != nil {
 				f.walk(p, append(path[:len(path):len(path)], strconv.Itoa(i)), before[i], after[i])
 			}
 		}

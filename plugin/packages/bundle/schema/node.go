@@ -79,7 +79,8 @@ func (b *builder) node(at pointer, value any) *node {
 	}
 	n := &node{at: at, raw: raw}
 	if _, given := raw["$ref"]; given {
-		if target := b.follow(at, raw["$ref"]); target != nil && len(withoutDocs(raw)) == 1 {
+		target := b.follow(at, raw["$ref"])
+		if target != nil && len(withoutDocs(raw)) == 1 {
 			b.made[at.String()] = target
 			return target
 		} else if target != nil {

@@ -27,10 +27,12 @@ func boundInteger(schema map[string]any) {
 	if !slices.Contains(types, any("integer")) || slices.Contains(types, any("number")) {
 		return
 	}
-	if least := schema["minimum"]; (least == nil && schema["exclusiveMinimum"] == nil) || beyondInteger(least) < 0 {
+	least := schema["minimum"]
+	if (least == nil && schema["exclusiveMinimum"] == nil) || beyondInteger(least) < 0 {
 		schema["minimum"] = int64(math.MinInt64)
 	}
-	if most := schema["maximum"]; (most == nil && schema["exclusiveMaximum"] == nil) || beyondInteger(most) > 0 {
+	most := schema["maximum"]
+	if (most == nil && schema["exclusiveMaximum"] == nil) || beyondInteger(most) > 0 {
 		schema["maximum"] = int64(math.MaxInt64)
 	}
 }
@@ -117,7 +119,8 @@ func fixOverflowErrors(e *jsonschema.ValidationError, values any) {
 	if !isType || (!slices.Contains(k.Want, "integer") && !slices.Contains(k.Want, "number")) {
 		return
 	}
-	if text, isText := instanceAt(values, e.InstanceLocation).(string); isText && isOverflow(text) {
+	text, isText := instanceAt(values, e.InstanceLocation).(string)
+	if isText && isOverflow(text) {
 		k.Got = overflowText
 	}
 }

@@ -23,11 +23,13 @@ func (s *Schema) checkPortable(nodes []*node) []yamlio.Finding {
 		value := (&exampleBuilder{left: maxExample}).value(n, nil)
 		n.fill(value)
 		for _, r := range n.rules {
-			if name := r.findUndeclared(n); name != "" {
+			name := r.findUndeclared(n)
+			if name != "" {
 				findings = append(findings, s.source.finding(bundle.Warning, r.at,
 					"the rule reads %s, which is not declared, so the rule always passes", name))
 			}
-			if why := r.explainFailure(value); r.platform && why != "" {
+			why := r.explainFailure(value)
+			if r.platform && why != "" {
 				findings = append(findings, s.source.finding(bundle.Warning, r.at, "%s", why))
 			}
 		}

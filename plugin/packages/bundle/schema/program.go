@@ -49,12 +49,14 @@ func (s *Schema) compileRules(nodes []*node) []yamlio.Finding {
 
 func (r *rule) compile(base *environment.EnvSet, shape *structural.Structural) error {
 	var err error
-	if r.typed, err = compileTyped(r, base, shape); err == nil || !r.platform {
+	r.typed, err = compileTyped(r, base, shape)
+	if err == nil || !r.platform {
 		return err
 	}
 	r.misfit = err.Error()
 	var untypedErr error
-	if r.untyped, untypedErr = compileUntyped(r.expression, base); untypedErr != nil {
+	r.untyped, untypedErr = compileUntyped(r.expression, base)
+	if untypedErr != nil {
 		return untypedErr
 	}
 	return nil
@@ -100,7 +102,8 @@ func compileUntyped(expression string, base *environment.EnvSet) (*program, erro
 	if err := issues.Err(); err != nil {
 		return nil, fmt.Errorf("compilation failed: %s", oneLine(err.Error()))
 	}
-	if out := ast.OutputType(); !out.IsExactType(cel.BoolType) && !out.IsExactType(cel.DynType) {
+	out := ast.OutputType()
+	if !out.IsExactType(cel.BoolType) && !out.IsExactType(cel.DynType) {
 		return nil, fmt.Errorf("wanted a boolean expression, found one of type %s", out)
 	}
 	made, err := env.Program(ast, cel.CostLimit(celconfig.PerCallLimit), cel.EvalOptions(cel.OptTrackCost),

@@ -33,7 +33,8 @@ func publish(value any, branch, loose bool) any {
 	if raw[secretKey] == true {
 		out["writeOnly"] = true // readers of the catalogue must know the secrets
 	}
-	if _, said := out["additionalProperties"]; !said && !loose && c.closes(raw, branch) {
+	_, said := out["additionalProperties"]
+	if !said && !loose && c.closes(raw, branch) {
 		out["additionalProperties"] = false
 	}
 	return out

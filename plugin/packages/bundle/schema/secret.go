@@ -30,7 +30,8 @@ func (n *node) hide(value any) any {
 		return mask.Value
 	}
 	for _, b := range n.branches {
-		if value = b.node.hide(value); value == mask.Value {
+		value = b.node.hide(value)
+		if value == mask.Value {
 			return mask.Value
 		}
 	}
@@ -47,7 +48,8 @@ func (n *node) hide(value any) any {
 	case []any:
 		out := make([]any, len(v))
 		for i, item := range v {
-			if p := n.ofItem(i); p != nil {
+			p := n.ofItem(i)
+			if p != nil {
 				item = p.hide(item)
 			}
 			out[i] = item
@@ -77,7 +79,8 @@ func (n *node) secrets(value any, found []any) []any {
 		}
 	case []any:
 		for i, item := range v {
-			if p := n.ofItem(i); p != nil {
+			p := n.ofItem(i)
+			if p != nil {
 				found = p.secrets(item, found)
 			}
 		}

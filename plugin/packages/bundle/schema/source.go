@@ -132,7 +132,8 @@ func (s *source) finding(severity yamlio.Severity, at pointer, format string, ar
 func keyOf(path []string) string {
 	var b strings.Builder
 	for _, key := range path {
-		switch _, err := strconv.ParseUint(key, 10, 31); {
+		_, err := strconv.ParseUint(key, 10, 31)
+		switch {
 		case err == nil:
 			b.WriteString("[" + key + "]")
 		case b.Len() > 0:

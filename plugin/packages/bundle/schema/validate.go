@@ -85,7 +85,8 @@ func (s *Schema) Validate(ctx context.Context, values map[string]any, check Chec
 			old = check.Old
 		}
 		var err error
-		if faults, err = s.evaluate(ctx, whole, old); err != nil {
+		faults, err = s.evaluate(ctx, whole, old)
+		if err != nil {
 			return fmt.Errorf("%s: %w", s.kind, err)
 		}
 	}

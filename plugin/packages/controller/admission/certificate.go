@@ -50,7 +50,8 @@ func (c *Certificates) Bundle() []byte {
 // Renew creates a new certificate and a new authority.
 func (c *Certificates) Renew() error {
 	var addresses []net.IP
-	if ip := net.ParseIP(c.Host); ip != nil {
+	ip := net.ParseIP(c.Host)
+	if ip != nil {
 		addresses = append(addresses, ip)
 	}
 	bundle, key, err := certutil.GenerateSelfSignedCertKeyWithOptions(certutil.SelfSignedCertKeyOptions{
@@ -95,7 +96,8 @@ func (c *Certificates) Keep(ctx context.Context, renewed func(context.Context) e
 		if err == nil {
 			err = renewed(ctx)
 		}
-		if notified = err == nil; err != nil && ctx.Err() == nil {
+		notified = err == nil
+		if err != nil && ctx.Err() == nil {
 			failed(err)
 		}
 	}

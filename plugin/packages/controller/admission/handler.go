@@ -93,13 +93,15 @@ func judgeReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) 
 	switch r.Operation {
 	case admissionv1.Create:
 	case admissionv1.Update:
-		if request.Old, err = decodeApplication(r.OldObject); err != nil {
+		request.Old, err = decodeApplication(r.OldObject)
+		if err != nil {
 			return Verdict{}, err
 		}
 	default:
 		return Verdict{}, nil
 	}
-	if request.New, err = decodeApplication(r.Object); err != nil {
+	request.New, err = decodeApplication(r.Object)
+	if err != nil {
 		return Verdict{}, err
 	}
 	if request.New.Namespace == "" {

@@ -51,25 +51,29 @@ func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 	if j.isUntouched() {
 		return Verdict{}, nil
 	}
-	if n := len(r.New.Name); r.Old == nil && n > api.MaxInstanceName {
+	n := len(r.New.Name)
+	if r.Old == nil && n > api.MaxInstanceName {
 		return refuse("metadata.name: wanted at most %d characters, found %d", api.MaxInstanceName, n), nil
 	}
 	version, verdict, err := j.findVersion(ctx)
 	if err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
-	if j.installed, err = j.findInstalledVersion(ctx); err != nil {
+	j.installed, err = j.findInstalledVersion(ctx)
+	if err != nil {
 		return Verdict{}, err
 	}
 	remarks := j.checkCompatible(version)
 	if remarks.Refused != "" {
 		return remarks, nil
 	}
-	if verdict, err = j.checkSettings(ctx, version); err != nil || verdict.Refused != "" {
+	verdict, err = j.checkSettings(ctx, version)
+	if err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
 	verdict.Warnings = append(verdict.Warnings, remarks.Warnings...)
-	if text := j.checkRequirements(version); text != "" {
+	text := j.checkRequirements(version)
+	if text != "" {
 		return Verdict{Refused: text, Warnings: verdict.Warnings}, nil
 	}
 	return verdict, nil
@@ -227,7 +231,8 @@ func (j *judge) checkRequirements(version *api.ApplicationPackageVersion) string
 // ReadSchemas returns the schemas that the repository published for a version.
 func ReadSchemas(v *api.ApplicationPackageVersion) (schema.Set, error) {
 	var files [2]*bundle.File
-	if s := v.Status.PackageSchemas; s != nil {
+	s := v.Status.PackageSchemas
+	if s != nil {
 		for i, part := range []*api.PackageSchema{s.SettingsSchema, s.ValuesSchema} {
 			if part == nil || part.OpenAPIV3Schema == nil {
 				continue

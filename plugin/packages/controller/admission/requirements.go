@@ -23,7 +23,8 @@ func ReadRequirements(v *api.ApplicationPackageVersion) bundle.Requirements {
 	if published.Deckhouse != nil {
 		r.Deckhouse = toConstraint(published.Deckhouse.Constraint)
 	}
-	if m := published.Modules; m != nil {
+	m := published.Modules
+	if m != nil {
 		r.Mandatory, r.Conditional = toModules(m.Mandatory), toModules(m.Conditional)
 		r.AnyOf, r.NoneOf = toGroups(m.AnyOf), toGroups(m.NoneOf)
 	}

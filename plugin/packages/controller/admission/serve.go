@@ -46,7 +46,8 @@ func Serve(ctx context.Context, l net.Listener, f Facts, c *Certificates, regist
 	<-kept
 	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdown)
 	defer cancel()
-	if closeErr := s.Shutdown(closing); err == nil {
+	closeErr := s.Shutdown(closing)
+	if err == nil {
 		err = closeErr
 	}
 	if err != nil && ctx.Err() == nil {

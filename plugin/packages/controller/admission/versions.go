@@ -34,7 +34,8 @@ func (j *judge) findInstalledVersion(ctx context.Context) (*api.ApplicationPacka
 func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Verdict {
 	s, latest := j.New.Spec, version.SettingsVersion()
 	out := Verdict{Warnings: update.Warnings(s.Update)}
-	switch format := max(s.SettingsVersion, 1); {
+	format := max(s.SettingsVersion, 1)
+	switch {
 	case format > latest:
 		return refuse("spec.settingsVersion: wanted at most %d, found %d", latest, format)
 	case format < latest && s.Settings != nil:
@@ -43,7 +44,8 @@ func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Verdict 
 	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName || (!j.changesVersion() && j.Old.Spec.Update.Automatic() == s.Update.Automatic()) {
 		return out
 	}
-	switch r := update.Check(update.ReadVersion(j.installed), update.ReadVersion(version)); {
+	r := update.Check(update.ReadVersion(j.installed), update.ReadVersion(version))
+	switch {
 	case r.Declared:
 		return refuse("spec.packageVersion: %s", r.Text)
 	case r.Text != "":
@@ -54,7 +56,8 @@ func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Verdict 
 
 func toConversions(v *api.ApplicationPackageVersion) []bundle.Conversion {
 	var out []bundle.Conversion
-	if s := v.Status.PackageSchemas; s != nil {
+	s := v.Status.PackageSchemas
+	if s != nil {
 		for _, c := range s.SettingsConversions {
 			out = append(out, bundle.Conversion(c))
 		}

@@ -44,7 +44,8 @@ func (d directory) Packages(ctx context.Context) (repository.Offer, error) {
 
 // findPackages finds the packages in the directory, sorted by directory name.
 func (d directory) findPackages(ctx context.Context) (all []place, ignored []repository.Ignored, err error) {
-	if p, err := d.readPackage(ctx, d.path); p != nil || err != nil {
+	p, err := d.readPackage(ctx, d.path)
+	if p != nil || err != nil {
 		if err != nil {
 			return nil, nil, err
 		}
@@ -88,7 +89,8 @@ func (d directory) readPackage(ctx context.Context, dir string) (*place, error) 
 		}
 		return &place{name: name, layout: l}, nil
 	}
-	if _, err := os.Stat(filepath.Join(dir, bundle.DefinitionFile)); errors.Is(err, fs.ErrNotExist) {
+	_, err := os.Stat(filepath.Join(dir, bundle.DefinitionFile))
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil //nolint:nilnil // a directory without a package isn't an error
 	}
 	p, _, err := d.opener.Inspect(dir)

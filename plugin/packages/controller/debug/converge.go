@@ -22,7 +22,8 @@ func (s server) converge(_ context.Context, q question) (any, error) {
 	out, nodes, queues := map[string]report.Unconverged{}, s.Scheduler().Nodes, s.Queues("").Queues
 	for _, name := range s.Names() {
 		one := report.Unconverged{Order: schedule.ApplicationOrder}
-		switch node := nodes[name]; {
+		node := nodes[name]
+		switch {
 		case len(queues[name].Tasks) > 0:
 			one.Error = maskFor(s, name, q.show).maskText(queues[name].Tasks[0].Error)
 		case node.Decision.Kind == schedule.Forbid:

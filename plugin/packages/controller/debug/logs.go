@@ -35,7 +35,8 @@ func (s server) serveLogs(ctx context.Context, q question) (any, error) {
 		return nil, &statusError{http.StatusBadRequest, err.Error()}
 	}
 	page := j.Read(q.name, query)
-	if _, held := s.Instance(q.name); !held && !page.Known {
+	_, held := s.Instance(q.name)
+	if !held && !page.Known {
 		return nil, s.notFound(q.name)
 	}
 	if wait > 0 && len(page.Lines) == 0 {
@@ -59,7 +60,8 @@ func ReadLogQuery(values url.Values) (q journal.Query, wait time.Duration, err e
 		{sinceParameter, func(text string) (err error) { q.Since, err = time.Parse(time.RFC3339, text); return err }},
 		{waitParameter, func(text string) (err error) { wait, err = time.ParseDuration(text); return err }},
 	} {
-		if text := values.Get(p.name); text != "" {
+		text := values.Get(p.name)
+		if text != "" {
 			if err := p.read(text); err != nil {
 				return q, 0, fmt.Errorf("%s: invalid value %q", p.name, text)
 			}

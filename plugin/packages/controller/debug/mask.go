@@ -64,7 +64,8 @@ func (m masking) maskInstance(i report.Instance) report.Instance {
 	for n, w := range i.Warnings {
 		i.Warnings[n] = m.maskText(w)
 	}
-	if origins := i.Origins; origins != nil {
+	origins := i.Origins
+	if origins != nil {
 		i.Origins = map[string]string{}
 		for path, from := range origins {
 			i.Origins[m.maskText(path)] = from

@@ -75,7 +75,8 @@ func (a answerer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	q := question{name: query.Get("name"), show: query.Get("secrets") == "show", more: query}
-	if part := r.PathValue("name"); part != "" {
+	part := r.PathValue("name")
+	if part != "" {
 		q.name = part
 	}
 	answer, err := a(r.Context(), q)
@@ -171,7 +172,8 @@ func (s server) serveDiff(ctx context.Context, q question) (any, error) {
 		return nil, s.notFound(q.name)
 	}
 	wanted := Wanted{Version: q.more.Get(versionParameter)}
-	if text := q.more.Get(settingsParameter); text != "" {
+	text := q.more.Get(settingsParameter)
+	if text != "" {
 		settings, err := object.DecodeJSON([]byte(text))
 		if err != nil {
 			return nil, &statusError{http.StatusBadRequest, "settings: wanted a JSON object"}
@@ -207,7 +209,8 @@ func (s server) serveSnapshots(_ context.Context, q question) (any, error) {
 
 func (s server) serveQueues(_ context.Context, q question) (any, error) {
 	all := s.Queues(q.name)
-	if _, ok := s.Instance(q.name); q.name != "" && len(all.Queues) == 0 && !ok {
+	_, ok := s.Instance(q.name)
+	if q.name != "" && len(all.Queues) == 0 && !ok {
 		return nil, s.notFound(q.name)
 	}
 	for name, one := range all.Queues {

@@ -24,7 +24,8 @@ const maxSocketPathBytes = 103
 func SocketPath(getenv func(string) string, clusterUID string) string {
 	own := "kubectl-tazuna-" + strconv.Itoa(os.Getuid())
 	for _, dir := range []string{runtimeDir(getenv), filepath.Join(os.TempDir(), own)} {
-		if path := filepath.Join(dir, clusterUID+".sock"); dir != "" && len(path) <= maxSocketPathBytes {
+		path := filepath.Join(dir, clusterUID+".sock")
+		if dir != "" && len(path) <= maxSocketPathBytes {
 			return path
 		}
 	}
@@ -32,7 +33,8 @@ func SocketPath(getenv func(string) string, clusterUID string) string {
 }
 
 func runtimeDir(getenv func(string) string) string {
-	if dir := getenv("XDG_RUNTIME_DIR"); dir != "" {
+	dir := getenv("XDG_RUNTIME_DIR")
+	if dir != "" {
 		return filepath.Join(dir, "kubectl-tazuna")
 	}
 	return ""

@@ -120,7 +120,8 @@ func (m *Monitor) reportChange(name string) {
 	for ref, v := range m.workloads[name] {
 		workloads[ref.Brief()] = v
 	}
-	if now := Sum(workloads); now != last {
+	now := Sum(workloads)
+	if now != last {
 		m.watched[name] = now
 		m.Report(name, now)
 	}
@@ -178,10 +179,12 @@ func (m *Monitor) change(by func(changed map[string]bool)) {
 func (m *Monitor) set(body map[string]any, changed map[string]bool) {
 	u := &unstructured.Unstructured{Object: body}
 	ref, name := object.RefOf(body), u.GetLabels()[api.LabelHealth]
-	if namespace, _, ok := api.SplitInstanceName(name); !ok || namespace != ref.Namespace {
+	namespace, _, ok := api.SplitInstanceName(name)
+	if !ok || namespace != ref.Namespace {
 		name = ""
 	}
-	if before := m.owner[ref]; before != name {
+	before := m.owner[ref]
+	if before != name {
 		m.remove(ref, changed)
 	}
 	if name == "" {
@@ -195,7 +198,8 @@ func (m *Monitor) set(body map[string]any, changed map[string]bool) {
 		m.workloads[name] = map[object.Ref]readiness.Verdict{}
 	}
 	m.owner[ref], m.workloads[name][ref], changed[name] = name, Judge(body), true
-	if m.unready[ref] = u; m.workloads[name][ref].State != readiness.Waiting {
+	m.unready[ref] = u
+	if m.workloads[name][ref].State != readiness.Waiting {
 		delete(m.unready, ref)
 	}
 }
@@ -226,7 +230,8 @@ func (m *Monitor) CheckPods(ctx context.Context, live *pods.Reader) {
 		all, _ := live.Find(ctx, workload) // without its Pods, the workload still isn't ready
 		troubles := readiness.JudgePods(workload, all)
 		m.change(func(changed map[string]bool) {
-			if name := m.owner[ref]; m.unready[ref] == workload && len(troubles) > 0 && troubles[0].Fault.Text != "" {
+			name := m.owner[ref]
+			if m.unready[ref] == workload && len(troubles) > 0 && troubles[0].Fault.Text != "" {
 				m.workloads[name][ref], changed[name] = readiness.Verdict{State: readiness.Failed, Reason: "its Pods " + troubles[0].Fault.Text}, true
 			}
 		})

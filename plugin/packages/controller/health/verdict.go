@@ -58,7 +58,8 @@ func readNumbers(u *unstructured.Unstructured) numbers {
 		generation: u.GetGeneration(), observed: at("status", "observedGeneration"), wanted: 1,
 		all: at("status", "replicas"), updated: at("status", "updatedReplicas"), ready: at("status", "readyReplicas"), available: at("status", "availableReplicas"),
 	}
-	if wanted, ok, _ := unstructured.NestedInt64(u.Object, "spec", "replicas"); ok {
+	wanted, ok, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
+	if ok {
 		n.wanted = wanted
 	}
 	n.paused, _, _ = unstructured.NestedBool(u.Object, "spec", "paused")
@@ -113,10 +114,12 @@ func Sum(workloads map[string]readiness.Verdict) status.Condition {
 	if len(workloads) == 0 {
 		return status.Unknown(status.Scaled, kinds.ReasonNoWorkloads, "the application has no Deployments or StatefulSets")
 	}
-	if failed := describeWorkloads(workloads, readiness.Failed); failed != "" {
+	failed := describeWorkloads(workloads, readiness.Failed)
+	if failed != "" {
 		return status.False(status.Scaled, status.ReasonDegraded, failed)
 	}
-	if waiting := describeWorkloads(workloads, readiness.Waiting); waiting != "" {
+	waiting := describeWorkloads(workloads, readiness.Waiting)
+	if waiting != "" {
 		return status.False(status.Scaled, status.ReasonReconciling, waiting)
 	}
 	return status.True(status.Scaled)

@@ -87,7 +87,8 @@ func (s *BundleCache) acquireEntry(key string) (at *cacheEntry, first bool) {
 func (s *BundleCache) releaseEntry(key string, at *cacheEntry) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if at.users--; at.users > 0 {
+	at.users--
+	if at.users > 0 {
 		return nil
 	}
 	delete(s.all, key)
@@ -141,10 +142,12 @@ func readShared(p *source.Package, version string) (*Shared, error) {
 		return s, nil
 	}
 	var err error
-	if s.Template, err = render.New(p.Bundle); err != nil {
+	s.Template, err = render.New(p.Bundle)
+	if err != nil {
 		return nil, err
 	}
-	if s.Static, err = s.Template.Static(); err != nil {
+	s.Static, err = s.Template.Static()
+	if err != nil {
 		return nil, err
 	}
 	return s, nil

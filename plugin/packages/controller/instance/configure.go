@@ -26,7 +26,8 @@ func DescribeInvalidSettings(err error) string {
 	if e, ok := errors.AsType[*RefusedError](err); ok && e.Error() == err.Error() {
 		return e.describe()
 	}
-	if e, ok := errors.AsType[*schema.InvalidError](err); ok && e.Kind == schema.Settings && e.Error() == err.Error() {
+	e, ok := errors.AsType[*schema.InvalidError](err)
+	if ok && e.Kind == schema.Settings && e.Error() == err.Error() {
 		return e.DescribeFaults()
 	}
 	return ""
@@ -83,7 +84,8 @@ func (i *Instance) Configure(ctx context.Context, given map[string]any, change v
 		return nil, err
 	}
 	if digest != i.agreed() {
-		if warnings, err = i.check(ctx, effective); err != nil {
+		warnings, err = i.check(ctx, effective)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -94,7 +96,8 @@ func (i *Instance) Configure(ctx context.Context, given map[string]any, change v
 	if err := i.sources.Check(ctx, computed.Values, schema.Check{Old: i.Values()}); err != nil {
 		return nil, err
 	}
-	if given, err = i.sources.Convert(ctx, given, change.Format); err != nil {
+	given, err = i.sources.Convert(ctx, given, change.Format)
+	if err != nil {
 		return nil, err
 	}
 	i.mu.Lock()

@@ -27,7 +27,8 @@ func (i *Instance) Origins() (origins map[string]string, overwritten []string) {
 		wanted, _ := leaf.In(settings)
 		found, _ := leaf.In(values)
 		_, empty := leaf.Value.(map[string]any)
-		if author := patches.Author(leaf.Keys); author != "" && !empty && !object.Equal(wanted, found) {
+		author := patches.Author(leaf.Keys)
+		if author != "" && !empty && !object.Equal(wanted, found) {
 			overwritten = append(overwritten, fmt.Sprintf("%s sets %s to %s, but spec.settings has %s", author, path, leaf.Text(shown), report.ValueText(leaf.Value)))
 		}
 	}

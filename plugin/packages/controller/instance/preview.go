@@ -66,16 +66,19 @@ func (i *Instance) Look(ctx context.Context, w Wanted) (*Preview, error) {
 func (s *Shared) loadPreview(ctx context.Context, w Wanted) (*Preview, error) {
 	seen := &Preview{Definition: s.Package.Definition}
 	var err error
-	if seen.Programs, err = hook.Programs(s.Package.Dir); err != nil {
+	seen.Programs, err = hook.Programs(s.Package.Dir)
+	if err != nil {
 		return nil, err
 	}
 	r := w.Render
 	r.Instance = render.Instance{Namespace: w.Namespace, Name: w.Name}
 	sources := &values.Sources{Schemas: s.Schemas, Conversions: s.Package.Conversions, Static: s.Static}
-	if r.Settings, err = sources.Settings(ctx, w.Settings, w.Change); err != nil {
+	r.Settings, err = sources.Settings(ctx, w.Settings, w.Change)
+	if err != nil {
 		return nil, err
 	}
-	if r.Values, err = seen.mergeHookValues(ctx, sources, r.Settings, w.Former); err != nil {
+	r.Values, err = seen.mergeHookValues(ctx, sources, r.Settings, w.Former)
+	if err != nil {
 		return nil, err
 	}
 	seen.Secrets = append(s.Schemas.Secrets(r.Settings), s.Schemas.Secrets(r.Values)...)

@@ -30,7 +30,8 @@ func (s *Shared) render(ctx context.Context, r render.Request) (*render.Result, 
 	if r.Settings == nil {
 		return nil, fmt.Errorf("render package %s: its settings have not been accepted yet", name)
 	}
-	if v := s.Schemas.Values; v != nil && v.RequiresForRendering() {
+	v := s.Schemas.Values
+	if v != nil && v.RequiresForRendering() {
 		if err := v.Validate(ctx, r.Values, schema.Check{Rendering: true}); err != nil {
 			return nil, fmt.Errorf("render package %s: %w", name, err)
 		}

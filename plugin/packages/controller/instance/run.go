@@ -114,11 +114,13 @@ func Queue(call hook.Pending) string {
 	for _, t := range call.Triggers {
 		switch t.Binding {
 		case binding.OnSchedule:
-			if s := call.Hook.Config.FindSchedule(t.Name); s != nil {
+			s := call.Hook.Config.FindSchedule(t.Name)
+			if s != nil {
 				return s.Queue
 			}
 		case binding.OnKubernetes:
-			if k := call.Hook.Config.FindKubernetes(t.Name); k != nil {
+			k := call.Hook.Config.FindKubernetes(t.Name)
+			if k != nil {
 				return k.Queue
 			}
 		}

@@ -44,7 +44,8 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 		line.Fields = appendAttr(line.Fields, h.prefix, a)
 		return true
 	})
-	if name := nameIn(line.Fields); name != "" && ctx.Value(skipKey{}) == nil {
+	name := nameIn(line.Fields)
+	if name != "" && ctx.Value(skipKey{}) == nil {
 		line.Fields = slices.DeleteFunc(line.Fields, func(f Field) bool { return f.Key == applicationKey })
 		h.journal.add(name, line)
 	}

@@ -126,7 +126,8 @@ func (j *Journal) makeRoom() {
 	for len(j.all) >= max(j.limits.Applications, 1) {
 		oldest, last := "", uint64(0)
 		for name, p := range j.all {
-			if n := p.lines[len(p.lines)-1].Number; oldest == "" || n < last {
+			n := p.lines[len(p.lines)-1].Number
+			if oldest == "" || n < last {
 				oldest, last = name, n
 			}
 		}

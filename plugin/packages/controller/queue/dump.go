@@ -53,7 +53,8 @@ func (s *Set) Dump(instance string) Dump {
 
 func (e *entry) dump(index int, now time.Time) TaskDump {
 	d := TaskDump{Index: index, Name: e.Name, Enqueued: formatDuration(now.Sub(e.enqueued)), NextRetry: "0s", Attempts: e.failures}
-	if a := e.activity.Load(); a != nil {
+	a := e.activity.Load()
+	if a != nil {
 		d.Running = new(*a)
 		d.Running.For = formatDuration(now.Sub(a.Since))
 	}

@@ -99,7 +99,8 @@ func (q *fifo) next() (head *entry, payload any, pause time.Duration, dropped []
 		return nil, nil, 0, dropped
 	}
 	head = q.entries[0]
-	if pause = q.wait(head); pause > 0 {
+	pause = q.wait(head)
+	if pause > 0 {
 		return nil, nil, pause, nil
 	}
 	q.active = true

@@ -115,7 +115,8 @@ func (e *entry) run(queue context.Context, free slots, payload any) (err error) 
 	}
 	defer release()
 	defer func() {
-		if caught := recover(); caught != nil {
+		caught := recover()
+		if caught != nil {
 			err = &PanicError{Text: mask.PanicText(caught), Stack: debug.Stack()}
 		}
 	}()

@@ -14,7 +14,8 @@ func (r *Runtime) Requirements(name string, wanted bundle.Requirements) schedule
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	facts, modules := r.scheduler.Facts()
-	if err := r.scheduler.Check(schedule.Node{Kind: schedule.Application, Name: name, Order: schedule.ApplicationOrder, Requirements: wanted}); err != nil {
+	err := r.scheduler.Check(schedule.Node{Kind: schedule.Application, Name: name, Order: schedule.ApplicationOrder, Requirements: wanted})
+	if err != nil {
 		return schedule.Decision{Kind: schedule.Forbid, Reason: "DependencyCycle", Message: err.Error()}
 	}
 	return schedule.Decide(wanted, facts, modules)

@@ -99,9 +99,11 @@ type Facts struct {
 func (f Facts) WithModules(all []api.Module) Facts {
 	f.Modules, f.Needs = map[string]string{}, map[string]map[string]string{}
 	for i := range all {
-		if m := &all[i]; m.Enabled() {
+		m := &all[i]
+		if m.Enabled() {
 			f.Modules[m.Name] = m.Properties.Version
-			if needs := m.Properties.Requirements; needs != nil {
+			needs := m.Properties.Requirements
+			if needs != nil {
 				f.Needs[m.Name] = needs.Modules
 			}
 		}
@@ -115,7 +117,8 @@ func (f Facts) Suspends(r bundle.Requirements) string {
 	s := schedule.New()
 	_, _ = f.set(s) // a module in a cycle counts as disabled
 	facts, modules := s.Facts()
-	if d := schedule.Decide(r, facts, modules); !d.Unchecked {
+	d := schedule.Decide(r, facts, modules)
+	if !d.Unchecked {
 		return d.Message
 	}
 	return ""

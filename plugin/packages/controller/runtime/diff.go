@@ -46,7 +46,8 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 			if err == nil && one.Result == nil {
 				err = render.ErrNoChart
 			}
-			if unrendered = err; err != nil {
+			unrendered = err
+			if err != nil {
 				return nil, nil, err
 			}
 			seen, c.Secrets = one, append(c.Secrets, mask.AsSecret(one.Result.Secrets))
@@ -60,7 +61,8 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 	for _, warning := range seen.Result.Warnings {
 		p.Warnings = append(p.Warnings, warning.String())
 	}
-	if d := r.Requirements(name, seen.Definition.Requirements); !d.Enabled() {
+	d := r.Requirements(name, seen.Definition.Requirements)
+	if !d.Enabled() {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s", w.Version, d.Message))
 	}
 	p.Notes = append(p.Notes, hookNotes(seen, v, w)...)
@@ -88,7 +90,8 @@ func (r *Runtime) previewFunc(ctx context.Context, v view, w debug.Wanted) (_ pr
 		if err != nil {
 			return nil, nil, fmt.Errorf("fetch %s of %s: %w", w.Version, v.desired.Package, err)
 		}
-		if name := p.Definition.Name; name != v.desired.Package {
+		name := p.Definition.Name
+		if name != v.desired.Package {
 			return nil, nil, errors.Join(fmt.Errorf("package.yaml of %s: name: wanted %s, found %s", w.Version, v.desired.Package, name), p.Close())
 		}
 		done = p.Close
@@ -104,7 +107,8 @@ func (r *Runtime) previewFunc(ctx context.Context, v view, w debug.Wanted) (_ pr
 		wanted.Settings = v.desired.Settings
 	}
 	return func(ctx context.Context, mode release.Mode) (_ *instance.Preview, err error) {
-		if wanted.Render, err = r.renderRequest(ctx, v, mode); err != nil {
+		wanted.Render, err = r.renderRequest(ctx, v, mode)
+		if err != nil {
 			return nil, err
 		}
 		return look(ctx, wanted)

@@ -39,7 +39,8 @@ func openDisk(root string, scratch *Scratch) (*disk, error) {
 		}
 	}
 	if d.owned {
-		if d.scratch, err = OpenScratch(root); err != nil {
+		d.scratch, err = OpenScratch(root)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -101,7 +102,8 @@ func (d *disk) put(of Desired, p *source.Package) (dir string, err error) {
 // setLink atomically changes the link of an application.
 func (d *disk) setLink(name, dir string) error {
 	fresh := filepath.Join(d.tempDir(), "link-"+name)
-	if err := os.Remove(fresh); err != nil && !errors.Is(err, os.ErrNotExist) {
+	err := os.Remove(fresh)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	if err := os.Symlink(dir, fresh); err != nil {
@@ -123,7 +125,8 @@ func (d *disk) find(of Desired) (dir string, ok bool) {
 
 // remove deletes the link of an application.
 func (d *disk) remove(name string) error {
-	if err := os.Remove(d.linkPath(name)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	err := os.Remove(d.linkPath(name))
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	return nil

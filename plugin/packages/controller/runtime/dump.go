@@ -65,10 +65,12 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 	}
 	i.Definition = debug.DescribeDefinition(v.loaded.Definition())
 	maps.Copy(i.Digests, v.loaded.Digests())
-	if values := v.loaded.Values(); values != nil {
+	values := v.loaded.Values()
+	if values != nil {
 		i.Values = values
 	}
-	if settings := v.loaded.Settings(); settings != nil {
+	settings := v.loaded.Settings()
+	if settings != nil {
 		i.Status.Settings = settings
 	}
 	for _, h := range v.loaded.Hooks().Hooks {
@@ -90,7 +92,8 @@ func hookWarnings(v view, i report.Instance) []string {
 		all = append(all, v.monitor.Warnings()...)
 	}
 	for _, id := range i.Hooks {
-		if run := i.LastRuns[id]; run.Failing > 1 {
+		run := i.LastRuns[id]
+		if run.Failing > 1 {
 			all = append(all, strings.TrimSuffix(fmt.Sprintf("the last %d scheduled runs of %s have failed: %s", run.Failing, id, run.Error), ": "))
 		}
 	}
@@ -105,7 +108,8 @@ func (r *Runtime) Runs(name string, number int) []json.RawMessage {
 func (r *Runtime) lastRuns(name string) map[string]report.LastRun {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if a, ok := r.apps[name]; ok && len(a.runs) > 0 {
+	a, ok := r.apps[name]
+	if ok && len(a.runs) > 0 {
 		return maps.Clone(a.runs)
 	}
 	return nil

@@ -76,7 +76,8 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 	r.noteRun(a, call, began, ran.Result.Took, errors.Join(err, ran.Allowed))
 	for _, out := range []struct{ stream, text string }{{"stdout", ran.Result.Stdout}, {"stderr", ran.Result.Stderr}} {
 		for line := range strings.Lines(out.text) {
-			if line = strings.TrimRight(line, "\r\n"); line != "" {
+			line = strings.TrimRight(line, "\r\n")
+			if line != "" {
 				log.InfoContext(journal.Skip(ctx), debug.HookOutput, "stream", out.stream, "line", line)
 			}
 		}
@@ -110,7 +111,8 @@ func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.
 			run.Failures++
 		}
 		if slices.ContainsFunc(call.Triggers, func(t hook.Trigger) bool { return t.Binding == binding.OnSchedule }) {
-			if run.Failing++; failed == nil {
+			run.Failing++
+			if failed == nil {
 				run.Failing = 0
 			}
 		}
@@ -272,7 +274,8 @@ func (r *Runtime) lockHook(ctx context.Context, loaded *instance.Instance, h *ho
 // clearHookFailure clears the condition that a failed event hook has set.
 func (r *Runtime) clearHookFailure(a *app, reason string) {
 	known, _ := r.Store.Get(a.name)
-	if c := known.Get(status.HooksProcessed); reason == status.ReasonEventHookFailed && c.Reason == reason {
+	c := known.Get(status.HooksProcessed)
+	if reason == status.ReasonEventHookFailed && c.Reason == reason {
 		r.Store.Set(a.name, status.True(status.HooksProcessed))
 	}
 }

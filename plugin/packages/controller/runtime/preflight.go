@@ -47,7 +47,8 @@ func (r *Runtime) removeAbandoned(ctx context.Context, f release.Found) error {
 		r.Log.Info(`keeping an instance of "packages dev": it is removed when that command ends without --keep`, "application", name)
 		return nil
 	}
-	switch hasClaims, err := r.Releases.HasClaims(ctx, f.Namespace, f.Instance); {
+	hasClaims, err := r.Releases.HasClaims(ctx, f.Namespace, f.Instance)
+	switch {
 	case err != nil:
 		r.Log.Warn("keeping a release that has no Application, because it can't be read", "application", name, "error", err.Error())
 	case hasClaims:

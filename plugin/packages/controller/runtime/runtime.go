@@ -164,10 +164,12 @@ func (r *Runtime) close() error {
 	r.mu.Unlock()
 	for _, a := range apps {
 		r.Health.Forget(a.namespace, a.instance)
-		if monitor := r.takeMonitor(a); monitor != nil {
+		monitor := r.takeMonitor(a)
+		if monitor != nil {
 			monitor.Stop()
 		}
-		if loaded := r.takeLoaded(a); loaded != nil {
+		loaded := r.takeLoaded(a)
+		if loaded != nil {
 			err = errors.Join(err, loaded.Close())
 		}
 	}
@@ -227,9 +229,11 @@ func (r *Runtime) Keep(d Desired) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	_, isKnown := r.apps[d.InstanceName()]
-	if a := r.findOrAdd(d); a.machine.State() == lifecycle.Unloaded {
+	a := r.findOrAdd(d)
+	if a.machine.State() == lifecycle.Unloaded {
 		isNew := !isKnown || a.desired.Maintenance != d.Maintenance
-		if a.desired = d; isNew {
+		a.desired = d
+		if isNew {
 			r.handle(a, lifecycle.VersionWaits, "")
 		}
 	}

@@ -38,7 +38,8 @@ func OpenScratch(root string) (s *Scratch, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
-	if s.dir, err = os.MkdirTemp(s.parent, "process-"); err != nil {
+	s.dir, err = os.MkdirTemp(s.parent, "process-")
+	if err != nil {
 		return nil, fmt.Errorf("package directory: %w", err)
 	}
 	lock, held, err := tryLock(filepath.Join(s.dir, lockFile))

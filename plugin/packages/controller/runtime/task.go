@@ -157,7 +157,8 @@ func (r *Runtime) scrubError(a *app, err error) string {
 	if !instance.IsInvalid(err) {
 		return r.scrub(a, err.Error())
 	}
-	if v := r.view(a); v.loaded != nil {
+	v := r.view(a)
+	if v.loaded != nil {
 		return v.loaded.Scrub(err.Error())
 	}
 	return err.Error()

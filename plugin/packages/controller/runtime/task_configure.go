@@ -27,7 +27,8 @@ func (r *Runtime) configure(a *app) task {
 			return withReason(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
 		}
 		valid := status.True(status.Configured)
-		if c := v.change; c.Applied != nil && !c.NewVersion && !v.desired.Maintenance && !object.Equal(c.Applied, v.loaded.Settings()) {
+		c := v.change
+		if c.Applied != nil && !c.NewVersion && !v.desired.Maintenance && !object.Equal(c.Applied, v.loaded.Settings()) {
 			valid.Reason = status.ReasonSettingsChanged
 		}
 		r.Store.Set(a.name, valid)
@@ -38,7 +39,8 @@ func (r *Runtime) configure(a *app) task {
 // restore loads the hook values of the last apply, once after the controller starts. Otherwise the
 // first apply would render defaults and restart workloads.
 func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
-	if d := v.desired; !a.restored && d.AppliedVersion != "" && len(v.loaded.Hooks().Hooks) > 0 {
+	d := v.desired
+	if !a.restored && d.AppliedVersion != "" && len(v.loaded.Hooks().Hooks) > 0 {
 		saved, err := r.Releases.SavedValues(ctx, release.Request{Namespace: d.Namespace, Instance: d.Name, Package: d.Package, Version: d.Version})
 		if err != nil {
 			return err

@@ -89,7 +89,8 @@ func (r *Runtime) prepareHooks(ctx context.Context, a *app, v view) error {
 
 // stopHooks stops the schedules, watches and running hooks.
 func (r *Runtime) stopHooks(ctx context.Context, a *app) error {
-	if monitor := r.takeMonitor(a); monitor != nil {
+	monitor := r.takeMonitor(a)
+	if monitor != nil {
 		monitor.Stop()
 	}
 	return r.queues.DropBelow(ctx, a.name, &lifecycle.CanceledError{Cause: lifecycle.HooksStopped})

@@ -34,7 +34,8 @@ func (r *Runtime) fetch(ctx context.Context, d Desired) (string, error) {
 	if err == nil {
 		return r.disk.put(d, p)
 	}
-	if dir, ok := r.disk.find(d); ok && ctx.Err() == nil {
+	dir, ok := r.disk.find(d)
+	if ok && ctx.Err() == nil {
 		r.Log.Warn("using the previously downloaded bundle", "application", d.InstanceName(), "error", err.Error())
 		return dir, nil
 	}

@@ -49,7 +49,8 @@ func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) 
 	if err != nil {
 		return nil, err
 	}
-	if name := loaded.Definition().Name; name != d.Package {
+	name := loaded.Definition().Name
+	if name != d.Package {
 		return nil, errors.Join(fmt.Errorf("package.yaml: name: wanted %s, found %s", d.Package, name), loaded.Close())
 	}
 	return loaded, nil

@@ -23,7 +23,8 @@ func (r *Runtime) startRestore(a *app) {
 }
 
 func (r *Runtime) restoreObjects(ctx context.Context, a *app) error {
-	switch v := r.view(a); {
+	v := r.view(a)
+	switch {
 	case v.state == lifecycle.Settled, v.state == lifecycle.Suspended, v.state == lifecycle.Removing:
 		return nil // the release has changed while the task waited
 	case v.desired.Maintenance:

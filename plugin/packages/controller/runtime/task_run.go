@@ -160,7 +160,8 @@ func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte
 func (r *Runtime) newProgressReporter(a *app) func(api.Tracking) {
 	begun, waits := false, ""
 	return func(t api.Tracking) {
-		if now := describeAwaited(t); now != waits && now != "" {
+		now := describeAwaited(t)
+		if now != waits && now != "" {
 			waits = now
 			r.addToTimeline(a, "%s", r.scrub(a, waits))
 		}

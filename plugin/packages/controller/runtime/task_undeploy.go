@@ -12,7 +12,8 @@ func (r *Runtime) undeploy(a *app) task {
 			return err
 		}
 		var err error
-		if loaded := r.takeLoaded(a); loaded != nil {
+		loaded := r.takeLoaded(a)
+		if loaded != nil {
 			err = loaded.Close()
 		}
 		r.set(func() { a.dir = "" })

@@ -28,7 +28,8 @@ func (r *Runtime) addToTimeline(a *app, format string, args ...any) {
 func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster) (instance.Ran, error) {
 	id, quiet, early := call.Hook.ID, call.Hook.TellsReadiness(), false
 	doing := report.Activity{What: fmt.Sprintf("hook %s (%s)", id, hook.Doing(call.Triggers)), Hook: id, Since: r.Clock.Now()}
-	if limit := loaded.TimeLimit(); limit > 0 {
+	limit := loaded.TimeLimit()
+	if limit > 0 {
 		doing.Until = doing.Since.Add(limit)
 	}
 	defer queue.SetActivity(ctx, doing)()
@@ -57,7 +58,8 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 			r.addToTimeline(a, "hook %s sets %.300s", id, change)
 		}
 	}
-	if failure := ran.Record.Result.Error; failure != "" && !quiet {
+	failure := ran.Record.Result.Error
+	if failure != "" && !quiet {
 		r.addToTimeline(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
 	} else if !quiet {
 		r.addToTimeline(a, "hook %s finished after %s (run %d)", id, ran.Record.Took, number)

@@ -142,7 +142,8 @@ func (d *decision) fail(name string, faults ...api.VersionError) {
 		faults = append(slices.Clone(faults[:maxFaults-1]), api.VersionError{Message: "more errors are not listed"})
 	}
 	for i := range faults {
-		if text := faults[i].Message; len(text) > maxFaultBytes {
+		text := faults[i].Message
+		if len(text) > maxFaultBytes {
 			faults[i].Message = strings.ToValidUTF8(text[:maxFaultBytes], "") + "…"
 		}
 	}

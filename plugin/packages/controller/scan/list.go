@@ -52,7 +52,8 @@ func Look(ctx context.Context, from Lister) (Found, error) {
 	if err != nil {
 		return Found{}, fmt.Errorf("can't list the packages: %w", err)
 	}
-	if n := len(offer.Names); n > MaxPackages {
+	n := len(offer.Names)
+	if n > MaxPackages {
 		return Found{}, fmt.Errorf("can't list the packages: wanted at most %d, found %d", MaxPackages, n)
 	}
 	found := Found{Packages: make([]PackageFound, len(offer.Names)), Ignored: offer.Ignored}
@@ -62,7 +63,8 @@ func Look(ctx context.Context, from Lister) (Found, error) {
 		group.Go(func() error {
 			p := PackageFound{Name: name}
 			p.Versions, p.Err = from.Versions(ctx, name)
-			if n := len(p.Versions.Names); n > MaxVersions {
+			n := len(p.Versions.Names)
+			if n > MaxVersions {
 				p.Versions.Names, p.Err = nil, fmt.Errorf("versions: wanted at most %d, found %d", MaxVersions, n)
 			}
 			if p.Err == nil {

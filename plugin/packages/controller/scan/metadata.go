@@ -51,13 +51,16 @@ func publishSchemas(m *bundle.Metadata) (*api.PackageSchemas, error) {
 		result.SettingsConversions = append(result.SettingsConversions, api.SettingsConversion(c))
 	}
 	var err error
-	if result.SettingsSchema, err = publishSchema(set.Settings); err != nil {
+	result.SettingsSchema, err = publishSchema(set.Settings)
+	if err != nil {
 		return nil, fmt.Errorf("settings schema: %w", err)
 	}
-	if result.ValuesSchema, err = publishSchema(set.Values); err != nil {
+	result.ValuesSchema, err = publishSchema(set.Values)
+	if err != nil {
 		return nil, fmt.Errorf("values schema: %w", err)
 	}
-	if size := schemaBytes(result.SettingsSchema) + schemaBytes(result.ValuesSchema); size > MaxSchemas {
+	size := schemaBytes(result.SettingsSchema) + schemaBytes(result.ValuesSchema)
+	if size > MaxSchemas {
 		return nil, fmt.Errorf("schemas: wanted at most %d KiB as JSON, found %d KiB", MaxSchemas>>10, (size+1<<10-1)>>10)
 	}
 	return result, nil

@@ -221,7 +221,8 @@ func (s *Scheduler) schedule(n *node, reason string) Event {
 func (s *Scheduler) moduleVersions(n *node) string {
 	var text strings.Builder
 	for _, e := range n.edges() {
-		if d, ok := s.nodes[e.name]; ok && d.Kind == Module && d.decision.Enabled() {
+		d, ok := s.nodes[e.name]
+		if ok && d.Kind == Module && d.decision.Enabled() {
 			fmt.Fprintf(&text, "%s=%s\n", e.name, d.Version)
 		}
 	}

@@ -85,10 +85,12 @@ func (s *Scheduler) Put(n Node) ([]Event, error) {
 
 // Check returns the error that Put would return, and changes nothing.
 func (s *Scheduler) Check(n Node) error {
-	if old, ok := s.nodes[n.Name]; ok && old.Kind != n.Kind {
+	old, ok := s.nodes[n.Name]
+	if ok && old.Kind != n.Kind {
 		return fmt.Errorf("schedule %s %s: a %s with that name already exists", n.Kind, n.Name, old.Kind)
 	}
-	if path := s.findCycle(&n, []string{n.Name}); path != nil {
+	path := s.findCycle(&n, []string{n.Name})
+	if path != nil {
 		return &CycleError{Path: path}
 	}
 	return nil
@@ -105,7 +107,8 @@ func (s *Scheduler) findCycle(n *Node, path []string) []string {
 		case !exists, slices.Contains(path, e.name): // Check refused other cycles earlier
 			continue
 		}
-		if found := s.findCycle(&next.Node, append(slices.Clone(path), e.name)); found != nil {
+		found := s.findCycle(&next.Node, append(slices.Clone(path), e.name))
+		if found != nil {
 			return found
 		}
 	}
@@ -159,7 +162,8 @@ func (s *Scheduler) Remove(name string) []Event {
 
 // Complete marks a scheduled application as active. For other applications it does nothing.
 func (s *Scheduler) Complete(name string) []Event {
-	if n, ok := s.nodes[name]; ok && n.state == Scheduled {
+	n, ok := s.nodes[name]
+	if ok && n.state == Scheduled {
 		n.state = Active
 		return s.evaluateApplication(n)
 	}
@@ -169,7 +173,8 @@ func (s *Scheduler) Complete(name string) []Event {
 // Again marks an application as scheduled once more, for a run that the caller starts. An idle
 // application stays idle.
 func (s *Scheduler) Again(name, reason string) {
-	if n, ok := s.nodes[name]; ok && n.Kind == Application && n.state != Idle {
+	n, ok := s.nodes[name]
+	if ok && n.Kind == Application && n.state != Idle {
 		n.state, n.reason = Scheduled, reason
 	}
 }

@@ -96,7 +96,8 @@ func Judge(in Internal, reported Reported) Verdict {
 	case PhaseUpdate, PhaseReconcile:
 		j.reportInstalled()
 	}
-	if c := in.Get(Pending); c.VersionFound != "" && j.phase != PhaseDeleting {
+	c := in.Get(Pending)
+	if c.VersionFound != "" && j.phase != PhaseDeleting {
 		j.setCondition(ExternalVersionFound, c.VersionFound, c.Reason, c.Message)
 	}
 	return Verdict{Phase: j.phase, Conditions: j.conditions(), Summary: j.summary()}

@@ -35,7 +35,8 @@ func (j *judge) setCondition(external string, status metav1.ConditionStatus, rea
 		Type: external, Status: status, Reason: reason, Message: shorten(message),
 		ObservedGeneration: j.reported.Generation, LastTransitionTime: metav1.NewTime(j.reported.Now),
 	}
-	if old := j.reported.get(external); old != nil && old.Status == status {
+	old := j.reported.get(external)
+	if old != nil && old.Status == status {
 		c.LastTransitionTime = old.LastTransitionTime
 	}
 	j.derived = append(j.derived, c)
@@ -72,7 +73,8 @@ func (j *judge) conditions() []metav1.Condition {
 // reportDeleting sets all conditions to False.
 func (j *judge) reportDeleting() {
 	j.why = &finding{reason: ExternalDeleting, message: pendingDeletions(j.in)}
-	if f := findBlocker(j.in, installPipeline()); f != nil && f.failed {
+	f := findBlocker(j.in, installPipeline())
+	if f != nil && f.failed {
 		j.why.message, j.why.failed = f.message, true
 	}
 	for _, external := range conditionOrder() {
@@ -83,7 +85,8 @@ func (j *judge) reportDeleting() {
 // reportSuspended reports an application that is uninstalled until its requirements are met.
 func (j *judge) reportSuspended() {
 	j.why = newFinding(j.in.Get(RequirementsMet))
-	if waits := pendingDeletions(j.in); waits != "" {
+	waits := pendingDeletions(j.in)
+	if waits != "" {
 		j.why.message += "; " + waits
 	}
 	j.isFalse(ExternalInstalled, j.why)
@@ -199,7 +202,8 @@ func (j *judge) setConfiguration() {
 		j.isUnknown(ExternalConfigurationApplied, f)
 		return
 	}
-	if f = findBlocker(j.in, append(configPipeline(), ValuesSettled)); f == nil {
+	f = findBlocker(j.in, append(configPipeline(), ValuesSettled))
+	if f == nil {
 		f = findPendingStep(j.in, configPipeline())
 	}
 	if f == nil && j.phase == PhaseUpdate {
@@ -213,7 +217,8 @@ func (j *judge) setConfiguration() {
 }
 
 func (j *judge) reportScaled() {
-	switch f := explainWorkloads(j.in); {
+	f := explainWorkloads(j.in)
+	switch {
 	case f == nil:
 		j.isTrue(ExternalScaled)
 	case j.in.Get(Scaled).Status == metav1.ConditionFalse:

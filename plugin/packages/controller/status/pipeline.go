@@ -65,7 +65,8 @@ func findPendingStep(in Internal, pipeline []Type) *finding {
 	if in.Get(Configured).Reason == ReasonSettingsChanged {
 		return &finding{reason: ReasonSettingsChanged, internal: Configured}
 	}
-	if c := in.Get(ManifestsApplied); c.IsApplying() {
+	c := in.Get(ManifestsApplied)
+	if c.IsApplying() {
 		return &finding{reason: ExternalApplyingManifests, message: c.Message, internal: ManifestsApplied}
 	}
 	for _, t := range pipeline {
@@ -105,7 +106,8 @@ func explainReadiness(in Internal) *finding {
 
 // pendingDeletions names the objects that an uninstall waits for, or "".
 func pendingDeletions(in Internal) string {
-	if c := in.Get(ManifestsApplied); c.Reason == ReasonUninstalling {
+	c := in.Get(ManifestsApplied)
+	if c.Reason == ReasonUninstalling {
 		return c.Message
 	}
 	return ""

@@ -13,7 +13,8 @@ func (j *judge) summary() api.Summary {
 	if j.in.Failed(ValuesSettled) && (j.why == nil || !j.why.failed) {
 		j.why = newFinding(j.in.Get(ValuesSettled))
 	}
-	if c := j.in.Get(UpdateAllowed); j.why == nil && c.Reason == ReasonIncompatibleSettings {
+	c := j.in.Get(UpdateAllowed)
+	if j.why == nil && c.Reason == ReasonIncompatibleSettings {
 		return api.Summary{State: api.StateReady, Message: shorten(c.Message), Tip: suggestNextStep(j.phase, newFinding(c), j.reported.Name)}
 	}
 	if j.why == nil && j.in.Failed(UpdateAllowed) {

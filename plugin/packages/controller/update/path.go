@@ -22,7 +22,8 @@ func (all Versions) listNewer(start, mode string) []Version {
 		if !v.Installable || !kinds.IsHigherVersion(v.Name, start) || semver.MustParse(v.Name).Prerelease() != "" {
 			continue
 		}
-		if part, _ := distance(semver.MustParse(start), semver.MustParse(v.Name)); mode == api.UpdateAuto || part == "patches" {
+		part, _ := distance(semver.MustParse(start), semver.MustParse(v.Name))
+		if mode == api.UpdateAuto || part == "patches" {
 			out = append(out, v)
 		}
 	}
@@ -53,7 +54,8 @@ func (all Versions) Path(start, mode string) []string {
 // SkipRefusing returns the versions without those that an automatic update would choose next,
 // although check refuses them. refusal is about the first of them, or nil.
 func (all Versions) SkipRefusing(app *api.Application, check func(version string) error) (_ Versions, refusal error) {
-	if _, known := all[app.InstalledVersion()]; !known || !app.Spec.Update.Automatic() {
+	_, known := all[app.InstalledVersion()]
+	if !known || !app.Spec.Update.Automatic() {
 		return all, nil
 	}
 	rest := maps.Clone(all)
@@ -80,8 +82,10 @@ func (all Versions) Status(app *api.Application, settled bool) *api.UpdateStatus
 	if _, known := all[at]; !known {
 		return nil
 	}
-	if policy, old := app.Spec.Update, app.Status.Update; policy.Automatic() {
-		switch path := all.Path(at, policy.Mode); {
+	policy, old := app.Spec.Update, app.Status.Update
+	if policy.Automatic() {
+		path := all.Path(at, policy.Mode)
+		switch {
 		case old != nil && slices.ContainsFunc(all.listNewer(at, policy.Mode), func(v Version) bool { return v.Name == old.AutomaticVersion }):
 			at = old.AutomaticVersion
 		case settled && len(path) > 0:
@@ -89,7 +93,8 @@ func (all Versions) Status(app *api.Application, settled bool) *api.UpdateStatus
 		}
 		out.AutomaticVersion = at
 	}
-	if out.Plan = all.Path(at, api.UpdateAuto); len(out.Plan) == 0 && out.AutomaticVersion == "" {
+	out.Plan = all.Path(at, api.UpdateAuto)
+	if len(out.Plan) == 0 && out.AutomaticVersion == "" {
 		return nil
 	}
 	return out

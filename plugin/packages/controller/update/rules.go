@@ -55,7 +55,8 @@ func Check(from, to Version) Refusal {
 	}
 	if b.GreaterThan(a) && to.Upgrade.From != "" {
 		final := semver.New(a.Major(), a.Minor(), a.Patch(), "", "") // most constraints exclude all pre-releases
-		if c, err := semver.NewConstraint(to.Upgrade.From); err != nil || (!c.Check(a) && !c.Check(final)) {
+		c, err := semver.NewConstraint(to.Upgrade.From)
+		if err != nil || (!c.Check(a) && !c.Check(final)) {
 			return refuse(true, "its upgrade.from is %q", to.Upgrade.From)
 		}
 		return Refusal{}
@@ -65,7 +66,8 @@ func Check(from, to Version) Refusal {
 		direction, own, limits["minor"], a, b = "downgrade", from.Downgrade.Step, 0, b, a
 	}
 	maps.Copy(limits, own)
-	if part, size := distance(a, b); limits[part] >= 0 && size > uint64(limits[part]) {
+	part, size := distance(a, b)
+	if limits[part] >= 0 && size > uint64(limits[part]) {
 		return refuse(len(from.Upgrade.Step)+len(from.Downgrade.Step) > 0, "%s.step.%s of %s is %d", direction, part, from.Name, limits[part])
 	}
 	return Refusal{}

@@ -34,7 +34,8 @@ func (p *parser) schedule(value *yamlio.Node, at string) Schedule {
 
 // textAt returns the text below nested mappings, or "" for other values.
 func (p *parser) textAt(n *yamlio.Node, keys ...string) string {
-	if n = p.Lookup(n, keys...); n == nil || !yamlio.IsText(n) {
+	n = p.Lookup(n, keys...)
+	if n == nil || !yamlio.IsText(n) {
 		return ""
 	}
 	return n.Value
@@ -143,7 +144,8 @@ func (p *parser) burst(value *yamlio.Node, at string) int64 {
 // duration parses a duration such as "30s". Batch binaries may also print nanoseconds, as Go
 // encodes a time.Duration.
 func (p *parser) duration(value *yamlio.Node, at string) time.Duration {
-	if _, isInteger := p.Value(value, at).(int64); isInteger && p.batch {
+	_, isInteger := p.Value(value, at).(int64)
+	if isInteger && p.batch {
 		return time.Duration(p.Integer(value, at, 0, 1<<62))
 	}
 	text := p.Filled(value, at)

@@ -9,10 +9,12 @@ func (k *Kubernetes) DescribeSelection() string {
 	if k.APIVersion != "" {
 		text += " (" + k.APIVersion + ")"
 	}
-	if places := k.describeNamespaces(); len(places) > 0 {
+	places := k.describeNamespaces()
+	if len(places) > 0 {
 		text += " in " + strings.Join(places, " or ")
 	}
-	if selectors := k.describeSelectors(); len(selectors) > 0 {
+	selectors := k.describeSelectors()
+	if len(selectors) > 0 {
 		text += " with " + strings.Join(selectors, " and ")
 	}
 	return text

@@ -75,7 +75,8 @@ func (f Fault) String() string {
 func (s Space) Faults(objects []object.Object) ([]Fault, error) {
 	var all []Fault
 	for _, o := range objects {
-		if written := o.Namespace(); written != "" && !s.Contains(written) {
+		written := o.Namespace()
+		if written != "" && !s.Contains(written) {
 			all = append(all, Fault{Namespace, o, fmt.Sprintf(
 				"wanted no metadata.namespace, found %q: objects must be in the namespace of their instance", written)})
 		}

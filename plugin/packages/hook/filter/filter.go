@@ -85,7 +85,8 @@ func (f *Filter) Apply(ctx context.Context, value any) (any, error) {
 			}
 			return nil, f.failure(ctx, err)
 		}
-		if results = append(results, result); len(results) > maxResults {
+		results = append(results, result)
+		if len(results) > maxResults {
 			return nil, fmt.Errorf("filter %q: more than %d results", f.text, maxResults)
 		}
 	}

@@ -222,7 +222,8 @@ func (l *listener) Set(body map[string]any) {
 }
 
 func (l *listener) Remove(ref object.Ref) {
-	if change := l.tracker.Remove(ref); change != nil {
+	change := l.tracker.Remove(ref)
+	if change != nil {
 		l.bound.announce([]snapshot.Change{*change})
 	}
 }

@@ -42,7 +42,8 @@ func (o Operation) effect(ctx context.Context, live map[string]any) (map[string]
 	if err != nil {
 		return nil, err
 	}
-	if patched, err = o.keepSubresource(live, patched); err != nil {
+	patched, err = o.keepSubresource(live, patched)
+	if err != nil {
 		return nil, err
 	}
 	return patched, sameIdentity(live, patched)
@@ -71,7 +72,8 @@ func withServerMetadata(live, written map[string]any) map[string]any {
 		}
 	}
 	next := withKey(written, "metadata", metadata)
-	if _, writes := written["status"]; !writes && live["status"] != nil {
+	_, writes := written["status"]
+	if !writes && live["status"] != nil {
 		next["status"] = live["status"]
 	}
 	return next
@@ -86,7 +88,8 @@ func (o Operation) patch(ctx context.Context, live map[string]any) (map[string]a
 	case JSONPatchVerb:
 		next, err = o.JSONPatch.Apply(live)
 	case JQPatchVerb:
-		if next, err = o.JQ.Apply(ctx, live); err != nil && mask.IsSecretKind(o.Kind) {
+		next, err = o.JQ.Apply(ctx, live)
+		if err != nil && mask.IsSecretKind(o.Kind) {
 			err = errors.New("the filter fails on the object") // the message may quote the secret
 		}
 	}

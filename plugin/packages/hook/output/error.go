@@ -21,7 +21,8 @@ func newFaults(file string, d yamlio.Dialect) *faults {
 // documents parses the file. It returns nothing if any document is invalid.
 func (f *faults) documents(data []byte) []yamlio.Document {
 	documents := f.Documents(data)
-	if f.syntax = f.Findings(); f.syntax > 0 {
+	f.syntax = f.Findings()
+	if f.syntax > 0 {
 		return nil
 	}
 	return documents

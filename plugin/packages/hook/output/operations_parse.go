@@ -86,7 +86,8 @@ func (r *reading) fields() []yamlio.Field {
 
 // parseEmbedded parses a mapping, or a string that contains one as JSON or YAML.
 func (r *reading) parseEmbedded(value *yamlio.Node, at string) map[string]any {
-	if value = r.unpacked(value, at); value == nil {
+	value = r.unpacked(value, at)
+	if value == nil {
 		return nil
 	}
 	return r.Map(value, at)
@@ -222,7 +223,8 @@ func (r *reading) readPatch() {
 	case r.o.Verb == MergePatchVerb:
 		r.o.MergePatch = r.parseEmbedded(r.patch, at)
 	case r.o.Verb == JSONPatchVerb:
-		if value := r.unpacked(r.patch, at); value != nil {
+		value := r.unpacked(r.patch, at)
+		if value != nil {
 			r.o.JSONPatch = r.patchSteps(value, at, OpAdd, OpRemove, OpReplace, OpMove, OpCopy, OpTest)
 		}
 	}

@@ -104,7 +104,8 @@ func (s PatchStep) transfer(value any, path pointer) (any, error) {
 		if path.isWithin(from) && len(path) > len(from) {
 			return nil, errors.New("a value can't be moved into itself")
 		}
-		if value, err = remove(value, from); err != nil {
+		value, err = remove(value, from)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -123,7 +124,8 @@ func add(value any, p pointer, item any) (any, error) {
 			at := len(v)
 			if token != endOfList {
 				var err error
-				if at, err = parseIndex(token, len(v)); err != nil {
+				at, err = parseIndex(token, len(v))
+				if err != nil {
 					return nil, &absentError{p}
 				}
 			}

@@ -57,7 +57,8 @@ func (p pointer) isWithin(q pointer) bool {
 // mayIndex reports whether a token of the path could be a list index.
 func (p pointer) mayIndex() bool {
 	for _, token := range p {
-		if _, err := strconv.ParseUint(token, 10, 64); err == nil || token == endOfList {
+		_, err := strconv.ParseUint(token, 10, 64)
+		if err == nil || token == endOfList {
 			return true
 		}
 	}

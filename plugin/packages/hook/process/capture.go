@@ -49,13 +49,15 @@ func fromNextWord(text []byte) []byte {
 // because the reason precedes the stack.
 func (c Captured) Last(lines, size int) string {
 	text := bytes.TrimSpace(bytes.ToValidUTF8(c.Bytes(), []byte("\uFFFD")))
-	if report := crashReport(text); report != nil {
+	report := crashReport(text)
+	if report != nil {
 		return firstLines(report, lines, size)
 	}
 	start := len(text)
 	for range lines {
 		i := bytes.LastIndexByte(text[:start], '\n')
-		if start = max(i, 0); i < 0 {
+		start = max(i, 0)
+		if i < 0 {
 			break
 		}
 	}
@@ -82,7 +84,8 @@ func crashReport(text []byte) []byte {
 	if len(reasons) == 0 {
 		return nil
 	}
-	if report := text[reasons[len(reasons)-1][0]:]; crashStack.Match(report) {
+	report := text[reasons[len(reasons)-1][0]:]
+	if crashStack.Match(report) {
 		return report
 	}
 	return nil
@@ -123,11 +126,13 @@ func (c *capture) Write(p []byte) (int, error) {
 	c.head = append(c.head, p[:taken]...)
 	p = p[taken:]
 	c.written += int64(len(p))
-	if half := c.limit / 2; half > 0 && len(p) > 0 {
+	half := c.limit / 2
+	if half > 0 && len(p) > 0 {
 		if c.ring == nil {
 			c.ring = make([]byte, half)
 		}
-		if skip := len(p) - half; skip > 0 {
+		skip := len(p) - half
+		if skip > 0 {
 			p = p[skip:] // only the last bytes of a large write fit
 		}
 		for len(p) > 0 {

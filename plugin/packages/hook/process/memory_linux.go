@@ -18,8 +18,10 @@ func memoryOf(groups map[int]bool, limit int64) map[int]int64 {
 	resident, members := map[int]int64{}, map[string]int{}
 	var total int64
 	for _, entry := range entries {
-		if name := entry.Name(); name[0] >= '1' && name[0] <= '9' {
-			if group, size := statOf(name); groups[group] {
+		name := entry.Name()
+		if name[0] >= '1' && name[0] <= '9' {
+			group, size := statOf(name)
+			if groups[group] {
 				resident[group] += size
 				total += size
 				members[name] = group

@@ -190,7 +190,8 @@ func exitError(state *os.ProcessState) error {
 		return nil
 	}
 	failure := &ExitError{Code: state.ExitCode()}
-	if status, ok := state.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+	status, ok := state.Sys().(syscall.WaitStatus)
+	if ok && status.Signaled() {
 		failure.Signal = status.Signal().String()
 	}
 	return failure

@@ -32,7 +32,8 @@ func EndStrays(dir string) (ended int, err error) {
 		var faults []error
 		for _, pid := range strays {
 			seen[pid] = true
-			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
+			err := syscall.Kill(pid, syscall.SIGKILL)
+			if err != nil && !errors.Is(err, syscall.ESRCH) {
 				faults = append(faults, fmt.Errorf("kill process %d, which a hook left behind: %w", pid, err))
 			}
 		}

@@ -37,7 +37,8 @@ const maxFailures = 5
 
 // join joins errors. It returns nil for an empty list.
 func join(failures []error) error {
-	if more := len(failures) - maxFailures; more > 0 {
+	more := len(failures) - maxFailures
+	if more > 0 {
 		failures = append(failures[:maxFailures:maxFailures], fmt.Errorf("and %d more objects", more))
 	}
 	return errors.Join(failures...)

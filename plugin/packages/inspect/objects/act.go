@@ -36,7 +36,8 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 	if err != nil {
 		return nil, err
 	}
-	if m, err = a.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindPackageRepositoryOperation}, api.GroupVersion().Version); err != nil {
+	m, err = a.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindPackageRepositoryOperation}, api.GroupVersion().Version)
+	if err != nil {
 		return nil, err
 	}
 	made, err := a.Client.Create(ctx, m, map[string]any{

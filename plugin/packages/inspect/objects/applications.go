@@ -57,7 +57,8 @@ func (a *Applications) List(ctx context.Context, namespace string) ([]*api.Appli
 	}
 	all := make([]*api.Application, len(found))
 	for i, u := range found {
-		if all[i], err = applicationOf(u); err != nil {
+		all[i], err = applicationOf(u)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -87,7 +88,8 @@ func (a *Applications) others(ctx context.Context, instance string) string {
 	if err != nil || len(all) == 0 {
 		return ""
 	}
-	if i := slices.IndexFunc(all, func(other *api.Application) bool { return other.Name == instance }); i >= 0 {
+	i := slices.IndexFunc(all, func(other *api.Application) bool { return other.Name == instance })
+	if i >= 0 {
 		return fmt.Sprintf("; it exists in namespace %s: use -n %[1]s, or the name %[1]s.%s", all[i].Namespace, instance)
 	}
 	var near, names []string

@@ -69,7 +69,8 @@ func findPods(ctx context.Context, live *pods.Reader, app *api.Application, warn
 	var unread error
 	for _, pod := range all {
 		chain, err := live.FindChain(ctx, object.RefOf(pod.Object), pod, func(_ object.Ref, l labels.Set) bool { return l[api.LabelInstance] == app.Name })
-		if unread = cmp.Or(unread, err); len(chain) > 0 {
+		unread = cmp.Or(unread, err)
+		if len(chain) > 0 {
 			found = append(found, pod)
 		}
 	}

@@ -18,7 +18,8 @@ import (
 func Events(found []map[string]any, app *api.Application, all []*api.Application) []report.EventLine {
 	var picked []readiness.Event
 	for _, body := range found {
-		if e := readiness.EventOf(body); isOf(e, app, all) {
+		e := readiness.EventOf(body)
+		if isOf(e, app, all) {
 			picked = append(picked, e)
 		}
 	}
@@ -76,7 +77,8 @@ func claimOf(e readiness.Event, app *api.Application) claim {
 		return claim{}
 	}
 	best := claim{}
-	if prefix := "d8a-" + app.Name + "-"; strings.HasPrefix(e.Name, prefix) {
+	prefix := "d8a-" + app.Name + "-"
+	if strings.HasPrefix(e.Name, prefix) {
 		best = claim{named, len(prefix)}
 	}
 	if app.Status.Tracking == nil {

@@ -124,7 +124,8 @@ func explain(o *report.Overview) *report.Explanation {
 	o = staged(o)
 	stood := step{}
 	for _, s := range steps() {
-		if _, known := find(o.Conditions, string(s.condition)); (s.condition == status.IsReady || s.condition == eventHooks) && !known {
+		_, known := find(o.Conditions, string(s.condition))
+		if (s.condition == status.IsReady || s.condition == eventHooks) && !known {
 			continue // these steps are optional
 		}
 		state := stateOf(o, s, e.Stands != "")
@@ -157,7 +158,8 @@ func awaitsWorkloads(o *report.Overview, s step) bool {
 func staged(o *report.Overview) *report.Overview {
 	failed, _ := find(o.Conditions, string(status.HooksProcessed))
 	to := status.ManifestsApplied
-	switch t := head(o, step{task: "Run"}); {
+	t := head(o, step{task: "Run"})
+	switch {
 	case t.Running != nil && t.Running.Hook != "" && t.Error == "":
 		failed = report.Condition{Status: "Unknown"}
 	case failed.Reason == status.ReasonEventHookFailed:
@@ -209,7 +211,8 @@ func removal(o *report.Overview, e *report.Explanation, name string) *report.Exp
 	}
 	e.Next = "Wait: the application is being removed. " + follow
 	applied, _ := find(o.Conditions, string(status.ManifestsApplied))
-	switch t := tasks[e.Stands]; {
+	t := tasks[e.Stands]
+	switch {
 	case e.Stands != "" && applied.Reason == status.ReasonUninstalling:
 		e.Why = applied.Message
 		e.Next = `Wait. If a finalizer holds an object and its controller no longer exists, remove the finalizer with "kubectl edit".`
@@ -268,11 +271,13 @@ func why(o *report.Overview, s step) string {
 	if c, _ := find(o.Conditions, string(s.condition)); c.Reason == status.ReasonUninstalling {
 		return c.Message
 	}
-	if hook := findBlockingHook(o, s); hook != nil {
+	hook := findBlockingHook(o, s)
+	if hook != nil {
 		return hook.String()
 	}
 	if s.condition == status.ManifestsApplied {
-		if names := unfinished(o.Operations); len(names) > 0 && head(o, s).Error == "" {
+		names := unfinished(o.Operations)
+		if len(names) > 0 && head(o, s).Error == "" {
 			names = names[:min(5, len(names))]
 			return "waiting for " + addNamespace(o, names...) + unreadyWorkloads(o) + lastEvents(o, names) + warning(o)
 		}
@@ -351,7 +356,8 @@ func next(o *report.Overview, e *report.Explanation, s step) string {
 	case status.ReasonInterpreterNotFound:
 		text = status.InterpreterTip
 	}
-	if c, _ := find(o.Conditions, string(s.condition)); c.Reason == status.ReasonDependencyNotEnabled {
+	c, _ := find(o.Conditions, string(s.condition))
+	if c.Reason == status.ReasonDependencyNotEnabled {
 		text += " Declare an installed module with \"PROGRAM packages module enable MODULE --version VERSION\"."
 	}
 	return text
@@ -365,7 +371,8 @@ func awaitsWarnedObjects(o *report.Overview, s step) bool {
 
 // findBlockingHook returns the running hook that the task of a step waits for, or nil.
 func findBlockingHook(o *report.Overview, s step) *report.Activity {
-	if t := head(o, s); t.Name == "" || t.Error != "" {
+	t := head(o, s)
+	if t.Name == "" || t.Error != "" {
 		return nil
 	}
 	return cmp.Or(runningHook(o, api.InstanceName(o.Namespace, o.Name)), runningHook(o, "/sync"))

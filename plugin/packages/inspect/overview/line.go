@@ -30,7 +30,8 @@ func Line(f Facts, now time.Time) report.ApplicationLine {
 func running(all *report.Queues, name string) []string {
 	var hooks, others []string
 	for queue, q := range all.Queues {
-		if of, _, _ := strings.Cut(queue, "/"); of != name || len(q.Tasks) == 0 || q.Tasks[0].Running == nil {
+		of, _, _ := strings.Cut(queue, "/")
+		if of != name || len(q.Tasks) == 0 || q.Tasks[0].Running == nil {
 			continue
 		}
 		now := q.Tasks[0].Running

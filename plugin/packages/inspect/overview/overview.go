@@ -46,7 +46,8 @@ func Of(f Facts, now time.Time) *report.Overview {
 		o.URLs = append(o.URLs, report.URL{URL: u.URL, Description: u.Description})
 	}
 	o.Conditions = conditions(f)
-	if t := a.Status.Tracking; t != nil {
+	t := a.Status.Tracking
+	if t != nil {
 		o.Completed, o.Remaining, o.Operations = t.Completed, t.Remaining, tree(t.Report.Operations)
 	}
 	if f.Instance != nil {
@@ -146,7 +147,8 @@ func nodes(below map[string][]api.Operation, known map[string]api.Operation, id 
 func waitsFor(o api.Operation, known map[string]api.Operation) []string {
 	var all []string
 	for _, id := range o.DependsOn {
-		if d, ok := known[id]; ok && d.Status != api.OperationCompleted {
+		d, ok := known[id]
+		if ok && d.Status != api.OperationCompleted {
 			all = append(all, objectOf(d))
 		}
 	}

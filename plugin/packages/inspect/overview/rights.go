@@ -17,7 +17,8 @@ var (
 // adviseOnRight names the role to extend if an error is about a missing right. Otherwise it returns "".
 func adviseOnRight(why string) string {
 	var user, rule string
-	if found := deniedWords.FindStringSubmatch(why); found != nil {
+	found := deniedWords.FindStringSubmatch(why)
+	if found != nil {
 		verbs := "get, list, watch, create, update, patch, delete" // an application needs all of them sooner or later
 		if strings.Contains(found[3], "/") {
 			verbs = found[2]

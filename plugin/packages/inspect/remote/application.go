@@ -70,7 +70,8 @@ func instanceOf(name string, value any) (*report.Instance, error) {
 	}
 	if _, newest := of["report"]; newest {
 		var err error
-		if of, err = fromReport(name, of); err != nil {
+		of, err = fromReport(name, of)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -139,7 +140,8 @@ func clean[T any](value T, held *holdings) (*T, error) {
 	scrub, names := held.masker.Scrubber(held.secrets...), held.names()
 	return decode[T](cleanValue(body, func(text string) string {
 		for _, name := range names {
-			if rest, found := strings.CutPrefix(text, name); found && (rest == "" || rest[0] == '/') {
+			rest, found := strings.CutPrefix(text, name)
+			if found && (rest == "" || rest[0] == '/') {
 				return name + scrub(rest)
 			}
 		}

@@ -32,7 +32,8 @@ func PreviewClaims(ctx context.Context, c debug.Client, live, desired map[string
 	}
 	wanted := debug.Wanted{Version: kinds.ReadPackageVersion(desired), Settings: map[string]any{}}
 	maps.Copy(wanted.Settings, fields.MapAt(desired, "spec", "settings"))
-	if installed := kinds.ReadInstalledVersion(live); kinds.UpdatesItself(desired) && !kinds.IsHigherVersion(wanted.Version, installed) {
+	installed := kinds.ReadInstalledVersion(live)
+	if kinds.UpdatesItself(desired) && !kinds.IsHigherVersion(wanted.Version, installed) {
 		wanted.Version = installed
 	}
 	app := object.RefOf(live)

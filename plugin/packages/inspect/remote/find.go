@@ -106,7 +106,8 @@ func socketOf(pod *corev1.Pod, container string) string {
 	for _, c := range pod.Spec.Containers {
 		words := slices.Concat(c.Command, c.Args)
 		for i, word := range words {
-			if value, found := strings.CutPrefix(word, "--socket="); found && c.Name == container {
+			value, found := strings.CutPrefix(word, "--socket=")
+			if found && c.Name == container {
 				return value
 			}
 			if word == "--socket" && i+1 < len(words) && c.Name == container {
@@ -124,7 +125,8 @@ func podsOf(l *controller.Leader) []string {
 	if l.Pod != "" {
 		names = append(names, l.Pod)
 	}
-	if host, _, ok := strings.Cut(l.Holder, "_"); ok && host != "" && host != l.Pod {
+	host, _, ok := strings.Cut(l.Holder, "_")
+	if ok && host != "" && host != l.Pod {
 		names = append(names, host)
 	}
 	return names
@@ -187,7 +189,8 @@ func (f Finder) readPlatformLog(ctx context.Context, log podlog.ControllerLog) (
 		return nil, end, err
 	}
 	log.Source = podlog.Source{Namespace: c.Namespace, Pod: c.Pod, Container: c.Name}
-	if records, end, err = log.Read(ctx, f.Client); apierrors.IsForbidden(err) {
+	records, end, err = log.Read(ctx, f.Client)
+	if apierrors.IsForbidden(err) {
 		err = fmt.Errorf("can't read the log of %s: you need permission to get pods/log in namespace %s: %w", c, c.Namespace, err)
 	}
 	return records, end, err
@@ -225,13 +228,16 @@ func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) str
 		return ""
 	}
 	var one *AbsentError
-	if _, err := f.findDeckhouse(ctx); !errors.As(err, &one) || one.Err != nil {
+	_, err := f.findDeckhouse(ctx)
+	if !errors.As(err, &one) || one.Err != nil {
 		return ""
 	}
-	if _, err := controller.ReadLeader(ctx, f.Client, cmp.Or(f.SystemNamespace, controller.DefaultSystemNamespace)); err != nil {
+	_, err = controller.ReadLeader(ctx, f.Client, cmp.Or(f.SystemNamespace, controller.DefaultSystemNamespace))
+	if err != nil {
 		return ""
 	}
-	switch leaders, err := controller.FindLeaders(ctx, f.Client); {
+	leaders, err := controller.FindLeaders(ctx, f.Client)
+	switch {
 	case err != nil:
 	case len(leaders) == 0:
 		return "no controller is running: none responds or holds the Lease " + controller.LeaseName + ". The state may be out of date"

@@ -69,19 +69,24 @@ func (n *newest) conditions() []report.Condition {
 		withType(status.Configured, current.Configured), withType(status.HooksProcessed, current.HooksProcessed),
 		withType(status.ManifestsApplied, current.ManifestsApplied), withType(status.ExternalInstalled, current.Installed),
 	}
-	if d := current.Decision; d != nil {
+	d := current.Decision
+	if d != nil {
 		all = append(all, condition(status.RequirementsMet, d.Enabled, d.Reason, d.Message))
 	}
-	if c := n.Report.Candidate; c.Blocked != "" || c.Step != "" {
+	c := n.Report.Candidate
+	if c.Blocked != "" || c.Step != "" {
 		all = append(all, condition(status.ExternalUpdateInstalled, false, cmp.Or(c.Reason, c.Blocked, c.Step), strings.TrimPrefix(c.Version+": "+c.Message, ": ")))
 	}
-	if failure := n.Report.RemoveError; failure != "" {
+	failure := n.Report.RemoveError
+	if failure != "" {
 		all = append(all, condition(status.ExternalInstalled, false, "ReleaseDeleteFailed", failure))
 	}
-	if h := n.Observed.Health; h.State != "" {
+	h := n.Observed.Health
+	if h.State != "" {
 		all = append(all, condition(status.Scaled, h.State == "Ready", h.State, h.Message))
 	}
-	if f := n.Observed.HookFailure; f != nil {
+	f := n.Observed.HookFailure
+	if f != nil {
 		failed := condition(status.HooksProcessed, false, f.Reason, f.Message)
 		failed.LastTransitionTime = f.Since
 		all = append(all, failed)
@@ -151,14 +156,16 @@ func (l lane) queue() report.Queue {
 	add := func(hook, kind, enqueued string) {
 		q.Tasks = append(q.Tasks, report.Task{Index: len(q.Tasks) + 1, Name: hook + ":" + taskOf(kind), Enqueued: enqueued})
 	}
-	if running := l.InFlight; running != nil {
+	running := l.InFlight
+	if running != nil {
 		add(running.Hook, running.Kind, running.RunningFor)
 		q.Length++
 	}
 	for _, waiting := range l.Waiting.Items {
 		add(waiting.Hook, waiting.Kind, waiting.Age)
 	}
-	if failed := l.Failure; failed != nil {
+	failed := l.Failure
+	if failed != nil {
 		if len(q.Tasks) == 0 {
 			add(failed.Hook, "", "")
 		}

@@ -143,7 +143,8 @@ var versionWords = regexp.MustCompile(`^deckhouse (v?\d[\w.+-]*)`)
 func (p Platform) unknownFormatError(ctx context.Context, q question, unknown *shapeError) error {
 	version := "this version of Deckhouse"
 	out, err := p.Runner.Run(ctx, p.Container, []string{platformProgram, "version"}, nil)
-	if found := versionWords.FindSubmatch(out.Stdout); err == nil && found != nil {
+	found := versionWords.FindSubmatch(out.Stdout)
+	if err == nil && found != nil {
 		version = "Deckhouse " + string(found[1])
 	}
 	return fmt.Errorf("%s responded in a format that this version of kubectl tazuna doesn't support (%w), so the response is hidden. "+
@@ -157,7 +158,8 @@ func (p Platform) convertFailure(ctx context.Context, q question, out Output) (a
 	masker.Show = q.show
 	held, hidden := &holdings{}, error(nil)
 	if !q.show {
-		if held, hidden = p.listAll(ctx); hidden != nil {
+		held, hidden = p.listAll(ctx)
+		if hidden != nil {
 			held = &holdings{}
 		}
 	}
@@ -170,7 +172,8 @@ func (p Platform) convertFailure(ctx context.Context, q question, out Output) (a
 	case hidden != nil:
 		return answer{}, fmt.Errorf("the command failed with exit code %d; %s", out.Code, withheld)
 	}
-	if found := statusWords.FindStringSubmatch(text); found != nil {
+	found := statusWords.FindStringSubmatch(text)
+	if found != nil {
 		status, err := strconv.Atoi(found[1])
 		if err == nil && status >= http.StatusBadRequest {
 			return newRefusal(status, found[2]), nil
@@ -254,7 +257,8 @@ func (p Platform) queues(ctx context.Context, q question, data []byte) (any, err
 		found.Queues[q.name] = report.Queue{Tasks: []report.Task{}} // the newest format omits empty queues
 	}
 	for name, queue := range found.Queues {
-		if owner, _, _ := strings.Cut(name, "/"); !q.show && !held.holds(owner) {
+		owner, _, _ := strings.Cut(name, "/")
+		if !q.show && !held.holds(owner) {
 			withhold(queue.Tasks)
 		}
 	}
@@ -277,7 +281,8 @@ func (p Platform) snapshots(ctx context.Context, q question, data []byte) (any, 
 	held := &holdings{}
 	if !q.show {
 		var err error
-		if held, err = p.listAll(ctx); err != nil {
+		held, err = p.listAll(ctx)
+		if err != nil {
 			return nil, hiddenError(err)
 		}
 	}
@@ -310,7 +315,8 @@ func (p Platform) nodes(ctx context.Context, q question, data []byte) (any, erro
 	if err != nil {
 		return nil, err
 	}
-	if _, there := found.Nodes[q.name]; q.name != "" && !there {
+	_, there := found.Nodes[q.name]
+	if q.name != "" && !there {
 		return nil, nil //nolint:nilnil // the node doesn't exist
 	}
 	if !q.show {
@@ -318,7 +324,8 @@ func (p Platform) nodes(ctx context.Context, q question, data []byte) (any, erro
 		if err != nil {
 			return nil, hiddenError(err)
 		}
-		if found, err = clean(*found, held); err != nil {
+		found, err = clean(*found, held)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -50,7 +50,8 @@ const maxMessageBytes = 2000
 func (o Output) errorLine(m mask.Masker, secrets ...map[string]any) string {
 	var lines []string
 	for line := range strings.Lines(string(o.Stderr)) {
-		if line = strings.TrimSpace(line); line != "" && !isAdvice(line) {
+		line = strings.TrimSpace(line)
+		if line != "" && !isAdvice(line) {
 			lines = append(lines, line)
 		}
 	}

@@ -111,7 +111,8 @@ func definitionOf(definition map[string]any) map[string]any {
 	}
 	plain := maps.Clone(requirements)
 	for key, value := range plain {
-		if of, ok := value.(map[string]any); ok && of["constraint"] != nil && key != "modules" {
+		of, ok := value.(map[string]any)
+		if ok && of["constraint"] != nil && key != "modules" {
 			plain[key] = of["constraint"]
 		}
 	}
@@ -127,7 +128,8 @@ func definitionOf(definition map[string]any) map[string]any {
 // modules.
 func modulesOf(modules map[string]any) map[string]any {
 	for key, value := range modules {
-		if text, ok := value.(string); (!ok && value != nil) || (slices.Contains([]string{"mandatory", "conditional", "anyOf", "noneOf"}, key) && text == "") {
+		text, ok := value.(string)
+		if (!ok && value != nil) || (slices.Contains([]string{"mandatory", "conditional", "anyOf", "noneOf"}, key) && text == "") {
 			return modules
 		}
 	}
@@ -200,7 +202,8 @@ func schedulerOf(data []byte) (*report.Scheduler, error) {
 	}
 	for name, one := range all.Nodes { // the newest format has only Subscriptions
 		for _, other := range one.Subscriptions {
-			if followed, there := all.Nodes[other]; there && !slices.Contains(followed.Subscribers, name) {
+			followed, there := all.Nodes[other]
+			if there && !slices.Contains(followed.Subscribers, name) {
 				followed.Subscribers = sorted(followed.Subscribers, []string{name})
 				all.Nodes[other] = followed
 			}
@@ -241,7 +244,8 @@ func node(value any) (*report.Node, error) {
 		}
 	}
 	n.Decision.Kind = strings.ToLower(n.Decision.Kind)
-	if converged, newest := of["converged"].(bool); newest && n.State == "" {
+	converged, newest := of["converged"].(bool)
+	if newest && n.State == "" {
 		n.State = stateOf(converged, of["gate"] == true)
 	}
 	if _, there := of["effectiveOrder"]; !there {

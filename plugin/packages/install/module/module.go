@@ -62,14 +62,16 @@ func (m *Modules) Disable(ctx context.Context, name string) (found bool, err err
 // Check checks the name of the module and that Deckhouse doesn't run. It returns the mapping
 // of Module.
 func (m *Modules) Check(ctx context.Context, name string) (cluster.Mapping, error) {
-	if reasons := validation.IsDNS1123Subdomain(name); len(reasons) > 0 {
+	reasons := validation.IsDNS1123Subdomain(name)
+	if len(reasons) > 0 {
 		return cluster.Mapping{}, fmt.Errorf("module name %q: %s", name, strings.Join(reasons, "; "))
 	}
 	deployments, err := m.Cluster.Mapping(ctx, schema.GroupKind{Group: "apps", Kind: "Deployment"}, "v1")
 	if err != nil {
 		return cluster.Mapping{}, fmt.Errorf("module %s: %w", name, err)
 	}
-	switch _, err := m.Cluster.Get(ctx, deployments, "d8-system", "deckhouse"); {
+	_, err = m.Cluster.Get(ctx, deployments, "d8-system", "deckhouse")
+	switch {
 	case err == nil:
 		return cluster.Mapping{}, fmt.Errorf("module %s: %w", name, ErrDeckhouse)
 	case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):

@@ -108,11 +108,13 @@ func (a *annotations) externals() []External {
 func (a *annotations) external(key, id string) External {
 	kind, name, _ := strings.Cut(a.text(key), "/")
 	e := External{ID: id, Name: name, Namespace: a.text(id + externalSuffix + "/namespace")}
-	if other := a.text(id + externalSuffix + "/name"); other != "" {
+	other := a.text(id + externalSuffix + "/name")
+	if other != "" {
 		e.Name = other
 	}
 	e.Kind, e.Group, _ = strings.Cut(kind, ".")
-	if version, group, _ := strings.Cut(e.Group, "."); apiVersion.MatchString(version) {
+	version, group, _ := strings.Cut(e.Group, ".")
+	if apiVersion.MatchString(version) {
 		e.Version, e.Group = version, group
 	}
 	if e.Kind == "" || e.Name == "" || strings.Contains(e.Name, "/") {
@@ -140,7 +142,8 @@ func (a *annotations) reference(key, id string) External {
 
 // describe identifies an object in errors.
 func describe(o object.Object) string {
-	if place := o.Origin.String(); place != "" {
+	place := o.Origin.String()
+	if place != "" {
 		return place + ": " + o.Ref().String()
 	}
 	return o.Ref().String()

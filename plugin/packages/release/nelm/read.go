@@ -155,7 +155,8 @@ func (a *annotations) rules() Rules {
 // byName reads annotations with a part that the author chooses.
 func (a *annotations) byName(r *Rules) {
 	for _, key := range a.keys() {
-		switch container, ok := strings.CutPrefix(key, probesPrefix); {
+		container, ok := strings.CutPrefix(key, probesPrefix)
+		switch {
 		case ok && container != "":
 			a.duration(key) // only checks the value: the annotation has no effect, see Catalogue
 		case strings.HasPrefix(key, deployDependencyPrefix):
@@ -165,7 +166,8 @@ func (a *annotations) byName(r *Rules) {
 		case strings.HasSuffix(key, externalSuffix):
 			r.Weightless = true
 		case strings.HasSuffix(key, dependencySuffix):
-			if id := strings.TrimSuffix(key, dependencySuffix); !a.has(deployDependencyPrefix + id) {
+			id := strings.TrimSuffix(key, dependencySuffix)
+			if !a.has(deployDependencyPrefix + id) {
 				e := a.reference(key, id)
 				r.DeployAfter = append(r.DeployAfter, Dependency{ID: id, Group: e.Group, Version: e.Version, Kind: e.Kind, Namespace: e.Namespace, Name: e.Name})
 			}
@@ -188,7 +190,8 @@ func (a *annotations) readDeployOn() []Moment {
 		if action == "delete" {
 			action = string(Uninstall)
 		}
-		switch m := (Moment{Action(action), stage}); m.Action {
+		m := (Moment{Action(action), stage})
+		switch m.Action {
 		case Install, Upgrade, Rollback, Uninstall, Test:
 			if !slices.Contains(out, m) {
 				out = append(out, m)
@@ -231,7 +234,8 @@ func (a *annotations) list(key string) []string {
 	}
 	var out []string
 	for part := range strings.SplitSeq(a.text(key), ",") {
-		if part = strings.TrimSpace(part); part != "" {
+		part = strings.TrimSpace(part)
+		if part != "" {
 			out = append(out, part)
 		}
 	}

@@ -34,7 +34,8 @@ func Strategies(known map[object.Ref]Rules) func(body map[string]any) (rules.Str
 		r, ok := known[o.Ref()]
 		if !ok {
 			var err error
-			if r, err = Read(o); err != nil {
+			r, err = Read(o)
+			if err != nil {
 				return rules.Strategy{}, err
 			}
 		}

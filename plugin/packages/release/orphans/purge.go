@@ -92,7 +92,8 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 		found := k.findServed(served)
 		if len(found) == 0 && !fresh { // the kind may be newer than the discovery data
 			fresh = true
-			if served, unread, err = p.refreshDiscovery(ctx, k); err != nil {
+			served, unread, err = p.refreshDiscovery(ctx, k)
+			if err != nil {
 				return out, fmt.Errorf("discover the API resources: %w", err)
 			}
 			found = k.findServed(served)
@@ -128,7 +129,8 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 // refreshDiscovery refreshes discovery: Mapping does so for an unknown kind.
 func (p *purge) refreshDiscovery(ctx context.Context, k Kind) (served, unread []string, err error) {
 	p.Cluster.InvalidateDiscovery()
-	if _, err := p.Cluster.Mapping(ctx, schema.GroupKind{Group: k.Group, Kind: k.Kind}, k.Version); err != nil && ctx.Err() != nil {
+	_, err = p.Cluster.Mapping(ctx, schema.GroupKind{Group: k.Group, Kind: k.Kind}, k.Version)
+	if err != nil && ctx.Err() != nil {
 		return nil, nil, context.Cause(ctx)
 	}
 	return p.Cluster.ListServed(ctx)

@@ -12,7 +12,8 @@ func (s *Sources) Convert(ctx context.Context, settings map[string]any, from int
 	if from == 0 || len(s.Conversions) == 0 {
 		return settings, nil
 	}
-	if latest := len(s.Conversions) + 1; from < 0 || from > latest {
+	latest := len(s.Conversions) + 1
+	if from < 0 || from > latest {
 		return nil, fmt.Errorf("settingsVersion: wanted 1 to %d, found %d", latest, from)
 	}
 	for _, c := range s.Conversions[from-1:] {
@@ -25,7 +26,8 @@ func (s *Sources) Convert(ctx context.Context, settings map[string]any, from int
 			return nil, fmt.Errorf("convert the settings to version %d: %w", c.Version, err)
 		}
 		var ok bool
-		if settings, ok = result.(map[string]any); !ok && result != nil {
+		settings, ok = result.(map[string]any)
+		if !ok && result != nil {
 			return nil, fmt.Errorf("convert the settings to version %d: the result isn't an object", c.Version)
 		}
 	}

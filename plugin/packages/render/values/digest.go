@@ -54,10 +54,12 @@ func canonicalNumber(text string) any {
 	if err != nil {
 		return json.Number(text)
 	}
-	if exponent := f.MantExp(nil); exponent > maxExponent*4 || exponent < -maxExponent*4 {
+	exponent := f.MantExp(nil)
+	if exponent > maxExponent*4 || exponent < -maxExponent*4 {
 		return json.Number(text)
 	}
-	if i, accuracy := f.Int64(); accuracy == big.Exact {
+	i, accuracy := f.Int64()
+	if accuracy == big.Exact {
 		return i
 	}
 	return json.Number(f.Text('g', -1))

@@ -44,7 +44,8 @@ func (s *Sources) Settings(ctx context.Context, given map[string]any, change Cha
 	if err != nil {
 		return nil, err
 	}
-	if change.Applied, err = s.convertApplied(ctx, change); err != nil {
+	change.Applied, err = s.convertApplied(ctx, change)
+	if err != nil {
 		return nil, fmt.Errorf("settings of the last apply: %w", err)
 	}
 	of := s.Schemas.Settings

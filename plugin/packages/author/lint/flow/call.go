@@ -58,7 +58,8 @@ func (f *frame) set(nodes []parse.Node, arguments []value) value {
 	if len(nodes) == 0 {
 		return v
 	}
-	if target, ok := nodes[0].(*parse.VariableNode); ok && len(target.Ident) == 1 && arguments[0].place == nil {
+	target, ok := nodes[0].(*parse.VariableNode)
+	if ok && len(target.Ident) == 1 && arguments[0].place == nil {
 		f.assign(target.Ident[0], v)
 	}
 	return v

@@ -37,7 +37,8 @@ func Reads(files fs.FS) []Read { return slices.Collect(maps.Values(analyse(files
 // recordRead records that a template reads a value, and returns the value.
 func (f *frame) recordRead(at parse.Node, v value) value {
 	file, key := f.tree.ParseName, strings.Join(v.place, ".")
-	if _, known := f.reads[key]; !known && len(v.place) > 0 && strings.HasPrefix(file, "templates/") {
+	_, known := f.reads[key]
+	if !known && len(v.place) > 0 && strings.HasPrefix(file, "templates/") {
 		f.reads[key] = Read{file, f.line(f.tree, at.Position()), v.place}
 	}
 	return v
@@ -55,7 +56,8 @@ func analyse(files fs.FS, names []string) *analysis {
 		if err != nil || !isTemplate(name) || !entry.Type().IsRegular() {
 			return nil //nolint:nilerr // see above
 		}
-		if tree := a.read(files, name); tree != nil && !strings.HasPrefix(path.Base(name), "_") {
+		tree := a.read(files, name)
+		if tree != nil && !strings.HasPrefix(path.Base(name), "_") {
 			templates = append(templates, tree)
 		}
 		return nil

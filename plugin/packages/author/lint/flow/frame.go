@@ -34,7 +34,8 @@ func (f *frame) list(l *parse.ListNode, dot value) value {
 func (f *frame) node(node parse.Node, dot value) value {
 	switch n := node.(type) {
 	case *parse.ActionNode:
-		if v := f.pipe(n.Pipe, dot); len(n.Pipe.Decl) == 0 {
+		v := f.pipe(n.Pipe, dot)
+		if len(n.Pipe.Decl) == 0 {
 			return v
 		}
 	case *parse.IfNode:
@@ -44,7 +45,8 @@ func (f *frame) node(node parse.Node, dot value) value {
 	case *parse.RangeNode:
 		return f.branch(&n.BranchNode, dot, func(v value) value { return f.element(v) })
 	case *parse.TemplateNode:
-		if tree := f.defined[n.Name]; tree != nil {
+		tree := f.defined[n.Name]
+		if tree != nil {
 			return f.run(tree, f.pipe(n.Pipe, dot))
 		}
 	}

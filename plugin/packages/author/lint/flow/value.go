@@ -80,7 +80,8 @@ func (s settings) findIn(v value) string {
 		return s.at(v.place)
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.fields)) {
-		if found := s.findIn(v.fields[name]); found != "" {
+		found := s.findIn(v.fields[name])
+		if found != "" {
 			return found
 		}
 	}
