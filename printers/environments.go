@@ -34,10 +34,12 @@ const MaxCommentBytes = 65000
 
 // PrintSections prints each section below the names of its environments. In Markdown, they share one comment.
 func PrintSections(sections []Section, markdown bool, o Options) error {
-	p, room := NewPrinter(o), MaxCommentBytes
+	p := NewPrinter(o)
+	room := MaxCommentBytes
 	for i, s := range sections {
 		var body strings.Builder
-		o.Out, o.Parts = &body, len(sections)
+		o.Out = &body
+		o.Parts = len(sections)
 		if s.Print != nil {
 			if err := s.Print(o); err != nil {
 				return err

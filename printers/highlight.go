@@ -22,7 +22,8 @@ func (p *Printer) strong(k RowKind) *color.Color {
 // rowText colours a line. If most of the line equals the opposite line, the part that
 // differs has a stronger colour.
 func (p *Printer) rowText(r Row) string {
-	width, plain := p.Options.MaxLineLength(), p.rowColor(r.Kind)
+	width := p.Options.MaxLineLength()
+	plain := p.rowColor(r.Kind)
 	if !p.Options.Color || !worthHighlighting(r) || utf8.RuneCountInString(r.Text) > width {
 		return Paint(plain, p.gutter(r)+shortened(r, width))
 	}

@@ -33,7 +33,9 @@ type Row struct {
 // that are hidden before a visible line.
 func NewRows(a, b []string, edits []linediff.Edit, context int) []Row {
 	var out []Row
-	x, y := 0, 0 // the next lines to process
+	// The next lines to process.
+	x := 0
+	y := 0
 	common := func(from, to int) {
 		if from > x {
 			out = append(out, Row{Kind: RowGap})
@@ -41,7 +43,8 @@ func NewRows(a, b []string, edits []linediff.Edit, context int) []Row {
 		for i := from; i < to; i++ {
 			out = append(out, Row{Kind: RowCommon, Left: i, Right: y + i - x, Text: a[i]})
 		}
-		x, y = to, y+to-x
+		y = y + to - x
+		x = to
 	}
 	for i, e := range edits {
 		common(max(x, first(e.A0, context)), e.A0)

@@ -35,7 +35,8 @@ func CountRows(rows []Row, i int, kind RowKind) int {
 }
 
 func markPair(l, r *Row) {
-	a, b := l.Text, r.Text
+	a := l.Text
+	b := r.Text
 	from := 0
 	for from < len(a) && from < len(b) && a[from] == b[from] {
 		from++
@@ -44,8 +45,10 @@ func markPair(l, r *Row) {
 	for tail < len(a)-from && tail < len(b)-from && a[len(a)-1-tail] == b[len(b)-1-tail] {
 		tail++
 	}
-	l.from, l.to = runeStart(a, from), runeEnd(a, len(a)-tail)
-	r.from, r.to = runeStart(b, from), runeEnd(b, len(b)-tail)
+	l.from = runeStart(a, from)
+	l.to = runeEnd(a, len(a)-tail)
+	r.from = runeStart(b, from)
+	r.to = runeEnd(b, len(b)-tail)
 }
 
 // runeStart and runeEnd move an offset to the edge of a character, backward or forward,

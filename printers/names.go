@@ -32,7 +32,8 @@ func (n Names) With(refs ...object.Ref) Names {
 		}
 		if !isCopy {
 			known := n.groups
-			n.groups, isCopy = map[string][]string{}, true
+			n.groups = map[string][]string{}
+			isCopy = true
 			maps.Copy(n.groups, known)
 		}
 		n.groups[r.Kind] = append(slices.Clip(n.groups[r.Kind]), r.Group)
@@ -95,14 +96,16 @@ func (n Names) Shorten(text string) string {
 		r := object.Ref{Kind: text[at[4]:at[5]], Group: text[at[6]:at[7]]}
 		isCustom := at[8] >= 0 && strings.Contains(r.Group, ".")
 		if text[at[2]:at[3]] != "kind " && (isCustom || builtinGroup.MatchString(r.Group) || slices.Contains(n.groups[r.Kind], r.Group)) {
-			refs, groupStarts = append(refs, r), append(groupStarts, at[5])
+			refs = append(refs, r)
+			groupStarts = append(groupStarts, at[5])
 		}
 	}
 	if refs == nil {
 		return text
 	}
 	var b strings.Builder
-	all, from := n.With(refs...), 0
+	all := n.With(refs...)
+	from := 0
 	for i, r := range refs {
 		if !all.isShared(r.Kind, r.Group) {
 			b.WriteString(text[from:groupStarts[i]])

@@ -26,7 +26,8 @@ type ObjectRow struct {
 // ObjectLines lays out objects as the changes view does. Their facts start in one column, or
 // below the name if they don't fit beside it.
 func ObjectLines(rows []ObjectRow, paint Palette, columns int) []string {
-	column, limit := 0, columns*2/3
+	column := 0
+	limit := columns * 2 / 3
 	for _, r := range rows {
 		limit = min(limit, columns-ansi.StringWidth(r.Facts))
 	}
@@ -39,7 +40,8 @@ func ObjectLines(rows []ObjectRow, paint Palette, columns int) []string {
 	var out []string
 	indent := strings.Repeat(" ", DetailIndent)
 	for _, r := range rows {
-		head, below := paint.Mark(r.Mark)+" "+Paint(paint.Header, r.Name), r.Details
+		head := paint.Mark(r.Mark) + " " + Paint(paint.Header, r.Name)
+		below := r.Details
 		pad := max(column-ansi.StringWidth(head), Gap)
 		line := head + strings.Repeat(" ", pad) + r.Facts
 		if r.Facts != "" && ansi.StringWidth(line) <= columns {

@@ -20,7 +20,8 @@ func (r *Redrawn) Draw(lines []string, columns int) error {
 	if slices.Equal(lines, r.lines) {
 		return nil
 	}
-	text, rows := strings.Join(append(slices.Clip(lines), ""), "\n"), 0
+	text := strings.Join(append(slices.Clip(lines), ""), "\n")
+	rows := 0
 	for _, line := range r.lines {
 		rows += 1 + max(ansi.StringWidth(line)-1, 0)/max(columns, 1)
 	}

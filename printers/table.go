@@ -76,14 +76,17 @@ const minWrappedColumn = 30
 // fitTable wraps the last column. If there is no room for that, the columns at the end move below
 // their rows. The first line is the header.
 func (p *Printer) fitTable(lines [][]Cell, widths []int) {
-	kept, start, columns := 0, 0, p.Options.TerminalColumns()
+	kept := 0
+	start := 0
+	columns := p.Options.TerminalColumns()
 	for ; kept < len(widths) && (kept == 0 || start+widths[kept] <= columns); kept++ {
 		start += widths[kept] + Gap
 	}
 	wrapsLast := kept == len(widths)-1 && columns-start >= minWrappedColumn
 	for n, cells := range lines {
 		if wrapsLast {
-			last, cells := cells[kept], slices.Clone(cells)
+			last := cells[kept]
+			cells := slices.Clone(cells)
 			for _, text := range Wrap(last.Text, columns-start, 0) {
 				cells[kept] = Cell{text, last.Color}
 				p.Line(tableLine(cells, widths))
@@ -156,10 +159,12 @@ func wrapText(text string, width int) []string {
 	for _, word := range strings.Fields(text) {
 		for utf8.RuneCountInString(word) > width {
 			if line != "" {
-				lines, line = append(lines, line), ""
+				lines = append(lines, line)
+				line = ""
 			}
 			end := SkipForward(word, 0, width)
-			lines, word = append(lines, word[:end]), word[end:]
+			lines = append(lines, word[:end])
+			word = word[end:]
 		}
 		switch {
 		case line == "":
@@ -167,7 +172,8 @@ func wrapText(text string, width int) []string {
 		case utf8.RuneCountInString(line)+1+utf8.RuneCountInString(word) <= width:
 			line += " " + word
 		default:
-			lines, line = append(lines, line), word
+			lines = append(lines, line)
+			line = word
 		}
 	}
 	if line != "" || len(lines) == 0 {

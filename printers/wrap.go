@@ -37,7 +37,8 @@ func cutPainted(line string, span Span) string {
 	var b strings.Builder
 	sequences := append(colorSequence.FindAllString(line, -1), "")
 	for i, text := range colorSequence.Split(line, -1) {
-		from, to := max(span.From, 0), min(span.To, len(text))
+		from := max(span.From, 0)
+		to := min(span.To, len(text))
 		if from < to {
 			b.WriteString(text[from:to])
 		}
@@ -62,9 +63,14 @@ func FindLines(text string, columns, indent int) []Span {
 		}
 	}
 	var out []Span
-	line, room := Span{}, columns
+	line := Span{}
+	room := columns
 	fits := func(to int) bool { return ansi.StringWidth(text[line.From:to]) <= room }
-	next := func(from int) { out, line, room = append(out, line), Span{from, from}, max(columns-indent, 2) }
+	next := func(from int) {
+		out = append(out, line)
+		line = Span{from, from}
+		room = max(columns-indent, 2)
+	}
 	for at := 0; strings.TrimLeft(text[at:], " ") != ""; at = line.To {
 		from := len(text) - len(strings.TrimLeft(text[at:], " "))
 		length, isWhole := measureWord(text[from:])

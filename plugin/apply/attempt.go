@@ -108,7 +108,8 @@ func (a attempt) perform() attemptReport {
 
 // handleReport handles the report of an attempt.
 func (r *run) handleReport(n *node, rep attemptReport) {
-	n.planned, n.step = rep.planned, rep.step
+	n.planned = rep.planned
+	n.step = rep.step
 	n.notes = append(n.notes, rep.notes...)
 	for _, w := range rep.warnings {
 		r.warn(n, w)
@@ -142,8 +143,10 @@ func (r *run) handleReport(n *node, rep attemptReport) {
 // handleWritten continues after a write. It starts the dependants that need only the write, then waits
 // unless the server's answer already shows the object ready.
 func (r *run) handleWritten(n *node, rep attemptReport) {
-	n.written, n.applied = true, r.clock.Now()
-	n.uid, n.version = rep.answer.GetUID(), rep.answer.GetResourceVersion()
+	n.written = true
+	n.applied = r.clock.Now()
+	n.uid = rep.answer.GetUID()
+	n.version = rep.answer.GetResourceVersion()
 	r.uids[n.uid] = n.planned.Ref
 	r.setEntry(n, rep.entry)
 	r.sendEvent(n, EventApplied, "")
@@ -171,7 +174,9 @@ func (r *run) handleUnchanged(n *node) {
 		return
 	}
 	r.recordUnchanged(n)
-	n.uid, n.version, n.applied = o.UID, o.ResourceVersion, r.clock.Now()
+	n.uid = o.UID
+	n.version = o.ResourceVersion
+	n.applied = r.clock.Now()
 	r.waitReady(n, &unstructured.Unstructured{Object: o.Live})
 }
 

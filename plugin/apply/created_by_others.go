@@ -22,9 +22,11 @@ func (a attempt) find() attemptReport {
 	live, err := a.exec.Client.Get(a.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	switch {
 	case err == nil:
-		rep.done, rep.answer = doneFound, live
+		rep.done = doneFound
+		rep.answer = live
 	case a.isMissing(a.work, o, err):
-		rep.done, rep.err = doneTemporary, errNotCreated
+		rep.done = doneTemporary
+		rep.err = errNotCreated
 	default:
 		return a.reportFailure(rep, err)
 	}
@@ -39,7 +41,9 @@ func (r *run) handleFound(n *node, live *unstructured.Unstructured) {
 		r.fail(n, explanation{reason: dying})
 		return
 	}
-	n.uid, n.version, n.applied = live.GetUID(), live.GetResourceVersion(), r.clock.Now()
+	n.uid = live.GetUID()
+	n.version = live.GetResourceVersion()
+	n.applied = r.clock.Now()
 	r.openEdges(n, order.NeedApplied)
 	r.waitReady(n, live)
 }

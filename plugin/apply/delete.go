@@ -36,7 +36,8 @@ func (a attempt) deleteObject() attemptReport {
 	if successor, err := a.dryRunSuccessors(); err != nil {
 		return a.reportRefusedSuccessor(rep, successor, err)
 	}
-	version, read := a.planned.ResourceVersion, time.Time{}
+	version := a.planned.ResourceVersion
+	read := time.Time{}
 	for try := 1; ; try++ {
 		if a.mustKeep(&rep, read) {
 			return rep
@@ -52,7 +53,8 @@ func (a attempt) deleteObject() attemptReport {
 		if over || !a.mayDeleteAgain(&rep, live, try) {
 			return rep
 		}
-		version, read = live.GetResourceVersion(), a.clock.Now()
+		version = live.GetResourceVersion()
+		read = a.clock.Now()
 		if try >= maxDeletes {
 			version = ""
 		}
@@ -73,7 +75,8 @@ func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
 	case err != nil:
 		rep.done = doneStopped
 	case kept != nil:
-		rep.done, rep.kept = doneKept, kept
+		rep.done = doneKept
+		rep.kept = kept
 	}
 	return err != nil || kept != nil
 }
@@ -111,7 +114,9 @@ func (a attempt) checkDeleted(rep *attemptReport, accepted bool) (live *unstruct
 		rep.notes = append(rep.notes, "already deleted; a new object with the same name was not changed")
 		*rep = a.afterDeletion(*rep)
 	case accepted:
-		rep.done, rep.step, rep.answer = doneDeleting, stepGone, live
+		rep.done = doneDeleting
+		rep.step = stepGone
+		rep.answer = live
 	default:
 		return live, false
 	}
@@ -127,15 +132,18 @@ func (a attempt) mayDeleteAgain(rep *attemptReport, live *unstructured.Unstructu
 		rep.done = doneStopped
 		return false
 	case try > maxDeletes:
-		rep.done, rep.reason = doneFailed, "other users or controllers kept changing the object while it was being deleted"
+		rep.done = doneFailed
+		rep.reason = "other users or controllers kept changing the object while it was being deleted"
 		return false
 	case o.Op == plan.OpDelete:
 		c := a.newCandidate(o)
 		c.Live = live.Object
-		rep.done, rep.kept = doneKept, a.guards.check(c)
+		rep.done = doneKept
+		rep.kept = a.guards.check(c)
 		return rep.kept == nil
 	case applySetID(live.Object) != applySetID(o.Live):
-		rep.done, rep.reason = doneRefused, "changed since the diff: another manifest or another tool has taken over the object"
+		rep.done = doneRefused
+		rep.reason = "changed since the diff: another manifest or another tool has taken over the object"
 		return false
 	default:
 		return true
@@ -148,7 +156,8 @@ func (a attempt) afterDeletion(rep attemptReport) attemptReport {
 	if a.planned.Op != plan.OpReplace {
 		return rep
 	}
-	a.step, rep.step = stepCreate, stepCreate
+	a.step = stepCreate
+	rep.step = stepCreate
 	if a.stopping.Load() {
 		rep.done = doneStopped
 		return rep
@@ -209,7 +218,8 @@ func (r *run) isMissing(ctx context.Context, o *plan.Object, err error) bool {
 
 // retryUnserved requests a retry after a 404 for a kind that discovery still lists.
 func (a attempt) retryUnserved(rep attemptReport, err error) attemptReport {
-	rep.err, rep.done = err, doneFailed
+	rep.err = err
+	rep.done = doneFailed
 	if a.tries < maxInternalErrors {
 		rep.done = doneTemporary
 	}
@@ -218,8 +228,10 @@ func (a attempt) retryUnserved(rep attemptReport, err error) attemptReport {
 
 // waitDeleted waits until the object is deleted.
 func (r *run) waitDeleted(n *node, rep attemptReport) {
-	n.written, n.applied = true, r.clock.Now()
-	n.uid, n.version = n.planned.UID, ""
+	n.written = true
+	n.applied = r.clock.Now()
+	n.uid = n.planned.UID
+	n.version = ""
 	r.wait(n, rep.answer, n.describeDeletion(rep.answer))
 }
 
@@ -239,11 +251,13 @@ func (r *run) handleDeleted(n *node) {
 			r.setOutcome(n, OutcomeLeft, explanation{reason: leftReason(n)})
 			return
 		}
-		n.step, n.waitReason = stepCreate, ""
+		n.step = stepCreate
+		n.waitReason = ""
 		r.enqueue(n)
 		return
 	}
-	n.written, n.ready = true, true
+	n.written = true
+	n.ready = true
 	s := r.exec.Sessions[n.planned.Manifest]
 	if s != nil {
 		s.Removed(n.planned.Key)

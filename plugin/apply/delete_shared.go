@@ -75,7 +75,10 @@ func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Ti
 	case doneKept:
 		return ObjectResult{}, !rep.kept.Forget
 	default:
-		result.Outcome, result.Written, result.Reason, result.Err = OutcomeFailed, false, rep.reason, rep.err
+		result.Outcome = OutcomeFailed
+		result.Written = false
+		result.Reason = rep.reason
+		result.Err = rep.err
 		if rep.err != nil {
 			result.Reason = r.describeError(o, rep.err)
 		}

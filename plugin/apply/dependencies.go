@@ -173,7 +173,9 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	if n.phase == phaseSettled {
 		return
 	}
-	n.phase, n.outcome, n.explanation = phaseSettled, o, why
+	n.phase = phaseSettled
+	n.outcome = o
+	n.explanation = why
 	if !n.started.IsZero() {
 		n.elapsed = r.clock.Since(n.started)
 	}

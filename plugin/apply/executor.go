@@ -92,7 +92,8 @@ func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
 	unsaved, err := r.save(ctx)
 	shared := r.recheckShared(ctx, unsaved)
 	out := r.result(shared...)
-	out.Unsaved, out.Succeeded = unsaved, map[string]bool{}
+	out.Unsaved = unsaved
+	out.Succeeded = map[string]bool{}
 	for name := range r.exec.Sessions {
 		out.Succeeded[name] = r.hasSucceeded(name)
 	}

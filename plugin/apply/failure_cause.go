@@ -16,7 +16,9 @@ const maxExplained = 20
 // failWithCause looks up conditions, events and logs about a failure, then fails the object with
 // them.
 func (r *run) failWithCause(n *node, why explanation) {
-	n.phase, n.failure, n.unready = phaseExplaining, why, n.step != stepGone
+	n.phase = phaseExplaining
+	n.failure = why
+	n.unready = n.step != stepGone
 	r.tracker.drop(n)
 	r.explained++
 	if r.explained > maxExplained || r.interrupted {
@@ -48,7 +50,8 @@ func (r *run) newFinder(live *pods.Reader) cause.Finder {
 
 // findCause looks for the cause outside the loop, and then calls found in the loop.
 func (r *run) findCause(n *node, reported string, found func(cause.Cause)) {
-	live, lastCrash := n.latest, n.lastCrash
+	live := n.latest
+	lastCrash := n.lastCrash
 	go func() {
 		var c cause.Cause
 		if live != nil {
@@ -56,7 +59,9 @@ func (r *run) findCause(n *node, reported string, found func(cause.Cause)) {
 		}
 		if lastCrash != nil && c.Headline == "" { // its Pod was deleted
 			kept := lastCrash()
-			c.Headline, c.Details, c.Summary = kept.Headline, slices.Concat(c.Details, kept.Details), slices.Concat(kept.Summary, c.Summary)
+			c.Headline = kept.Headline
+			c.Details = slices.Concat(c.Details, kept.Details)
+			c.Summary = slices.Concat(kept.Summary, c.Summary)
 		}
 		r.post(func() { found(c) })
 	}()

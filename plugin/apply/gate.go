@@ -60,14 +60,16 @@ func (r *run) relay(n *node, e Event) {
 		n.gated = &e
 	case EventWarning:
 	default:
-		n.gated, n.isGateStuck = nil, n.isGateStuck || e.Stuck
+		n.gated = nil
+		n.isGateStuck = n.isGateStuck || e.Stuck
 	}
 	r.send(e)
 }
 
 // passGate starts the objects after a gate, or skips them if the gate failed.
 func (r *run) passGate(n *node, err error) {
-	n.phase, n.gated = phaseSettled, nil
+	n.phase = phaseSettled
+	n.gated = nil
 	r.gates--
 	if err == nil {
 		r.openEdges(n, order.NeedReady)

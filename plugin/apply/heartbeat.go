@@ -95,11 +95,14 @@ func EventsWithoutWrites(p *plan.Plan, now time.Time) []Event {
 		result := ObjectResult{Op: o.Op}
 		switch o.Op {
 		case plan.OpNone, plan.OpExists, plan.OpSkip:
-			e.Type, result.Outcome = EventUnchanged, OutcomeUnchanged
+			e.Type = EventUnchanged
+			result.Outcome = OutcomeUnchanged
 		case plan.OpRefuse, plan.OpBlocked:
-			e.Type, result.Outcome = EventRefused, OutcomeRefused
+			e.Type = EventRefused
+			result.Outcome = OutcomeRefused
 		case plan.OpError:
-			e.Type, result.Outcome = EventFailed, OutcomeFailed
+			e.Type = EventFailed
+			result.Outcome = OutcomeFailed
 			if o.Err != nil {
 				e.Reason = errorText(o.Err)
 			}

@@ -53,7 +53,9 @@ func (r *run) mayLoseLog(n *node) bool {
 // keepLastCrash reads the log of a Job's Pod after each crash. A Pod that never crashed is read when its
 // deletion begins.
 func (r *run) keepLastCrash(n *node, pod readiness.Pod) {
-	t, live, earlier := readiness.JudgePod(pod), n.latest, n.lastCrash
+	t := readiness.JudgePod(pod)
+	live := n.latest
+	earlier := n.lastCrash
 	isNews := pod.CountCrashes() > n.crashes[pod.GetUID()]
 	if pod.GetDeletionTimestamp() != nil {
 		isNews = earlier == nil

@@ -31,7 +31,8 @@ func (a attempt) join() attemptReport {
 			return rep
 		}
 		if over := a.replan(&rep, err); !over {
-			a.planned, a.step = rep.planned, stepWrite
+			a.planned = rep.planned
+			a.step = stepWrite
 			written := a.write()
 			written.warnings = append(rep.warnings, written.warnings...)
 			return written
@@ -46,7 +47,8 @@ func (a attempt) join() attemptReport {
 // addLabel adds the record's label to the planned version of an object, so that a deletion in flight
 // fails. If the object has a label, it only checks the version.
 func (a attempt) addLabel(rep *attemptReport) error {
-	o, manager := *rep.planned, a.exec.Policy.FieldManager
+	o := *rep.planned
+	manager := a.exec.Policy.FieldManager
 	if applySetID(o.Live) != "" || o.Mapping.SupportsOnlyPut() {
 		live, err := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 		if err == nil && live.GetResourceVersion() != o.ResourceVersion {
@@ -60,7 +62,8 @@ func (a attempt) addLabel(rep *attemptReport) error {
 	body := withPreconditions(labelBody(&o, manager), string(o.UID), o.ResourceVersion)
 	live, err := a.exec.Client.Apply(a.requests, o.Mapping, body, cluster.ApplyOptions{Manager: manager})
 	if err == nil {
-		o.Live, o.ResourceVersion = live.Object, live.GetResourceVersion()
+		o.Live = live.Object
+		o.ResourceVersion = live.GetResourceVersion()
 		rep.planned = &o
 	}
 	return err

@@ -25,7 +25,8 @@ func (a attempt) resolveMapping(rep *attemptReport) error {
 		return err
 	}
 	known := *o
-	known.Mapping, known.MappingKnown = mapping, true
+	known.Mapping = mapping
+	known.MappingKnown = true
 	status, ok := o.Send["status"].(map[string]any)
 	if ok && mapping.HasStatus() {
 		// The plan couldn't know that the kind has a status subresource.

@@ -69,7 +69,8 @@ func (p *podWatch) lookAtAll() {
 	}
 	reader := r.newPodReader(slices.Collect(maps.Keys(p.pending)))
 	for n := range p.pending {
-		live, readsEvents := n.latest, r.clock.Since(n.applied) >= podsEvery
+		live := n.latest
+		readsEvents := r.clock.Since(n.applied) >= podsEvery
 		go func() {
 			found := r.lookAtPods(reader, live, readsEvents)
 			r.post(func() { p.handleReport(n, found) })

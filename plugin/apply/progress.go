@@ -8,7 +8,9 @@ func (r *run) send(e Event) {
 	if r.exec.Events == nil {
 		return
 	}
-	e.Time, e.Settled, e.Total = r.lastEvent, r.total-r.open, r.total
+	e.Time = r.lastEvent
+	e.Settled = r.total - r.open
+	e.Total = r.total
 	r.exec.Events(e)
 }
 
@@ -109,9 +111,12 @@ func (r *run) newUnstartedResult(err error) Result {
 		if n.planned == nil {
 			continue
 		}
-		n.phase, n.outcome, n.explanation = phaseSettled, OutcomeLeft, explanation{reason: "not started: " + err.Error(), err: err}
+		n.phase = phaseSettled
+		n.outcome = OutcomeLeft
+		n.explanation = explanation{reason: "not started: " + err.Error(), err: err}
 		if n.planned.Op == plan.OpNone {
-			n.outcome, n.explanation = OutcomeUnchanged, explanation{}
+			n.outcome = OutcomeUnchanged
+			n.explanation = explanation{}
 		}
 	}
 	out := r.result()

@@ -39,7 +39,8 @@ type recheck struct {
 // add registers an object that has become ready, if the run has waited for Pods that it replaced. A first
 // installation often crashes until its database is up, so it only counts with FailIfStuck.
 func (c *recheck) add(n *node) {
-	o, policy := n.planned, c.run.exec.Policy.Stuck
+	o := n.planned
+	policy := c.run.exec.Policy.Stuck
 	hasNewPods := o.RestartsPods() || o.Op == plan.OpReplace || o.Awaited || (o.Op == plan.OpCreate && policy == FailIfStuck) ||
 		(o.Op == plan.OpUpdate && o.Ref.GroupKind() == kinds.Pod)
 	if hasNewPods && n.phase == phaseWaiting && policy != IgnoreStuck && pods.HasPods(n.latest) &&
@@ -75,7 +76,9 @@ func (c *recheck) start() {
 	for _, n := range due {
 		c.pending++
 		c.seenAt[n] = r.clock.Now()
-		o, live, crashes := n.planned, n.latest, maps.Clone(n.crashes)
+		o := n.planned
+		live := n.latest
+		crashes := maps.Clone(n.crashes)
 		go func() {
 			found, err := r.readIfSuspect(reader, o, live, crashes)
 			r.post(func() { c.handleAnswer(n, found, err) })

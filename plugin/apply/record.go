@@ -117,7 +117,8 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 			continue
 		}
 		if err := session.Save(ctx, complete, metadata); err != nil {
-			unsaved, failed = append(unsaved, m.Name), append(failed, &UnsavedError{Manifest: m.Name, Err: err})
+			unsaved = append(unsaved, m.Name)
+			failed = append(failed, &UnsavedError{Manifest: m.Name, Err: err})
 			continue
 		}
 		r.send(Event{Type: EventSaved, Manifest: m.Name})
@@ -160,7 +161,8 @@ func saveTimeoutError(limit time.Duration) error {
 
 // metadata returns the sync metadata to record, and whether this run counts as a complete sync.
 func (r *run) metadata(manifest string) (state.Metadata, bool) {
-	m, complete := r.exec.Metadata, r.hasSucceeded(manifest) && !r.plan.Partial(manifest)
+	m := r.exec.Metadata
+	complete := r.hasSucceeded(manifest) && !r.plan.Partial(manifest)
 	if r.exec.Undoes != nil {
 		m = r.exec.Undoes[manifest]
 		return m, complete && !m.LastSyncedAt.IsZero()
@@ -259,7 +261,8 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)
 	}
 	if body, err := r.exec.Hasher.Keyed(compare.WithoutHistory(o.Desired.Body)); err == nil {
-		e.Body, e.Hidden = body, r.exec.Hasher.Hidden(o.Desired.Body)
+		e.Body = body
+		e.Hidden = r.exec.Hasher.Hidden(o.Desired.Body)
 	}
 	return e
 }

@@ -44,7 +44,9 @@ func (a attempt) replan(rep *attemptReport, conflict error) bool {
 		return true
 	}
 	if a.exec.Replan == nil || a.step == stepCreate {
-		rep.done, rep.err, rep.reason = doneFailed, conflict, "changed since the diff: "+a.describeError(rep.planned, conflict)
+		rep.done = doneFailed
+		rep.err = conflict
+		rep.reason = "changed since the diff: " + a.describeError(rep.planned, conflict)
 		return true
 	}
 	next, err := a.exec.Replan(a.requests, rep.planned)
@@ -53,7 +55,8 @@ func (a attempt) replan(rep *attemptReport, conflict error) bool {
 		return true
 	}
 	if err != nil {
-		rep.done, rep.err = doneFailed, fmt.Errorf("changed since the diff, and planning it again failed: %w", err)
+		rep.done = doneFailed
+		rep.err = fmt.Errorf("changed since the diff, and planning it again failed: %w", err)
 		return true
 	}
 	return a.acceptReplanned(rep, next)
@@ -66,7 +69,8 @@ func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 	before := rep.planned
 	switch {
 	case next.Op == plan.OpNone:
-		rep.planned, rep.done = next, doneUnchanged
+		rep.planned = next
+		rep.done = doneUnchanged
 		rep.notes = append(rep.notes, "another user or a controller made the same change in the meantime")
 		return true
 	case plan.SameChange(before, next), before.Patch != nil && next.Op == plan.OpAdopt:
@@ -86,7 +90,8 @@ func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 		rep.warnings = append(rep.warnings, "changed since the diff and planned again: "+describeReplanned(before, next))
 		return false
 	default:
-		rep.done, rep.reason = doneFailed, "changed since the diff: "+describeReplanned(before, next)
+		rep.done = doneFailed
+		rep.reason = "changed since the diff: " + describeReplanned(before, next)
 		if next.Op == plan.OpRefuse || next.Op == plan.OpBlocked {
 			rep.done = doneRefused
 		}
@@ -97,7 +102,8 @@ func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 // followHook plans an object again that a hook has replaced or deleted. The plan has announced this,
 // and the desired object is the same, so any operation is accepted.
 func (a attempt) followHook() attemptReport {
-	next, err := new(*a.planned), error(nil)
+	next := new(*a.planned)
+	var err error
 	next.FollowsHook = false
 	if next.MappingKnown { // otherwise the plan creates it, which also works after a hook
 		next, err = a.exec.Replan(a.requests, a.planned)

@@ -88,7 +88,8 @@ func (t *tracker) findScopeKey(n *node) scopeKey {
 // newSelector limits a watch to the objects of this manifest, by the label that each of them
 // was just given, or by Policy.OwnerLabel.
 func newSelector(o *plan.Object, ownerLabel string) string {
-	key, body := cmp.Or(ownerLabel, state.PartOfLabel), o.Send
+	key := cmp.Or(ownerLabel, state.PartOfLabel)
+	body := o.Send
 	if body == nil && ownerLabel != "" {
 		body = o.Live
 	}

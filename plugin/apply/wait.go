@@ -76,7 +76,9 @@ func (n *node) successOutcome() Outcome {
 
 // wait hands an object to the tracker and sets its time limit.
 func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
-	n.phase, n.latest, n.waitReason = phaseWaiting, u, reason
+	n.phase = phaseWaiting
+	n.latest = u
+	n.waitReason = reason
 	n.first = u
 	r.recordAwaited(n, r.requiresReady(n) || n.planned.Op.Writes())
 	limit := r.waitTimeout(n)
@@ -144,7 +146,8 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 	if u.GetResourceVersion() != n.version { // a reopened watch repeats the last state
 		r.markActive(n)
 	}
-	n.latest, n.version = u, u.GetResourceVersion()
+	n.latest = u
+	n.version = u.GetResourceVersion()
 	if n.step == stepGone {
 		r.setReason(n, n.describeDeletion(u))
 		return

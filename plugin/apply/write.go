@@ -20,7 +20,8 @@ func (a attempt) write() attemptReport {
 	rep := attemptReport{planned: a.planned, step: a.step}
 	dying := readiness.UnwantedDeletion(a.planned.Live)
 	if dying != "" && a.step == stepWrite {
-		rep.done, rep.reason = doneFailed, dying
+		rep.done = doneFailed
+		rep.reason = dying
 		return rep
 	}
 	if err := cmp.Or(a.deleteOrphans(), a.resolveMapping(&rep)); err != nil {
@@ -35,7 +36,8 @@ func (a attempt) write() attemptReport {
 			return a.reportFailure(rep, err)
 		}
 		if again == maxReplans {
-			rep.done, rep.err = doneFailed, err
+			rep.done = doneFailed
+			rep.err = err
 			rep.reason = "other users or controllers kept changing the object while it was being applied"
 			return rep
 		}
@@ -106,7 +108,8 @@ func withPreconditions(body map[string]any, uid, version string) map[string]any 
 
 // finishWrite completes a write: it writes the status if there is one, and builds the record's entry.
 func (a attempt) finishWrite(rep attemptReport, answer *unstructured.Unstructured) attemptReport {
-	rep.done, rep.answer = doneWritten, answer
+	rep.done = doneWritten
+	rep.answer = answer
 	if a.mustCreate(rep.planned) {
 		rep.notes = append(rep.notes, foundNote(answer, a.exec.Policy.FieldManager)...)
 	}
@@ -141,7 +144,8 @@ func foundNote(answer *unstructured.Unstructured, ours string) []string {
 
 // reportFailure reports a failed request.
 func (a attempt) reportFailure(rep attemptReport, err error) attemptReport {
-	rep.err, rep.reason = err, a.explainOwnershipError(rep.planned, err)
+	rep.err = err
+	rep.reason = a.explainOwnershipError(rep.planned, err)
 	if errors.Is(err, errStopped) {
 		return reportCancelled(rep)
 	}
@@ -164,6 +168,7 @@ func reportCancelled(rep attemptReport) attemptReport {
 		rep.done = doneStopped
 		return rep
 	}
-	rep.done, rep.reason = doneFailed, "no response before the end of the run; the write may still have succeeded"
+	rep.done = doneFailed
+	rep.reason = "no response before the end of the run; the write may still have succeeded"
 	return rep
 }

@@ -56,7 +56,8 @@ func chartsOfORAS(ctx context.Context, b Builder, m Manifest) (all []ChartUse, e
 	err = unpackArtifact(ctx, b, m, func(o *orasOptions, inner Manifest, dir string) error {
 		all, err = chartsOf(ctx, b, inner)
 		for i := range all {
-			all[i].File, all[i].Chart = o.replaceTempDir(all[i].File, dir), o.replaceTempDir(all[i].Chart, dir)
+			all[i].File = o.replaceTempDir(all[i].File, dir)
+			all[i].Chart = o.replaceTempDir(all[i].Chart, dir)
 		}
 		return err
 	})
@@ -110,11 +111,15 @@ func chartsOfHelmfile(ctx context.Context, b Builder, m Manifest) ([]ChartUse, e
 
 // describe sets the chart's name, repository and version from its source.
 func (b Builder) describe(ctx context.Context, use *ChartUse, s chartsource.Source) error {
-	use.source, use.Chart, use.Repository, use.Version = s, mask.URL(s.Name), mask.URL(s.Repository), s.Version
+	use.source = s
+	use.Chart = mask.URL(s.Name)
+	use.Repository = mask.URL(s.Repository)
+	use.Version = s.Version
 	if s.Path == "" {
 		ref, err := registry.ParseReference(s.Name)
 		if err == nil && chartsource.IsOCI(s.Name) && ref.Tag != "" {
-			use.Chart, use.Version = strings.TrimSuffix(s.Name, ":"+ref.Tag), ref.Tag
+			use.Chart = strings.TrimSuffix(s.Name, ":"+ref.Tag)
+			use.Version = ref.Tag
 		}
 		return nil
 	}
@@ -122,7 +127,8 @@ func (b Builder) describe(ctx context.Context, use *ChartUse, s chartsource.Sour
 	if err != nil {
 		return err
 	}
-	use.Chart, use.Version = s.Path, c.Metadata().Version
+	use.Chart = s.Path
+	use.Version = c.Metadata().Version
 	return nil
 }
 

@@ -74,7 +74,8 @@ func (p *chartPatches) apply(ctx context.Context, result *chart.Result) error {
 		}
 	}
 	isDeleted := func(o object.Object) bool { return o.Body == nil }
-	result.CRDs, result.Objects = slices.DeleteFunc(result.CRDs, isDeleted), slices.DeleteFunc(result.Objects, isDeleted)
+	result.CRDs = slices.DeleteFunc(result.CRDs, isDeleted)
+	result.Objects = slices.DeleteFunc(result.Objects, isDeleted)
 	result.Hooks = slices.DeleteFunc(result.Hooks, func(h helm.Hook) bool { return isDeleted(h.Object) })
 	return nil
 }
@@ -88,7 +89,9 @@ func groupVersions(objects []*object.Object) (groups [][]*object.Object, largest
 		ref.Namespace = cmp.Or(ref.Namespace, "default")
 		i, known := index[ref]
 		if !known {
-			i, index[ref], groups = len(groups), len(groups), append(groups, nil)
+			i = len(groups)
+			index[ref] = len(groups)
+			groups = append(groups, nil)
 		}
 		groups[i] = append(groups[i], o)
 		largest = max(largest, len(groups[i]))
@@ -112,7 +115,8 @@ func (p *chartPatches) patch(ctx context.Context, objects []object.Object) (map[
 }
 
 func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]object.Object, error) {
-	dir, disk := canonicalPath(p.tree, filepath.Dir(p.file)), newOverlay(p.tree)
+	dir := canonicalPath(p.tree, filepath.Dir(p.file))
+	disk := newOverlay(p.tree)
 	read := &reading{tree: p.tree, file: p.file, texts: map[string]bool{}}
 	for _, o := range objects {
 		read.recordSecret(o.Body)
@@ -130,7 +134,8 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		disk.files[filepath.Join(dir, name)] = nil
 	}
-	disk.files[filepath.Join(dir, konfig.DefaultKustomizationFileName())], disk.files[filepath.Join(dir, renderedFile)] = p.text, rendered
+	disk.files[filepath.Join(dir, konfig.DefaultKustomizationFileName())] = p.text
+	disk.files[filepath.Join(dir, renderedFile)] = rendered
 	built, err := runUntil(ctx, disk, dir)
 	if err != nil {
 		return nil, read.explain(err)

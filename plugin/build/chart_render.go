@@ -79,7 +79,8 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	var unused []chart.UnusedKey
 	if b.FindUnusedValues || len(b.Overrides.Values.Keys) > 0 {
-		request.Release.Revision, request.Release.Upgrade = of.Revision, of.Revision > 1
+		request.Release.Revision = of.Revision
+		request.Release.Upgrade = of.Revision > 1
 		unused = c.FindUnusedKeys(ctx, request, rendered, r.sharedValues)
 	}
 	for _, key := range b.matchValues(unused) {
@@ -158,7 +159,8 @@ func (b Builder) capabilities(ctx context.Context, r release) (all chart.Capabil
 		case err != nil && (r.kubeVersion == "" || ctx.Err() != nil):
 			return all, nil, fmt.Errorf("release %s: discover the cluster's APIs: %w", r.name, err)
 		case err != nil:
-			all, unanswered = chart.Capabilities{}, []string{fmt.Sprintf("can't discover the cluster's APIs: %v", err)}
+			all = chart.Capabilities{}
+			unanswered = []string{fmt.Sprintf("can't discover the cluster's APIs: %v", err)}
 		}
 	}
 	all.KubeVersion = cmp.Or(r.kubeVersion, all.KubeVersion)

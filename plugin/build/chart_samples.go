@@ -81,7 +81,8 @@ func listTemplated(objects []object.Object, hooks []helm.Hook) []*object.Object 
 // markGenerated marks the fields in which the result and its samples differ. One sample wouldn't be
 // enough, since a random number can equal its constant.
 func markGenerated(result, first, second *chart.Result, inputs string) {
-	firsts, seconds := listTemplated(first.Objects, first.Hooks), listTemplated(second.Objects, second.Hooks)
+	firsts := listTemplated(first.Objects, first.Hooks)
+	seconds := listTemplated(second.Objects, second.Hooks)
 	for i, o := range listTemplated(result.Objects, result.Hooks) {
 		paths := findDifferent(nil, o.Body, firsts[i].Body, seconds[i].Body)
 		if len(paths) > 0 {

@@ -33,7 +33,8 @@ type DuplicateError struct {
 // belong to the same object.
 func (e *DuplicateError) Error() string {
 	text := fmt.Sprintf("%s is defined twice: %s; and %s", e.Ref, e.First, e.Second)
-	first, second := e.First.Object.GVK().GroupVersion(), e.Second.Object.GVK().GroupVersion()
+	first := e.First.Object.GVK().GroupVersion()
+	second := e.Second.Object.GVK().GroupVersion()
 	if first != second {
 		text += fmt.Sprintf("; %s and %s are versions of the same object", first, second)
 	}
@@ -44,7 +45,8 @@ func (e *DuplicateError) Error() string {
 // error. A duplicate in another manifest is a warning if the contents are equal, and is
 // added to Claimed if they differ.
 func (f *finisher) checkUnique(r *Result, o object.Object) {
-	ref, here := o.Ref(), Place{r.Manifest, o}
+	ref := o.Ref()
+	here := Place{r.Manifest, o}
 	first, twice := f.seen[identify(o)]
 	switch {
 	case !twice:

@@ -91,7 +91,8 @@ func (f *finisher) finishResult(r *Result) {
 			f.errs = append(f.errs, err)
 		case !slices.ContainsFunc(copies[identify(o)], func(body map[string]any) bool { return object.Equal(body, o.Body) }):
 			f.checkUnique(r, o)
-			kept, copies[identify(o)] = append(kept, o), append(copies[identify(o)], o.Body)
+			kept = append(kept, o)
+			copies[identify(o)] = append(copies[identify(o)], o.Body)
 		}
 	}
 	r.Objects = kept

@@ -37,7 +37,8 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 	for _, w := range warnings {
 		all.Warnings = append(all.Warnings, w.Warning())
 	}
-	values, concealed := placeholders(secret), []string(nil)
+	values := placeholders(secret)
+	var concealed []string
 	if b.Unresolved {
 		err = b.providers().Check(secret)
 	} else {
@@ -57,7 +58,8 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 		return content{}, err
 	}
 	all.secrets = mask.NewSecrets(concealed...)
-	all.Objects, all.text = secret.Objects(values), secret.Text(values)
+	all.Objects = secret.Objects(values)
+	all.text = secret.Text(values)
 	return all, nil
 }
 

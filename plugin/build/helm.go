@@ -67,7 +67,8 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 		}},
 		{Key: "values", Read: func(v *yamlio.Node, at string) {
 			r.Entries(v, at, func(*yamlio.Node, *yamlio.Node, string) {}) // a mapping with unique keys
-			o.values, o.valuesAt = r.Source(v, at), fmt.Sprintf("%s:%d", m.File, r.Line(v))
+			o.values = r.Source(v, at)
+			o.valuesAt = fmt.Sprintf("%s:%d", m.File, r.Line(v))
 		}},
 		{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.skipCRDs = !r.Bool(v, at) }},
 		{Key: "skipSchemaValidation", Read: func(v *yamlio.Node, at string) { o.skipSchema = r.Bool(v, at) }},

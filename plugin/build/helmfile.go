@@ -212,7 +212,8 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 	for _, extra := range o.extraValueFiles {
 		list = append(list, helmfile.ValuesOf{File: extra})
 	}
-	all, shared := map[string]any{}, map[string]any{}
+	all := map[string]any{}
+	shared := map[string]any{}
 	var warnings []object.Warning
 	for i, v := range list {
 		values, err := v.Read(dir, b.reader(ctx, m))

@@ -46,7 +46,8 @@ func (b Builder) newSecondRenderer(m Manifest, program helmfile.Program) secondR
 // compareWithSecond gives a release the functions that need a second rendering. With FindGenerated, it
 // also marks the generated fields.
 func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, renderAgain secondRenderer) error {
-	of, values := &part.releases[0], part.listSecretValues()
+	of := &part.releases[0]
+	values := part.listSecretValues()
 	of.FindUnstable = func(ctx context.Context) ([]UnstableSecret, error) {
 		second, err := renderAgain(ctx, part.Release)
 		if err != nil {
@@ -75,7 +76,8 @@ func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, rend
 	if err != nil {
 		return err
 	}
-	firsts, seconds := listTemplated(part.Objects, of.Hooks), listTemplated(second.Objects, second.releases[0].Hooks)
+	firsts := listTemplated(part.Objects, of.Hooks)
+	seconds := listTemplated(second.Objects, second.releases[0].Hooks)
 	if isComparable(firsts, seconds) {
 		for i, o := range firsts {
 			o.Generated = compareRenderings(*o, *seconds[i])
@@ -103,7 +105,8 @@ func keepEqual(a, b any) any {
 	if len(steps) == 0 || !slices.Equal(steps, listSteps(b)) {
 		return nil
 	}
-	fields, items := map[string]any{}, []any(nil)
+	fields := map[string]any{}
+	var items []any
 	for _, step := range steps {
 		kept := keepEqual(getChild(a, step), getChild(b, step))
 		if key, isKey := step.(string); isKey {

@@ -21,7 +21,8 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 	if !ok || (!o.allowProgram && !b.HelmfileProgram) {
 		return false
 	}
-	b.Lenient, b.collected = false, &collected{}
+	b.Lenient = false
+	b.collected = &collected{}
 	_, file, err := b.readHelmfile(ctx, m)
 	if err != nil {
 		var unreadable *helmfile.UnreadableError

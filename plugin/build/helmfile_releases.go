@@ -32,7 +32,8 @@ func (b Builder) joinReleases(o *helmfileOptions, m Manifest, file *helmfile.Fil
 			warn(text)
 		}
 		if !isKept {
-			all.otherContexts, others = append(all.otherContexts, part.releases...), append(others, "release "+part.Name+text)
+			all.otherContexts = append(all.otherContexts, part.releases...)
+			others = append(others, "release "+part.Name+text)
 			continue
 		}
 		if part.HasNeeds {

@@ -29,7 +29,8 @@ func newOverlay(tree *gitref.Tree) *overlayFS {
 
 // notify adds an empty file, and calls a function when kustomize reads it.
 func (o *overlayFS) notify(path string, listener func()) {
-	o.files[path], o.listeners[path] = []byte{}, listener
+	o.files[path] = []byte{}
+	o.listeners[path] = listener
 }
 
 func (o *overlayFS) CleanedAbs(path string) (filesys.ConfirmedDir, string, error) {

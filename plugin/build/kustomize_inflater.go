@@ -40,14 +40,19 @@ func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]by
 		return data, nil // kustomize reports an error
 	}
 	k.FixKustomization()
-	dir, home := filepath.Dir(path), cmp.Or(cmp.Or(k.HelmGlobals, &types.HelmGlobals{}).ChartHome, types.HelmDefaultHome)
+	dir := filepath.Dir(path)
+	home := cmp.Or(cmp.Or(k.HelmGlobals, &types.HelmGlobals{}).ChartHome, types.HelmDefaultHome)
 	outer := in.namespace
 	if k.Namespace != "" {
-		in.namespace, k.Validators = k.Namespace, append(k.Validators, endFile)
+		in.namespace = k.Namespace
+		k.Validators = append(k.Validators, endFile)
 		in.disk.notify(filepath.Join(dir, endFile), func() { in.namespace = outer })
 	}
 	b := in.Builder
-	b.Cluster, b.History, b.Namespace = nil, nil, in.namespace // kustomize renders without a cluster
+	// kustomize renders without a cluster.
+	b.Cluster = nil
+	b.History = nil
+	b.Namespace = in.namespace
 	for i, c := range k.HelmCharts {
 		set, err := b.renderHelmChart(ctx, in.manifest, c, dir, below(dir, home))
 		name := fmt.Sprintf("helmCharts[%d]", i)
@@ -62,7 +67,8 @@ func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]by
 		}
 		k.Resources = append(k.Resources, name)
 	}
-	k.HelmCharts, k.HelmGlobals = nil, nil
+	k.HelmCharts = nil
+	k.HelmGlobals = nil
 	return json.Marshal(k)
 }
 
@@ -84,7 +90,8 @@ func encodeForKustomize(objects []object.Object) ([]byte, error) {
 			if annotations == nil {
 				annotations = map[string]any{}
 			}
-			annotations[konfig.HelmGeneratedAnnotation], metadata["annotations"] = "true", annotations
+			metadata["annotations"] = annotations
+			annotations[konfig.HelmGeneratedAnnotation] = "true"
 		}
 		marked = append(marked, o)
 	}

@@ -39,7 +39,8 @@ func walkEntries(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, valu
 	}
 	seen[n] = true
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		key, value := n.Content[i], yamlio.Resolve(n.Content[i+1])
+		key := n.Content[i]
+		value := yamlio.Resolve(n.Content[i+1])
 		switch {
 		case key.Tag != "!!merge":
 			read(key, value)

@@ -41,7 +41,8 @@ func (r *reading) recordSource(root *yamlio.Node, at object.Origin, file *yamlio
 		}
 	})
 	at.Line = root.Line
-	s.origin, s.text = at, file.Source(at.Line)
+	s.origin = at
+	s.text = file.Source(at.Line)
 	if s.name != "" && s.kind.Kind != "" {
 		r.sources = append(r.sources, s)
 	}
@@ -55,7 +56,8 @@ func (r *reading) origin(o object.Object) source {
 	names := map[string]bool{}
 	r.collectOriginalNames(o.Name(), names)
 	unknown := source{origin: object.Origin{File: r.file}}
-	at, found := unknown, 0
+	at := unknown
+	found := 0
 	for _, s := range r.sources {
 		if s.kind == o.Ref().GroupKind() && names[s.name] {
 			at = s

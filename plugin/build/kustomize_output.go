@@ -48,7 +48,8 @@ func (r *reading) load(res *resource.Resource) (object.Set, error) {
 	for i, o := range set.Objects {
 		written := r.origin(o)
 		at = written.origin
-		set.Objects[i].Origin, set.Objects[i].Source = at, written.text
+		set.Objects[i].Origin = at
+		set.Objects[i].Source = written.text
 	}
 	for i := range set.Warnings {
 		set.Warnings[i].Origin = at

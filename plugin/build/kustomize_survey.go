@@ -70,7 +70,8 @@ func (r *reading) readDirectory(dir string, plugins bool) string {
 		r.addError(err)
 		return file
 	}
-	r.seen[key], r.texts[canonicalPath(r.tree, file)] = true, true
+	r.seen[key] = true
+	r.texts[canonicalPath(r.tree, file)] = true
 	data, err := r.readInput(file)
 	r.addError(err)
 	r.hasCharts = r.hasCharts || mentionsCharts(data)

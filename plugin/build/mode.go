@@ -114,7 +114,8 @@ func (m modes) renderExisting(ctx context.Context, revision int, inputs string) 
 
 // renderAs renders the release in one mode.
 func (m modes) renderAs(ctx context.Context, revision int, upgrade bool, inputs string) (content, error) {
-	m.request.Release.Revision, m.request.Release.Upgrade = revision, upgrade
+	m.request.Release.Revision = revision
+	m.request.Release.Upgrade = upgrade
 	result, err := m.renderSample(ctx, chart.NoSample)
 	if err != nil {
 		return content{}, err
@@ -126,7 +127,9 @@ func (m modes) renderAs(ctx context.Context, revision int, upgrade bool, inputs 
 	}
 	hookSamples := m.compareSamples(ctx, result, inputs)
 	all := m.toContent(m.release, result)
-	all.releases[0].Revision, all.releases[0].Inputs, all.releases[0].HookSamples = revision, inputs, hookSamples
+	all.releases[0].Revision = revision
+	all.releases[0].Inputs = inputs
+	all.releases[0].HookSamples = hookSamples
 	return all, nil
 }
 

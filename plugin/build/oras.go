@@ -61,7 +61,9 @@ func readORASOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 		{Key: "delegate", Read: func(v *yamlio.Node, at string) { hasDelegate = true; readDelegate(r, v, at, o) }},
 	}
 	r.Mapping(block, at, append(fields, serverFields(r, &o.server)...)...)
-	m.Wait, m.Timeout, m.DefaultNamespace = o.delegate.Wait, o.delegate.Timeout, o.delegate.DefaultNamespace
+	m.Wait = o.delegate.Wait
+	m.Timeout = o.delegate.Timeout
+	m.DefaultNamespace = o.delegate.DefaultNamespace
 	if r.Findings() > before {
 		return
 	}
@@ -184,7 +186,9 @@ func (o *orasOptions) unpack(ctx context.Context, b Builder, dir string) error {
 // outside of the artifact.
 func (o *orasOptions) innerManifest(m Manifest, dir string) Manifest {
 	inner := FromConfig(o.delegate)
-	inner.Name, inner.AllowEmpty, inner.Within = m.Name, m.AllowEmpty, dir
+	inner.Name = m.Name
+	inner.AllowEmpty = m.AllowEmpty
+	inner.Within = dir
 	inner.Path = filepath.Join(dir, o.target)
 	return inner
 }

@@ -54,7 +54,8 @@ func (b Builder) matchValues(unused []chart.UnusedKey) (others []chart.UnusedKey
 		}
 		given.Keys = slices.DeleteFunc(given.Keys, isBelow)
 	}
-	b.collected.matched, b.collected.hasCharts = append(b.collected.matched, given.Items()...), true
+	b.collected.matched = append(b.collected.matched, given.Items()...)
+	b.collected.hasCharts = true
 	return others
 }
 

@@ -42,7 +42,8 @@ func serverFields(r config.Reader, o *serverOptions) []yamlio.Field {
 
 // credentials returns username and password. Both are empty if the options have none.
 func (o serverOptions) credentials(lookup func(string) (string, bool)) (username, password string, err error) {
-	username, password = o.username, o.password
+	username = o.username
+	password = o.password
 	for _, v := range []struct {
 		name string
 		into *string

@@ -55,7 +55,8 @@ func (c *Client) Username(ctx context.Context) (string, error) {
 func (c *Client) review(ctx context.Context, group, kind string, body map[string]any) (*unstructured.Unstructured, error) {
 	gv := schema.GroupVersion{Group: group, Version: "v1"}
 	m := Mapping{GVR: gv.WithResource(strings.ToLower(kind) + "s"), GVK: gv.WithKind(kind)}
-	body["apiVersion"], body["kind"] = gv.String(), kind
+	body["apiVersion"] = gv.String()
+	body["kind"] = kind
 	r := c.newRequest(verbCreate, m, "", "", "")
 	data, err := object.EncodeJSON(body)
 	if err != nil {

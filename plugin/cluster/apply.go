@@ -43,7 +43,8 @@ type ApplyOptions struct {
 // Patch work in the same way.
 func (c *Client) Apply(ctx context.Context, m Mapping, body map[string]any, o ApplyOptions) (*unstructured.Unstructured, error) {
 	target := unstructured.Unstructured{Object: body}
-	namespace, name := target.GetNamespace(), target.GetName()
+	namespace := target.GetNamespace()
+	name := target.GetName()
 	r := c.newRequest(verbApply, m, namespace, name, o.Subresource)
 	if err := validTarget(m, namespace, name); err != nil {
 		return nil, r.fail(err)

@@ -49,7 +49,8 @@ func (c *Client) Context() ContextInfo {
 	}
 	ctx := raw.Contexts[info.Context]
 	if ctx != nil {
-		info.Cluster, info.User = ctx.Cluster, ctx.AuthInfo
+		info.Cluster = ctx.Cluster
+		info.User = ctx.AuthInfo
 	}
 	if flags != nil && flags.ClusterName != nil && *flags.ClusterName != "" {
 		info.Cluster = *flags.ClusterName

@@ -43,7 +43,9 @@ func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, 
 	if err != nil {
 		return false, r.fail(err)
 	}
-	r.body, r.contentType, r.dryRun = data, mediaJSON, o.DryRun
+	r.body = data
+	r.contentType = mediaJSON
+	r.dryRun = o.DryRun
 	if o.DryRun {
 		r.query.Set("dryRun", "All")
 	}

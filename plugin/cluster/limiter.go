@@ -117,7 +117,8 @@ func (l *Limiter) Window() int {
 // another caller's slot, and Release calls refresh.
 func (l *Limiter) refresh() {
 	if !l.restore.IsZero() && !l.clock.Now().Before(l.restore) {
-		l.window, l.restore = l.size, time.Time{}
+		l.window = l.size
+		l.restore = time.Time{}
 	}
 }
 

@@ -162,6 +162,7 @@ func (all *Collection) add(m Mapping, page *listPage, metadataOnly bool) {
 }
 
 func withKind(item map[string]any, m Mapping) *unstructured.Unstructured {
-	item["apiVersion"], item["kind"] = m.GVK.GroupVersion().String(), m.GVK.Kind
+	item["apiVersion"] = m.GVK.GroupVersion().String()
+	item["kind"] = m.GVK.Kind
 	return &unstructured.Unstructured{Object: item}
 }

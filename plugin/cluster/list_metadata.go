@@ -35,7 +35,8 @@ func decodeMetadataPage(body []byte) (*listPage, error) {
 		return nil, fmt.Errorf("decode the server's response: %w", err)
 	}
 	page := &listPage{Items: make([]map[string]any, 0, len(list.Items))}
-	page.Metadata.ResourceVersion, page.Metadata.Continue = list.ResourceVersion, list.Continue
+	page.Metadata.ResourceVersion = list.ResourceVersion
+	page.Metadata.Continue = list.Continue
 	for i := range list.Items {
 		for j := range list.Items[i].ManagedFields {
 			list.Items[i].ManagedFields[j].FieldsV1 = nil // most of the size, see ListOptions.MetadataOnly

@@ -26,7 +26,8 @@ func (c *Client) OpenLog(ctx context.Context, namespace, pod, container string, 
 	if err := validTarget(podMapping(), namespace, pod); err != nil {
 		return nil, r.fail(err)
 	}
-	r.accept, r.query = "text/plain, */*", o.query(container)
+	r.accept = "text/plain, */*"
+	r.query = o.query(container)
 	return c.openStream(ctx, r)
 }
 

@@ -52,7 +52,8 @@ func (c *Client) dryRunRequest(m Mapping, r *request, body map[string]any, live 
 	}
 	again := *r
 	again.body = data
-	again.dryRun, again.accept = true, mediaJSON
+	again.dryRun = true
+	again.accept = mediaJSON
 	again.query = maps.Clone(r.query)
 	again.query.Set("dryRun", "All")
 	if r.verb == verbCreate {

@@ -207,7 +207,8 @@ func (s *schemaStore) file(key, address string) string {
 	}
 	// Both values are from the server, so they are checked before they become file
 	// names.
-	hash, name := u.Query().Get("hash"), strings.ReplaceAll(key, "/", "_")
+	hash := u.Query().Get("hash")
+	name := strings.ReplaceAll(key, "/", "_")
 	if hash == "" || strings.ContainsAny(hash, `/\.`) || strings.Contains(name, "..") || strings.ContainsAny(name, `\:`) {
 		return ""
 	}

@@ -18,7 +18,8 @@ type outage struct {
 func (o *outage) recordSuccess() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.met, o.since = true, time.Time{}
+	o.met = true
+	o.since = time.Time{}
 }
 
 // recordFailure records a failure. It returns the time since which all requests have failed,

@@ -260,7 +260,8 @@ func (t *attempts) pause(ctx context.Context, err error) error {
 	if !again || (t.count >= unexplainedReads && isUnexplained(err)) {
 		return t.clean(err)
 	}
-	wait, left := t.length(asked), t.timeLeft(err)
+	wait := t.length(asked)
+	left := t.timeLeft(err)
 	err = t.clean(err)
 	if wait > left {
 		return t.giveUp(err, asked)
@@ -296,7 +297,8 @@ func (t *attempts) length(asked time.Duration) time.Duration {
 
 // timeLeft returns how much time remains for repeating the request.
 func (t *attempts) timeLeft(err error) time.Duration {
-	now, bound := t.c.clock.Now(), t.c.retryFor
+	now := t.c.clock.Now()
+	bound := t.c.retryFor
 	if apierrors.IsTooManyRequests(err) {
 		bound *= throttledFactor
 	}

@@ -27,7 +27,8 @@ func (c *Client) scrubFor(m Mapping, body map[string]any) func(string) string {
 	for k, v := range body {
 		named[k] = v
 	}
-	named["apiVersion"], named["kind"] = m.GVK.GroupVersion().String(), m.GVK.Kind
+	named["apiVersion"] = m.GVK.GroupVersion().String()
+	named["kind"] = m.GVK.Kind
 	return func(text string) string { return c.scrub(text, named) }
 }
 

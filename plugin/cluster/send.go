@@ -116,7 +116,8 @@ func (c *Client) observe(ctx context.Context, r *request, resp *http.Response) {
 // caller then still learns its outcome. If the context's deadline passes, the write is
 // stopped immediately.
 func (c *Client) attemptContext(ctx context.Context, r *request) (context.Context, func()) {
-	attempt, cancel := ctx, context.CancelFunc(func() {})
+	attempt := ctx
+	cancel := context.CancelFunc(func() {})
 	if r.writes() {
 		attempt, cancel = outlive(ctx)
 	}

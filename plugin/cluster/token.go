@@ -25,7 +25,9 @@ type freshToken struct {
 
 // renewToken makes the clients of a config use the new token after a rotation.
 func renewToken(cfg *rest.Config, getter genericclioptions.RESTClientGetter) {
-	file, token, server := cfg.BearerTokenFile, cfg.BearerToken, cfg.Host
+	file := cfg.BearerTokenFile
+	token := cfg.BearerToken
+	server := cfg.Host
 	read := func() (string, error) {
 		text, err := os.ReadFile(file)
 		return strings.TrimSpace(string(text)), err
@@ -53,7 +55,9 @@ func tokenInKubeconfig(getter genericclioptions.RESTClientGetter, first, server 
 		return "", err
 	}
 	for _, c := range now.Contexts {
-		was, is, at := before.AuthInfos[c.AuthInfo], now.AuthInfos[c.AuthInfo], now.Clusters[c.Cluster]
+		was := before.AuthInfos[c.AuthInfo]
+		is := now.AuthInfos[c.AuthInfo]
+		at := now.Clusters[c.Cluster]
 		if was != nil && is != nil && at != nil && was.Token == first && is.Token != first && at.Server == server {
 			return is.Token, nil
 		}
@@ -85,7 +89,8 @@ func (f *freshToken) replace(stale string) {
 	case err != nil: // its text may quote the file
 		klog.V(2).InfoS("the token file can't be reloaded")
 	case token != "":
-		f.stale, f.fresh = stale, "Bearer "+token
+		f.stale = stale
+		f.fresh = "Bearer " + token
 	}
 }
 

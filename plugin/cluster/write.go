@@ -38,7 +38,8 @@ func (c *Client) Update(ctx context.Context, m Mapping, body map[string]any, o W
 
 func (c *Client) writeBody(ctx context.Context, v verb, m Mapping, body map[string]any, o WriteOptions) (*unstructured.Unstructured, error) {
 	target := unstructured.Unstructured{Object: body}
-	namespace, name := target.GetNamespace(), target.GetName()
+	namespace := target.GetNamespace()
+	name := target.GetName()
 	r := c.newRequest(v, m, namespace, name, o.Subresource)
 	if err := validTarget(m, namespace, name); err != nil {
 		return nil, r.fail(err)

@@ -75,7 +75,8 @@ func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
 	failed := 0
 	if o.checkLatest {
 		for i, latest := range builder.LatestCharts(ctx, uses) {
-			items[i].Latest, items[i].Outdated = latest.Version, latest.Outdated
+			items[i].Latest = latest.Version
+			items[i].Outdated = latest.Outdated
 			if latest.Err != nil {
 				items[i].Error = latest.Err.Error()
 				env.Warn(items[i].Error)

@@ -19,7 +19,8 @@ import (
 // source returns the flags that select records. It omits files other than a tazuna.yaml, so that
 // completion reads neither standard input nor a URL.
 func (c completer) source(cmd *cobra.Command, args []string) input.Source {
-	s, f := input.Source{Lenient: true}, cmd.Flags() // a command may lack each flag
+	s := input.Source{Lenient: true}
+	f := cmd.Flags() // a command may lack each flag
 	s.Manifests, _ = f.GetStringSlice("manifest")
 	s.Manifests = slices.Compact(slices.Sorted(slices.Values(s.Manifests))) // cobra parses the flags twice
 	if len(args) > 0 && strings.Contains(cmd.Use, manifestArg) {

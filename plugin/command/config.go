@@ -75,13 +75,16 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if len(args) == 2 {
 		path = args[1]
 	}
-	o.plan.Refresh, o.plan.Explain, o.plan.RemoveAdded = true, true, new(false)
+	o.plan.Refresh = true
+	o.plan.Explain = true
+	o.plan.RemoveAdded = new(false)
 	planned, err := run.Plan(ctx, env.Loader(), o.source, o.plan)
 	if err != nil {
 		return err
 	}
 	printRemarks(env, plan.Remarks{Warnings: planned.Plan.Warnings})
-	result, view := planned.Plan, viewOptions{showSecrets: o.show}
+	result := planned.Plan
+	view := viewOptions{showSecrets: o.show}
 	list := text.NewExplanationList(nil)
 	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, env.Masker(view.showSecrets)) {
 		list.Items = append(list.Items, e.Under(path))

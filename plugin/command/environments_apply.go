@@ -23,7 +23,8 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		return err
 	}
 	defer delayGC()()
-	runs, showsReasons := make([]*run.Run, len(names)), o.view.showsReasons(env)
+	runs := make([]*run.Run, len(names))
+	showsReasons := o.view.showsReasons(env)
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
 		options.Source.Environment = names[i]

@@ -40,7 +40,8 @@ func (o *viewOptions) printEach(ctx context.Context, env *cli.Env, all []outcome
 	if err != nil {
 		return err
 	}
-	markdown, printer := o.output.Value == outputMarkdown, o.printer(env)
+	markdown := o.output.Value == outputMarkdown
+	printer := o.printer(env)
 	if markdown {
 		printer = func(r *report.Plan, p printers.Options) error { return o.output.Format()(r, p) }
 	} else if o.output.Format() != nil {

@@ -25,7 +25,8 @@ func externalDiff(ctx context.Context, env *cli.Env, tool string, r *report.Plan
 		return fmt.Errorf("external diff: %w", err)
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // nothing more can be done about it
-	live, merged := filepath.Join(dir, "LIVE"), filepath.Join(dir, "MERGED")
+	live := filepath.Join(dir, "LIVE")
+	merged := filepath.Join(dir, "MERGED")
 	for _, sub := range []string{live, merged} {
 		if err := os.Mkdir(sub, 0o700); err != nil {
 			return fmt.Errorf("external diff: %w", err)
@@ -55,7 +56,8 @@ func runExternal(ctx context.Context, env *cli.Env, tool, live, merged string) e
 		}
 	}
 	cmd := exec.CommandContext(ctx, args[0], append([]string{live, merged}, args[1:]...)...)
-	cmd.Stdout, cmd.Stderr = env.Out, env.ErrOut
+	cmd.Stdout = env.Out
+	cmd.Stderr = env.ErrOut
 	err := cmd.Run()
 	var exited *exec.ExitError
 	if errors.As(err, &exited) && exited.ExitCode() == 1 {

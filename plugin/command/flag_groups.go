@@ -58,10 +58,12 @@ func GroupFlags(cmd *cobra.Command) []FlagGroup {
 	titles := map[string]string{}
 	for _, group := range flagOrder() {
 		for name := range strings.FieldsSeq(group.flags) {
-			order, titles[name] = append(order, name), group.title
+			order = append(order, name)
+			titles[name] = group.title
 		}
 	}
-	order, titles[""] = append(order, ""), otherFlagsTitle
+	order = append(order, "")
+	titles[""] = otherFlagsTitle
 	keyFor := func(f *pflag.Flag) string {
 		names := []string{cmd.Name() + ":" + f.Name, f.Name, ""}
 		return names[slices.IndexFunc(names, func(name string) bool { return titles[name] != "" })]

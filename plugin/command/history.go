@@ -154,7 +154,8 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Se
 	if err != nil {
 		return err
 	}
-	r.IsPast, o.view.concludes = true, selection.Empty() && o.view.view != viewFields
+	r.IsPast = true
+	o.view.concludes = selection.Empty() && o.view.view != viewFields
 	o.view.heading = append(record.NewRevision(at.Manifest, revision).Describe(), o.explainDiff(revision, changes)...)
 	return o.view.print(ctx, env, r)
 }

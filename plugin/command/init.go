@@ -115,7 +115,8 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	if doubt == "" && len(found) > 0 {
 		if failure := env.Loader().CheckTogether(ctx, input.Source{Files: []string{o.file}}); failure != nil {
-			doubt, err = failure.Error(), writeNewFile(o.file, head+listManifests(found, false), true)
+			doubt = failure.Error()
+			err = writeNewFile(o.file, head+listManifests(found, false), true)
 		}
 	}
 	if err = cmp.Or(err, ctx.Err()); err != nil {
@@ -136,9 +137,11 @@ func listManifests(found []repository.Manifest, isSure bool) string {
 	if len(found) == 0 {
 		return examples
 	}
-	text, prefix := "\n", "    "
+	text := "\n"
+	prefix := "    "
 	if !isSure {
-		text, prefix = "\n    # Remove the # before the manifests that belong into one cluster.\n", "    # "
+		text = "\n    # Remove the # before the manifests that belong into one cluster.\n"
+		prefix = "    # "
 	}
 	for _, m := range found {
 		text += fmt.Sprintf("%s- {name: %q, type: %s, path: %q}\n", prefix, m.Name, m.Type, m.Path)

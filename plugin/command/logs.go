@@ -114,7 +114,8 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		Print:   o.printer(env, printers.NewPalette(colors)),
 		Note:    func(text string) { env.Note("%s", text) }, Warn: env.Warn,
 	}
-	reader.Namespace, reader.Masker.Show = env.Namespace(), o.show
+	reader.Namespace = env.Namespace()
+	reader.Masker.Show = o.show
 	if o.since > 0 {
 		reader.Log.Since = env.Clock.Now().Add(-o.since)
 	}

@@ -34,7 +34,8 @@ func (v *planView) Unmasked() bool { return v.diff.view.showSecrets }
 
 // Show prints a plan. Its error has the exit code of diff.
 func (v *planView) Show(ctx context.Context, r *report.Plan) error {
-	r.FailOn, r.AddedRemedy = v.failOn, "the end of maintenance"
+	r.FailOn = v.failOn
+	r.AddedRemedy = "the end of maintenance"
 	if err := v.diff.view.print(ctx, v.env, r); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}

@@ -71,7 +71,8 @@ type progressWriter struct {
 func (o *progressOptions) writer(env *cli.Env, output string) (*progressWriter, error) {
 	w := &progressWriter{env: env, close: func() {}}
 	if output == outputEvents {
-		w.print, w.stream = progress.NewEventLines(env.Out).Print, true
+		w.print = progress.NewEventLines(env.Out).Print
+		w.stream = true
 		return w, nil
 	}
 	colors, err := env.Colors(env.ErrOut)
@@ -114,7 +115,9 @@ func (w *progressWriter) write(e progress.Event) {
 		return
 	}
 	e.Environment = w.env.Environment
-	e.Reason, e.Details, e.Summary = w.env.Scrub(e.Reason), w.scrubLines(e.Details), w.scrubLines(e.Summary)
+	e.Reason = w.env.Scrub(e.Reason)
+	e.Details = w.scrubLines(e.Details)
+	e.Summary = w.scrubLines(e.Summary)
 	inspect := e.Inspect
 	if inspect != nil {
 		e.Inspect = func() []string { return w.scrubLines(inspect()) }

@@ -17,7 +17,8 @@ import (
 // confirm asks the user to confirm a plan. It repeats the question after "view" and a cancelled
 // "select". If the result isn't nil, the user wants to see a new plan without these objects.
 func (d *display) confirm(ctx context.Context, question string, p *plan.Plan) (map[object.Ref]bool, error) {
-	more, selects := "or v(iew): ", d.selects && d.env.Redraws(d.env.ErrOut)
+	more := "or v(iew): "
+	selects := d.selects && d.env.Redraws(d.env.ErrOut)
 	if selects {
 		more = "or v(iew), s(elect): "
 	}
@@ -66,7 +67,8 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	o.Out, o.Context = out, -1
+	o.Out = out
+	o.Context = -1
 	return wait(text.Report(d.view.report(d.env, p), o))
 }
 

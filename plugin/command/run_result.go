@@ -37,9 +37,11 @@ func formatNext(result *run.Result, showsCauses bool) (lines []string) {
 	for _, command := range result.Next.Rollbacks {
 		lines = append(lines, "Next: "+command)
 	}
-	label, command := "Logs", result.Next.Logs
+	label := "Logs"
+	command := result.Next.Logs
 	if command == "" {
-		label, command = "Status", result.Next.Status
+		label = "Status"
+		command = result.Next.Status
 	}
 	switch {
 	case command != "" && len(lines) > 0:

@@ -34,7 +34,8 @@ func addSourceFlags(cmd *cobra.Command, s *input.Source) {
 
 // addBuildOverrideFlags adds the flags that change a build without a change of its files.
 func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
-	f, o := cmd.Flags(), &s.Overrides
+	f := cmd.Flags()
+	o := &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil, "Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag")
 	f.StringSliceVar(&o.Values, override.FlagValues, nil, "Merge these files over the values of the selected chart; - is standard input")
 	f.StringArrayVar(&o.Set, override.FlagSet, nil, "Set values of the selected chart, with Helm's syntax: KEY=VALUE,...")

@@ -73,7 +73,9 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		}
 		m := toStateManifest(rec)
 		last := set.DescribeLastRun(ctx, rec)
-		m.Environment, m.Orphan, m.LastRun = set.ShownEnvironment(at), orphan, facts.NewLastRun(env.Name, set.Flags(at), set.Name(at), last)
+		m.Environment = set.ShownEnvironment(at)
+		m.Orphan = orphan
+		m.LastRun = facts.NewLastRun(env.Name, set.Flags(at), set.Name(at), last)
 		list = append(list, m)
 	}
 	if len(list) == 0 {

@@ -100,7 +100,8 @@ func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[
 		word := "missing"
 		switch {
 		case f.Err != nil:
-			word, why = "unknown: "+f.Err.Error(), "still in the cluster, or unreadable"
+			word = "unknown: " + f.Err.Error()
+			why = "still in the cluster, or unreadable"
 		case f.Object != nil && o.keepObjects:
 			word = "exists, and stays in the cluster"
 		case f.Object != nil:

@@ -96,9 +96,11 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 	}
 	moves := rec.OldCopy != nil || (rec.Environment != "" && rec.NeedsMigration())
 	if moves {
-		move, to := k.Migrate, rec.AtOwnName().Address()
+		move := k.Migrate
+		to := rec.AtOwnName().Address()
 		if rec.OldCopy != nil {
-			move, to = k.FinishMove, rec.Address()
+			move = k.FinishMove
+			to = rec.Address()
 		}
 		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Environment, at.Manifest, at.Home, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())

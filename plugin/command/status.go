@@ -120,8 +120,11 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*records.Set, [
 		return nil, nil, err
 	}
 	o.object = object
-	set.Filter.Object, set.Logs, set.ShowAdded = o.object, o.logs, o.show
-	set.PrefersNamespace, set.Drift = !o.records.allNamespaces, isOverview && o.output.Value == ""
+	set.Filter.Object = o.object
+	set.Logs = o.logs
+	set.ShowAdded = o.show
+	set.PrefersNamespace = !o.records.allNamespaces
+	set.Drift = isOverview && o.output.Value == ""
 	found, err := set.Status(ctx)
 	if err == nil && o.tree {
 		err = set.AddDependents(ctx, found)

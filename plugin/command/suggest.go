@@ -99,10 +99,12 @@ func withoutDeleting(word string, names []string) []string {
 // isSlip reports whether a word has one wrong, missing or extra letter, or two swapped ones.
 func isSlip(word, name string) bool {
 	for word != "" && name != "" && word[0] == name[0] {
-		word, name = word[1:], name[1:]
+		word = word[1:]
+		name = name[1:]
 	}
 	for word != "" && name != "" && word[len(word)-1] == name[len(name)-1] {
-		word, name = word[:len(word)-1], name[:len(name)-1]
+		word = word[:len(word)-1]
+		name = name[:len(name)-1]
 	}
 	return (len(word) < 2 && len(name) < 2) || (len(word) == 2 && name == word[1:]+word[:1])
 }

@@ -26,11 +26,14 @@ const (
 func setHelp(root *cobra.Command, env *cli.Env) {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		page := newHelpPage(env)
-		text, flags := cmp.Or(cmd.Long, cmd.Short), GroupFlags(cmd)
+		text := cmp.Or(cmd.Long, cmd.Short)
+		flags := GroupFlags(cmd)
 		next := fmt.Sprintf("Use %q for the flags of every command: the connection, --color, -v and --profile.", env.Name+" options")
 		daily := listDaily(cmd)
 		if len(daily) > 0 && cmd.HasParent() {
-			text, flags, next = shortenDescription(text), selectDailyFlags(flags, daily), "Use --help-all for all flags and details.\n"+next
+			text = shortenDescription(text)
+			flags = selectDailyFlags(flags, daily)
+			next = "Use --help-all for all flags and details.\n" + next
 		} else if len(daily) > 0 {
 			next = "Use --help-all for more commands.\n" + next
 		}
@@ -174,10 +177,12 @@ func (p *helpPage) addTables(tables []helpTable) {
 		for _, row := range table.rows {
 			name := row[0]
 			if len(name) > width {
-				lines, name = append(lines, "  "+name), ""
+				lines = append(lines, "  "+name)
+				name = ""
 			}
 			for _, text := range printers.Wrap(row[1], p.columns-width-4, 0) {
-				lines, name = append(lines, fmt.Sprintf("  %-*s  %s", width, name, text)), ""
+				lines = append(lines, fmt.Sprintf("  %-*s  %s", width, name, text))
+				name = ""
 			}
 		}
 		p.add(lines...)

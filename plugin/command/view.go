@@ -184,8 +184,12 @@ func (o *viewOptions) showsReasons(env *cli.Env) bool {
 
 func (o *viewOptions) options(env *cli.Env) (printers.Options, error) {
 	p, err := env.PrintOptions()
-	p.Explain, p.Destroys, p.Concludes = o.explain, o.destroys, o.concludes
-	p.Context, p.LineNumbers, p.ShowIgnored = o.context, o.lineNumbers, o.showIgnored
+	p.Explain = o.explain
+	p.Destroys = o.destroys
+	p.Concludes = o.concludes
+	p.Context = o.context
+	p.LineNumbers = o.lineNumbers
+	p.ShowIgnored = o.showIgnored
 	if o.reviews(env) && !o.given("context-lines") {
 		p.Context = 1
 	}

@@ -27,7 +27,8 @@ func addViewVariable(root *cobra.Command, env *cli.Env) {
 
 // setDefaultView ignores the variable with -o, so that the environment can't change what a program reads.
 func setDefaultView(cmd *cobra.Command, view string) error {
-	flag, output := cmd.Flag("view"), cmd.Flag("output")
+	flag := cmd.Flag("view")
+	output := cmd.Flag("output")
 	if view == "" || flag == nil || flag.Changed || (output != nil && output.Value.String() != "") {
 		return nil
 	}

@@ -47,7 +47,8 @@ func newWriteOptions(operation string) *writeOptions {
 }
 
 func (o *writeOptions) addFlags(cmd *cobra.Command) {
-	f, r := cmd.Flags(), &o.run
+	f := cmd.Flags()
+	r := &o.run
 	cli.AddYesFlag(cmd, &r.Agreed)
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
 	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests")
@@ -88,10 +89,12 @@ func (o *writeOptions) complete() error {
 	validate := cmp.Or(r.Source.Validate, "strict")
 	r.Plan.IgnoreSchema = validate != "strict"
 	r.Plan.Refresh = r.Plan.Refresh || o.view.showIgnored || r.Plan.WriteUnchanged
-	r.Apply.FieldManager, r.Apply.Validation = r.Plan.FieldManager, strings.ToUpper(validate[:1])+validate[1:]
+	r.Apply.FieldManager = r.Plan.FieldManager
+	r.Apply.Validation = strings.ToUpper(validate[:1]) + validate[1:]
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.PruneProtected), prune.TakenOver{Manager: r.Plan.FieldManager})
 	r.Apply.MaxPrune = limit
-	r.Apply.NoWait, r.ShowSecrets = !o.wait, o.view.showSecrets
+	r.Apply.NoWait = !o.wait
+	r.ShowSecrets = o.view.showSecrets
 	if o.failFast {
 		r.Apply.Stuck = apply.FailIfStuck
 	}

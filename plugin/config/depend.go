@@ -89,7 +89,8 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 // has dependsOn, the order of the file counts: each manifest waits for the last
 // manifest before it that has tests or sets wait.
 func (f *File) Dependencies() map[string][]string {
-	all, explicit := map[string][]string{}, false
+	all := map[string][]string{}
+	explicit := false
 	for _, m := range f.Tazuna.Spec.Manifests {
 		all[m.Name] = m.DependsOn
 		explicit = explicit || len(m.DependsOn) > 0

@@ -94,8 +94,14 @@ func (d *document) environments(n *yamlio.Node, at string) []Environment {
 		}
 		if !yamlio.IsNull(value) {
 			d.Mapping(value, at, []yamlio.Field{
-				{Key: "context_matches", Read: func(v *yamlio.Node, at string) { e.guard.Line, e.guard.Patterns = d.Line(v), d.patterns(v, at) }},
-				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { e.guard.Mode, e.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
+				{Key: "context_matches", Read: func(v *yamlio.Node, at string) {
+					e.guard.Line = d.Line(v)
+					e.guard.Patterns = d.patterns(v, at)
+				}},
+				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) {
+					e.guard.Mode = d.matchMode(v, at)
+					e.hasMode = d.Text(v, at) != ""
+				}},
 				d.rootField("context", func(v *yamlio.Node, at string) { e.Context = d.Text(v, at) }),
 				d.rootField("namespace", func(v *yamlio.Node, at string) { e.Namespace = readNamespace(v, at) }),
 				d.rootField("recordNamespace", func(v *yamlio.Node, at string) { e.RecordNamespace = readNamespace(v, at) }),
@@ -137,7 +143,9 @@ func (d *document) selectEnvironment(n *yamlio.Node, at string, g guard, all []E
 	}
 	d.loader.file.Declared = all
 	s := &d.loader.file.Tazuna.Spec
-	s.ContextMatches, s.ContextMatchMode, s.Environments = g.Patterns, g.Mode, Names(all)
+	s.ContextMatches = g.Patterns
+	s.ContextMatchMode = g.Mode
+	s.Environments = Names(all)
 	switch {
 	case found:
 		d.loader.file.Environment = e

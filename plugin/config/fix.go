@@ -82,11 +82,14 @@ func (l *loader) fix(texts map[string]string) ([]Fixed, error) {
 func (m *entry) insertion() insertion {
 	i := insertion{name: m.Name, line: m.from.Line(m.node), column: m.node.Column}
 	if yamlio.IsFlow(m.node) {
-		i.flow, i.key = true, "{"
+		i.flow = true
+		i.key = "{"
 		return i
 	}
 	first := m.node.Content[0]
-	i.line, i.column, i.key = m.from.Line(first), first.Column, first.Value
+	i.line = m.from.Line(first)
+	i.column = first.Column
+	i.key = first.Value
 	return i
 }
 

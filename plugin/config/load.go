@@ -164,7 +164,8 @@ func (r Reader) document(data []byte, expected string) *yamlio.Node {
 }
 
 func (d *document) root(n *yamlio.Node) {
-	t, hasSpec := &Tazuna{}, false
+	t := &Tazuna{}
+	hasSpec := false
 	if d.within == nil {
 		t = &d.loader.file.Tazuna
 	}

@@ -39,7 +39,8 @@ func (d *document) provider(n *yamlio.Node, at string) Provider {
 			d.Mapping(v, at)
 		}},
 		{Key: "tfstate", Read: func(v *yamlio.Node, at string) {
-			blocks[ProviderTFState], p.States = v, d.loader.file.States
+			blocks[ProviderTFState] = v
+			p.States = d.loader.file.States
 			d.Mapping(v, at, d.TextField("source", &p.State))
 		}},
 		{Key: "envfile", Read: func(v *yamlio.Node, at string) {

@@ -24,7 +24,8 @@ func (f *File) Tags() []Tag {
 		for _, name := range m.Tags {
 			i := slices.IndexFunc(tags, func(t Tag) bool { return t.Name == name })
 			if i < 0 {
-				i, tags = len(tags), append(tags, Tag{Name: name})
+				i = len(tags)
+				tags = append(tags, Tag{Name: name})
 			}
 			if !slices.Contains(tags[i].Manifests, m.Name) {
 				tags[i].Manifests = append(tags[i].Manifests, m.Name)

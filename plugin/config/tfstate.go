@@ -86,7 +86,8 @@ func (d *document) states(n *yamlio.Node, at string) []tfstate.Source {
 	}
 	var all []tfstate.Source
 	d.List(n, at, func(n *yamlio.Node, at string) {
-		s, of := tfstate.Source{}, ""
+		s := tfstate.Source{}
+		of := ""
 		d.Mapping(n, at, d.TextField("name", &s.Name), yamlio.Field{Key: "backend", Read: func(v *yamlio.Node, at string) { of = d.backend(v, at, &s) }})
 		switch {
 		case s.Name == "" || slices.ContainsFunc(all, func(other tfstate.Source) bool { return other.Name == s.Name }):

@@ -65,7 +65,8 @@ func (r Reader) varValue(n *yamlio.Node, at string) any {
 
 // explainMissingVar replaces the message of text/template about an unknown variable.
 func (l *loader) explainMissingVar(message string) string {
-	m, asked := missingVar.FindStringSubmatch(message), l.options.Environment
+	m := missingVar.FindStringSubmatch(message)
+	asked := l.options.Environment
 	if m == nil || m[1] != m[2] {
 		return message
 	}

@@ -78,8 +78,10 @@ func HooksAt(all []Hook, e Event) []Hook {
 // CompareKinds sorts by Helm's installation order. Unknown kinds come last, sorted by
 // name.
 func CompareKinds(a, b object.Object) int {
-	kindA, kindB := a.GVK().Kind, b.GVK().Kind
-	placeA, placeB := installPlace(kindA), installPlace(kindB)
+	kindA := a.GVK().Kind
+	kindB := b.GVK().Kind
+	placeA := installPlace(kindA)
+	placeB := installPlace(kindB)
 	if placeA != placeB {
 		return cmp.Compare(placeA, placeB)
 	}

@@ -17,7 +17,8 @@ func FindJobURL(getenv func(string) string) string {
 	for _, text := range candidates {
 		u, err := url.Parse(text)
 		if err == nil && u.Host != "" {
-			u.User, u.RawQuery = nil, ""
+			u.User = nil
+			u.RawQuery = ""
 			return u.String()
 		}
 	}

@@ -100,7 +100,8 @@ func (h *Loader) addRules(b *Built, rules rules.Config) {
 	for _, n := range rules.Notes() {
 		h.Note("%s", n)
 	}
-	b.Rules, b.OwnRules = b.Rules.With(rules), b.OwnRules.With(rules)
+	b.Rules = b.Rules.With(rules)
+	b.OwnRules = b.OwnRules.With(rules)
 }
 
 // BuildEach builds each manifest and joins its parts. If a manifest isn't selected, only the

@@ -33,7 +33,8 @@ func (h *Loader) Charts(ctx context.Context, s Source) ([]build.ChartUse, build.
 		place := l.FileManifests()[i]
 		for _, u := range uses {
 			if u.File == "" {
-				u.File, u.Line = place.File, place.Line
+				u.File = place.File
+				u.Line = place.Line
 			}
 			all = append(all, u)
 		}

@@ -104,9 +104,12 @@ func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side
 	}
 	out := side{rules: built.Rules, secrets: build.SecretsOf(results), manifests: map[object.Ref]string{}, isTazunaFile: l.File.DescribesProject}
 	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
-	out.warnings, out.lacksUnselected, out.environments = ListUnusedValues(results), len(built.Failed) > 0, l.File.Declared
+	out.warnings = ListUnusedValues(results)
+	out.lacksUnselected = len(built.Failed) > 0
+	out.environments = l.File.Declared
 	for _, r := range results {
-		out.objects, out.secretFiles = append(out.objects, r.Objects...), append(out.secretFiles, r.SecretFiles...)
+		out.objects = append(out.objects, r.Objects...)
+		out.secretFiles = append(out.secretFiles, r.SecretFiles...)
 		out.hasCharts = out.hasCharts || r.HasCharts
 		for _, o := range r.Objects {
 			out.manifests[o.Ref()] = r.Manifest
@@ -131,7 +134,8 @@ func (s *side) addHooks(ctx context.Context, r build.Result) error {
 			o := placed[0].Objects[0]
 			_, exists := s.manifests[o.Ref()]
 			if !exists && !slices.Equal(hook.Events, []helm.Event{helm.TestEvent}) {
-				s.hooks, s.manifests[o.Ref()] = append(s.hooks, o), r.Manifest
+				s.hooks = append(s.hooks, o)
+				s.manifests[o.Ref()] = r.Manifest
 			}
 		}
 	}
@@ -141,7 +145,8 @@ func (s *side) addHooks(ctx context.Context, r build.Result) error {
 // compare plans the changes from the baseline's objects to the desired ones.
 func (b *baseline) compare(desired, old side) *plan.Plan {
 	if !b.hasFiles || (desired.isTazunaFile && old.isTazunaFile) { // the output of build has no hooks
-		desired.objects, old.objects = append(desired.objects, desired.hooks...), append(old.objects, old.hooks...)
+		desired.objects = append(desired.objects, desired.hooks...)
+		old.objects = append(old.objects, old.hooks...)
 	}
 	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s", b.name, unknownWithoutCluster)}, b.notes...)
 	if desired.hasCharts || old.hasCharts {
@@ -156,13 +161,15 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 		}
 	}
 	if b.pairing == pairAndIgnoreNamespaces {
-		old.objects, pairs = pairs.Rename(old.objects), nil
+		old.objects = pairs.Rename(old.objects)
+		pairs = nil
 	}
 	newFiles, oldFiles, note := b.compareSecretFiles(desired.secretFiles, old.secretFiles)
 	// If one side masks a value, the other side masks it too.
 	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
-	out.Notes, out.Warnings = append(notes, note...), slices.Concat(b.warnings, desired.warnings, check.Names(desired.objects))
+	out.Notes = append(notes, note...)
+	out.Warnings = slices.Concat(b.warnings, desired.warnings, check.Names(desired.objects))
 	return out
 }
 
@@ -178,7 +185,8 @@ func compareEnvironments(desired, old *side, selected string) {
 	for _, e := range desired.environments {
 		i := slices.Index(config.Names(old.environments), e.Name)
 		if i >= 0 && e.Name == cmp.Or(selected, e.Name) && !object.Equal(describe(e).Body, describe(old.environments[i]).Body) {
-			desired.objects, old.objects = append(desired.objects, describe(e)), append(old.objects, describe(old.environments[i]))
+			desired.objects = append(desired.objects, describe(e))
+			old.objects = append(old.objects, describe(old.environments[i]))
 		}
 	}
 }
@@ -190,7 +198,8 @@ func placeNamesakes(sides ...[]object.Object) {
 		homes := map[object.Ref]string{}
 		for _, o := range objects {
 			home, isSeen := homes[o.Ref()]
-			isRepeated[o.Ref()], homes[o.Ref()] = isRepeated[o.Ref()] || (isSeen && home != o.Home), o.Home
+			isRepeated[o.Ref()] = isRepeated[o.Ref()] || (isSeen && home != o.Home)
+			homes[o.Ref()] = o.Home
 		}
 	}
 	for _, o := range slices.Concat(sides...) {

@@ -71,21 +71,27 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 	}
 	var names []string
 	if out.hasFiles {
-		s.Files, s.Kustomize, s.Chart, s.Overrides = b.Files, "", build.ChartFlags{}, override.Flags{}
+		s.Files = b.Files
+		s.Kustomize = ""
+		s.Chart = build.ChartFlags{}
+		s.Overrides = override.Flags{}
 		s.CreateNamespace = false
 		for _, path := range b.Files {
 			names = append(names, mask.BareURL(streamName(path)))
 		}
 		dir, found := build.FindKustomization(b.Files[0])
 		if found && len(b.Files) == 1 {
-			s.Files, s.Kustomize, out.pairing = nil, dir, pairAndShowNamespaces
+			s.Files = nil
+			s.Kustomize = dir
+			out.pairing = pairAndShowNamespaces
 		}
 	}
 	if b.Environment != "" {
 		if !desired.File.DescribesProject && !out.hasFiles {
 			return nil, errors.New("--against-environment needs a " + DefaultFile + ": to compare two directories, use --against")
 		}
-		s.Environment, out.pairing = b.Environment, pairAndIgnoreNamespaces
+		s.Environment = b.Environment
+		out.pairing = pairAndIgnoreNamespaces
 		names = append(names, "environment "+b.Environment)
 	}
 	if b.Ref != "" {
@@ -122,7 +128,8 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 	if err != nil {
 		return err
 	}
-	s.revision, s.AllowEmpty = b.revision, true
+	s.revision = b.revision
+	s.AllowEmpty = true
 	s.hasNewFile = isTazunaFile && s.isNew(paths[0])
 	if s.hasNewFile {
 		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
@@ -210,7 +217,8 @@ func (h *Loader) buildBaseline(ctx context.Context, b *baseline, desired *Loaded
 	if err != nil {
 		return side{}, err
 	}
-	names, tags := desired.Source.Manifests, desired.Source.Tags
+	names := desired.Source.Manifests
+	tags := desired.Source.Tags
 	if desired.File.DescribesProject && l.File.DescribesProject && len(names)+len(tags) > 0 {
 		for _, m := range l.FileManifests() {
 			l.Selected[m.Name] = desired.Selected[m.Name] || slices.ContainsFunc(m.Tags, func(tag string) bool { return slices.Contains(tags, tag) })

@@ -31,7 +31,8 @@ func (b *baseline) compareSecretFiles(desired, old []build.SecretFile) (desiredF
 		}
 		return digests
 	}
-	now, was := index(desired), index(old)
+	now := index(desired)
+	was := index(old)
 	names := slices.Sorted(maps.Keys(unread))
 	for _, name := range names {
 		switch {

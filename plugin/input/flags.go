@@ -67,7 +67,8 @@ func (h *Loader) loadPlainFiles(s Source) (*Loaded, error) {
 			if err != nil {
 				return nil, err
 			}
-			m.Path, m.Inline = streamName(path), bytes.NewReader(data)
+			m.Path = streamName(path)
+			m.Inline = bytes.NewReader(data)
 		} else if !strings.Contains(path, "://") {
 			m.Path = filepath.Clean(path)
 		}

@@ -28,7 +28,8 @@ func AnchorPaths(body map[string]any, paths []object.Path) (out []object.Path) {
 	for _, path := range paths {
 		anchored, group := a.anchor(path)
 		if group == "" || !seen[group] {
-			out, seen[group] = append(out, anchored), true
+			out = append(out, anchored)
+			seen[group] = true
 		}
 	}
 	return out
@@ -36,7 +37,8 @@ func AnchorPaths(body map[string]any, paths []object.Path) (out []object.Path) {
 
 // AnchorEach does the same as AnchorPaths, but returns one path for each path.
 func AnchorEach(body map[string]any, paths []object.Path) []object.Path {
-	a, out := newAnchors(body, paths), make([]object.Path, len(paths))
+	a := newAnchors(body, paths)
+	out := make([]object.Path, len(paths))
 	for i, path := range paths {
 		out[i], _ = a.anchor(path)
 	}
@@ -164,7 +166,8 @@ func ItemsExcept(items []any) string {
 // selectItems returns the positions that the first element of a path selects in a list, and the rest of
 // the path. An element that is a key applies to every item, so it stays in the path.
 func (w *walk) selectItems(list []any, path object.Path) (positions []int, rest object.Path) {
-	element, rest := path[0], path[1:]
+	element := path[0]
+	rest = path[1:]
 	if name, ok := strings.CutPrefix(element, namedItem); ok {
 		return w.findNamed(list, name), rest
 	}

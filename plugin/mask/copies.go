@@ -25,7 +25,8 @@ func secretsAmong(found []maskedValue, bodies []map[string]any) *Secrets {
 	public := map[string]bool{}
 	for _, body := range bodies {
 		ref := object.RefOf(body)
-		public[ref.Name], public[ref.Namespace] = true, true
+		public[ref.Name] = true
+		public[ref.Namespace] = true
 	}
 	var values []string
 	for _, v := range found {
@@ -50,7 +51,8 @@ func findDisclosingPaths(body map[string]any, rules []Rule) []object.Path {
 		return nil
 	}
 	var all []object.Path
-	copied, keep := object.Copy(body), func(v maskedValue) any { return v.value }
+	copied := object.Copy(body)
+	keep := func(v maskedValue) any { return v.value }
 	w := walk{rules: append(secretRules(), rules...), replace: keep, seen: map[string]bool{}}
 	w.applyKindRules(copied, kindOr(copied, kindName{}), nil)
 	if len(w.found) == 0 {

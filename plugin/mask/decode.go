@@ -92,13 +92,16 @@ func (v view) unescape(by func(rest string) (string, int)) (next view, changed b
 	for i := 0; i < len(v.text); {
 		plain, size := by(v.text[i:])
 		if size == 0 {
-			plain, size = v.text[i:i+1], 1
+			plain = v.text[i : i+1]
+			size = 1
 		} else if !changed {
 			changed = true
-			next.from, next.to = make([]int, 0, len(v.text)), make([]int, 0, len(v.text))
+			next.from = make([]int, 0, len(v.text))
+			next.to = make([]int, 0, len(v.text))
 			for before := range i {
 				from, to := v.span(before)
-				next.from, next.to = append(next.from, from), append(next.to, to)
+				next.from = append(next.from, from)
+				next.to = append(next.to, to)
 			}
 		}
 		out.WriteString(plain)
@@ -106,7 +109,8 @@ func (v view) unescape(by func(rest string) (string, int)) (next view, changed b
 			from, _ := v.span(i)
 			_, to := v.span(i + size - 1)
 			for range len(plain) {
-				next.from, next.to = append(next.from, from), append(next.to, to)
+				next.from = append(next.from, from)
+				next.to = append(next.to, to)
 			}
 		}
 		i += size
@@ -288,10 +292,12 @@ func (v view) decodeRun(by code, run []int) view {
 	next := view{from: make([]int, size), to: make([]int, size)}
 	out := make([]byte, size)
 	var held uint32
-	bits, at := 0, 0
+	bits := 0
+	at := 0
 	for i, place := range run {
 		digit, _ := by.digit(v.text[place])
-		held, bits = held<<by.bits|uint32(digit), bits+by.bits
+		held = held<<by.bits | uint32(digit)
+		bits = bits + by.bits
 		if bits < 8 {
 			continue
 		}

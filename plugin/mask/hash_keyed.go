@@ -30,11 +30,14 @@ const keyedPrefix = "hmac:"
 //
 // A record may store the result. Two objects can also be compared by their results.
 func (h Hasher) Keyed(body map[string]any) (map[string]any, error) {
-	secret, hidden := isSecretObject(body), h.hidden(body)
+	secret := isSecretObject(body)
+	hidden := h.hidden(body)
 	if !secret && len(hidden) == 0 {
 		return object.Normalise(body), nil
 	}
-	out, seen, hashed := object.Copy(body), map[string]bool{}, secret
+	out := object.Copy(body)
+	seen := map[string]bool{}
+	hashed := secret
 	if secret && len(h.Key) > 0 {
 		w := walk{rules: secretRules(), replace: h.hashBytes, seen: seen}
 		w.applyKindRules(out, kindOr(out, kindName{}), nil)

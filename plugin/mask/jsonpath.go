@@ -37,7 +37,8 @@ func parseJSONPath(text string) (object.Path, bool) {
 		if !ok {
 			return nil, false
 		}
-		path, rest = append(path, element), left
+		path = append(path, element)
+		rest = left
 	}
 	return path, len(path) > 0
 }

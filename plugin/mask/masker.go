@@ -84,12 +84,14 @@ func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...ma
 			extra = append(extra, Rule{Paths: AnchorPaths(side, paths)})
 		}
 	}
-	out, hint := make([]map[string]any, len(sides)), kindHint(sides...)
+	out := make([]map[string]any, len(sides))
+	hint := kindHint(sides...)
 	w := walk{rules: m.listRules(), replace: replace}
 	seen := make([]map[string]bool, len(sides))
 	for i, side := range sides {
 		if side != nil {
-			out[i], seen[i] = object.Copy(side), map[string]bool{}
+			out[i] = object.Copy(side)
+			seen[i] = map[string]bool{}
 			w.seen = seen[i]
 			w.object(out[i], kindOr(out[i], hint), nil, extra)
 		}

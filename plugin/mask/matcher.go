@@ -39,17 +39,20 @@ func (m *matcher) add(text string, word bool) {
 		n = n.addChild(text)
 		text = text[len(n.text):]
 	}
-	n.endsRun, n.endsWord = n.endsRun || !word, n.endsWord || word
+	n.endsRun = n.endsRun || !word
+	n.endsWord = n.endsWord || word
 }
 
 // addChild returns a child whose text is the start of this text. It adds or splits one if necessary.
 func (n *runNode) addChild(text string) *runNode {
 	i := bytes.IndexByte(n.firsts, text[0])
 	if i < 0 {
-		n.firsts, n.children = append(n.firsts, text[0]), append(n.children, &runNode{text: text})
+		n.firsts = append(n.firsts, text[0])
+		n.children = append(n.children, &runNode{text: text})
 		return n.children[len(n.children)-1]
 	}
-	child, common := n.children[i], 1
+	child := n.children[i]
+	common := 1
 	for common < min(len(text), len(child.text)) && text[common] == child.text[common] {
 		common++
 	}

@@ -107,6 +107,8 @@ func hideAll() Rule {
 // HideValues returns the rules that mask everything of an object except its identity.
 func HideValues(of object.Ref) []Rule {
 	rule := hideAll()
-	rule.Group, rule.Kind, rule.Paths = of.Group, of.Kind, []object.Path{{"metadata", "annotations"}, {"metadata", "labels"}}
+	rule.Group = of.Group
+	rule.Kind = of.Kind
+	rule.Paths = []object.Path{{"metadata", "annotations"}, {"metadata", "labels"}}
 	return []Rule{rule}
 }

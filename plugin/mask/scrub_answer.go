@@ -75,7 +75,8 @@ func hideQuotes(text string, open map[string]bool) string {
 		if found == nil {
 			break
 		}
-		words, at := text[found[0]:found[1]], found[1]
+		words := text[found[0]:found[1]]
+		at := found[1]
 		if strings.HasPrefix(words, "got ") { // the quotation mark belongs to the value
 			at--
 		}
@@ -95,7 +96,8 @@ func hiddenQuote(quoted string, open map[string]bool) string {
 	if quoted == "" {
 		return ""
 	}
-	inner, mark := quoted, ""
+	inner := quoted
+	mark := ""
 	if strings.IndexByte("\"'`", quoted[0]) >= 0 {
 		mark = quoted[:1]
 		inner = strings.TrimSuffix(quoted[1:], mark)

@@ -98,7 +98,8 @@ func (s *Secrets) With(more *Secrets) *Secrets {
 
 func (s *Secrets) add(value string, word bool) {
 	if len(value) < minSecretBytes {
-		s.short[value], s.short[base64.StdEncoding.EncodeToString([]byte(value))] = true, true
+		s.short[value] = true
+		s.short[base64.StdEncoding.EncodeToString([]byte(value))] = true
 		return
 	}
 	s.matcher.addSecret(value, word)
@@ -111,7 +112,8 @@ func (s *Secrets) addEncodings(value string, spellings ...string) {
 		return
 	}
 	if len(value) > maxEncodedBytes {
-		value, spellings = value[:maxEncodedBytes], nil
+		value = value[:maxEncodedBytes]
+		spellings = nil
 	}
 	word := len(value) < minSubstringBytes
 	forms := append(numberForms(value), hex.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)))

@@ -53,12 +53,15 @@ type decimal struct {
 func parseDecimal(s string) (decimal, bool) {
 	var d decimal
 	if rest, ok := strings.CutPrefix(s, "-"); ok {
-		d.negative, s = true, rest
+		d.negative = true
+		s = rest
 	}
-	mantissa, exponent := s, ""
+	mantissa := s
+	exponent := ""
 	i := strings.IndexAny(s, "eE")
 	if i >= 0 {
-		mantissa, exponent = s[:i], s[i+1:]
+		mantissa = s[:i]
+		exponent = s[i+1:]
 	}
 	whole, fraction, _ := strings.Cut(mantissa, ".")
 	digits := whole + fraction

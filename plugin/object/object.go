@@ -156,7 +156,8 @@ func GVKOf(body map[string]any) schema.GroupVersionKind {
 	kind, _ := body["kind"].(string)
 	group, version, found := strings.Cut(apiVersion, "/")
 	if !found {
-		group, version = "", apiVersion
+		group = ""
+		version = apiVersion
 	}
 	return schema.GroupVersionKind{Group: group, Version: version, Kind: kind}
 }

@@ -37,7 +37,8 @@ func (o *Object) FullChange() Change {
 		c.Send = fields.SetLabel(c.Send, state.PartOfLabel, state.Address{Manifest: o.Key.Manifest}.ApplySetID())
 	}
 	if o.Patch != nil {
-		c.TakesOver, c.Removed = o.Patch.TakesOver, o.Patch.Removed
+		c.TakesOver = o.Patch.TakesOver
+		c.Removed = o.Patch.Removed
 	}
 	return c
 }
@@ -46,13 +47,15 @@ func (o *Object) FullChange() Change {
 // neither shown nor changed, so another value doesn't make another plan.
 func (o *Object) Change() Change {
 	c := o.FullChange()
-	c.Before, c.Send = fields.Remove(c.Before, o.Diff.LeftToCluster...), fields.Remove(c.Send, o.Diff.LeftToCluster...)
+	c.Before = fields.Remove(c.Before, o.Diff.LeftToCluster...)
+	c.Send = fields.Remove(c.Send, o.Diff.LeftToCluster...)
 	return c
 }
 
 // SameChange reports whether two plans of an object have the same files, diff and request.
 func SameChange(a, b *Object) bool {
-	x, y := a.Change(), b.Change()
+	x := a.Change()
+	y := b.Change()
 	// A PUT sends the complete object, with the fields of other managers.
 	isPut := a.Mapping.SupportsOnlyPut() && b.Mapping.SupportsOnlyPut()
 	return object.Equal(a.Desired.Body, b.Desired.Body) &&

@@ -112,7 +112,8 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 			name = fmt.Sprintf("%s (%s, not checked)", e.Object, e.Type)
 		}
 		if e.isRefusedBy(failOn) && !e.HasFailed && !seen[name] {
-			found, seen[name] = append(found, name), true
+			found = append(found, name)
+			seen[name] = true
 		}
 	}
 	if len(found) > 0 {

@@ -36,7 +36,8 @@ func (p *Plan) PrependRemarks(r Remarks) {
 		}
 		return out
 	}
-	p.Warnings, p.Notes = append(scrub(r.Warnings), p.Warnings...), append(scrub(r.Notes), p.Notes...)
+	p.Warnings = append(scrub(r.Warnings), p.Warnings...)
+	p.Notes = append(scrub(r.Notes), p.Notes...)
 }
 
 // Actor names the owner of the rights with which a plan is made. Its zero value is the reader of the plan.

@@ -55,7 +55,8 @@ func (s *SettingsSchemas) AddMasking(ctx context.Context, objects []*Object) {
 		}
 		desired, knowsDesired := s.FindSecrets(ctx, o.Desired.Body)
 		live, knowsLive := s.FindSecrets(ctx, o.Live)
-		o.Masking.Recorded, o.Masking.KnowsSettings = slices.Concat(o.Masking.Recorded, desired, live), knowsDesired && knowsLive
+		o.Masking.Recorded = slices.Concat(o.Masking.Recorded, desired, live)
+		o.Masking.KnowsSettings = knowsDesired && knowsLive
 		if !o.Masking.KnowsSettings && o.Op != OpNone {
 			o.Notes = append(o.Notes, "all strings of its settings are masked, because their schema can't be read")
 		}

@@ -52,7 +52,8 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 
 // confirmApplied checks that a ready state is about the spec. Deckhouse may still report on the earlier one.
 func confirmApplied(body map[string]any, ready Condition) Verdict {
-	version, applied := fields.TextAt(body, "status", "currentVersion", "version"), fields.MapAt(body, "status", "lastAppliedConfiguration")
+	version := fields.TextAt(body, "status", "currentVersion", "version")
+	applied := fields.MapAt(body, "status", "lastAppliedConfiguration")
 	if version != "" && version != kinds.ReadPackageVersion(body) && !kinds.UpdatesItself(body) {
 		return notChecked("it still runs version "+version, maxApplicationSilence)
 	}

@@ -17,7 +17,8 @@ func daemonSetRule(live *unstructured.Unstructured) Verdict {
 		return waiting(reason)
 	}
 	count := counts(live)
-	desired, current := count("desiredNumberScheduled"), count("currentNumberScheduled")
+	desired := count("desiredNumberScheduled")
+	current := count("currentNumberScheduled")
 	ready := min(count("numberReady"), count("numberAvailable"))
 	switch {
 	case current < desired:

@@ -34,7 +34,8 @@ func DeletionHolders(body map[string]any) string {
 	var contents []string
 	if u.GetKind() == "Namespace" {
 		inner, _, _ := unstructured.NestedStringSlice(body, "spec", "finalizers")
-		holders, contents = append(holders, inner...), namespaceContents(body)
+		holders = append(holders, inner...)
+		contents = namespaceContents(body)
 	}
 	switch len(holders) {
 	case 0:

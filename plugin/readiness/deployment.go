@@ -38,7 +38,9 @@ func deploymentRule(live *unstructured.Unstructured) Verdict {
 // condition Progressing is meaningless.
 func pausedRule(live *unstructured.Unstructured) Verdict {
 	count := counts(live)
-	replicas, existing, updated := int64(replicasOf(live)), count("replicas"), count("updatedReplicas")
+	replicas := int64(replicasOf(live))
+	existing := count("replicas")
+	updated := count("updatedReplicas")
 	switch {
 	case existing > updated, updated == 0 && replicas > 0:
 		return Verdict{State: Waiting, Held: true, Reason: fmt.Sprintf("it is paused: %d of %d Pods have the new version", min(updated, replicas), replicas)}
@@ -73,9 +75,11 @@ func MinimumAvailable(enough func(replicas int) int) Rule {
 		if verdict.State != Waiting || unobserved(live) != "" {
 			return verdict, true
 		}
-		replicas, count := replicasOf(live), counts(live)
+		replicas := replicasOf(live)
+		count := counts(live)
 		oldPods := max(0, count("replicas")-count("updatedReplicas"))
-		available, minimum := max(0, count("availableReplicas")-oldPods), int64(enough(replicas))
+		available := max(0, count("availableReplicas")-oldPods)
+		minimum := int64(enough(replicas))
 		if available >= minimum {
 			return Verdict{State: Ready, Note: fmt.Sprintf("%d of %d new Pods are available, which meets the minimum; the rollout continues", available, replicas)}, true
 		}

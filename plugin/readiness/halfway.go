@@ -6,9 +6,13 @@ import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 // Pods. A status doesn't say which Pods are ready, so all old ones count as ready.
 func IsHalfway(live *unstructured.Unstructured) bool {
 	count := counts(live)
-	all, updated, ready := count("replicas"), count("updatedReplicas"), count("readyReplicas")
+	all := count("replicas")
+	updated := count("updatedReplicas")
+	ready := count("readyReplicas")
 	if live.GetKind() == "DaemonSet" {
-		all, updated, ready = count("currentNumberScheduled"), count("updatedNumberScheduled"), count("numberReady")
+		all = count("currentNumberScheduled")
+		updated = count("updatedNumberScheduled")
+		ready = count("numberReady")
 	}
 	old := all - updated
 	return updated > 0 && readObservedGeneration(live) >= live.GetGeneration() && ready-old >= max(old, 1)

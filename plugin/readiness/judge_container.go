@@ -111,14 +111,16 @@ func (c container) judge(events []Event) Trouble {
 	case c.isDown() && c.State.Terminated != nil:
 		c.addEnding(&t, c.State.Terminated, events)
 	case c.State.Waiting != nil && last != nil && t.Fault == Fault{}:
-		t.Reason, t.Previous = t.Waiting+", last ", true
+		t.Reason = t.Waiting + ", last "
+		t.Previous = true
 		c.addEnding(&t, last, events)
 	case c.State.Waiting != nil:
 		c.addWaiting(&t, events)
 	case c.State.Running == nil, c.Ready && c.role == roleSidecar:
 		return Trouble{}
 	case !c.Ready && last != nil && !c.hasRecovered(events):
-		t.Reason, t.Previous = "restarted "+wording.Count(t.Restarts, "time")+", last ", true
+		t.Reason = "restarted " + wording.Count(t.Restarts, "time") + ", last "
+		t.Previous = true
 		c.addEnding(&t, last, events)
 	default:
 		c.addRunning(&t, events)
@@ -149,22 +151,27 @@ func (c container) addWaiting(t *Trouble, events []Event) {
 	for _, e := range events {
 		switch {
 		case e.Reason == "FailedMount" && missingSource.MatchString(e.Message):
-			t.Reason, t.Fault = joinTexts(t.Waiting, e.Message), missingVolume
+			t.Reason = joinTexts(t.Waiting, e.Message)
+			t.Fault = missingVolume
 			return
 		case e.IsWarning() && e.Reason != "FailedScheduling" && e.Reason != "Unhealthy" && e.Output() == "" && t.rank != rankWarned:
-			t.Reason, t.rank = joinTexts(t.Waiting, e.Message), rankWarned
+			t.Reason = joinTexts(t.Waiting, e.Message)
+			t.rank = rankWarned
 		}
 	}
 }
 
 func (c container) addRunning(t *Trouble, events []Event) {
-	t.Reason, t.rank = "running, but not ready", rankUnready
+	t.Reason = "running, but not ready"
+	t.rank = rankUnready
 	switch {
 	case c.role == roleInit:
-		t.Reason, t.rank = "still running", rankInit
+		t.Reason = "still running"
+		t.rank = rankInit
 		return
 	case c.Ready:
-		t.Reason, t.rank = "still running", rankReady
+		t.Reason = "still running"
+		t.rank = rankReady
 		return
 	case c.role == roleSidecar:
 		t.rank = rankSidecar
@@ -177,7 +184,8 @@ func (c container) addRunning(t *Trouble, events []Event) {
 }
 
 func (t *Trouble) addEvent(e Event) {
-	t.Output, t.OutputIsLog = e.Output(), false
+	t.Output = e.Output()
+	t.OutputIsLog = false
 	t.Reason = joinTexts(t.Reason, strings.TrimRight(strings.TrimSuffix(e.Message, t.Output), ": "))
 }
 
@@ -186,14 +194,17 @@ func (c container) addEnding(t *Trouble, end *corev1.ContainerStateTerminated, e
 	if !slices.Contains([]string{"", "Error", "Completed"}, end.Reason) {
 		t.Reason += " (" + end.Reason + ")"
 	}
-	t.Ending, t.Output = Exited, end.Message
+	t.Ending = Exited
+	t.Output = end.Message
 	t.OutputIsLog = c.spec.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError
 	switch end.Reason {
 	case "OOMKilled":
 		t.Ending = OutOfMemory
 	case "StartError", "ContainerCannotRun":
 		parts := strings.Split(end.Message, "unable to start container process: ") // each layer of the runtime adds a prefix
-		t.Ending, t.Output, t.OutputIsLog = NotStarted, strings.TrimSuffix(parts[len(parts)-1], ": unknown"), false
+		t.Ending = NotStarted
+		t.Output = strings.TrimSuffix(parts[len(parts)-1], ": unknown")
+		t.OutputIsLog = false
 	default:
 		t.addKill(end, events)
 	}
@@ -208,10 +219,12 @@ func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) 
 		find := func(reason string) int {
 			return slices.IndexFunc(events, func(e Event) bool { return e.Reason == reason && strings.Contains(strings.ToLower(e.Message), probe) })
 		}
-		kill, failure := find("Killing"), find("Unhealthy")
+		kill := find("Killing")
+		failure := find("Unhealthy")
 		// A startup probe also fails during a normal start.
 		if (kill >= 0 && (wasStopped || events[kill].Last.After(end.StartedAt.Time))) || (failure >= 0 && wasStopped && probe == "liveness probe") {
-			t.Ending, t.Reason = KilledByProbe, t.Reason+", killed by its "+probe
+			t.Ending = KilledByProbe
+			t.Reason = t.Reason + ", killed by its " + probe
 			if failure >= 0 {
 				t.addEvent(events[failure])
 			}

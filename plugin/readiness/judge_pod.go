@@ -87,7 +87,8 @@ func (t Trouble) HasLog() bool {
 func JudgePod(p Pod) Trouble {
 	pod := readPod(p.Unstructured)
 	worst := Trouble{}
-	containers, events := listContainers(pod), p.Events
+	containers := listContainers(pod)
+	events := p.Events
 	hasStarted := slices.ContainsFunc(containers, func(c container) bool { return c.State.Waiting == nil || !isCreating(c.waitingReason()) })
 	if hasStarted || slices.ContainsFunc(events, func(e Event) bool { return e.Reason == "Pulling" }) {
 		// The Pod has its volumes and its network, so the warnings about them are over.
@@ -99,7 +100,8 @@ func JudgePod(p Pod) Trouble {
 			worst = t
 		}
 	}
-	scheduled, disrupted := FindCondition(p.Object, "PodScheduled"), FindCondition(p.Object, "DisruptionTarget")
+	scheduled := FindCondition(p.Object, "PodScheduled")
+	disrupted := FindCondition(p.Object, "DisruptionTarget")
 	ready := FindCondition(p.Object, "Ready")
 	hasFailed := pod.Status.Phase == corev1.PodFailed
 	switch {

@@ -55,7 +55,8 @@ func JudgePods(workload *unstructured.Unstructured, all []Pod) []Trouble {
 
 // judgeMember returns the trouble of a Pod if it matters to the workload.
 func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
-	kind, isDeleted := kinds.FindWorkload(workload.GroupVersionKind().GroupKind()), pod.GetDeletionTimestamp() != nil
+	kind := kinds.FindWorkload(workload.GroupVersionKind().GroupKind())
+	isDeleted := pod.GetDeletionTimestamp() != nil
 	waitsForDeletion := kind.ReplacesInPlace || object.Field(workload.Object, "spec", "strategy", "type") == "Recreate"
 	switch {
 	case isDeleted && isBarePod(workload):
@@ -79,7 +80,8 @@ func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
 	case kinds.HasEnded(pod.Object): // its controller replaces it
 		t.rank = rankReplaced
 	case pod.Age == Old:
-		t.rank, t.NeedsDeletion = rankOld, kind.KeepsBrokenPods || onDelete(workload)
+		t.rank = rankOld
+		t.NeedsDeletion = kind.KeepsBrokenPods || onDelete(workload)
 	}
 	return t
 }

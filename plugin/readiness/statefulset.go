@@ -21,7 +21,8 @@ func statefulSetRule(live *unstructured.Unstructured) Verdict {
 	if !found {
 		replicas = 1
 	}
-	existing, ready := count("replicas"), count("readyReplicas")
+	existing := count("replicas")
+	ready := count("readyReplicas")
 	switch {
 	case existing != replicas:
 		return waiting(fmt.Sprintf("%d of %d Pods created", existing, replicas))

@@ -98,7 +98,8 @@ func placeholders(body map[string]any) map[string]string {
 	}
 	if kinds.IsDefinition(ref) {
 		defined := kinds.ReadDefinition(body)
-		out["{crd-group}"], out["{crd-kind}"] = defined.Group, defined.Kind
+		out["{crd-group}"] = defined.Group
+		out["{crd-kind}"] = defined.Kind
 	}
 	return out
 }

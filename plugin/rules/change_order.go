@@ -101,7 +101,8 @@ func (r *changeReader) fault(o changing, place string, err error) {
 // groups adds an object to its groups.
 func (r *changeReader) groups(o changing) {
 	for _, a := range annotationsAt(o.subject.body, KappChangeGroup) {
-		name, err := a.text, CheckGroupName(a.text)
+		name := a.text
+		err := CheckGroupName(a.text)
 		if err == nil {
 			name, err = ExpandGroupName(a.text, o.values)
 		}
@@ -166,9 +167,11 @@ func (r *changeReader) rules(o changing) {
 				continue
 			}
 			rule.Group = group
-			place, why := binding.At.String(), binding.At.String()
+			place := binding.At.String()
+			why := binding.At.String()
 			if binding.At.Default() {
-				place, why = "", "default rule "+binding.At.Rule
+				place = ""
+				why = "default rule " + binding.At.Rule
 			}
 			r.relate(o, rule, Relation{
 				Optional: binding.IgnoreIfCyclical, Weight: weight + 1, Default: binding.At.Default(), Why: why,
@@ -193,7 +196,9 @@ func (r *changeReader) relate(o changing, rule ChangeRule, rel Relation, place s
 		}
 		return // a run always deletes last
 	}
-	rel.Object, rel.Before, rel.Ready = o.Object, rule.Before, !rel.Default || rule.Deleting
+	rel.Object = o.Object
+	rel.Before = rule.Before
+	rel.Ready = !rel.Default || rule.Deleting
 	rel.Group = ChangeGroup{Name: rule.Group, deleting: rule.GroupDeleting}
 	rel.Why = fmt.Sprintf("%s (%s)", rule, rel.Why)
 	r.order.Relations = append(r.order.Relations, rel)

@@ -31,7 +31,8 @@ func (l *Loader) Extract(objects []object.Object) (c Config, rest []object.Objec
 			continue
 		}
 		c = c.With(r.config)
-		findings, l.Warnings = append(findings, r.Faults...), append(l.Warnings, r.Warnings...)
+		findings = append(findings, r.Faults...)
+		l.Warnings = append(l.Warnings, r.Warnings...)
 	}
 	if len(findings) > 0 {
 		return Config{}, nil, &yamlio.Error{Findings: findings}

@@ -64,7 +64,8 @@ func injectedPlaces(gk schema.GroupKind) []RulePath {
 		}
 		return path
 	}
-	selector, template := at("spec", "selector", "matchLabels"), at("spec", "template", "metadata", "labels")
+	selector := at("spec", "selector", "matchLabels")
+	template := at("spec", "template", "metadata", "labels")
 	switch gk {
 	case schema.GroupKind{Kind: "Service"}:
 		return []RulePath{at("spec", "selector")}

@@ -84,7 +84,8 @@ func emptyField(v any, path RulePath) bool {
 	if len(path) == 0 {
 		return emptyCollection(v)
 	}
-	part, rest := path[0], path[1:]
+	part := path[0]
+	rest := path[1:]
 	list, isList := v.([]any)
 	m, isMap := v.(map[string]any)
 	switch {

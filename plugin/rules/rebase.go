@@ -49,7 +49,8 @@ func Rebase(c *Config, s *openapi.Schema, desired, live map[string]any) Rebased 
 		return !object.Equal(r.finder.Lookup(r.working, p).V, r.finder.Lookup(live, p).V) // a later rule decided
 	})
 	r.exclude(c.ExistingExclusions)
-	r.out.Left, r.out.Removed = outermost(r.out.Left), outermost(r.out.Removed)
+	r.out.Left = outermost(r.out.Left)
+	r.out.Removed = outermost(r.out.Removed)
 	return r.out
 }
 
@@ -88,7 +89,8 @@ func (r *rebasing) apply(rule RebaseRule, path RulePath) {
 // keepIdentity reverts changes of the fields that identify the object.
 func (r *rebasing) keepIdentity() {
 	for _, p := range identityPaths() {
-		have, want := r.finder.Lookup(r.working, p), r.finder.Lookup(r.desired, p)
+		have := r.finder.Lookup(r.working, p)
+		want := r.finder.Lookup(r.desired, p)
 		switch {
 		case have.OK == want.OK && object.Equal(have.V, want.V):
 		case want.OK:
@@ -217,7 +219,8 @@ type RebaseRule struct {
 func (r *reader) rebaseRule(n *yamlio.Node, at string) RebaseRule {
 	rule := RebaseRule{At: r.place(n, at)}
 	use := pathUse{regex: true, keyLast: true}
-	single, several := false, false
+	single := false
+	several := false
 	before := r.Findings()
 	r.Mapping(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),

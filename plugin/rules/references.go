@@ -142,11 +142,14 @@ func (r referrer) explicit(o object.Object) (map[string]any, error) {
 	if len(changed) == 0 {
 		return o.Body, nil
 	}
-	body, meta, all := fields.Copy(o.Body), fields.Copy(fields.MapAt(o.Body, "metadata")), fields.Copy(annotations)
+	body := fields.Copy(o.Body)
+	meta := fields.Copy(fields.MapAt(o.Body, "metadata"))
+	all := fields.Copy(annotations)
 	for key, text := range changed {
 		all[key] = text
 	}
-	meta["annotations"], body["metadata"] = all, meta
+	body["metadata"] = meta
+	meta["annotations"] = all
 	return body, nil
 }
 

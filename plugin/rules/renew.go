@@ -19,7 +19,8 @@ func Renews(o object.Object) bool {
 // values follow from the live object, so that a saved plan can still be applied a little later.
 func Renewed(o object.Object, live map[string]any, now time.Time) (object.Object, error) {
 	o.Body = o.DeepCopy().Body
-	annotations, before := fields.MapAt(o.Body, "metadata", "annotations"), object.Object{Body: live}
+	annotations := fields.MapAt(o.Body, "metadata", "annotations")
+	before := object.Object{Body: live}
 	if annotations[KappNonce] == "" {
 		last, _ := strconv.ParseInt(before.Annotation(KappNonce), 10, 64) // any other text counts as 0
 		annotations[KappNonce] = strconv.FormatInt(last+1, 10)

@@ -16,7 +16,8 @@ type Rulings struct {
 
 func (r *Rulings) add(p fieldpath.Path, by Place) {
 	r.positions.Add(p, len(r.paths))
-	r.paths, r.rules = append(r.paths, p), append(r.rules, by)
+	r.paths = append(r.paths, p)
+	r.rules = append(r.rules, by)
 }
 
 // FirstAbove returns the first rule that applied to a path or to a parent of it.

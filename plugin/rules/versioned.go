@@ -123,7 +123,8 @@ func (o *versionedObject) newest() (n int, ok bool) {
 // next chooses a new version.
 func (o *versionedObject) next() {
 	n, _ := o.newest()
-	o.chosen, o.isNew = n+1, true
+	o.chosen = n + 1
+	o.isNew = true
 }
 
 type versioner struct {

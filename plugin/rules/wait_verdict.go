@@ -22,7 +22,8 @@ func judgeWait(rules []WaitRule, live map[string]any) (verdict readiness.Verdict
 
 // judge returns the verdict for an object that matches the rule.
 func (r WaitRule) judge(live map[string]any) readiness.Verdict {
-	status, generation := fields.MapAt(live, "status"), fields.Get(fields.MapAt(live, "metadata"), "generation").V
+	status := fields.MapAt(live, "status")
+	generation := fields.Get(fields.MapAt(live, "metadata"), "generation").V
 	if r.ObservedGeneration && !object.Equal(generation, status["observedGeneration"]) {
 		return readiness.Verdict{Reason: fmt.Sprintf("generation %v is not observed yet", generation)}
 	}
@@ -127,7 +128,9 @@ func (c *conditionJudge) failure(expected WaitCondition, have map[string]any) bo
 		c.out = readiness.Verdict{State: readiness.Failed, Reason: conditionText(have)}
 		return true
 	case c.out.EndsAfter == 0 || expected.Timeout < c.out.EndsAfter:
-		c.out.EndsAfter, c.out.Condition, c.out.Reason = expected.Timeout, expected.Type, conditionText(have)
+		c.out.EndsAfter = expected.Timeout
+		c.out.Condition = expected.Type
+		c.out.Reason = conditionText(have)
 	}
 	return false
 }

@@ -95,7 +95,8 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 		p.remarks.AddNote("Helm will no longer list release %s in namespace %s", a.Name, namespace)
 	}
 	policy := r.options.Plan
-	policy.Refresh, policy.OnlyAdopts = true, true
+	policy.Refresh = true
+	policy.OnlyAdopts = true
 	return p.plan(ctx, policy)
 }
 

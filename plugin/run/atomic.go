@@ -152,8 +152,12 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Roll
 // contains objects that the run has written.
 func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollback) (*Planned, error) {
 	p := *r.planned.Prepared
-	p.results, p.inputs, p.failed, p.records = nil, nil, nil, maps.Clone(p.records)
-	p.takeovers, p.hasher = nil, back.Hasher(p.hasher.Hide)
+	p.results = nil
+	p.inputs = nil
+	p.failed = nil
+	p.records = maps.Clone(p.records)
+	p.takeovers = nil
+	p.hasher = back.Hasher(p.hasher.Hide)
 	p.hasher.Secrets = r.planned.hasher.Secrets
 	for _, m := range r.planned.Plan.Manifests {
 		if held[m.Name] == nil {

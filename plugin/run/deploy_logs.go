@@ -49,7 +49,8 @@ func (r *Run) readLogs(ctx context.Context, before []readiness.Pod) (out []LogLi
 	for _, o := range r.planned.Plan.Objects {
 		bodies = append(bodies, o.Desired.Body)
 	}
-	live, reader := pods.NewReader(r.planned.client), podlog.NewReader(r.planned.client, r.planned.masker(r.options.ShowSecrets).With(bodies...))
+	live := pods.NewReader(r.planned.client)
+	reader := podlog.NewReader(r.planned.client, r.planned.masker(r.options.ShowSecrets).With(bodies...))
 	for _, pod := range all {
 		modes := []string{"", "for-new", "for-new-or-existing"}
 		if slices.ContainsFunc(before, func(old readiness.Pod) bool { return old.GetUID() == pod.GetUID() }) {

@@ -26,7 +26,9 @@ const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
 // PlanDestroy plans to delete the objects in the records of a source, and then the records. With
 // noHooks it renders no charts and skips their deletion hooks.
 func PlanDestroy(ctx context.Context, h *input.Loader, o Options, noHooks bool) (*Run, error) {
-	o.Plan.Prune, o.Plan.Destroys, o.Plan.Refresh = true, true, true
+	o.Plan.Prune = true
+	o.Plan.Destroys = true
+	o.Plan.Refresh = true
 	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planDeletion(ctx, noHooks) }
 	return Run{options: o, host: h, plan: plan}.start(ctx)
 }
@@ -102,7 +104,8 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, cov
 	if err != nil { // only checkDeletionHooks compares values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
-	p.hasher, p.claimOwners = mask.Hasher{Key: key}, map[object.Ref]object.Ref{}
+	p.hasher = mask.Hasher{Key: key}
+	p.claimOwners = map[object.Ref]object.Ref{}
 	if err := findTargetsToDestroy(ctx, p, names); err != nil {
 		return err
 	}

@@ -15,7 +15,8 @@ import (
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
 func (r *Run) updateFormerOwners(ctx context.Context) {
-	written, taken := findWrittenObjects(r.outcome), map[state.Address][]object.Ref{}
+	written := findWrittenObjects(r.outcome)
+	taken := map[state.Address][]object.Ref{}
 	for _, o := range r.planned.Plan.Objects {
 		for _, at := range o.TakenFrom {
 			if written[o.Ref] {

@@ -43,7 +43,8 @@ func (r *Run) inspectCommand(verb string, matches func(apply.ObjectResult) bool)
 		return ""
 	}
 	ref := r.outcome.Objects[i].Ref
-	kind, flags := ref.Kind, ""
+	kind := ref.Kind
+	flags := ""
 	if r.planned.targets[r.outcome.Objects[i].Manifest].NeedsNamespace && ref.Namespace != "" {
 		flags = " -n " + ref.Namespace
 	}

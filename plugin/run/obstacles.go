@@ -19,7 +19,8 @@ import (
 // findObstacle returns the reason why a run must end after the plan was shown, or nil.
 func (r *Run) findObstacle() error {
 	p := r.planned.Plan
-	refused, unwritable := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover)), unwritableError(p)
+	refused := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover))
+	unwritable := unwritableError(p)
 	moves := r.planned.refuseMoves()
 	findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings())
 	switch {

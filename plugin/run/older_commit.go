@@ -42,7 +42,8 @@ func (p *Planned) refuseOvertaken(ctx context.Context, first *Planned) error {
 		if m.Record == nil || slices.Contains(p.recordOnly, m.Name) || first.records[m.Name] == nil {
 			continue
 		}
-		before, now := first.records[m.Name].LastRun.Effective(), m.Record.LastRun.Effective()
+		before := first.records[m.Name].LastRun.Effective()
+		now := m.Record.LastRun.Effective()
 		hasSucceeded := now.Result == state.ResultDone || now.Result == state.ResultPartial
 		if !hasSucceeded || (now.Result == before.Result && now.Commit == before.Commit) {
 			continue

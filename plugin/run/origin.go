@@ -33,7 +33,8 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 		klog.V(2).InfoS("the name of the user is unknown", "error", err)
 	}
 	if r.target != nil {
-		o.Commit, o.Uncommitted = r.target.Commit, r.target.Uncommitted
+		o.Commit = r.target.Commit
+		o.Uncommitted = r.target.Uncommitted
 		o.CommitTime = r.target.Settings.CommitTime
 		return o
 	}

@@ -123,7 +123,9 @@ func (r *Run) listLastEvents(ctx context.Context, reason error) []apply.Event {
 	last := &events[len(events)-1]
 	if reason != nil {
 		var ended *host.Error
-		last.Time, last.Reason, last.Verdict = r.host.Clock.Now(), reason.Error(), apply.VerdictFailed
+		last.Time = r.host.Clock.Now()
+		last.Reason = reason.Error()
+		last.Verdict = apply.VerdictFailed
 		switch {
 		case ctx.Err() != nil || (errors.As(reason, &ended) && ended.Ending == host.Interrupted):
 			last.Verdict = apply.VerdictInterrupted

@@ -104,7 +104,8 @@ func findMissingOverrides(last, given []string) []string {
 // normalizeOverride removes the parts of a name that may change between two runs with the same intent.
 func normalizeOverride(name string) string {
 	item := override.ParseName(name)
-	flag, key := item.Flag, item.Key
+	flag := item.Flag
+	key := item.Key
 	switch {
 	case strings.HasPrefix(flag, override.FlagSet):
 		flag = override.FlagSet

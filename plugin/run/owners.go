@@ -49,7 +49,8 @@ func (p *Prepared) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]pl
 			isInRun[in.Record.OldCopy.Address().String()] = true
 		}
 		if in.Record != nil {
-			own, isInRun[in.Record.Address().String()] = append(own, in.Record.Address()), true
+			own = append(own, in.Record.Address())
+			isInRun[in.Record.Address().String()] = true
 		}
 	}
 	holders, err := p.store.Holders(ctx, own)

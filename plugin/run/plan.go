@@ -48,7 +48,8 @@ func Plan(ctx context.Context, h *input.Loader, s input.Source, policy planner.P
 // plan has all steps from desired objects and records to a plan, for every kind of run. Only the planner
 // decides about objects. The later steps add what the run does besides writing them.
 func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, error) {
-	charts, prunes := p.releases(), policy.Prune
+	charts := p.releases()
+	prunes := policy.Prune
 
 	// Complete the policy and the inputs.
 	policy.Rules = p.rules
@@ -79,7 +80,8 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	if err != nil {
 		return nil, err
 	}
-	planned, current := &Planned{Prepared: p, Plan: result.Plan, result: *result}, result.Plan
+	planned := &Planned{Prepared: p, Plan: result.Plan, result: *result}
+	current := result.Plan
 	if err := checkMovedImages(planned); err != nil {
 		return nil, err
 	}

@@ -116,7 +116,8 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 	var more rules.Config
 	p.records, more = p.releases().KeepInstallOnly()
 	if len(more.RebaseRules) > 0 {
-		p.rules, p.ownRules = new(p.rules.With(more)), p.ownRules.With(more)
+		p.rules = new(p.rules.With(more))
+		p.ownRules = p.ownRules.With(more)
 	}
 	if err := p.makeInputs(ctx, started); err != nil {
 		return nil, err

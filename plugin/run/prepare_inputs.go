@@ -102,7 +102,8 @@ func (p *Prepared) readHashKey(ctx context.Context) error {
 // findHiddenPlaces returns mask.Hasher.Hide: the rules of the files, and the secret settings of Applications. Without
 // a schema, the places that the record hides stay hidden.
 func (p *Prepared) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
-	settings, config := map[object.Ref][]mask.Rule{}, p.rules
+	settings := map[object.Ref][]mask.Rule{}
+	config := p.rules
 	for _, r := range p.results {
 		for _, o := range r.Objects {
 			if !kinds.IsApplication(o.Ref()) {
@@ -154,7 +155,8 @@ func (p *Prepared) nameVersions(ctx context.Context, started time.Time) error {
 		if err != nil {
 			return err
 		}
-		p.inputs[i], p.results[i].Objects = in, in.Objects
+		p.inputs[i] = in
+		p.results[i].Objects = in.Objects
 	}
 	return nil
 }
@@ -172,7 +174,8 @@ func (p *Prepared) warnAboutRules() {
 
 // addRecorded adds a manifest that is planned only from its record, without files.
 func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
-	in.Manifest, in.Record = cmp.Or(in.Manifest, rec.Manifest), rec
+	in.Manifest = cmp.Or(in.Manifest, rec.Manifest)
+	in.Record = rec
 	declared, _ := p.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
 	in.WaitTimeout = declared.Timeout
 	p.records[in.Manifest] = rec

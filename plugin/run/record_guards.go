@@ -44,9 +44,11 @@ func (p *Prepared) checkHome(ctx context.Context, inputs []planner.Input) error 
 		if in.Record == nil || in.Unselected || (in.Record.Exists && p.store.Home == "") {
 			continue
 		}
-		refs, namespace := slices.Clone(in.Hooks), ""
+		refs := slices.Clone(in.Hooks)
+		namespace := ""
 		for _, o := range in.Objects {
-			refs, namespace = append(refs, o.Ref()), cmp.Or(namespace, o.Namespace())
+			refs = append(refs, o.Ref())
+			namespace = cmp.Or(namespace, o.Namespace())
 		}
 		for _, f := range in.Former {
 			refs = append(refs, f.Entry.Key.Ref())

@@ -63,7 +63,8 @@ func findHeir(rec *state.Record, results []build.Result) removedManifest {
 			}
 		}
 		if built > m.inherited {
-			m.heir, m.inherited = r.Manifest, built
+			m.heir = r.Manifest
+			m.inherited = built
 		}
 	}
 	return m
@@ -98,7 +99,9 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 }
 
 func (p *Prepared) describeRemoved(m removedManifest) string {
-	name, program, cluster := m.record.Manifest, p.host.Program, p.store.ClusterFlags
+	name := m.record.Manifest
+	program := p.host.Program
+	cluster := p.store.ClusterFlags
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
 	rec := p.records[m.heir]
 	if rec != nil && !rec.Exists {

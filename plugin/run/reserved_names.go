@@ -37,7 +37,8 @@ func duplicateObjects(r build.Result) map[object.Ref]string {
 			continue
 		}
 		as := ""
-		theirs, ours := first.Object.GVK().GroupVersion(), o.GVK().GroupVersion()
+		theirs := first.Object.GVK().GroupVersion()
+		ours := o.GVK().GroupVersion()
 		if theirs != ours {
 			as = fmt.Sprintf(" as %s instead of %s,", theirs, ours)
 		}

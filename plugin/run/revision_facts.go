@@ -27,8 +27,10 @@ const maxDriftFields = 100
 
 // describeRevision returns the revision of a manifest as it is planned.
 func (r *Run) describeRevision(manifest string) history.Revision {
-	p, masker := r.planned, r.planned.masker(r.options.ShowSecrets)
-	masker.Show, masker.Secrets = false, p.Plan.Secrets
+	p := r.planned
+	masker := r.planned.masker(r.options.ShowSecrets)
+	masker.Show = false
+	masker.Secrets = p.Plan.Secrets
 	m := p.Plan.Manifests[slices.IndexFunc(p.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == manifest })]
 	rev := history.Revision{
 		Time: r.host.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
@@ -44,8 +46,11 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 	}
 	to := r.target
 	if to != nil {
-		rev.RollbackTo, rev.RollbackFrom = to.Number, r.currentRevision
-		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
+		rev.RollbackTo = to.Number
+		rev.RollbackFrom = r.currentRevision
+		rev.Charts = to.Charts
+		rev.FilesDigest = to.FilesDigest
+		rev.Settings = to.Settings
 		rev.Leftover = append(rev.Leftover, to.Leftover...)
 	}
 	isWritten := func(o *plan.Object) bool { return o.Op.Writes() }
@@ -261,13 +266,15 @@ func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.R
 				e, _ = other.Find(o.Ref)
 				r = history.DescribeLastRun(other)
 			}
-			e.Key.Manifest, r.Imported = rec.Manifest, "manifest "+claims[i].Manifest
+			e.Key.Manifest = rec.Manifest
+			r.Imported = "manifest " + claims[i].Manifest
 			moved = append(moved, e)
 		}
 		if err != nil {
 			klog.V(2).InfoS("the content from before a move is unknown", "object", o.Ref, "error", err)
 		}
 	}
-	r.Number, r.Result = 0, cmp.Or(r.Result, history.Done)
+	r.Number = 0
+	r.Result = cmp.Or(r.Result, history.Done)
 	return r, slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
 }

@@ -41,7 +41,8 @@ func forEachHistory(names []string, do func(i int) error) []error {
 // beginRevisions stores a running revision for each locked manifest. A history that can't be read or
 // written doesn't stop the run.
 func (r *Run) beginRevisions(ctx context.Context, held locks) {
-	r.origin, r.histories = r.findOrigin(ctx), map[string]*history.Writer{}
+	r.origin = r.findOrigin(ctx)
+	r.histories = map[string]*history.Writer{}
 	names := slices.Sorted(maps.Keys(held))
 	writers := make([]*history.Writer, len(names))
 	failed := forEachHistory(names, func(i int) (err error) {
@@ -51,18 +52,21 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 	var forbidden []string
 	written := r.findWrittenManifests()
 	for i, name := range names {
-		origin, w := r.origin, writers[i]
+		origin := r.origin
+		w := writers[i]
 		err := failed[i]
 		switch {
 		case apierrors.IsForbidden(err) && (w == nil || isMissingRight(err)):
-			forbidden, w = append(forbidden, name), nil
+			forbidden = append(forbidden, name)
+			w = nil
 		case err != nil && ctx.Err() == nil:
 			r.result.AddWarning("manifest %s: this run may be missing in the history: %v", name, err)
 		case w != nil && w.WasDamaged:
 			r.result.AddWarning("manifest %s: Secret %s/%s was damaged, so the history starts again", name, r.planned.store.Home, state.HistoryName(held[name].Record().Address().Name()))
 		}
 		if w != nil {
-			r.histories[name], origin.Revision = w, w.Number()
+			r.histories[name] = w
+			origin.Revision = w.Number()
 		}
 		origin.Overrides = r.nameOverrides(name)
 		origin.RecordOnly = origin.Revision == 0 && !written[name]
@@ -129,7 +133,8 @@ func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Resu
 	defer cancel()
 	names := slices.Sorted(maps.Keys(r.histories))
 	failed := forEachHistory(names, func(i int) error {
-		name, hasStarted := names[i], result.Succeeded != nil
+		name := names[i]
+		hasStarted := result.Succeeded != nil
 		session := held[name]
 		switch {
 		case !hasStarted && !session.Record().Exists:

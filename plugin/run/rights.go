@@ -94,7 +94,8 @@ func objectRights(objects []*plan.Object) []cluster.Right {
 		if !o.MappingKnown {
 			continue
 		}
-		verbs, right := applies[o.Op], cluster.Right{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
+		verbs := applies[o.Op]
+		right := cluster.Right{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
 		if o.Mapping.SupportsOnlyPut() {
 			verbs = puts[o.Op]
 		}

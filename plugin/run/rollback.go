@@ -63,7 +63,8 @@ func PlanRollback(ctx context.Context, h *input.Loader, o Options, back Rollback
 		}
 		return planned, nil
 	}
-	o.Plan.Refresh, o.Plan.Restores = true, true
+	o.Plan.Refresh = true
+	o.Plan.Restores = true
 	return Run{options: o, host: h, plan: makePlan, back: back}.start(ctx)
 }
 
@@ -98,7 +99,8 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 	if err != nil {
 		return nil, err
 	}
-	timeline, numbers := rollback.Timeline(past.Revisions), []int{back.To}
+	timeline := rollback.Timeline(past.Revisions)
+	numbers := []int{back.To}
 	if back.To == 0 {
 		numbers, err = timeline.ListTargets(past.HasRun)
 		if err != nil {
@@ -128,7 +130,9 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 		}
 		isLive := planned.restoration.IsLive(planned.Plan)
 		if chosen == nil || !isLive {
-			chosen, r.target, r.currentRevision = planned, &target.Revision, timeline.Current().Number
+			chosen = planned
+			r.target = &target.Revision
+			r.currentRevision = timeline.Current().Number
 		}
 		if !isLive || len(numbers) == 1 {
 			break
@@ -205,7 +209,8 @@ func (p *Prepared) readTarget(past *history.History, number int) (target rollbac
 	}
 	now := timeline.Current().Settings
 	if target.Imported != "" { // it was made without these settings
-		target.Settings.Rules, target.Settings.RecreateRuns = now.Rules, now.RecreateRuns
+		target.Settings.Rules = now.Rules
+		target.Settings.RecreateRuns = now.RecreateRuns
 	}
 	target.Settings.Renderings = timeline.RestoreRenderings(target.Revision, target.Record)
 	target.Entries, err = past.Objects(number)
@@ -225,14 +230,16 @@ func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, 
 	if err != nil {
 		return nil, err
 	}
-	p.restoration, p.hasher = back, back.Hasher(rules.HiddenBy(p.rules))
+	p.restoration = back
+	p.hasher = back.Hasher(rules.HiddenBy(p.rules))
 	p.addRecorded(target.Record, planner.Input{
 		Objects: back.Objects, Kept: back.Kept, Refused: maps.Clone(back.Refused), Hidden: back.MaskRules(),
 		DefaultNamespace: cmp.Or(target.Settings.DefaultNamespace, target.Record.DefaultNamespace),
 	})
 	planned, err := p.plan(ctx, policy)
 	if err == nil && back.LeaveUnwritable(planned.Plan) {
-		p.inputs[0].Objects, p.inputs[0].Kept = back.Objects, back.Kept
+		p.inputs[0].Objects = back.Objects
+		p.inputs[0].Kept = back.Kept
 		planned, err = p.plan(ctx, policy)
 	}
 	if err != nil {

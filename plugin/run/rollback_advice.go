@@ -88,7 +88,8 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
 func (r *Run) findRetryFlags() string {
-	p, user := r.planned, r.options.Plan
+	p := r.planned
+	user := r.options.Plan
 	secrets := p.restoration.AdviseOnSecrets(p.Plan)
 	isRefused := func(ref object.Ref) bool { return p.restoration.Refused[ref] != "" }
 	staysWithCurrent := r.back.KeepSecrets && !slices.ContainsFunc(secrets.Restorable, isRefused) // the earlier values may be revoked

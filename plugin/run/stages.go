@@ -45,16 +45,19 @@ func orderStages(l *input.Loaded, hooked []releases.Hooked) []order.Stage {
 func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.Gate, err error) {
 	loaded := r.planned.loaded
 	hooked := r.planned.releases().ToHook(r.planned.Plan)
-	stages, gates = orderStages(loaded, hooked), map[string]apply.Gate{}
+	stages = orderStages(loaded, hooked)
+	gates = map[string]apply.Gate{}
 	for i, m := range loaded.SelectedManifests() {
 		work, err := r.gates(held, m, hooked)
 		if err != nil {
 			return nil, nil, err
 		}
 		s := &stages[i]
-		s.Before, s.Behind = work[order.GateBefore(m.Name)] != nil, work[order.GateBehind(m.Name)] != nil
+		s.Before = work[order.GateBefore(m.Name)] != nil
+		s.Behind = work[order.GateBehind(m.Name)] != nil
 		s.Written = work[order.GateWritten(m.Name)] != nil
-		s.Deletion, s.Namespaces = work[order.GateDeletion(m.Name)] != nil, r.hookNamespaces(m.Name)
+		s.Deletion = work[order.GateDeletion(m.Name)] != nil
+		s.Namespaces = r.hookNamespaces(m.Name)
 		maps.Copy(gates, work)
 	}
 	return stages, gates, nil
@@ -154,7 +157,10 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 		return nil
 	}
 	runner := r.planned.newHookRunner(manifest, r.options.Apply)
-	runner.Lock, runner.Report, runner.Done, runner.Masker = session, report, r.observer.HookDone, new(r.planned.masker(r.options.ShowSecrets))
+	runner.Lock = session
+	runner.Report = report
+	runner.Done = r.observer.HookDone
+	runner.Masker = new(r.planned.masker(r.options.ShowSecrets))
 	runner.Spared = r.planned.Plan.SparedHooks
 	if r.options.FollowsHookLogs {
 		runner.FollowLog = r.followHookLog

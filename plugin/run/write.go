@@ -12,7 +12,8 @@ import (
 
 // Execute applies and records the plan, or returns the reason why it can't. The result is never nil.
 func (r *Run) Execute(ctx context.Context, o Observer) (*Result, error) {
-	r.observer, r.result = o, &Result{}
+	r.observer = o
+	r.result = &Result{}
 	ctx, r.stop = context.WithCancelCause(ctx)
 	defer r.stop(nil)
 	err := r.Obstacle()
@@ -99,7 +100,8 @@ func (r *Run) write(ctx context.Context) error {
 func (r *Run) finishApply(ctx context.Context) (err error) {
 	p := r.planned
 	r.result.TakenReleases, err = p.releases().FinishTakeovers(ctx, p.takeovers)
-	r.result.ChartNotes, r.result.Texts = p.releases().ListNotes(p.Plan, r.planned.masker(r.options.ShowSecrets)), p.listTexts()
+	r.result.ChartNotes = p.releases().ListNotes(p.Plan, r.planned.masker(r.options.ShowSecrets))
+	r.result.Texts = p.listTexts()
 	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 }
 

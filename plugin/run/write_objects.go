@@ -36,7 +36,8 @@ func (r *Run) writeObjects(ctx context.Context, held locks) (apply.Result, error
 		return apply.Result{}, err
 	}
 	executor := r.executor(r.planned, held)
-	executor.Gates, executor.Announces = gates, true
+	executor.Gates = gates
+	executor.Announces = true
 	executor.WaitAdvice = r.adviseOnWaits()
 	executor.Inquiries = r.acceptInterrupts(held)
 	before := r.podsWithLogs(ctx)

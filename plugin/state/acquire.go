@@ -200,11 +200,15 @@ func (w *watchedLease) note(u *unstructured.Unstructured, now time.Time) {
 	session := strings.Join([]string{string(u.GetUID()), u.GetAnnotations()[AnnotationSession], leaseHolder(u)}, " ")
 	switch {
 	case session != w.session:
-		w.session, w.alive, w.changed = session, false, now
+		w.session = session
+		w.alive = false
+		w.changed = now
 	case u.GetResourceVersion() != w.resourceVersion || renewed != w.renewed:
-		w.alive, w.changed = true, now
+		w.alive = true
+		w.changed = now
 	}
-	w.resourceVersion, w.renewed = u.GetResourceVersion(), renewed
+	w.resourceVersion = u.GetResourceVersion()
+	w.renewed = renewed
 }
 
 func (w *watchedLease) unchangedFor(now time.Time) time.Duration { return now.Sub(w.changed) }

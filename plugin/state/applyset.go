@@ -54,7 +54,8 @@ func (r *Record) ApplySetID() string {
 // their namespaces don't fit into an annotation: a parent with an incomplete list would hide
 // objects from other tools.
 func (h Home) parentMetadata(configMap, toolVersion string, members iter.Seq[Key]) (labels, annotations map[string]string) {
-	kinds, spaces := map[string]bool{}, map[string]bool{}
+	kinds := map[string]bool{}
+	spaces := map[string]bool{}
 	for k := range members {
 		kinds[k.Ref().GroupKind().String()] = true
 		ns := k.Namespace

@@ -87,7 +87,8 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 		}
 		e := b.entry(r.Entries[i].Key)
 		if !lazy {
-			e.Body, e.packed = e.LastApplied(), nil
+			e.Body = e.LastApplied()
+			e.packed = nil
 		}
 		if r.Entries[i].Secrecy == HiddenPending {
 			e.Secrecy = HiddenPending
@@ -114,10 +115,12 @@ func encodeBodies(entries []Entry, limit int) (packed [][]byte, notes []string, 
 	}
 	p := packer{limit: limit}
 	for i, e := range entries {
-		text, note := texts[i], omitted[i]
+		text := texts[i]
+		note := omitted[i]
 		if !p.fits(text) {
 			note = fmt.Sprintf("the last-applied body of %s is not recorded: it is too large", e.Key.Ref())
-			e.Body, e.packed = nil, nil
+			e.Body = nil
+			e.packed = nil
 			text, _, err = encodeBody(e)
 			if err != nil {
 				return nil, nil, err
@@ -140,7 +143,8 @@ func encodeBodies(entries []Entry, limit int) (packed [][]byte, notes []string, 
 // encodeEach encodes the entries on all cores. The check for secret values is most of the time that
 // a save takes.
 func encodeEach(entries []Entry) (texts [][]byte, notes []string, err error) {
-	texts, notes = make([][]byte, len(entries)), make([]string, len(entries))
+	texts = make([][]byte, len(entries))
+	notes = make([]string, len(entries))
 	var group errgroup.Group
 	workers := runtime.GOMAXPROCS(0)
 	for first := range workers {

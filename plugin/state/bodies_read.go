@@ -105,7 +105,8 @@ func (s *Store) fetchBodies(ctx context.Context, manifest string) (parts []bodyP
 		if err != nil {
 			return parts, all, err
 		}
-		parts, all = append(parts, part), append(all, found...)
+		parts = append(parts, part)
+		all = append(all, found...)
 	}
 	return parts, all, nil
 }

@@ -22,7 +22,8 @@ const bodiesType = "tazuna.pepabo.com/record"
 func (s *Session) saveBodies(ctx context.Context, final bool) {
 	s.mu.Lock()
 	renderings := s.renderingsToSave(final)
-	dirty, entries := s.bodiesDirty || !s.isSaved(renderings), s.listBodies()
+	dirty := s.bodiesDirty || !s.isSaved(renderings)
+	entries := s.listBodies()
 	s.bodiesDirty = false
 	s.mu.Unlock()
 	if !dirty {
@@ -53,7 +54,8 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry, renderings [
 	}
 	s.addNotes(notes...)
 	s.mu.Lock()
-	stored, isSaved := s.listRenderings(renderings), s.isSaved(renderings)
+	stored := s.listRenderings(renderings)
+	isSaved := s.isSaved(renderings)
 	s.mu.Unlock()
 	if len(packed) == 0 && len(stored) > 0 { // a chart of only hooks
 		packed = [][]byte{packNoEntries()}

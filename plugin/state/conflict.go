@@ -48,13 +48,15 @@ func (h Home) movedError(manifest string, s *shard, now *unstructured.Unstructur
 	}
 	run := lastRun(now)
 	if run.Session != "" && (s.live == nil || lastRun(s.live).Session != run.Session) {
-		e.By, e.At = run.who(), run.Time
+		e.By = run.who()
+		e.At = run.Time
 		return e
 	}
 	// It wasn't a run of this tool: the newest entry of managedFields is the best guess.
 	for _, entry := range now.GetManagedFields() {
 		if entry.Time != nil && entry.Time.After(e.At) {
-			e.By, e.At = "field manager "+entry.Manager, entry.Time.Time
+			e.By = "field manager " + entry.Manager
+			e.At = entry.Time.Time
 		}
 	}
 	return e

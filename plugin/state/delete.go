@@ -28,7 +28,8 @@ func (s *Session) Delete(ctx context.Context) error {
 		return ErrFrozen
 	}
 	s.mu.Lock()
-	shards, isShared := s.draft.shards, s.own != nil
+	shards := s.draft.shards
+	isShared := s.own != nil
 	s.mu.Unlock()
 	if isShared {
 		return s.leaveToNeighbours(ctx)
@@ -44,14 +45,17 @@ func (s *Session) Delete(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.draft, _ = newDraft(s.draft.manifest, nil)
-	s.touched, s.bodiesDirty = false, false
+	s.touched = false
+	s.bodiesDirty = false
 	return nil
 }
 
 // leaveToNeighbours removes the record from objects that other records still use.
 func (s *Session) leaveToNeighbours(ctx context.Context) error {
 	s.mu.Lock()
-	s.isDeleted, s.touched, s.info.Renderings = true, false, []Rendering{}
+	s.isDeleted = true
+	s.touched = false
+	s.info.Renderings = []Rendering{}
 	s.mu.Unlock()
 	err := s.saveConfigMaps(ctx, ResultDone)
 	if err == nil {

@@ -98,7 +98,8 @@ func compare(rec *Record, found []int, o object.Object, h mask.Hasher) (c Change
 		return c, true, nil
 	}
 	e := rec.Entries[nearest(rec, found, c.Key)]
-	c.Type, c.Was = Modified, e.ContentHash
+	c.Type = Modified
+	c.Was = e.ContentHash
 	if e.ContentHash == "" || e.Key.Version != c.Key.Version {
 		return c, true, nil
 	}

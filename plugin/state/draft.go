@@ -195,7 +195,8 @@ func keptNamespace(k Key, found []place) Key {
 
 // drop removes one entry, and reports whether there was one.
 func (d *draft) drop(k Key) bool {
-	ref, found := k.Ref(), false
+	ref := k.Ref()
+	found := false
 	d.places[ref] = slices.DeleteFunc(d.places[ref], func(p place) bool {
 		if p.key != k {
 			return false
@@ -215,7 +216,8 @@ func (d *draft) drop(k Key) bool {
 func (d *draft) dropDamaged(damaged DamagedEntry) error {
 	for i, s := range d.shards {
 		if s.name == damaged.ConfigMap && s.missing && damaged.DataKey == "" {
-			s.missing, s.dirty = false, true
+			s.missing = false
+			s.dirty = true
 			return nil
 		}
 		value, ok := s.data[damaged.DataKey]

@@ -75,7 +75,8 @@ func (e Entry) LastApplied() map[string]any {
 
 // WithPackedBody returns the entry with a body as JSON, which LastApplied decodes on demand.
 func (e Entry) WithPackedBody(text []byte) Entry {
-	e.Body, e.packed = nil, text
+	e.Body = nil
+	e.packed = text
 	return e
 }
 

@@ -181,6 +181,8 @@ func (r *Record) AtPlainName() *Record {
 // reopen returns another record with the facts that Find has added to r.
 func (r *Record) reopen(g *group, at Address) *Record {
 	rec := g.open(at)
-	rec.Siblings, rec.plain, rec.ownName = r.Siblings, r.plain, r.ownName
+	rec.Siblings = r.Siblings
+	rec.plain = r.plain
+	rec.ownName = r.ownName
 	return rec
 }

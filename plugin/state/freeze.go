@@ -147,7 +147,8 @@ func (s *shard) hasOnlyOtherFreezes(u *unstructured.Unstructured) bool {
 	if s.index > 0 || s.live == nil || s.live.GetUID() != u.GetUID() {
 		return false
 	}
-	known, found := s.live.GetAnnotations(), u.GetAnnotations()
+	known := s.live.GetAnnotations()
+	found := u.GetAnnotations()
 	delete(known, annotationFreezes)
 	delete(found, annotationFreezes)
 	return maps.Equal(known, found) && maps.Equal(s.live.GetLabels(), u.GetLabels()) && s.liveSum == sumData(u)

@@ -43,8 +43,12 @@ func (r *Record) facts() facts {
 }
 
 func (r *Record) setFacts(f facts) {
-	r.LastRun, r.Metadata, r.IsUnclear = f.LastRun, Metadata{f.Commit, f.SyncedAt}, f.IsUnclear
-	r.DefaultNamespace, r.FieldManager, r.DeleteHooks = f.DefaultNamespace, f.FieldManager, f.DeleteHooks
+	r.LastRun = f.LastRun
+	r.Metadata = Metadata{f.Commit, f.SyncedAt}
+	r.IsUnclear = f.IsUnclear
+	r.DefaultNamespace = f.DefaultNamespace
+	r.FieldManager = f.FieldManager
+	r.DeleteHooks = f.DeleteHooks
 	r.IsInstallation = f.IsInstallation
 	r.Source = f.Source
 	r.CreatedNamespaces = f.CreatedNamespaces
@@ -108,10 +112,14 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 			rec.fill(own, s.LazyBodies)
 		}
 		rec.Renderings = bodies.selectRenderings(environment, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
-		rec.OldCopy, rec.Freeze = rec.LastRun.OldCopy, readFreeze(d.first(), environment)
-		rec.Manifest, rec.Environment, rec.name = g.manifest, environment, s.Home.newAddress(g.manifest, "", d.manifest).name
+		rec.OldCopy = rec.LastRun.OldCopy
+		rec.Freeze = readFreeze(d.first(), environment)
+		rec.Manifest = g.manifest
+		rec.Environment = environment
+		rec.name = s.Home.newAddress(g.manifest, "", d.manifest).name
 		for i := range rec.Entries {
-			rec.Entries[i].Key.Manifest, rec.Entries[i].environments = g.manifest, nil
+			rec.Entries[i].Key.Manifest = g.manifest
+			rec.Entries[i].environments = nil
 		}
 	}
 	return g
@@ -119,8 +127,10 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 
 // divide gives each environment its entries and facts.
 func (g *group) divide(whole *Record, d *draft, declared map[string]string) {
-	stored, isOld := readFacts(d.first().live), whole.LastRun.Format < currentFormat
-	members, entries := readMembers(d.shards), map[string][]Entry{}
+	stored := readFacts(d.first().live)
+	isOld := whole.LastRun.Format < currentFormat
+	members := readMembers(d.shards)
+	entries := map[string][]Entry{}
 	var unassigned []Entry
 	for _, e := range whole.Entries {
 		var owners map[string]string
@@ -129,7 +139,8 @@ func (g *group) divide(whole *Record, d *draft, declared map[string]string) {
 		}
 		environments := slices.Collect(maps.Keys(owners))
 		if len(e.environments) > 0 && (isOld || owners == nil) {
-			environments, owners = e.environments, nil
+			environments = e.environments
+			owners = nil
 		}
 		for _, environment := range environments {
 			entries[environment] = append(entries[environment], e.withOwnHash(owners[environment]))
@@ -176,7 +187,11 @@ func (g *group) open(at Address) *Record {
 		g = g.withSuccession(at.Environment, at.succession)
 	}
 	rec := new(*cmp.Or(g.records[at.Environment], &g.blank))
-	rec.Manifest, rec.Environment, rec.name, rec.succession, rec.group = at.Manifest, at.Environment, at.name, at.succession, g
+	rec.Manifest = at.Manifest
+	rec.Environment = at.Environment
+	rec.name = at.name
+	rec.succession = at.succession
+	rec.group = g
 	return rec
 }
 

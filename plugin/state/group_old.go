@@ -21,7 +21,8 @@ func assign(entries map[string][]Entry, unassigned []Entry, whole *Record, known
 	isAlone := len(sets.KeySet(entries).Insert(known...)) == 1 && !slices.ContainsFunc(whole.LastRun.listRuns(), func(run Run) bool {
 		return run.Environment != known[0] && !run.RecordOnly
 	})
-	users, homes := map[string]sets.Set[string]{}, map[string]string{}
+	users := map[string]sets.Set[string]{}
+	homes := map[string]string{}
 	for environment := range sets.KeySet(entries).Insert(known...).Delete("") {
 		used := collectNamespaces(entries[environment])
 		homes[environment] = cmp.Or(declared[environment], findOnly(used))
@@ -60,7 +61,8 @@ func findOnly(names sets.Set[string]) string {
 // deriveFacts selects the facts of one environment from those of the whole record. stored are its facts
 // from before an older version wrote the record. known counts the environments that the record names.
 func (g *group) deriveFacts(environment string, whole *Record, stored facts, known int) facts {
-	rec, f := g.records[environment], whole.facts()
+	rec := g.records[environment]
+	f := whole.facts()
 	f.LastRun = whole.LastRun.selectEnvironment(environment, len(g.records) == 1 && known == 1)
 	if f.LastRun.Time.IsZero() && !stored.LastRun.Time.IsZero() {
 		return stored
@@ -73,7 +75,8 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 	last := f.LastRun.Effective()
 	latest := whole.LastRun.Effective()
 	if latest.Environment != last.Environment && last.Result == ResultDone {
-		f.Commit, f.SyncedAt = last.Commit, last.Time
+		f.Commit = last.Commit
+		f.SyncedAt = last.Time
 	}
 	isForeign := func(namespace string) bool {
 		return g.isOfOthers(namespace, environment) || (whole.LastRun.Effective().Environment != last.Environment && !rec.namespaces.Has(namespace))
@@ -88,7 +91,8 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 		}
 	}
 	if len(g.records) > 1 && len(rec.Entries) > 0 && !rec.applied() {
-		f.Commit, f.SyncedAt = "", time.Time{}
+		f.Commit = ""
+		f.SyncedAt = time.Time{}
 	}
 	return f
 }

@@ -40,7 +40,8 @@ func (s *Session) findInNeighbours(ref object.Ref) (Entry, bool) {
 func (s *Session) setOwn(ref object.Ref, hash string) {
 	old, isListed := s.own[ref]
 	if s.own != nil && (!isListed || old != hash) {
-		s.own[ref], s.draft.first().dirty = hash, true
+		s.own[ref] = hash
+		s.draft.first().dirty = true
 	}
 }
 
@@ -99,9 +100,11 @@ func (s *Session) encodeMembers(sh *shard) string {
 // listBodies returns the entries with details of all records in the session's objects. Each names all
 // environments of its object, so that an older version doesn't delete it for one of them.
 func (s *Session) listBodies() (all []Entry) {
-	neighbours, environments := s.findNeighbours(), map[object.Ref][]string{}
+	neighbours := s.findNeighbours()
+	environments := map[object.Ref][]string{}
 	add := func(environment string, e Entry) {
-		e.Key, e.owner = s.toStoredKey(e.Key), nil
+		e.Key = s.toStoredKey(e.Key)
+		e.owner = nil
 		if len(neighbours) > 0 {
 			e.owner = &environment
 		}

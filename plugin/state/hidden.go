@@ -61,9 +61,11 @@ func (r *Record) markSecrecy(annotation string) {
 			e.Secrecy = HiddenPending
 		case e.hasDetails():
 		case len(listed) > 0 && (listed[allFound] || listed[foundMark(e.Key)]):
-			e.Secrecy, hides = HiddenUnread, true
+			e.Secrecy = HiddenUnread
+			hides = true
 		case unlisted:
-			e.Secrecy, hides = HiddenUnknown, true
+			e.Secrecy = HiddenUnknown
+			hides = true
 		}
 	}
 	if hides {
@@ -77,7 +79,8 @@ func (s *Session) hiddenAnnotation(isRunning bool) string {
 	all := allFound
 	for k := range s.draft.keys() {
 		if (isRunning && s.hiding[k.Ref()]) || s.secrecy(k) == HiddenPending {
-			marks, all = append(marks, pendingMark+foundMark(k)), allFound+" "+pendingMark+allFound
+			marks = append(marks, pendingMark+foundMark(k))
+			all = allFound + " " + pendingMark + allFound
 		}
 		other, _ := s.findInNeighbours(k.Ref())
 		if len(s.bodies[k.Ref()].Hidden)+len(other.Hidden) > 0 || s.secrecy(k) == HiddenUnread {

@@ -64,7 +64,8 @@ func (s *Store) parseGroup(ctx context.Context, name string, parts []*unstructur
 		shards[i] = readShard(i, u)
 	}
 	d, damaged := newDraft(name, shards)
-	whole, bodies := newRecord(d, damaged), storedBodies{}
+	whole := newRecord(d, damaged)
+	bodies := storedBodies{}
 	if isExact && whole.LastRun.Format < currentFormat {
 		bodies = s.readBodies(ctx, whole)
 	}

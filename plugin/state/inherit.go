@@ -23,7 +23,8 @@ func (s *Session) Inherit(old *Record) {
 		from = s.record
 	}
 	s.mu.Lock()
-	s.inherited, s.touched = from.LastRun, true
+	s.inherited = from.LastRun
+	s.touched = true
 	s.inheritedFreeze = old.Freeze
 	if old.Home == s.record.Home { // a record must not make a run change one in another namespace
 		s.oldCopy = &OldCopy{old.Manifest, old.Environment, old.name, old.LastRun.Time}
@@ -54,7 +55,8 @@ func (c *OldCopy) Address() Address {
 func (s *Session) ForgetOldCopy() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.oldCopy, s.touched = nil, s.touched || s.oldCopy != nil
+	s.touched = s.touched || s.oldCopy != nil
+	s.oldCopy = nil
 }
 
 // KeepLastRun is for a command that only edits the record. The record still names the run that has written

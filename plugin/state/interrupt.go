@@ -68,7 +68,8 @@ func (l *lease) answerInterrupt(next *unstructured.Unstructured) {
 		return
 	}
 	l.mu.Lock()
-	decide, heir := l.decide, l.heir
+	decide := l.decide
+	heir := l.heir
 	l.mu.Unlock()
 	switch {
 	case heir.Session == request.Session: // the write of the first answer has failed

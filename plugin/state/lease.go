@@ -73,7 +73,11 @@ func (l *lease) body(found *unstructured.Unstructured, now time.Time) map[string
 func (l *lease) accept(u *unstructured.Unstructured, sentAt time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.live, l.renewed, l.took, l.failed, l.denials = u, sentAt, l.clock.Since(sentAt), nil, 0
+	l.live = u
+	l.renewed = sentAt
+	l.took = l.clock.Since(sentAt)
+	l.failed = nil
+	l.denials = 0
 }
 
 // nextTTL is the TTL for the next renewal. It grows if writes are slow, as behind a slow webhook,

@@ -19,7 +19,8 @@ type ahead struct {
 func (s *Store) Expect(manifests ...string) {
 	s.ahead.mu.Lock()
 	defer s.ahead.mu.Unlock()
-	s.ahead.expected, s.ahead.seen = slices.Clone(manifests), map[string]*watchedLease{}
+	s.ahead.expected = slices.Clone(manifests)
+	s.ahead.seen = map[string]*watchedLease{}
 }
 
 // watchedLease returns the observations of a manifest's Lease so far. The wait for it starts now.

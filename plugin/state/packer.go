@@ -85,7 +85,9 @@ func gzippedSize(entry []byte) int {
 // packNoEntries returns a document without entries.
 func packNoEntries() []byte {
 	var p packer
-	_, _ = p.add(nil), p.end() // a write to a buffer can't fail
+	// A write to a buffer can't fail.
+	_ = p.add(nil)
+	_ = p.end()
 	return p.packed[0]
 }
 
@@ -98,7 +100,10 @@ func (p *packer) end() error {
 		return err
 	}
 	p.packed = append(p.packed, p.out.Bytes())
-	p.out, p.zip, p.entries, p.pending = nil, nil, 0, 0
+	p.out = nil
+	p.zip = nil
+	p.entries = 0
+	p.pending = 0
 	return nil
 }
 

@@ -20,7 +20,8 @@ var errShrunk = errors.New("the parts of the record were made smaller")
 func (d *draft) readPartSize(first *shard) {
 	size, err := strconv.Atoi(first.annotation(AnnotationPartSize))
 	if err == nil && size >= minPartBytes && size < shardLimit {
-		d.partSize, d.limit = size, size
+		d.partSize = size
+		d.limit = size
 	}
 }
 
@@ -67,7 +68,8 @@ func (d *draft) split() {
 // may the entries leave their old shards, or a killed run would lose them.
 func (s *Session) saveMoved(ctx context.Context) error {
 	s.mu.Lock()
-	moved, first := s.draft.moved, s.draft.first()
+	moved := s.draft.moved
+	first := s.draft.first()
 	added := slices.DeleteFunc(slices.Clone(s.draft.shards[1:]), func(sh *shard) bool { return sh.live != nil })
 	first.dirty = true
 	s.mu.Unlock()

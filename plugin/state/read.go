@@ -31,7 +31,8 @@ func (s *Store) read(ctx context.Context, name string) (*group, *draft, []bodyPa
 		return nil, nil, nil, err
 	}
 	d, damaged := newDraft(name, shards)
-	whole, bodies := newRecord(d, damaged), storedBodies{}
+	whole := newRecord(d, damaged)
+	bodies := storedBodies{}
 	if whole.Exists {
 		bodies = s.readBodies(ctx, whole)
 		whole.markSecrecy(d.first().annotation(AnnotationHiddenValues))
@@ -134,7 +135,8 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 		return rec
 	}
 	first := l.shards[0]
-	rec.configMap, rec.Home = first.name, NewHome(first.live.GetNamespace())
+	rec.configMap = first.name
+	rec.Home = NewHome(first.live.GetNamespace())
 	for i := range damaged {
 		damaged[i].Home = rec.Home
 	}

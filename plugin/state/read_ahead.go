@@ -50,7 +50,8 @@ func (s *Store) NewReader() *Reader {
 func (r *Reader) List(ctx context.Context) ([]Header, error) {
 	r.listing.Do(func() {
 		r.headers, r.listErr = r.store.listHeaders(ctx)
-		r.byManifest, r.stored = map[string][]Header{}, sets.New[string]()
+		r.byManifest = map[string][]Header{}
+		r.stored = sets.New[string]()
 		for _, h := range r.headers {
 			r.byManifest[h.Manifest] = append(r.byManifest[h.Manifest], h)
 			r.stored.Insert(h.Name())

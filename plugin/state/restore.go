@@ -79,7 +79,8 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 	if err != nil {
 		s.addNotes(fmt.Sprintf("the last-applied bodies can't be read: %v", err))
 	}
-	known, environments := map[object.Ref]Entry{}, sets.New(s.record.Environment).Delete("")
+	known := map[object.Ref]Entry{}
+	environments := sets.New(s.record.Environment).Delete("")
 	for _, b := range bodies {
 		k, err := ParseKey(b.Key)
 		if err == nil && b.ContentHash != "" {

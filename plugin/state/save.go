@@ -63,7 +63,8 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.announced, s.failed = false, false
+	s.announced = false
+	s.failed = false
 	if final {
 		s.touched = false
 	}
@@ -150,7 +151,9 @@ func (s *Session) saveShard(ctx context.Context, sh *shard, result string) error
 			return nil
 		}
 		sh.dirty = false // later changes belong to the next save
-		isNew, data, body := sh.live == nil, maps.Clone(sh.data), s.render(sh, result)
+		isNew := sh.live == nil
+		data := maps.Clone(sh.data)
+		body := s.render(sh, result)
 		s.mu.Unlock()
 
 		u, err := s.send(ctx, isNew, body)
@@ -229,7 +232,8 @@ func (s *Session) render(sh *shard, result string) map[string]any {
 	}
 	u.Object["data"] = data
 
-	annotations, labels := u.GetAnnotations(), u.GetLabels()
+	annotations := u.GetAnnotations()
+	labels := u.GetLabels()
 	if annotations == nil {
 		annotations = map[string]string{}
 	}
@@ -271,7 +275,8 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 		values[AnnotationRecordOf] = rec.Manifest
 	}
 	if sh.index == 0 {
-		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
+		values[AnnotationEnvironments] = s.encodeFacts(own)
+		values[AnnotationDeleteHooks] = encodeDeleteHooks(own.DeleteHooks)
 		values[annotationFreezes] = s.encodeFreezes(sh)
 		values[AnnotationCreatedNamespaces] = encodeCreatedNamespaces(own.CreatedNamespaces)
 		values[AnnotationChartDefinitions] = strings.Join(own.ChartDefinitions, ",")
@@ -280,7 +285,8 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 		if own.IsInstallation && values[AnnotationEnvironments] == "" {
 			values[AnnotationInstallation] = "true"
 		}
-		values[AnnotationDefaultNamespace], values[AnnotationFieldManager] = own.DefaultNamespace, own.FieldManager
+		values[AnnotationDefaultNamespace] = own.DefaultNamespace
+		values[AnnotationFieldManager] = own.FieldManager
 	}
 	for name, value := range values {
 		annotations[name] = value
@@ -327,7 +333,8 @@ func (s *Session) describeRecord(sh *shard, result string, labels, annotations m
 
 // run describes this run for the annotation.
 func (s *Session) run(result string) Run {
-	who, run := s.store.Identity, s.inherited
+	who := s.store.Identity
+	run := s.inherited
 	if run.Time.IsZero() {
 		run = Run{
 			User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion, Operation: s.operation,
@@ -335,7 +342,10 @@ func (s *Session) run(result string) Run {
 			IsCancelled: result != ResultDone && result != ResultRunning && s.isCancelled(), Origin: s.origin, Earlier: s.record.LastRun.keepFor(s.origin),
 		}
 	}
-	run.Session, run.ListsHidden, run.Environment, run.Format = s.lease.session, s.listsHidden(), s.record.Environment, currentFormat
+	run.Session = s.lease.session
+	run.ListsHidden = s.listsHidden()
+	run.Environment = s.record.Environment
+	run.Format = currentFormat
 	run.OldCopy = s.oldCopy
 	return run
 }

@@ -114,12 +114,16 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 	if len(s.draft.shards) == 0 {
 		return nil
 	}
-	rec, first := s.record, s.draft.first()
+	rec := s.record
+	first := s.draft.first()
 	if g.manifest != at.Manifest {
 		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name", s.store.Home.String(), first.name, g.manifest)
 	}
-	s.savedRenderings, s.metadata, s.oldCopy = rec.Renderings, rec.Metadata, rec.LastRun.OldCopy
-	s.touched, s.bodiesDirty = at.succession != nil, at.succession != nil
+	s.savedRenderings = rec.Renderings
+	s.metadata = rec.Metadata
+	s.oldCopy = rec.LastRun.OldCopy
+	s.touched = at.succession != nil
+	s.bodiesDirty = at.succession != nil
 	if first.annotation(AnnotationEnvironments) != "" && rec.Exists { // the value may be that of another record
 		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
 	}
@@ -175,7 +179,8 @@ func (s *Session) Hold(ctx context.Context) error { return s.lease.hold(ctx) }
 func (s *Session) Failed() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.failed, s.hasFailure = s.record.Exists && s.info.PlanDigest == "", true
+	s.failed = s.record.Exists && s.info.PlanDigest == ""
+	s.hasFailure = true
 }
 
 // Describe sets the data about this run that are saved with the record.
@@ -193,7 +198,8 @@ func (s *Session) Describe(info RunInfo) {
 func (s *Session) SetResult(result string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.info.Result, s.failed = result, true
+	s.info.Result = result
+	s.failed = true
 }
 
 // SetOrigin sets the origin that is saved with this run.
@@ -251,7 +257,8 @@ func (s *Session) Applied(e Entry) {
 	}
 	s.bodies[e.Key.Ref()] = e
 	s.setOwn(e.Key.Ref(), e.ContentHash)
-	s.touched, s.bodiesDirty = true, true
+	s.touched = true
+	s.bodiesDirty = true
 }
 
 // Removed drops an entry, because the object was deleted or belongs to another manifest. An entry
@@ -263,7 +270,8 @@ func (s *Session) Removed(k Key) {
 	if other, isShared := s.findInNeighbours(k.Ref()); isShared {
 		s.draft.finish(s.toStoredKey(other.Key), other.ContentHash)
 		delete(s.own, k.Ref())
-		s.touched, s.draft.first().dirty = true, true
+		s.touched = true
+		s.draft.first().dirty = true
 	} else if s.draft.drop(k) {
 		s.touched = true
 		if len(s.draft.find(k.Ref())) == 0 {

@@ -35,7 +35,9 @@ func (r *Record) TakeOver(old *Record) *Record { return r.succeed(old, nil) }
 // The files must build an object of old in each of its namespaces. But an older version may have mixed
 // environments in old. r then takes only the built objects, and those in its own namespace.
 func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record {
-	objects, matched, used := sets.New[object.Ref](), sets.New[string](), sets.New[string]()
+	objects := sets.New[object.Ref]()
+	matched := sets.New[string]()
+	used := sets.New[string]()
 	for _, ref := range built {
 		used.Insert(ref.Namespace)
 		if e, isListed := old.Find(ref); isListed {
@@ -102,12 +104,15 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 	}
 	sortEntries(entries)
 	heir = heir.WithEntries(entries)
-	heir.Environment, heir.IsUnclear, heir.Freeze = environment, false, cmp.Or(heir.Freeze, old.Freeze)
+	heir.Environment = environment
+	heir.IsUnclear = false
+	heir.Freeze = cmp.Or(heir.Freeze, old.Freeze)
 	next.records[environment] = heir
 	delete(next.records, s.from)
 	rest := old.withoutClaimed(isTaken)
 	if rest != nil {
-		rest.IsUnclear, next.records[s.from] = true, rest
+		next.records[s.from] = rest
+		rest.IsUnclear = true
 	}
 	if next.isOfOthers(heir.DefaultNamespace, environment) {
 		heir.DefaultNamespace = findOnly(heir.namespaces)

@@ -37,7 +37,8 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 		ref := keptNamespace(k, s.draft.find(k.Ref())).Ref()
 		_, isListed := s.own[ref]
 		if s.own != nil && !isListed {
-			s.own[ref], s.begun = "", true
+			s.own[ref] = ""
+			s.begun = true
 		}
 	}
 	needed := s.begun || (len(wanted) > 0 && !s.isParent())
@@ -60,7 +61,9 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 func (s *Session) Announce(hiding map[object.Ref]bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.hiding, s.begun, s.touched = hiding, s.record.Exists, s.touched || s.record.Exists
+	s.hiding = hiding
+	s.begun = s.record.Exists
+	s.touched = s.touched || s.record.Exists
 }
 
 // isParent reports whether the first ConfigMap is the ApplySet parent of all entries. KEP-3659

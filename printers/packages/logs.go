@@ -77,7 +77,8 @@ func Timeline(lines []report.LogLine, o printers.Options) error {
 			l.Level = ""
 			text := timelineSentence(l)
 			if text != "" {
-				l.Message, l.Fields = text, nil
+				l.Message = text
+				l.Fields = nil
 			}
 		}
 		p.logLine(l)

@@ -160,7 +160,8 @@ func (p *printer) operationNodes(namespace string, nodes []report.OperationNode,
 		line := p.objectName(namespace, n.Object) + " (" + printers.CleanCell(n.Type) + ")"
 		separator := ", waits for "
 		for _, other := range n.WaitsFor {
-			line, separator = line+separator+p.objectName(namespace, other), ", "
+			line = line + separator + p.objectName(namespace, other)
+			separator = ", "
 		}
 		p.Text(indent, p.operationStatus(n.Status), " ", line)
 		p.operationNodes(namespace, n.Below, indent+"  ")

@@ -12,7 +12,8 @@ import (
 // Queues prints each task queue with its tasks, followed by a summary.
 func Queues(q *report.Queues, o printers.Options) error {
 	p := newPrinter(o)
-	active, tasks := 0, 0
+	active := 0
+	tasks := 0
 	for _, name := range slices.Sorted(maps.Keys(q.Queues)) {
 		queue := q.Queues[name]
 		p.Line(fmt.Sprintf("Queue '%s': %d task(s)", printers.CleanCell(name), queue.Length))
@@ -43,7 +44,8 @@ func Queues(q *report.Queues, o printers.Options) error {
 
 // repeats counts the waiting tasks that follow the first one and have its name.
 func repeats[T any](all []T, task func(T) report.Task) int {
-	first, n := task(all[0]), 0
+	first := task(all[0])
+	n := 0
 	for first.Index > 1 && n+1 < len(all) && task(all[n+1]).Name == first.Name && task(all[n+1]).Index > 1 {
 		n++
 	}

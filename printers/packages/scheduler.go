@@ -53,7 +53,8 @@ func Convergence(c *report.Convergence, o printers.Options) error {
 	}
 	t := &printers.Table{Header: []string{"PACKAGE", "STATE", "WAITS-FOR", "ERROR"}}
 	for _, name := range c.Names() {
-		one, state := c.Packages[name], printers.Cell{Text: "running"}
+		one := c.Packages[name]
+		state := printers.Cell{Text: "running"}
 		if one.Error != "" {
 			state = printers.Cell{Text: "error", Color: p.Paint.Bad}
 		} else if one.WaitsFor != "" {

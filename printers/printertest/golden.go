@@ -68,7 +68,9 @@ func GoldenOnTerminals(t *testing.T, name string, write func(printers.Options) e
 	for _, columns := range []int{80, 120} {
 		var out bytes.Buffer
 		o := Options(&out)
-		o.Terminal, o.Columns, o.Color = true, columns, true
+		o.Terminal = true
+		o.Columns = columns
+		o.Color = true
 		require.NoError(t, write(o))
 		for line := range strings.Lines(out.String()) {
 			require.LessOrEqual(t, ansi.StringWidth(line), columns, line)

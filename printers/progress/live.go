@@ -50,7 +50,8 @@ func NewLive(out io.Writer, colors bool, environment []string) *Live {
 	if f, ok := out.(*os.File); ok { // a short run may end before the program reports the size
 		width, height, err := term.GetSize(int(f.Fd()))
 		if err == nil && width > 0 {
-			model.width, model.height = width, height
+			model.width = width
+			model.height = height
 		}
 	}
 	l.program = tea.NewProgram(model, tea.WithOutput(watched(out, sync.OnceFunc(l.release))), tea.WithInput(nil),

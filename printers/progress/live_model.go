@@ -51,7 +51,8 @@ func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		if msg.Width > 0 {
-			m.width, m.height = msg.Width, msg.Height
+			m.width = msg.Width
+			m.height = msg.Height
 		}
 	case liveTick:
 		m.now = time.Time(msg)
@@ -100,7 +101,10 @@ func (m *liveModel) selected() *row {
 
 // printDetails returns a command that runs beside the table, so it doesn't use the model.
 func (m *liveModel) printDetails(r *row) tea.Cmd {
-	shown, inspect, paint, width := m.describe(r), r.last.Inspect, m.paint, m.width-1
+	shown := m.describe(r)
+	inspect := r.last.Inspect
+	paint := m.paint
+	width := m.width - 1
 	return func() tea.Msg {
 		var found []string
 		if inspect != nil {
@@ -119,7 +123,8 @@ func (m *liveModel) take(e Event) {
 		m.now = e.Time
 	}
 	isSettled := e.Settled > m.settled // the objects of hooks don't count
-	m.settled, m.total = e.Settled, e.Total
+	m.settled = e.Settled
+	m.total = e.Total
 	if e.Object == nil || e.Type == EventPlanned {
 		return
 	}
@@ -138,7 +143,8 @@ func (m *liveModel) take(e Event) {
 		m.undone++
 	}
 	if m.byRef[ref] == nil && !r.isHidden() {
-		m.rows, m.byRef[ref] = append(m.rows, r), r
+		m.rows = append(m.rows, r)
+		m.byRef[ref] = r
 	}
 }
 

@@ -56,9 +56,11 @@ func isQuiet(e Event) bool {
 
 // eventLine formats an event as one line, or as several if its reason has several.
 func eventLine(p printers.Palette, e Event) string {
-	word, text := e.word(), e.text()
+	word := e.word()
+	text := e.text()
 	if e.Type == EventProgress {
-		word, text = "waiting", pendingText(e)
+		word = "waiting"
+		text = pendingText(e)
 	}
 	line := e.Time.Format(time.TimeOnly) + " " + printers.Paint(eventColor(p, word), fmt.Sprintf("%-8s", printers.CleanCell(word)))
 	ref := e.ref()

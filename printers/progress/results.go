@@ -71,7 +71,8 @@ func (m *liveModel) groupAlike(rows []*row) []alike {
 			groups[i].others = append(groups[i].others, shown.Name)
 			continue
 		}
-		positions[key], groups = len(groups), append(groups, alike{ObjectRow: shown})
+		positions[key] = len(groups)
+		groups = append(groups, alike{ObjectRow: shown})
 	}
 	return groups
 }

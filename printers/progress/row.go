@@ -25,11 +25,13 @@ type row struct {
 func (r *row) take(e Event) {
 	switch {
 	case e.Type == EventWarning && e.Stuck:
-		r.stuckWarning, r.last.Stuck = e.Reason, true
+		r.stuckWarning = e.Reason
+		r.last.Stuck = true
 	case e.Type == EventWarning:
 		r.warnings = append(r.warnings, e.Reason)
 	case !r.isProblem(): // the deletion of a failed hook must not hide its failure
-		r.last, r.hasWaited = e, r.hasWaited || e.Type == EventWaiting
+		r.last = e
+		r.hasWaited = r.hasWaited || e.Type == EventWaiting
 	}
 }
 
@@ -55,7 +57,8 @@ var pastTense = map[plan.Op]string{plan.OpCreate: "created", plan.OpUpdate: "upd
 // state returns the mark of a row and the words after its name.
 func (m *liveModel) state(r *row) (printers.Mark, string) {
 	e := r.last
-	elapsed, word := seconds(e.Seconds), strings.ToLower(e.Type)
+	elapsed := seconds(e.Seconds)
+	word := strings.ToLower(e.Type)
 	written, isWrite := pastTense[e.Op]
 	switch {
 	case r.isBusy():

@@ -35,7 +35,9 @@ type Revision struct {
 
 // NewRevision returns the printable part of a revision.
 func NewRevision(manifest string, r history.Revision) Revision {
-	r.Settings, r.FilesDigest, r.Leftover = history.Settings{}, "", nil
+	r.Settings = history.Settings{}
+	r.FilesDigest = ""
+	r.Leftover = nil
 	return Revision{Manifest: manifest, Revision: r}
 }
 

@@ -15,7 +15,8 @@ func (p *printer) lastRun(r *facts.LastRun) {
 	if r == nil {
 		return
 	}
-	result, revision := string(r.Result), ""
+	result := string(r.Result)
+	revision := ""
 	if r.Revision > 0 {
 		revision = fmt.Sprintf("revision %d", r.Revision)
 	}

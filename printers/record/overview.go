@@ -76,7 +76,8 @@ func withSummary(o facts.ObjectStatus) facts.ObjectStatus {
 	if o.Summary == nil { // the details of a warning have its log
 		return o
 	}
-	o.Reason, o.Cause = o.Summary[0], o.Summary[1:]
+	o.Reason = o.Summary[0]
+	o.Cause = o.Summary[1:]
 	o.Details = slices.DeleteFunc(slices.Clone(o.Observations), func(line string) bool { return slices.Contains(o.Cause, line) })
 	return o
 }
@@ -104,7 +105,9 @@ func (v Overview) Print(o printers.Options) error {
 	v.printBody(p, v.listObjects(p))
 	p.printPreviews(v.Previews)
 	p.Part()
-	summary, context, separator := v.summarize(p), withPrefix("Context: ", printers.Paint(p.Paint.Header, printers.CleanCell(v.Context))), " "
+	summary := v.summarize(p)
+	context := withPrefix("Context: ", printers.Paint(p.Paint.Header, printers.CleanCell(v.Context)))
+	separator := " "
 	if ansi.StringWidth(summary+separator+context) > p.Options.TerminalColumns() {
 		separator = "\n"
 	}
@@ -217,17 +220,21 @@ func (p *printer) objectRow(o facts.ObjectStatus, all bool) printers.ObjectRow {
 	u := judgeUrgency(o)
 	switch {
 	case o.Status == statusError:
-		row.Mark, row.Facts = printers.MarkUnknown, "not checked: "+reason
+		row.Mark = printers.MarkUnknown
+		row.Facts = "not checked: " + reason
 	case u == urgencyFailed:
-		row.Mark, row.Facts = printers.MarkProblem, printers.Paint(p.Paint.Bad, cmp.Or(reason, "missing"))
+		row.Mark = printers.MarkProblem
+		row.Facts = printers.Paint(p.Paint.Bad, cmp.Or(reason, "missing"))
 	case u == urgencyWaiting:
-		row.Mark, row.Facts = printers.MarkWaiting, printers.Paint(p.Paint.Warn, cmp.Or(reason, "not ready"))
+		row.Mark = printers.MarkWaiting
+		row.Facts = printers.Paint(p.Paint.Warn, cmp.Or(reason, "not ready"))
 	case u == urgencyWarned:
 		row.Mark = printers.MarkProblem
 		row.Facts = printers.Paint(p.Paint.Warn, printers.CleanCell(remarks[0]))
 		remarks = remarks[1:]
 	case u == urgencyNone:
-		row.Mark, row.Facts = printers.MarkDone, joinTexts(": ", "ready", reason)
+		row.Mark = printers.MarkDone
+		row.Facts = joinTexts(": ", "ready", reason)
 	default:
 		row = p.driftRow(o, all)
 	}
@@ -259,7 +266,8 @@ func (p *printer) driftRow(o facts.ObjectStatus, all bool) printers.ObjectRow {
 	}
 	row.Mark = printers.MarkDrift
 	row.Facts = printers.Paint(p.Paint.ForMark(row.Mark), wording.Count(o.Drift.CountFields(), "field")+" drifted")
-	fields, width := review.ListDriftedFields(*o.Drift.Planned, p.Options), 0
+	fields := review.ListDriftedFields(*o.Drift.Planned, p.Options)
+	width := 0
 	for i, f := range fields {
 		end := ansi.StringWidth(f.Path)
 		if end <= p.Options.TerminalColumns()/2 && (all || i < maxDriftedFields) {
@@ -305,7 +313,8 @@ func (v Overview) summarize(p *printer) string {
 // suggestCommand returns the command for the most urgent problem, or "". A run that failed comes
 // first, since it is the likely cause of the others.
 func (v Overview) suggestCommand() string {
-	next, best := "", urgencyUnchecked
+	next := ""
+	best := urgencyUnchecked
 	i := slices.IndexFunc(v.Manifests, func(m facts.ManifestStatus) bool { return len(m.Added) > 0 })
 	if i >= 0 {
 		next = v.driftCommand(v.Manifests[i])
@@ -318,7 +327,8 @@ func (v Overview) suggestCommand() string {
 			if judgeUrgency(o) >= best {
 				continue
 			}
-			best, next = judgeUrgency(o), v.driftCommand(m)
+			best = judgeUrgency(o)
+			next = v.driftCommand(m)
 			if best != urgencyDrifted {
 				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
 			}

@@ -116,7 +116,8 @@ func fitTable(t *printers.Table, columns int) {
 		minWidth int
 	}{{"APPLIED", 24}, {"COMMIT", 0}, {"MANIFEST", 20}, {"APPLIED", 0}, {"REVISION", 0}, {"MANIFEST", 8}, {"DRIFT", 8}}
 	for _, step := range steps {
-		widths, excess := measureColumns(t), -printers.Gap-columns
+		widths := measureColumns(t)
+		excess := -printers.Gap - columns
 		for _, width := range widths {
 			excess += width + printers.Gap
 		}

@@ -19,14 +19,18 @@ func (d *StateDrift) Review(context string, o printers.Options) error {
 		shown := review.DriftedManifest{Name: formatTitle(m.Manifest, m.Environment), Notes: m.Notes}
 		for _, object := range m.Objects {
 			r := review.DriftedObject{Object: object.Planned}
-			r.Kind, r.Namespace, r.Name, r.Missing = object.Kind, object.Namespace, object.Name, object.Status == driftMissing
+			r.Kind = object.Kind
+			r.Namespace = object.Namespace
+			r.Name = object.Name
+			r.Missing = object.Status == driftMissing
 			r.APIVersion = object.Group + "/" + object.Version
 			if !object.Drifts() {
 				r.Unknown = cmp.Or(object.Reason, object.Status)
 			}
 			shown.Objects = append(shown.Objects, r)
 		}
-		out.Manifests, out.Incomplete = append(out.Manifests, shown), out.Incomplete || m.Failed
+		out.Manifests = append(out.Manifests, shown)
+		out.Incomplete = out.Incomplete || m.Failed
 	}
 	return review.PrintDrift(out, o)
 }

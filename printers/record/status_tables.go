@@ -35,7 +35,8 @@ func (s *Status) PrintWide(o printers.Options) error {
 	for _, m := range s.Manifests {
 		var charts, versions []string
 		for _, r := range m.Record.Renderings {
-			charts, versions = append(charts, cmp.Or(r.Chart, "unknown")), append(versions, cmp.Or(r.Version, "unknown"))
+			charts = append(charts, cmp.Or(r.Chart, "unknown"))
+			versions = append(versions, cmp.Or(r.Version, "unknown"))
 		}
 		var c counts
 		c.add(m.Objects)

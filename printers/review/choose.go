@@ -63,7 +63,8 @@ func (*chooser) Init() tea.Cmd { return nil }
 func (m *chooser) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
-		m.o.Columns, m.height = msg.Width, msg.Height
+		m.o.Columns = msg.Width
+		m.height = msg.Height
 	case tea.KeyPressMsg:
 		return m, m.press(msg.String())
 	}
@@ -111,7 +112,8 @@ func (m *chooser) View() tea.View {
 	if len(lines) > room+1 {
 		lines = append(lines[:room], as(styleNote, fmt.Sprintf("    and %d more lines", len(lines)-room)))
 	}
-	paint, texts := printers.NewPalette(m.o.Color), make([]string, len(lines))
+	paint := printers.NewPalette(m.o.Color)
+	texts := make([]string, len(lines))
 	for i, line := range lines {
 		texts[i] = ansi.Truncate(render(paint, line), m.o.TerminalColumns(), "…")
 	}
@@ -119,7 +121,9 @@ func (m *chooser) View() tea.View {
 }
 
 func (m *chooser) row(i int) styled {
-	cursor, box, e := "  ", "[x] ", m.entries[i]
+	cursor := "  "
+	box := "[x] "
+	e := m.entries[i]
 	if i == m.cursor {
 		cursor = "> "
 	}

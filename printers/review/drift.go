@@ -40,7 +40,8 @@ func PrintDrift(d Drift, options printers.Options) error {
 			all.Objects = append(all.Objects, object.Object)
 		}
 	}
-	p, o := printers.NewPrinter(options), newLayout(all, options)
+	p := printers.NewPrinter(options)
+	o := newLayout(all, options)
 	var groups []group
 	for _, m := range d.Manifests {
 		g := group{manifest: m.Name}
@@ -64,10 +65,12 @@ func (o layout) driftEntry(r DriftedObject) entry {
 	e := entry{title: o.newTitle(printers.MarkUpdate, r.Object)}
 	switch {
 	case r.Unknown != "":
-		e.title, e.facts = o.newTitle(printers.MarkUnknown, r.Object), as(styleBad, "not checked")
+		e.title = o.newTitle(printers.MarkUnknown, r.Object)
+		e.facts = as(styleBad, "not checked")
 		e.remark(styleNote, r.Unknown)
 	case r.Missing:
-		e.title, e.facts = o.newTitle(printers.MarkDelete, r.Object), as(styleOld, "deleted since the last apply")
+		e.title = o.newTitle(printers.MarkDelete, r.Object)
+		e.facts = as(styleOld, "deleted since the last apply")
 	default:
 		for _, c := range r.Changes() {
 			e.items = append(e.items, o.driftItem(r.Object, c))
@@ -95,7 +98,10 @@ func (o layout) driftItem(r report.Object, c report.Change) item {
 		it.brief = both
 	default:
 		it.label += " (- applied, + live)"
-		it.brief, it.asLines, it.change.Before, it.change.After = nil, true, c.After, c.Before
+		it.brief = nil
+		it.asLines = true
+		it.change.Before = c.After
+		it.change.After = c.Before
 	}
 	return it
 }

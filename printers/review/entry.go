@@ -64,7 +64,8 @@ type item struct {
 // describeObject describes one object.
 func (o layout) describeObject(r report.Object) entry {
 	e := entry{object: r}
-	changes, descriptions := r.Changes(), 0
+	changes := r.Changes()
+	descriptions := 0
 	for _, c := range changes {
 		if c.Difference.Verdict == plan.VerdictDrift {
 			e.drift++
@@ -168,12 +169,16 @@ func (o layout) newTitle(m printers.Mark, r report.Object) styled {
 func (o layout) head(e *entry, changes []report.Change) {
 	r := e.object
 	e.title = o.newTitle(printers.MarkForOp(r.Op), r)
-	set := func(a attention, facts styled) { e.attention, e.facts = a, facts }
+	set := func(a attention, facts styled) {
+		e.attention = a
+		e.facts = facts
+	}
 	switch r.Op {
 	case plan.OpCreate:
 		set(attentionNew, unstyled(describeNew(r)))
 		if r.Missing {
-			e.attention, e.facts = attentionDrift, as(styleDrift, printers.MissingNote)
+			e.attention = attentionDrift
+			e.facts = as(styleDrift, printers.MissingNote)
 		}
 	case plan.OpUpdate:
 		set(attentionChange, unstyled(wording.Count(len(changes), "change")))
@@ -185,7 +190,8 @@ func (o layout) head(e *entry, changes []report.Change) {
 		}
 		n := conflicts(r)
 		if n > 0 {
-			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
+			e.attention = attentionDrift
+			e.facts = append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
 		}
 	case plan.OpAdopt:
 		set(attentionNew, unstyled("to adopt, no value changes"))
@@ -238,7 +244,8 @@ func describeWaits(all []report.Wait) string {
 // countDrift adds the number of drifted fields to the first line, if there are any.
 func (e *entry) countDrift(format string) {
 	if e.drift > 0 {
-		e.attention, e.facts = max(e.attention, attentionDrift), append(e.facts, piece{fmt.Sprintf(format, e.drift), styleDrift})
+		e.attention = max(e.attention, attentionDrift)
+		e.facts = append(e.facts, piece{fmt.Sprintf(format, e.drift), styleDrift})
 	}
 }
 

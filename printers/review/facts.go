@@ -24,7 +24,8 @@ func describeNew(r report.Object) string {
 		for _, v := range f.Values {
 			text := flow(v)
 			if !seen[text] {
-				seen[text], texts = true, append(texts, text)
+				seen[text] = true
+				texts = append(texts, text)
 			}
 		}
 		facts = append(facts, strings.TrimPrefix(f.Label+" ", " ")+strings.Join(texts, ", "))

@@ -78,7 +78,8 @@ func HTML(r *report.Plan, options printers.Options) error {
 
 // pageEntries unfolds the objects that have changes of their own.
 func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
-	entries, open := o.entries(r), map[string]bool{}
+	entries := o.entries(r)
+	open := map[string]bool{}
 	for _, e := range o.share(entries) {
 		open[anchor(e.object)] = len(e.items) > 0
 		if e.attention == attentionShared {
@@ -90,7 +91,9 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 		r := e.object
 		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0 || r.Missing, Title: e.title, Facts: e.facts, Lines: o.ownItemLines(e)}
 		if shown.ID != "" {
-			shown.Op, shown.Kind, shown.Namespace = printers.HeadingWord(r), printers.CleanCell(r.Kind), cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
+			shown.Op = printers.HeadingWord(r)
+			shown.Kind = printers.CleanCell(r.Kind)
+			shown.Namespace = cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
 		}
 		var err error
 		shown.Text, err = yamlLines(r)

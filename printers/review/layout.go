@@ -69,7 +69,8 @@ func (o layout) measureRows(entries []entry) map[row]int {
 			}
 			r := row{itemIndent + unstyled(it.label).width(), o.inlineValue(it).width(), styled{it.remark}.width()}
 			if r.value == 0 { // the remark takes the place of the value
-				r.value, r.remark = r.remark, 0
+				r.value = r.remark
+				r.remark = 0
 			}
 			rows[r]++
 		}
@@ -80,7 +81,9 @@ func (o layout) measureRows(entries []entry) map[row]int {
 // alignedFor returns a layout with one column for the facts and values of all entries. It takes the
 // column that needs the fewest additional lines.
 func (o layout) alignedFor(entries ...entry) layout {
-	rows, columns, fewest := o.measureRows(entries), o.TerminalColumns(), math.MaxInt
+	rows := o.measureRows(entries)
+	columns := o.TerminalColumns()
+	fewest := math.MaxInt
 	for column := valueIndent; column <= min(columns*2/3, maxColumn); column++ {
 		lines := 0
 		for r, n := range rows {
@@ -92,7 +95,8 @@ func (o layout) alignedFor(entries ...entry) layout {
 			}
 		}
 		if lines < fewest {
-			o.column, fewest = column, lines
+			o.column = column
+			fewest = lines
 		}
 	}
 	return o
@@ -101,7 +105,8 @@ func (o layout) alignedFor(entries ...entry) layout {
 // beside puts two texts on one line, the second one at a column or after a gap. If they don't fit,
 // the second text gets its own line.
 func (o layout) beside(left, right styled, column int) []styled {
-	columns, start := o.TerminalColumns(), max(column, left.width()+gap)
+	columns := o.TerminalColumns()
+	start := max(column, left.width()+gap)
 	if right.width() > 0 && start+right.width() <= columns {
 		return []styled{slices.Concat(left, blanks(start-left.width()), right)}
 	}

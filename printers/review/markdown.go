@@ -124,7 +124,8 @@ func fitFolds(folds []fold, room int) string {
 			if size+len(part) > room {
 				break
 			}
-			parts, size = append(parts, part), size+len(part)
+			parts = append(parts, part)
+			size = size + len(part)
 			if !whole {
 				shortened++
 			}
@@ -170,7 +171,8 @@ func addContents(folds []fold, parts []string, room int) (cut int) {
 				continue
 			}
 		}
-		room, parts[i] = room-len(part)+len(parts[i]), part
+		room = room - len(part) + len(parts[i])
+		parts[i] = part
 	}
 	return cut
 }
@@ -190,7 +192,8 @@ func (f fold) markdown(maxBytes int) (text string, whole bool) {
 	if over >= 0 {
 		lines = append(slices.Clip(lines[:over]), "… "+wording.Count(len(lines)-over, "more line"))
 	}
-	body, fence := strings.Join(lines, "\n"), "```"
+	body := strings.Join(lines, "\n")
+	fence := "```"
 	for _, run := range backticks.FindAllString(body, -1) {
 		fence = max(fence, run+"`")
 	}

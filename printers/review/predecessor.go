@@ -75,9 +75,11 @@ func (e *entry) foldConsequences(successors report.Successors) {
 		texts = append(texts, verb+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
 	}
 	if len(checksums) > 0 {
-		labels, texts = append(labels, wording.Count(len(checksums), "checksum")), append(texts, strings.Join(checksums, ", ")+" changed")
+		labels = append(labels, wording.Count(len(checksums), "checksum"))
+		texts = append(texts, strings.Join(checksums, ", ")+" changed")
 	}
-	folded.label, folded.brief = strings.Join(labels, ", "), as(styleNote, strings.Join(texts, "; "))
+	folded.label = strings.Join(labels, ", ")
+	folded.brief = as(styleNote, strings.Join(texts, "; "))
 	at := slices.IndexFunc(own, func(it item) bool { return it.label == "" }) // remarks stay last
 	if at < 0 {
 		at = len(own)

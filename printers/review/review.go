@@ -53,7 +53,8 @@ func groupByManifest(r *report.Plan, entries []entry) []group {
 	for _, e := range entries {
 		i, found := positions[e.object.Manifest]
 		if !found {
-			i, groups = len(groups), append(groups, group{manifest: e.object.Manifest})
+			i = len(groups)
+			groups = append(groups, group{manifest: e.object.Manifest})
 			positions[e.object.Manifest] = i
 		}
 		groups[i].entries = append(groups[i].entries, e)
@@ -136,7 +137,8 @@ func printClosing(p *printers.Printer, sentence styled, context string) {
 	columns := p.Options.TerminalColumns()
 	lines := sentence.wrap(columns, 0)
 	if context != "" {
-		last, suffix := len(lines)-1, styled{{Text: "Context: "}, {printers.CleanCell(context), styleName}}
+		last := len(lines) - 1
+		suffix := styled{{Text: "Context: "}, {printers.CleanCell(context), styleName}}
 		joined := slices.Concat(lines[last], blanks(1), suffix)
 		if joined.width() <= columns {
 			lines[last] = joined
@@ -162,9 +164,14 @@ func closing(r *report.Plan) styled {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}
 	}
-	s, create, update, remove := r.Summary, "to create", "to update", "to delete"
+	s := r.Summary
+	create := "to create"
+	update := "to update"
+	remove := "to delete"
 	if r.IsPast {
-		create, update, remove = "created", "updated", "deleted"
+		create = "created"
+		update = "updated"
+		remove = "deleted"
 	}
 	add(s.Create, create, styleNew)
 	among(plan.OpCreate, plan.VerdictDrift, "drifted", styleDrift)

@@ -97,9 +97,11 @@ func (s *sharings) add(i int, it item, signature string, who []int) {
 	if who[0] == i {
 		at := slices.IndexFunc(s.all, func(g *sharing) bool { return slices.Equal(g.who, who) })
 		if at < 0 {
-			at, s.all = len(s.all), append(s.all, &sharing{who: who, restarted: map[int]bool{}})
+			at = len(s.all)
+			s.all = append(s.all, &sharing{who: who, restarted: map[int]bool{}})
 		}
-		s.bySignature[signature], s.all[at].items = s.all[at], append(s.all[at].items, it)
+		s.bySignature[signature] = s.all[at]
+		s.all[at].items = append(s.all[at].items, it)
 	}
 	if it.change.Difference.RestartsPods {
 		s.bySignature[signature].restarted[i] = true
@@ -159,7 +161,8 @@ func describeSharers(objects []object.Ref) string {
 		return strings.Join(parts, "; ")
 	}
 	for _, kind := range kinds[:min(len(kinds), 2)] {
-		parts, rest = append(parts, fmt.Sprintf("%d %s", len(names[kind]), kind)), rest-len(names[kind])
+		parts = append(parts, fmt.Sprintf("%d %s", len(names[kind]), kind))
+		rest = rest - len(names[kind])
 	}
 	if rest > 0 {
 		parts = append(parts, wording.Count(rest, "other"))

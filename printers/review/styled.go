@@ -56,11 +56,13 @@ func (s styled) width() int { return ansi.StringWidth(s.String()) }
 func (s styled) slice(from, to int) styled {
 	var out styled
 	for _, p := range s {
-		a, b := max(from, 0), min(to, len(p.Text))
+		a := max(from, 0)
+		b := min(to, len(p.Text))
 		if a < b {
 			out = append(out, piece{p.Text[a:b], p.Style})
 		}
-		from, to = from-len(p.Text), to-len(p.Text)
+		from = from - len(p.Text)
+		to = to - len(p.Text)
 	}
 	return out
 }
@@ -77,7 +79,8 @@ func (s styled) wrap(columns, indent int) []styled {
 // split is wrap for a name or a value. It drops no blank, and no line is too long.
 func (s styled) split(columns, indent int) []styled {
 	var out []styled
-	text, lead := s.String(), 0
+	text := s.String()
+	lead := 0
 	for at := 0; at < len(text) || out == nil; lead = indent {
 		end := at + printers.BreakAt(text[at:], max(columns-lead, 2))
 		out = append(out, append(blanks(lead), s.slice(at, end)...))

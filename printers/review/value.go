@@ -72,7 +72,8 @@ func formatValue(s fields.Value) string {
 
 // formatValues returns both values on one line each. Values of different types never look equal.
 func formatValues(c report.Change) (before, after string) {
-	before, after = formatValue(c.Before), formatValue(c.After)
+	before = formatValue(c.Before)
+	after = formatValue(c.After)
 	if before == after && before != hiddenValue {
 		return printers.CompactJSON(c.Before.V), printers.CompactJSON(c.After.V)
 	}
@@ -152,7 +153,8 @@ func isNumber(text string) bool {
 // changedWord shows two texts that differ only at the end of one word, such as the tag of an
 // image. It returns nil for other texts.
 func changedWord(before, after string) styled {
-	a, b := token.FindAllString(before, -1), token.FindAllString(after, -1)
+	a := token.FindAllString(before, -1)
+	b := token.FindAllString(after, -1)
 	edits := linediff.Compare(a, b)
 	if len(edits) != 1 {
 		return nil
@@ -176,16 +178,19 @@ func changedWord(before, after string) styled {
 // changedTokens highlights the tokens in which two lines differ. If a line is longer than columns,
 // the text between the changes is shortened.
 func changedTokens(before, after string, columns int) (removed, added styled) {
-	a, b := token.FindAllString(before, -1), token.FindAllString(after, -1)
+	a := token.FindAllString(before, -1)
+	b := token.FindAllString(after, -1)
 	long := max(utf8.RuneCountInString(before), utf8.RuneCountInString(after)) > columns
-	at, same := 0, 0
+	at := 0
+	same := 0
 	common := func(to int, first, last bool) {
 		text := strings.Join(a[at:to], "")
 		same += len(strings.TrimSpace(text))
 		if long {
 			text = aroundChanges(text, first, last)
 		}
-		removed, added = append(removed, piece{text, styleOld}), append(added, piece{text, styleNew})
+		removed = append(removed, piece{text, styleOld})
+		added = append(added, piece{text, styleNew})
 	}
 	for i, e := range linediff.Compare(a, b) {
 		common(e.A0, i == 0, false)
@@ -202,7 +207,8 @@ func changedTokens(before, after string, columns int) (removed, added styled) {
 
 // aroundChanges keeps those ends of an unchanged text that touch a change.
 func aroundChanges(text string, first, last bool) string {
-	head, tail := printers.SkipForward(text, 0, wordContext), printers.SkipBackward(text, len(text), wordContext)
+	head := printers.SkipForward(text, 0, wordContext)
+	tail := printers.SkipBackward(text, len(text), wordContext)
 	if first {
 		head = 0
 	}
@@ -231,13 +237,17 @@ type hunk struct {
 
 // formatHunks shows a change as removed and added lines.
 func formatHunks(c report.Change, columns, context int) []hunk {
-	a, b := valueLines(c.Before), valueLines(c.After)
+	a := valueLines(c.Before)
+	b := valueLines(c.After)
 	if c.Reordered || slices.Equal(a, b) {
 		before, after := formatValues(c)
-		a, b = []string{before}, []string{after}
+		a = []string{before}
+		b = []string{after}
 	}
 	if (a == nil || a[len(a)-1] == "") && (b == nil || b[len(b)-1] == "") {
-		a, b = a[:max(len(a)-1, 0)], b[:max(len(b)-1, 0)] // the last line break is unchanged
+		// The last line break is unchanged.
+		a = a[:max(len(a)-1, 0)]
+		b = b[:max(len(b)-1, 0)]
 	}
 	all := printers.NewRows(a, b, linediff.Compare(a, b), context)
 	var out []hunk
@@ -245,7 +255,8 @@ func formatHunks(c report.Change, columns, context int) []hunk {
 		if all[i].Kind == printers.RowGap || out == nil {
 			out = append(out, hunk{})
 		}
-		h, removed := &out[len(out)-1], printers.CountRows(all, i, printers.RowRemoved)
+		h := &out[len(out)-1]
+		removed := printers.CountRows(all, i, printers.RowRemoved)
 		changed := removed + printers.CountRows(all, i+removed, printers.RowAdded)
 		switch {
 		case all[i].Kind == printers.RowCommon:

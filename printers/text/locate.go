@@ -27,7 +27,8 @@ type locator struct {
 // parse parses the text on first use, because most diffs don't need it. If the text
 // can't be parsed, comments are printed as notes instead.
 func (l *locator) parse() {
-	l.parsed, l.keys = true, map[*yamlio.Node]map[string]int{}
+	l.parsed = true
+	l.keys = map[*yamlio.Node]map[string]int{}
 	l.root = new(yamlio.Reader).Document([]byte(l.body.Text))
 }
 
@@ -40,13 +41,15 @@ func (l *locator) find(path fieldpath.Path) (span, bool) {
 	if l.root == nil || len(steps) < len(path) {
 		return span{}, false
 	}
-	n, at := l.root, span{0, len(l.body.Lines)}
+	n := l.root
+	at := span{0, len(l.body.Lines)}
 	for _, step := range steps {
 		i, nodes, ok := l.child(n, step)
 		if !ok {
 			return span{}, false
 		}
-		n, at = n.Content[i+nodes-1], childSpan(n, i, nodes, at)
+		at = childSpan(n, i, nodes, at)
+		n = n.Content[i+nodes-1]
 	}
 	return at, true
 }

@@ -126,14 +126,19 @@ func (c *Chart) load() (*helmchart.Chart, error) {
 // copyChart copies the parts that a render changes. Helm removes disabled sub-charts, renames others
 // and moves values between them. A template can sort a list in place.
 func copyChart(c *helmchart.Chart) *helmchart.Chart {
-	out, metadata := *c, *c.Metadata
-	metadata.Keywords, metadata.Sources, metadata.Dependencies = slices.Clone(metadata.Keywords), slices.Clone(metadata.Sources), slices.Clone(metadata.Dependencies)
+	out := *c
+	metadata := *c.Metadata
+	metadata.Keywords = slices.Clone(metadata.Keywords)
+	metadata.Sources = slices.Clone(metadata.Sources)
+	metadata.Dependencies = slices.Clone(metadata.Dependencies)
 	for i, d := range metadata.Dependencies {
 		own := *d
-		own.Tags, own.ImportValues = slices.Clone(d.Tags), object.Copy(d.ImportValues)
+		own.Tags = slices.Clone(d.Tags)
+		own.ImportValues = object.Copy(d.ImportValues)
 		metadata.Dependencies[i] = &own
 	}
-	out.Metadata, out.Values = &metadata, object.Copy(c.Values)
+	out.Metadata = &metadata
+	out.Values = object.Copy(c.Values)
 	out.SetDependencies()
 	for _, child := range c.Dependencies() {
 		out.AddDependency(copyChart(child))

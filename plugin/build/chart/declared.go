@@ -89,7 +89,8 @@ func (t keyTree) findUndeclared(at []string, values map[string]any) (paths [][]s
 
 // findMisspelt returns the declared key that a path almost certainly means, or nil.
 func (t keyTree) findMisspelt(path []string) []string {
-	parent, name := slices.Clip(path[:len(path)-1]), path[len(path)-1]
+	parent := slices.Clip(path[:len(path)-1])
+	name := path[len(path)-1]
 	siblings := t.find(parent)
 	nested := strings.Split(name, ".")
 	if siblings.find(nested) != nil {
@@ -109,7 +110,8 @@ func (t keyTree) findNearest(path []string) []string {
 	if misspelt != nil {
 		return misspelt
 	}
-	parent, name := slices.Clip(path[:len(path)-1]), path[len(path)-1]
+	parent := slices.Clip(path[:len(path)-1])
+	name := path[len(path)-1]
 	siblings := slices.Sorted(maps.Keys(t.find(parent)))
 	if i := slices.IndexFunc(siblings, func(key string) bool { return sharesStem(name, key) }); i >= 0 {
 		return append(parent, siblings[i])
@@ -130,7 +132,8 @@ func (t keyTree) findNearest(path []string) []string {
 
 // sharesStem reports whether two keys begin alike for most of their length, as replicas and replicaCount do.
 func sharesStem(a, b string) bool {
-	a, b = strings.ToLower(a), strings.ToLower(b)
+	a = strings.ToLower(a)
+	b = strings.ToLower(b)
 	same := 0
 	for same < min(len(a), len(b)) && a[same] == b[same] {
 		same++

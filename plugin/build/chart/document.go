@@ -50,7 +50,8 @@ func splitDocuments(file, text string) (all []document) {
 
 // loadAll reads documents on all cores, and keeps their order.
 func loadAll(all []document, load func(document) (object.Set, []yamlio.Finding)) (set object.Set, findings []yamlio.Finding) {
-	sets, faults := make([]object.Set, len(all)), make([][]yamlio.Finding, len(all))
+	sets := make([]object.Set, len(all))
+	faults := make([][]yamlio.Finding, len(all))
 	var loads errgroup.Group
 	loads.SetLimit(runtime.GOMAXPROCS(0))
 	for i, d := range all {
@@ -61,7 +62,8 @@ func loadAll(all []document, load func(document) (object.Set, []yamlio.Finding))
 	}
 	_ = loads.Wait() // the faults are the errors
 	for _, one := range sets {
-		set.Objects, set.Warnings = append(set.Objects, one.Objects...), append(set.Warnings, one.Warnings...)
+		set.Objects = append(set.Objects, one.Objects...)
+		set.Warnings = append(set.Warnings, one.Warnings...)
 	}
 	return set, slices.Concat(faults...)
 }
@@ -90,7 +92,8 @@ func (d document) load(strictKeys bool) (object.Set, []yamlio.Finding) {
 	}
 	set, _ := r.Objects([]byte(d.text), nil)
 	for i := range set.Objects {
-		set.Objects[i].Origin.Document, set.Objects[i].Source = d.number, nil
+		set.Objects[i].Origin.Document = d.number
+		set.Objects[i].Source = nil
 	}
 	for i := range set.Warnings {
 		set.Warnings[i].Origin.Document = d.number

@@ -166,7 +166,8 @@ func splitPlace(place string) (file string, line, column int) {
 		if !found || err != nil {
 			break
 		}
-		file, numbers = head, append(numbers, n)
+		file = head
+		numbers = append(numbers, n)
 	}
 	switch len(numbers) {
 	case 1:

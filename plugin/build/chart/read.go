@@ -59,7 +59,8 @@ func (r *Result) readCRDs(c *helmchart.Chart) error {
 		all = append(all, splitDocuments(f.Filename, string(f.File.Data))...)
 	}
 	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
-	r.CRDs, r.Warnings = set.Objects, append(r.Warnings, set.Warnings...)
+	r.CRDs = set.Objects
+	r.Warnings = append(r.Warnings, set.Warnings...)
 	if len(findings) > 0 {
 		return &OutputError{Findings: findings}
 	}

@@ -49,7 +49,8 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 	top, _ := prepared.values["Values"].(common.Values)
 	seen := object.Copy(map[string]any(top)) // templates may change their values
 	asked := &lookups{ctx: ctx, answer: r.Lookup}
-	funcs["lookup"], funcs[rootsFunc] = asked.lookup, rootsFrom(r.Roots)
+	funcs["lookup"] = asked.lookup
+	funcs[rootsFunc] = rootsFrom(r.Roots)
 	e := engine.Engine{Strict: r.Strict, CustomTemplateFuncs: funcs}
 	texts, err := e.RenderWithContext(ctx, prepared.chart, prepared.values)
 	if err != nil {

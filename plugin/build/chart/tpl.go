@@ -88,7 +88,8 @@ func guardAction(out *strings.Builder, text string) string {
 		return rest
 	}
 	var open []int // the depth of parentheses at which each unfinished argument begins
-	depth, afterTpl := 0, false
+	depth := 0
+	afterTpl := false
 	for token := ""; text != "" && token != "}}"; text = text[len(token):] {
 		token = actionToken.FindString(text)
 		isSpace := strings.Contains(" \t\r\n", token)
@@ -128,7 +129,8 @@ func withoutGuards(message string, files map[string][]byte) string {
 		if line < 1 || line > len(original) || !strings.Contains(original[line-1], "tpl") {
 			return place
 		}
-		written, guarded := original[line-1], strings.Split(guardCalls(string(files[file])), "\n")[line-1]
+		written := original[line-1]
+		guarded := strings.Split(guardCalls(string(files[file])), "\n")[line-1]
 		at := 0
 		for _, b := range []byte(strings.ReplaceAll(guarded[:min(column, len(guarded))], guardOpen, "")) {
 			if at < len(written) && written[at] == b { // other bytes are added parentheses

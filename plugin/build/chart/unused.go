@@ -57,7 +57,9 @@ func (c *Chart) FindUnusedKeys(ctx context.Context, r Request, rendered []object
 	if len(suspects) == 0 {
 		return nil
 	}
-	r.Sample, r.SkipSchema, r.SkipCRDs = FirstSample, true, true
+	r.Sample = FirstSample
+	r.SkipSchema = true
+	r.SkipCRDs = true
 	original, err := c.Render(ctx, r)
 	if err != nil { // the chart only accepts real random values
 		return nil
@@ -75,7 +77,8 @@ func (c *Chart) FindUnusedKeys(ctx context.Context, r Request, rendered []object
 
 // isSuspect reports whether an undeclared key is worth a rendering.
 func (c *Chart) isSuspect(path []string, values map[string]any, declared keyTree, rendered []object.Object) bool {
-	name, value := path[len(path)-1], object.Field(values, path...)
+	name := path[len(path)-1]
+	value := object.Field(values, path...)
 	switch {
 	case value == nil: // it removes a default, perhaps that of another version
 		return false

@@ -38,7 +38,8 @@ func (f Fetcher) useAddedRepository(s Source) (Source, error) {
 		if at < 0 {
 			return s, fmt.Errorf(`chart %s: repository %s not found: run "helm repo add %[2]s URL", or name its address in the file`, s.Name, alias)
 		}
-		s.Name, s.Repository = name, all[at].URL
+		s.Name = name
+		s.Repository = all[at].URL
 		all = slices.Concat(all[at:at+1], all[:at], all[at+1:])
 	}
 	for _, r := range all {
@@ -47,9 +48,11 @@ func (f Fetcher) useAddedRepository(s Source) (Source, error) {
 			continue
 		}
 		s.addedLogins = append(s.addedLogins, login{r.Username, r.Password, r.PassCredentials || s.PassCredentials})
-		s.CAFile, s.Insecure = cmp.Or(s.CAFile, r.CAFile), s.Insecure || r.Insecure
+		s.CAFile = cmp.Or(s.CAFile, r.CAFile)
+		s.Insecure = s.Insecure || r.Insecure
 		if s.certFile == "" && r.KeyFile != "" {
-			s.certFile, s.keyFile = r.CertFile, r.KeyFile
+			s.certFile = r.CertFile
+			s.keyFile = r.KeyFile
 		}
 	}
 	return s, nil

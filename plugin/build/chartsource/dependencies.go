@@ -29,7 +29,8 @@ func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Char
 	if err != nil {
 		return nil, err
 	}
-	files, seen := c.Files(), map[string]bool{}
+	files := c.Files()
+	seen := map[string]bool{}
 	for _, d := range slices.DeleteFunc(c.Metadata().Dependencies, func(d chart.Dependency) bool { return d.Vendored }) {
 		var child *chart.Chart
 		from, err := sourceOf(d, s, c)

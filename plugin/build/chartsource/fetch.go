@@ -120,7 +120,8 @@ func (f Fetcher) options(s Source, host string) registry.Options {
 	if s.CAFile != "" {
 		o.CAFile = s.CAFile
 	}
-	o.CertFile, o.KeyFile = s.certFile, s.keyFile
+	o.CertFile = s.certFile
+	o.KeyFile = s.keyFile
 	o.Insecure = o.Insecure || s.Insecure
 	o.PlainHTTP = o.PlainHTTP || s.PlainHTTP
 	return o

@@ -40,7 +40,8 @@ func (r *Repositories) share(s Source, open func() (*web, error)) (*web, error) 
 	if r == nil {
 		return open()
 	}
-	s.Name, s.Version = "", ""
+	s.Name = ""
+	s.Version = ""
 	key := fmt.Sprintf("%#v", s)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -108,16 +109,20 @@ func parseIndex(data []byte) (all index, err error) {
 func splitIndex(data []byte, size int) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		var section, chart, part []byte
-		chartIndent, itemIndent := 0, 0
+		chartIndent := 0
+		itemIndent := 0
 		for line := range bytes.Lines(data) {
 			text := bytes.TrimLeft(line, " ")
 			indent := len(line) - len(text)
 			switch {
 			case len(bytes.TrimSpace(text)) == 0 || text[0] == '#':
 			case indent == 0:
-				section, chartIndent = line, 0
+				section = line
+				chartIndent = 0
 			case text[0] != '-' && indent == cmp.Or(chartIndent, indent):
-				chart, chartIndent, itemIndent = line, indent, 0
+				chart = line
+				chartIndent = indent
+				itemIndent = 0
 			case text[0] == '-' && indent == cmp.Or(itemIndent, indent) && bytes.HasPrefix(section, []byte("entries:")):
 				itemIndent = indent
 				if len(part) >= size {

@@ -83,7 +83,8 @@ type ValuesOf struct {
 
 // Read returns the values. dir is the directory of the helmfile. read reads a file.
 func (v ValuesOf) Read(dir string, read func(path string) ([]byte, error)) (map[string]any, error) {
-	text, where := v.Inline, v.Where
+	text := v.Inline
+	where := v.Where
 	if v.File != "" {
 		where = v.File
 		if !filepath.IsAbs(where) {
@@ -126,7 +127,8 @@ func (f *File) Source(r Release) (chartsource.Source, error) {
 	from := f.Repositories[i]
 	s := chartsource.Source{Name: name, Version: r.Version, Repository: from.URL, Username: from.Username, Password: from.Password}
 	if from.OCI {
-		s.Name, s.Repository = "oci://"+strings.Trim(strings.TrimPrefix(from.URL, "oci://"), "/")+"/"+name, ""
+		s.Name = "oci://" + strings.Trim(strings.TrimPrefix(from.URL, "oci://"), "/") + "/" + name
+		s.Repository = ""
 	}
 	if err := s.Check(); err != nil {
 		return s, fmt.Errorf("repository %s: %w", strconv.Quote(from.Name), err)

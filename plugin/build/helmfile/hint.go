@@ -236,7 +236,8 @@ func (r hintReader) readAny(n *yamlio.Node, at string) any {
 }
 
 func (r hintReader) rule(n *yamlio.Node, at string) HintRule {
-	rule, kind := HintRule{}, ""
+	rule := HintRule{}
+	kind := ""
 	before := r.Findings()
 	r.Mapping(n, at,
 		yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) { kind = r.OneOf(v, at, "oneof_required") }},

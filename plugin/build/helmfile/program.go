@@ -69,7 +69,8 @@ func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, 
 
 // template runs "helmfile template". It leaves the values files that helmfile generates in valuesDir.
 func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Rendered, error) {
-	out, releases := filepath.Join(p.dir, "out"), p.listReleases(states)
+	out := filepath.Join(p.dir, "out")
+	releases := p.listReleases(states)
 	flags, err := p.capabilityFlags(states, releases)
 	if err != nil {
 		return nil, err

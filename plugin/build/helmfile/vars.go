@@ -55,7 +55,8 @@ type Values struct {
 // Set sets the value of a variable.
 func (v *Values) Set(name string, value any, secret bool) {
 	if v.all == nil {
-		v.all, v.secret = map[string]any{}, map[string]any{}
+		v.all = map[string]any{}
+		v.secret = map[string]any{}
 	}
 	v.all[name] = value
 	if secret {
@@ -171,7 +172,8 @@ func (r varReader) stringMap(n *yamlio.Node, at string) map[string]any {
 }
 
 func (r varReader) onePassword(n *yamlio.Node, at string) *OnePassword {
-	op, key := &OnePassword{}, ""
+	op := &OnePassword{}
+	key := ""
 	before := r.Findings()
 	r.Mapping(n, at,
 		yamlio.Field{Key: "key", Read: func(v *yamlio.Node, at string) { key = r.OneOf(v, at, "id", "label") }},

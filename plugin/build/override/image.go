@@ -54,7 +54,8 @@ func parseImage(argument string) (image, error) {
 	name, replacement, hasName := strings.Cut(argument, "=")
 	bareName, _, _ := util.SplitImageName(name)
 	if !hasName {
-		name, replacement = bareName, argument
+		name = bareName
+		replacement = argument
 	}
 	newName, tag, digest := util.SplitImageName(replacement)
 	switch {
@@ -94,7 +95,8 @@ func (images Images) Apply(body map[string]any) (changed map[string]any, matched
 				return nil, nil, fmt.Errorf("%s: %s: %w", i, object.RefOf(body), err)
 			}
 			if isMatch {
-				field.parent[field.key], matched = replaced, append(matched, i.Item)
+				field.parent[field.key] = replaced
+				matched = append(matched, i.Item)
 				break
 			}
 		}
@@ -113,7 +115,10 @@ func (i image) replace(old string) (replaced string, isMatch bool, err error) {
 		return replaced, isMatch, err
 	}
 	filter := imagetag.Filter{ImageTag: i.change, FsSlice: types.FsSlice{{Path: "image"}}}
-	filter.WithMutationTracker(func(_, value, _ string, _ *yaml.RNode) { replaced, isMatch = value, true })
+	filter.WithMutationTracker(func(_, value, _ string, _ *yaml.RNode) {
+		replaced = value
+		isMatch = true
+	})
 	_, err = filter.Filter([]*yaml.RNode{yaml.NewMapRNode(&map[string]string{"image": old})})
 	return replaced, isMatch, err
 }

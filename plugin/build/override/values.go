@@ -53,7 +53,8 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 	readOnce := func(path []rune) (any, error) {
 		if _, isRead := files[string(path)]; !isRead {
 			data, err := read(string(path))
-			files[string(path)], readErr = string(data), cmp.Or(readErr, err)
+			files[string(path)] = string(data)
+			readErr = cmp.Or(readErr, err)
 		}
 		return files[string(path)], readErr
 	}
@@ -81,7 +82,8 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 			flags[key.Key] = s.flag
 		}
 	}
-	v.secrets, v.Keys = mask.FindInFlags(all), appendKeys(nil, Key{}, all, false)
+	v.secrets = mask.FindInFlags(all)
+	v.Keys = appendKeys(nil, Key{}, all, false)
 	for i, key := range v.Keys {
 		v.Keys[i].Flag = flags[key.Key]
 	}
@@ -144,11 +146,13 @@ func (v Values) Apply(values map[string]any) (map[string]any, error) {
 
 // apply replaces the errors of Helm's parser, which quote the text after a comma in a value.
 func (s setter) apply(values map[string]any) error {
-	flag, parse := s.flag, s.parse
+	flag := s.flag
+	parse := s.parse
 	for _, argument := range s.arguments {
 		key, _, hasValue := strings.Cut(argument, "=")
 		if flag == FlagSetJSON && isJSONObject(argument) {
-			key, hasValue = "{…}", true
+			key = "{…}"
+			hasValue = true
 		}
 		switch {
 		case !hasValue || key == "":

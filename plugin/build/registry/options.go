@@ -129,7 +129,8 @@ func DefaultRetry() Retry {
 const defaultCacheAge = 30 * 24 * time.Hour
 
 func (o Options) withDefaults() Options {
-	limits, retry := DefaultLimits(), DefaultRetry()
+	limits := DefaultLimits()
+	retry := DefaultRetry()
 	o.Limits.Manifest = or(o.Limits.Manifest, limits.Manifest)
 	o.Limits.Config = or(o.Limits.Config, limits.Config)
 	o.Limits.Layer = or(o.Limits.Layer, limits.Layer)
@@ -219,14 +220,18 @@ func credentialFiles(getenv func(string) string, home string) []string {
 
 // helmFile returns the path of a file in Helm's configuration on an operating system, or "".
 func helmFile(getenv func(string) string, home, system, name string) string {
-	dir, below := home, ".config/helm"
+	dir := home
+	below := ".config/helm"
 	switch {
 	case getenv("HELM_CONFIG_HOME") != "":
-		dir, below = getenv("HELM_CONFIG_HOME"), ""
+		dir = getenv("HELM_CONFIG_HOME")
+		below = ""
 	case getenv("XDG_CONFIG_HOME") != "":
-		dir, below = getenv("XDG_CONFIG_HOME"), "helm"
+		dir = getenv("XDG_CONFIG_HOME")
+		below = "helm"
 	case system == "windows":
-		dir, below = getenv("APPDATA"), "helm"
+		dir = getenv("APPDATA")
+		below = "helm"
 	case system == "darwin":
 		below = "Library/Preferences/helm"
 	}

@@ -76,7 +76,8 @@ func (c *Client) newPuller(from *source) (*puller, error) {
 		return p, nil
 	case c.cache() != nil:
 		p.cache = c.cache()
-		p.into, p.store = p.cache.storage, p.cache.storage
+		p.into = p.cache.storage
+		p.store = p.cache.storage
 		return p, nil
 	}
 	temp, err := os.MkdirTemp(c.options.TempDir, "tazuna-registry-")
@@ -252,7 +253,8 @@ func choosePlatform(index ocispec.Index, platform string) (ocispec.Descriptor, e
 		if name == "unknown/unknown" { // attestations
 			continue
 		}
-		all, names = append(all, m), append(names, name)
+		all = append(all, m)
+		names = append(names, name)
 	}
 	if len(all) == 1 {
 		return all[0], nil

@@ -55,7 +55,8 @@ func parseLayout(text string) (Reference, error) {
 	r := Reference{Layout: rest, Digest: sum}
 	i := strings.LastIndexByte(rest, ':')
 	if i > 0 && !strings.ContainsAny(rest[i:], `/\`) {
-		r.Layout, r.Tag = rest[:i], rest[i+1:]
+		r.Layout = rest[:i]
+		r.Tag = rest[i+1:]
 		if r.Tag == "" {
 			return Reference{}, fmt.Errorf("reference %q: the tag after the colon is empty", text)
 		}
@@ -79,7 +80,8 @@ func parseRemote(text string) (Reference, error) {
 	r := Reference{Host: host, Repository: path, Digest: sum}
 	i := strings.IndexByte(path, ':')
 	if i >= 0 {
-		r.Repository, r.Tag = path[:i], path[i+1:]
+		r.Repository = path[:i]
+		r.Tag = path[i+1:]
 		if r.Tag == "" {
 			return Reference{}, fmt.Errorf("reference %q: the tag after the colon is empty", text)
 		}
@@ -143,20 +145,23 @@ func (r Reference) String() string {
 
 // WithTag returns the reference with another tag and without a digest.
 func (r Reference) WithTag(tag string) Reference {
-	r.Tag, r.Digest = tag, ""
+	r.Tag = tag
+	r.Digest = ""
 	return r
 }
 
 // WithDigest returns the reference with another digest and without a tag.
 func (r Reference) WithDigest(sum string) Reference {
-	r.Tag, r.Digest = "", sum
+	r.Tag = ""
+	r.Digest = sum
 	return r
 }
 
 // Below returns a repository below this one, without tag and digest, such as
 // Below("version"). A layout has no repositories, so Below returns the layout itself.
 func (r Reference) Below(path string) Reference {
-	r.Tag, r.Digest = "", ""
+	r.Tag = ""
+	r.Digest = ""
 	if !r.IsLayout() {
 		r.Repository += "/" + path
 	}

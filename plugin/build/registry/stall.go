@@ -34,7 +34,8 @@ func (g stallGuard) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, w.explain(err)
 	}
 	w.timer.Reset(g.limit)
-	w.body, response.Body = response.Body, w
+	w.body = response.Body
+	response.Body = w
 	return response, nil
 }
 

@@ -45,7 +45,8 @@ func RunCommandInput(ctx context.Context, input []byte, name string, args ...str
 		cmd.Stdin = bytes.NewReader(input)
 	}
 	var out, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &stderr
+	cmd.Stdout = &out
+	cmd.Stderr = &stderr
 	err := cmd.Run()
 	switch {
 	case errors.Is(err, exec.ErrNotFound):

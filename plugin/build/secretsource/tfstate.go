@@ -30,7 +30,8 @@ func (t terraform) Fetch(ctx context.Context, s Source) (Fields, error) {
 		if err != nil {
 			return Fields{}, err
 		}
-		fields.Values[item.Field], fields.Open = tfstate.Text(value), append(fields.Open, item.Field)
+		fields.Values[item.Field] = tfstate.Text(value)
+		fields.Open = append(fields.Open, item.Field)
 	}
 	return fields, nil
 }

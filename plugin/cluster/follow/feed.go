@@ -94,7 +94,8 @@ func (f *feed) changeInboxes(change func(*inbox)) {
 func (f *feed) set(body map[string]any) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	ref, body := object.RefOf(body), f.query.trim(body)
+	ref := object.RefOf(body)
+	body = f.query.trim(body)
 	f.objects[ref] = body
 	f.changeInboxes(func(in *inbox) { in.set(ref, body) })
 }

@@ -184,7 +184,8 @@ func (in *inbox) remove(ref object.Ref) { in.set(ref, nil) }
 func (in *inbox) next() (notification, bool) {
 	if in.whole {
 		n := notification{whole: true, bodies: in.bodies}
-		in.whole, in.bodies = false, nil
+		in.whole = false
+		in.bodies = nil
 		return n, true
 	}
 	if len(in.order) == 0 {

@@ -49,7 +49,8 @@ func (r *Reader) Hide(rules []mask.Rule, live ...*unstructured.Unstructured) {
 		ref := object.RefOf(u.Object)
 		version, isKnown := r.versions[ref]
 		if !isKnown || version != u.GetResourceVersion() {
-			r.versions[ref], bodies = u.GetResourceVersion(), append(bodies, u.Object)
+			r.versions[ref] = u.GetResourceVersion()
+			bodies = append(bodies, u.Object)
 		}
 	}
 	masker := r.masker

@@ -59,7 +59,8 @@ func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Obje
 		if err != nil {
 			return nil, err
 		}
-		ref, chain = next, append(chain, next)
+		ref = next
+		chain = append(chain, next)
 		if isRoot(ref, nil) {
 			break
 		}
@@ -69,7 +70,8 @@ func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Obje
 		}
 		guess := kinds.GuessOwner(live)
 		if apierrors.IsForbidden(err) && len(chain) == 2 && guess != ref {
-			owner, err = &unstructured.Unstructured{}, nil
+			owner = &unstructured.Unstructured{}
+			err = nil
 			owner.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: guess.Group + "/", Kind: guess.Kind, Name: guess.Name}})
 		}
 		current = owner

@@ -88,7 +88,8 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 	}
 	_ = running.Wait() // the Reader keeps each answer and each error
 	var failures []error
-	sources, seen := map[object.Ref]*unstructured.Unstructured{}, sets.New[links.Scope]()
+	sources := map[object.Ref]*unstructured.Unstructured{}
+	seen := sets.New[links.Scope]()
 	for scope := range scopes {
 		items, listed, err := r.listScope(ctx, scope)
 		if err != nil {

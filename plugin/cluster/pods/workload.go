@@ -27,7 +27,8 @@ func HasPods(live *unstructured.Unstructured) bool {
 // overlap. If only the owners can't be read, it returns Pods of unknown age together with the error.
 // The result is only nil if there is no list of Pods.
 func (r *Reader) Find(ctx context.Context, live *unstructured.Unstructured) ([]readiness.Pod, error) {
-	gk, selector := live.GroupVersionKind().GroupKind(), kinds.PodSelector(live.Object)
+	gk := live.GroupVersionKind().GroupKind()
+	selector := kinds.PodSelector(live.Object)
 	if gk == kinds.Pod {
 		return []readiness.Pod{{Unstructured: live}}, nil
 	} else if selector == nil {
@@ -104,7 +105,8 @@ func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (
 			continue
 		}
 		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{Namespace: app.Namespace, LabelSelector: kinds.InstanceLabel + "=" + app.Name})
-		all, unread = append(all, found.items...), cmp.Or(unread, err)
+		all = append(all, found.items...)
+		unread = cmp.Or(unread, err)
 	}
 	return all, unread
 }

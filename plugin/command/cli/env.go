@@ -145,7 +145,8 @@ func (e *Env) hide(more *mask.Secrets) {
 // Masker returns the masker of the run, with all secrets that are known so far. show turns it off.
 func (e *Env) Masker(show bool) mask.Masker {
 	m := mask.Default()
-	m.Secrets, m.Show = e.process().secrets.Load(), show
+	m.Secrets = e.process().secrets.Load()
+	m.Show = show
 	return m
 }
 
@@ -185,7 +186,9 @@ func (e *Env) registries(offline, noCache bool) (registry.Options, error) {
 		cache = ""
 	}
 	r, err := registry.FromEnvironment(e.Getenv, home, cache)
-	r.UserAgent, r.Offline, r.Warn = e.UserAgent(), offline, e.Warn
+	r.UserAgent = e.UserAgent()
+	r.Offline = offline
+	r.Warn = e.Warn
 	return r, err
 }
 

@@ -29,7 +29,8 @@ type Output struct {
 // and the command's own values. With a nil sample, it only accepts the latter. The value is checked
 // before the command runs.
 func (o *Output) AddFlag(cmd *cobra.Command, sample any, own ...string) *pflag.Flag {
-	o.sample, o.own = sample, own
+	o.sample = sample
+	o.own = own
 	cmd.Flags().StringVarP(&o.Value, "output", "o", o.Value, "Print as "+listValues(o.values(false)))
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		if err := o.parse(); err != nil {

@@ -30,7 +30,8 @@ func (e *Env) Page(ctx context.Context, stream io.Writer, command string) (out i
 		}
 		cmd = exec.CommandContext(ctx, words[0], words[1:]...)
 	}
-	cmd.Stdout, cmd.Stderr = stream, e.ErrOut
+	cmd.Stdout = stream
+	cmd.Stderr = e.ErrOut
 	if e.Getenv("LESS") == "" {
 		cmd.Env = append(os.Environ(), "LESS=FRX")
 	}

@@ -24,7 +24,8 @@ func (e *Env) flagsFor(t host.Defaults) *genericclioptions.ConfigFlags {
 		flags.CacheDir = e.Flags.CacheDir
 		flags.Timeout = e.Flags.Timeout
 	}
-	flags.Context, flags.Namespace = new(cmp.Or(*flags.Context, t.Context)), new(cmp.Or(*flags.Namespace, t.Namespace))
+	flags.Context = new(cmp.Or(*flags.Context, t.Context))
+	flags.Namespace = new(cmp.Or(*flags.Namespace, t.Namespace))
 	return flags
 }
 
@@ -32,7 +33,8 @@ func (e *Env) flagsFor(t host.Defaults) *genericclioptions.ConfigFlags {
 // cached. All values are exported pointers, and new versions of kubectl add more.
 func copyFlags(flags *genericclioptions.ConfigFlags) *genericclioptions.ConfigFlags {
 	out := cluster.Flags()
-	from, to := reflect.ValueOf(flags).Elem(), reflect.ValueOf(out).Elem()
+	from := reflect.ValueOf(flags).Elem()
+	to := reflect.ValueOf(out).Elem()
 	for i := range from.NumField() {
 		field := to.Field(i)
 		if field.CanSet() && field.Kind() == reflect.Pointer {

@@ -25,7 +25,8 @@ func (e *Env) ErrOptions() printers.Options { return e.layoutOptions(e.ErrOut) }
 
 func (e *Env) layoutOptions(w io.Writer) printers.Options {
 	p := printers.DefaultOptions(w)
-	p.Columns, p.Terminal = e.columns(w), IsTerminal(w)
+	p.Columns = e.columns(w)
+	p.Terminal = IsTerminal(w)
 	names := e.process().names.Load()
 	if names != nil {
 		p.Names = *names

@@ -218,7 +218,8 @@ func instanceName(env *cli.Env, text string) (string, error) {
 	if !both {
 		namespace, name, both = api.SplitInstanceName(text)
 		if !both {
-			namespace, name = "", text
+			namespace = ""
+			name = text
 		}
 	}
 	given := env.Namespace()

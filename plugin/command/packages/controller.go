@@ -85,7 +85,8 @@ Manual: ` + manual.RunPackages,
 }
 
 func (o *controllerOptions) addFlags(cmd *cobra.Command) {
-	f, timing := cmd.Flags(), controller.DefaultTiming()
+	f := cmd.Flags()
+	timing := controller.DefaultTiming()
 	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Manage Applications only in these namespaces (default all)")
 	f.StringVar(&o.platformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
 	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace, "Namespace of the leader's Lease, the key of release records, and the ConfigMap platform")

@@ -65,7 +65,8 @@ the instance alone. To remove a kept instance, run the command again and press C
 		Example: fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
 		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.sources, o.lint.sources = args[0], args[0]
+			o.sources = args[0]
+			o.lint.sources = args[0]
 			return runSupervised(cmd.Context(), env, o.run)
 		},
 	}
@@ -116,7 +117,8 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	lines, limits := journal.New(journal.Limits{}), newLimitOptions()
+	lines := journal.New(journal.Limits{})
+	limits := newLimitOptions()
 	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
 		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(), Masker: env.Masker(false),
@@ -197,7 +199,8 @@ func (o *devOptions) apply(ctx context.Context, env *cli.Env, g *serve.Guest) (e
 	}
 	o.copies = append(o.copies, dir)
 	if len(o.copies) > 3 { // the last ones may still be loaded
-		err, o.copies = os.RemoveAll(o.copies[0]), o.copies[1:]
+		err = os.RemoveAll(o.copies[0])
+		o.copies = o.copies[1:]
 	}
 	return err
 }

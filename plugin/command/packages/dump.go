@@ -14,7 +14,8 @@ import (
 )
 
 func newDump(env *cli.Env) *cobra.Command {
-	o, name := &askOptions{}, ""
+	o := &askOptions{}
+	name := ""
 	cmd := &cobra.Command{
 		Use:   "dump [NAME]",
 		Short: "Show the controller's state of applications",

@@ -47,7 +47,8 @@ func (f *follower) pause(ctx context.Context) bool {
 // awaitController repeats ask with the current leader until it succeeds. failed is the error of the last
 // attempt. It returns an error only if the user lacks a right, and nil if the context ends.
 func (f *follower) awaitController(ctx context.Context, failed error, ask func() error) error {
-	since, explained := f.env.Clock.Now(), false
+	since := f.env.Clock.Now()
+	explained := false
 	for attempt := 0; failed != nil; attempt++ {
 		switch {
 		case ctx.Err() != nil:
@@ -74,7 +75,8 @@ func (f *follower) awaitController(ctx context.Context, failed error, ask func()
 
 // lines prints the lines after those in last.
 func (f *follower) lines(ctx context.Context, name string, last *report.Logs, show func(*cli.Env, *report.Logs) error) error {
-	query, id := journal.Query{After: last.Next}, last.Journal
+	query := journal.Query{After: last.Next}
+	id := last.Journal
 	for {
 		logs, err := f.client.Logs(ctx, name, query, followWait)
 		if err != nil {
@@ -90,7 +92,8 @@ func (f *follower) lines(ctx context.Context, name string, last *report.Logs, sh
 			return err
 		}
 		if logs.Journal != id { // the lines of another process have their own numbers
-			query, id = journal.Query{}, logs.Journal
+			query = journal.Query{}
+			id = logs.Journal
 			continue
 		}
 		if logs.Missed {

@@ -92,7 +92,8 @@ Rights: ` + manual.PackageReference + "#rights-of-the-controller",
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.install.Args, o.install.Namespace = args, systemNamespace(cmd, env)
+			o.install.Args = args
+			o.install.Namespace = systemNamespace(cmd, env)
 			return o.run(cmd.Context(), env, cmd.Flags().Changed)
 		},
 	}
@@ -101,7 +102,8 @@ Rights: ` + manual.PackageReference + "#rights-of-the-controller",
 }
 
 func (o *installOptions) addFlags(cmd *cobra.Command) {
-	f, i := cmd.Flags(), &o.install
+	f := cmd.Flags()
+	i := &o.install
 	o.applier.AddFlags(cmd)
 	o.output.AddFlag(cmd, nil, "yaml", "json").Usage += " instead of the diff. It needs --dry-run=client"
 	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)")
@@ -216,7 +218,8 @@ func (o *installOptions) validate() error {
 	switch o.monitors {
 	case "auto":
 	case "true", "false":
-		o.install.Rules, o.install.Monitor = o.monitors == "true", o.monitors == "true"
+		o.install.Rules = o.monitors == "true"
+		o.install.Monitor = o.monitors == "true"
 	default:
 		return fmt.Errorf("--prometheus: wanted auto, true or false, found %q", o.monitors)
 	}

@@ -129,7 +129,8 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 // readConfig reads --lint-config, or else the nearest configuration. A built package has no
 // directory, so the search starts in the current one.
 func (o *lintOptions) readConfig(isBuilt bool) (config lint.Config, findings []report.Finding, err error) {
-	file, dir := o.config, cmp.Or(o.sources, o.of.bundle)
+	file := o.config
+	dir := cmp.Or(o.sources, o.of.bundle)
 	if isBuilt {
 		dir = "."
 	}

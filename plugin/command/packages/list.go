@@ -18,7 +18,8 @@ import (
 )
 
 func newList(env *cli.Env) *cobra.Command {
-	all, o := false, &askOptions{}
+	all := false
+	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:     "list",
 		Aliases: []string{"ls"},

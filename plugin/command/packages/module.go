@@ -31,7 +31,8 @@ you disable it. "kubectl get modules.deckhouse.io" lists the modules.`,
 }
 
 func newModuleEnable(env *cli.Env) *cobra.Command {
-	o, version := &moduleOptions{}, ""
+	o := &moduleOptions{}
+	version := ""
 	cmd := &cobra.Command{
 		Use:   "enable NAME",
 		Short: "Mark a module available",

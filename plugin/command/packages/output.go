@@ -18,7 +18,8 @@ func closePackage(env *cli.Env, p *source.Package) {
 // warnFindings prints findings about the files of a package as warnings.
 func warnFindings(env *cli.Env, findings []yamlio.Finding) {
 	for _, f := range findings {
-		place, text := f.File, f.Text
+		place := f.File
+		text := f.Text
 		if f.Line > 0 {
 			place = fmt.Sprintf("%s:%d", f.File, f.Line)
 		}

@@ -134,7 +134,8 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 	o.platform.warnUnmetRequirements(env, p.Definition.Requirements)
 	request.Maintenance = o.maintenance
 	if o.upgrade {
-		request.Revision, request.Upgrade = 2, true
+		request.Revision = 2
+		request.Upgrade = true
 	}
 	if o.debug {
 		request.ShowSecrets = o.in.showSecrets

@@ -113,8 +113,12 @@ func (o *registryOptions) options(env *cli.Env) (registry.Options, error) {
 	if o.caFile != "" {
 		options.CAFile = o.caFile
 	}
-	options.PlainHTTP, options.Insecure, options.Offline = o.plainHTTP, o.insecure, o.offline
-	options.UserAgent, options.Warn, options.PlainHTTPSetting = env.UserAgent(), env.Warn, "--registry-plain-http"
+	options.PlainHTTP = o.plainHTTP
+	options.Insecure = o.insecure
+	options.Offline = o.offline
+	options.UserAgent = env.UserAgent()
+	options.Warn = env.Warn
+	options.PlainHTTPSetting = "--registry-plain-http"
 	return options, nil
 }
 

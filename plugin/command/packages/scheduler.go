@@ -59,7 +59,8 @@ NAME is ` + nameUsage + `.`,
 	f := cmd.Flags()
 	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
 	o.of.addPackageFlags(cmd)
-	f.Lookup("bundle").DefValue, o.of.bundle = "", ""
+	o.of.bundle = ""
+	f.Lookup("bundle").DefValue = ""
 	f.StringVar(&o.kube, "kube-version", chart.DefaultKubeVersion, "Kubernetes version for --bundle")
 	f.StringVar(&o.version, "platform-version", "", "Platform version for --bundle")
 	f.StringArrayVar(&o.modules, "module", nil, "Enabled module for --bundle: NAME or NAME=VERSION; can be repeated")

@@ -77,9 +77,12 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env, text string) erro
 func shapeOf(v *report.Overview) (string, error) {
 	stable := *v
 	stable.Age = ""
-	stable.Queue, stable.Running = nil, nil
+	stable.Queue = nil
+	stable.Running = nil
 	for _, t := range v.Queue {
-		t.Enqueued, t.NextRetry, t.Attempts = "", "", 0
+		t.Enqueued = ""
+		t.NextRetry = ""
+		t.Attempts = 0
 		if t.Running != nil {
 			t.Running = &report.Activity{What: t.Running.What, LastLine: t.Running.LastLine}
 		}

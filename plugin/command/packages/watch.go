@@ -40,7 +40,9 @@ func (w *watchOptions) run(ctx context.Context, env *cli.Env, format string, ask
 	if w.on && w.interval <= 0 {
 		return fmt.Errorf("--interval: wanted more than 0, found %s", w.interval)
 	}
-	seen, last, trouble := false, "", ""
+	seen := false
+	last := ""
+	trouble := ""
 	for {
 		a, err := ask(ctx)
 		switch {
@@ -55,7 +57,9 @@ func (w *watchOptions) run(ctx context.Context, env *cli.Env, format string, ask
 			if err := a.print(); err != nil {
 				return err
 			}
-			seen, last, trouble = true, a.shape, ""
+			seen = true
+			last = a.shape
+			trouble = ""
 		case !w.on || !seen:
 			return err
 		case isNotFound(err):

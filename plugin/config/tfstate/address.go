@@ -21,7 +21,8 @@ func parse(address string) ([]string, error) {
 		if m == nil {
 			return nil, fmt.Errorf("address: wanted output.NAME or TYPE.NAME.ATTRIBUTE, found %q", address)
 		}
-		steps, rest = append(steps, cmp.Or(m[1:]...)), rest[len(m[0]):]
+		steps = append(steps, cmp.Or(m[1:]...))
+		rest = rest[len(m[0]):]
 	}
 	return steps, nil
 }

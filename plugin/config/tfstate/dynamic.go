@@ -30,7 +30,8 @@ func hasType(value, written any) bool {
 		name, _ = parts[0].(string)
 		name += "(…)"
 	}
-	lists, maps := []string{"list(…)", "set(…)", "tuple(…)"}, []string{"map(…)", "object(…)"}
+	lists := []string{"list(…)", "set(…)", "tuple(…)"}
+	maps := []string{"map(…)", "object(…)"}
 	switch value.(type) {
 	case nil:
 		return slices.Contains(slices.Concat(lists, maps, []string{"string", "bool", "number", "dynamic"}), name)

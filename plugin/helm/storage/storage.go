@@ -119,7 +119,8 @@ func findNewest(revisions []*unstructured.Unstructured) (newest *unstructured.Un
 	for _, u := range revisions {
 		number, err := strconv.Atoi(u.GetLabels()[helm.VersionLabel])
 		if err == nil && (newest == nil || number > last) {
-			newest, last = u, number
+			newest = u
+			last = number
 		}
 	}
 	return newest, last

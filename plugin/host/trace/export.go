@@ -114,9 +114,11 @@ func (c Collector) request(ctx context.Context, message []byte) (*http.Request, 
 // verdict returns the gRPC status as an error. It is in the trailers, or in the headers if the
 // response has no body.
 func verdict(r *http.Response) error {
-	status, message := r.Trailer.Get("Grpc-Status"), r.Trailer.Get("Grpc-Message")
+	status := r.Trailer.Get("Grpc-Status")
+	message := r.Trailer.Get("Grpc-Message")
 	if status == "" {
-		status, message = r.Header.Get("Grpc-Status"), r.Header.Get("Grpc-Message")
+		status = r.Header.Get("Grpc-Status")
+		message = r.Header.Get("Grpc-Message")
 	}
 	switch {
 	case r.StatusCode != http.StatusOK:

@@ -109,7 +109,8 @@ func withNames(all []Manifest, rootName string) []Manifest {
 		for n := 2; taken[name]; n++ {
 			name = base + "-" + strconv.Itoa(n)
 		}
-		all[i].Name, taken[name] = name, true
+		all[i].Name = name
+		taken[name] = true
 	}
 	return all
 }

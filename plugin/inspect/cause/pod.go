@@ -128,12 +128,16 @@ func (c *Cause) addOtherPods(live *unstructured.Unstructured, troubles []readine
 	for _, t := range slices.Backward(troubles) {
 		if t.Ending == readiness.Evicted && c.Trouble.Ending != readiness.Evicted {
 			text := "earlier Pod " + t.Pod.GetName() + ": " + t.Reason
-			c.Brief, c.Details, c.Summary = append(c.Brief, text), append(c.Details, text), append(c.Summary, text)
+			c.Brief = append(c.Brief, text)
+			c.Details = append(c.Details, text)
+			c.Summary = append(c.Summary, text)
 			break
 		}
 	}
 	if c.Trouble.NeedsDeletion {
 		text := "the " + live.GetKind() + " doesn't replace a broken Pod that has an earlier template: delete Pod " + c.Trouble.Pod.GetName()
-		c.Brief, c.Details, c.Summary = append(c.Brief, text), append(c.Details, text), append([]string{text}, c.Summary...)
+		c.Brief = append(c.Brief, text)
+		c.Details = append(c.Details, text)
+		c.Summary = append([]string{text}, c.Summary...)
 	}
 }

@@ -22,7 +22,8 @@ func summarizePod(t readiness.Trouble, first string, remarks, log []string) []st
 	}
 	isShown := func(line string) bool { return strings.HasSuffix(first, ": "+strings.TrimSpace(line)) }
 	if slices.ContainsFunc(lines, isShown) {
-		lines, heading = slices.DeleteFunc(lines, isShown), "other lines in the log of "+pod+":"
+		lines = slices.DeleteFunc(lines, isShown)
+		heading = "other lines in the log of " + pod + ":"
 	}
 	out := append([]string{first}, remarks...)
 	if len(lines) == 0 {

@@ -101,7 +101,8 @@ func HasHashedValues(e state.Entry) bool {
 // the plan would change it. The error lists objects that couldn't be compared.
 func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *facts.ManifestDrift) error {
 	policy := planner.ManifestPolicy()
-	policy.Rules, policy.Refresh = c.Rules, true
+	policy.Rules = c.Rules
+	policy.Refresh = true
 	policy.FieldManager = fieldManager(rec)
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion}
 	settings.Live = map[object.Ref]*unstructured.Unstructured{}

@@ -61,7 +61,8 @@ func Live(ctx context.Context, c Client, entries []state.Entry) (map[state.Key]F
 // byKind groups entries by resource. unserved contains the errors for entries whose
 // kind isn't served.
 func byKind(ctx context.Context, c Client, entries []state.Entry) (kinds map[schema.GroupVersionResource]*kind, unserved map[state.Key]error) {
-	kinds, unserved = map[schema.GroupVersionResource]*kind{}, map[state.Key]error{}
+	kinds = map[schema.GroupVersionResource]*kind{}
+	unserved = map[state.Key]error{}
 	for _, e := range entries {
 		m, err := Resolve(ctx, c, e.Key)
 		if err != nil {

@@ -48,7 +48,8 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 	notes := map[state.Key]string{}
 	lists := map[string]func() ([]*unstructured.Unstructured, error){}
 	for _, e := range listUncounted(rec) {
-		k, u := e.Key, cmp.Or(live[e.Key].Object, &unstructured.Unstructured{})
+		k := e.Key
+		u := cmp.Or(live[e.Key].Object, &unstructured.Unstructured{})
 		count, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
 		if !found || count == 1 || c.isCountedByProgram(u) {
 			continue

@@ -28,7 +28,8 @@ func ReadTree(ctx context.Context, c *cluster.Client, namespaces []string) (t Tr
 		unread = append(unread, "kinds of unavailable API groups")
 	}
 	t = Tree{}
-	applications, members := map[object.Ref]types.UID{}, map[object.Ref][]*unstructured.Unstructured{}
+	applications := map[object.Ref]types.UID{}
+	members := map[object.Ref][]*unstructured.Unstructured{}
 	for _, m := range served {
 		for _, namespace := range namespaces {
 			if m.GVK.Kind == "Event" || m.GVK.Kind == "Endpoints" { // they have no owners

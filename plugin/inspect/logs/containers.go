@@ -79,7 +79,8 @@ func (r *Reader) track(pod *corev1.Pod, status corev1.ContainerStatus, options c
 	} else if c.status.RestartCount != status.RestartCount {
 		c.options.Tail = -1
 	}
-	c.pod, c.status = pod, status
+	c.pod = pod
+	c.status = status
 	return c
 }
 
@@ -89,7 +90,8 @@ func (c *container) read(ctx context.Context, from *podlog.Reader, follow bool) 
 	options.Follow = follow
 	last := c.position.rewind()
 	if !last.IsZero() {
-		options.Since, options.Tail = last, -1
+		options.Since = last
+		options.Tail = -1
 	}
 	return from.Lines(ctx, podlog.Source{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name}, options)
 }
@@ -104,7 +106,8 @@ func (r *Reader) fail(ctx context.Context, c *container, err error) {
 	if !c.isRefused {
 		topic += "/" + c.pod.Name + "/" + c.status.Name
 	}
-	r.failed, c.hasFailed = true, true
+	r.failed = true
+	c.hasFailed = true
 	r.warn(ctx, topic, fmt.Errorf("the log of container %s can't be read: %w", c.status.Name, err))
 }
 

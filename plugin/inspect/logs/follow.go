@@ -104,14 +104,16 @@ func (f *follower) refresh(ctx context.Context) error {
 		f.warn(ctx, err.Error(), err)
 	}
 	if f.hasOwnerError { // the reader keeps its errors
-		f.owners, f.hasOwnerError = pods.NewReader(f.Client), false
+		f.owners = pods.NewReader(f.Client)
+		f.hasOwnerError = false
 	}
 	var open []*container
 	for _, c := range f.containers {
 		if c.isOpen {
 			open = append(open, c)
 		} else if c.state().isRunning || c.hasFailed {
-			c.opened, c.hasFailed = nil, false
+			c.opened = nil
+			c.hasFailed = false
 		}
 	}
 	masked := f.keepMasked(ctx, open)
@@ -139,7 +141,8 @@ func (f *follower) sync(ctx context.Context) error {
 		case c.isOpen, c.isRefused, c.opened != nil && *c.opened == now:
 		case planned[now.isRunning] < f.maxStreams:
 			planned[now.isRunning]++
-			c.opened, due = &now, append(due, c)
+			due = append(due, c)
+			c.opened = &now
 		case now.isRunning:
 			f.warn(ctx, "limit", fmt.Errorf("only %d containers are followed: select fewer with KIND/NAME or -c, or raise --max-log-requests", f.maxStreams))
 		}
@@ -174,7 +177,8 @@ func (f *follower) open(ctx context.Context, c *container) {
 	follows := c.state().isRunning
 	stream, cancel := context.WithCancel(ctx)
 	lines := c.read(stream, f.logs, follows)
-	c.isOpen, c.close = true, cancel
+	c.isOpen = true
+	c.close = cancel
 	f.streams[follows]++
 	f.workers.Go(func() {
 		defer cancel()

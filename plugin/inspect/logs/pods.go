@@ -28,8 +28,10 @@ func (r *Reader) readRecords(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.entries, r.recorded = entries, map[object.Ref]bool{}
-	all, named := map[string]bool{}, map[string]bool{}
+	r.entries = entries
+	r.recorded = map[object.Ref]bool{}
+	all := map[string]bool{}
+	named := map[string]bool{}
 	for _, e := range entries {
 		ref := e.Key.Ref()
 		r.recorded[ref] = true

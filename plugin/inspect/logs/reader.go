@@ -105,8 +105,11 @@ func (r *Reader) printRest(ctx context.Context, found []*container) error {
 
 // start reads the records and the Pods, and returns the containers that have a log.
 func (r *Reader) start(ctx context.Context) ([]*container, error) {
-	r.owners, r.pods, r.containers = pods.NewReader(r.Client), map[types.UID]*corev1.Pod{}, map[containerKey]*container{}
-	r.logs, r.reported = podlog.NewReader(r.Client, r.Masker), map[string]bool{}
+	r.owners = pods.NewReader(r.Client)
+	r.pods = map[types.UID]*corev1.Pod{}
+	r.containers = map[containerKey]*container{}
+	r.logs = podlog.NewReader(r.Client, r.Masker)
+	r.reported = map[string]bool{}
 	if err := r.readRecords(ctx); err != nil {
 		return nil, err
 	}

@@ -24,12 +24,15 @@ func (r *Reader) keepMasked(ctx context.Context, containers []*container) []*con
 	if len(containers) == 0 {
 		return nil
 	}
-	live, recordedErr := pods.NewReader(r.Client), r.hideRecorded(ctx)
+	live := pods.NewReader(r.Client)
+	recordedErr := r.hideRecorded(ctx)
 	return slices.DeleteFunc(slices.Clone(containers), func(c *container) bool {
 		body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c.pod)
 		err = cmp.Or(err, r.logs.Unlock(ctx, live, &unstructured.Unstructured{Object: body}), recordedErr)
 		if err != nil {
-			r.failed, c.hasFailed, c.isRefused = true, true, apierrors.IsForbidden(err)
+			r.failed = true
+			c.hasFailed = true
+			c.isRefused = apierrors.IsForbidden(err)
 			r.warn(ctx, err.Error(), fmt.Errorf("logs that may quote an unreadable Secret aren't shown. --show-secrets shows them unmasked: %w", err))
 		}
 		return err != nil
@@ -50,7 +53,8 @@ func (r *Reader) hideRecorded(ctx context.Context) error {
 			err = found.Err
 		}
 		if found.Object != nil {
-			rules, objects = append(rules, e.MaskRules()...), append(objects, found.Object)
+			rules = append(rules, e.MaskRules()...)
+			objects = append(objects, found.Object)
 		}
 	}
 	r.logs.Hide(rules, objects...)

@@ -38,11 +38,13 @@ type foundCause struct {
 
 // findCauses updates the causes of the objects that aren't ready.
 func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectStatus) {
-	known, now := r.causes, r.host.Clock.Now()
+	known := r.causes
+	now := r.host.Clock.Now()
 	r.causes = map[state.Key]*foundCause{}
 	var searches sync.WaitGroup
 	for _, o := range objects {
-		u, c := o.Live, known[o.Key]
+		u := o.Live
+		c := known[o.Key]
 		if o.Status != inventory.NotReady {
 			continue
 		}
@@ -88,7 +90,8 @@ func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder,
 	for _, e := range entries {
 		u := live[e.Key].Object
 		if u != nil {
-			masker.Rules, bodies = append(masker.Rules, e.MaskRules()...), append(bodies, u.Object)
+			masker.Rules = append(masker.Rules, e.MaskRules()...)
+			bodies = append(bodies, u.Object)
 		}
 	}
 	return cause.Finder{Pods: reader, Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
@@ -108,14 +111,17 @@ func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string
 // explainObject adds the steps of an object, its cause and the advice. c may be nil.
 func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands) {
 	const exists = "exists"
-	names, advice := append([]string{"recorded", exists}, cause.Steps(o.Live)...), cause.Advice{Next: "nothing to do"}
+	names := append([]string{"recorded", exists}, cause.Steps(o.Live)...)
+	advice := cause.Advice{Next: "nothing to do"}
 	switch {
 	case o.Status == inventory.Missing:
 		advice = cause.Advice{Step: exists, Failed: true, Next: commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
 	case o.Status == inventory.Unknown:
 		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
 	case c != nil:
-		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(commands)
+		o.Cause = c.Brief
+		o.Details = c.Details
+		advice = c.Advise(commands)
 		o.HasCause = c.IsKnown() && slices.Contains(c.Brief, c.Headline) // the reason of a bare Pod may have it
 		o.Observations = c.Observations
 		o.Since = c.Since(o.Live)
@@ -137,7 +143,8 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 	for _, name := range names {
 		step := facts.Step{Name: name, State: rest}
 		if name == advice.Step {
-			step.State, rest = "underway", "waiting"
+			step.State = "underway"
+			rest = "waiting"
 			if advice.Failed {
 				step.State = "failed"
 			}

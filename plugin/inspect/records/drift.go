@@ -44,7 +44,9 @@ func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.K
 	}) {
 		found = r.compareRecord(ctx, rec, live)
 	}
-	found.record, found.live, r.drifts[rec.Address()] = rec, live, found
+	r.drifts[rec.Address()] = found
+	found.record = rec
+	found.live = live
 	return found
 }
 
@@ -63,7 +65,8 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.host.Version, ShowAdded: r.ShowAdded}
 	decided := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
-		ref, found := e.Key.Ref(), live[e.Key]
+		ref := e.Key.Ref()
+		found := live[e.Key]
 		switch {
 		case found.Err != nil:
 			out.objects[ref] = facts.ObjectDrift{Unknown: found.Err.Error()}

@@ -61,7 +61,8 @@ func (u untracking) write(ctx context.Context, client *cluster.Client, f invento
 	if err != nil || patch == nil {
 		return err
 	}
-	namespace, name := f.Object.GetNamespace(), f.Object.GetName()
+	namespace := f.Object.GetNamespace()
+	name := f.Object.GetName()
 	_, err = client.Patch(ctx, f.Mapping, namespace, name, types.JSONPatchType, patch, cluster.WriteOptions{Manager: "tazuna"})
 	if err == nil || apierrors.IsNotFound(err) {
 		return nil

@@ -97,10 +97,12 @@ func (k *Lookup) LoadEnvironment(name string) (*input.Loaded, error) {
 		return l, nil
 	}
 	s := k.loaded.Source
-	s.Environment, s.Overrides.Vars = name, nil
+	s.Environment = name
+	s.Overrides.Vars = nil
 	data, err := os.ReadFile(k.loaded.Path)
 	if err == nil && config.Accepts(data, name) {
-		l, s.Lenient = &input.Loaded{Source: s}, true
+		l = &input.Loaded{Source: s}
+		s.Lenient = true
 		l.File, err = config.Parse(data, k.loaded.Path, k.host.LoadOptions(s))
 	}
 	if err != nil { // its text may quote a secret of that environment

@@ -41,7 +41,8 @@ func (r *Set) ListPreviews(ctx context.Context) (found []state.Header) {
 	for _, h := range slices.SortedStableFunc(slices.Values(headers), func(a, b state.Header) int { return a.Created.Compare(b.Created) }) {
 		isOfFile := h.Project == r.loaded.Project() && (h.Project != "" || r.loaded.HasManifest(h.Manifest))
 		if isOfFile && r.Store.IsPreview(h.Environment) && !seen[h.Environment] {
-			found, seen[h.Environment] = append(found, h), true
+			found = append(found, h)
+			seen[h.Environment] = true
 		}
 	}
 	return found

@@ -184,7 +184,8 @@ func (r *Set) WithOrphans(ctx context.Context) []state.Address {
 	orphans := r.Orphans(ctx)
 	var names []string
 	for _, at := range orphans {
-		names, r.environments[at.Manifest] = append(names, at.Manifest), append(r.environments[at.Manifest], at.Environment)
+		names = append(names, at.Manifest)
+		r.environments[at.Manifest] = append(r.environments[at.Manifest], at.Environment)
 	}
 	r.Reader.ReadAhead(ctx, names, r.environment)
 	return slices.Concat(r.Records, orphans)

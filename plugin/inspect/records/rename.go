@@ -21,9 +21,11 @@ import (
 // Rename gives the entries, the objects and the history of a record to another manifest or environment,
 // and deletes the record. It only changes the record's label on the objects.
 func (k *Lookup) Rename(ctx context.Context, old, next *state.Record) (err error) {
-	from, to := old.Address().String(), next.Address().String()
+	from := old.Address().String()
+	to := next.Address().String()
 	if old.Environment == next.Environment {
-		from, to = old.Manifest, next.Manifest
+		from = old.Manifest
+		to = next.Manifest
 	}
 	if old.Manifest == next.Manifest && (!next.Exists || old.Address().Name() == next.Address().Name()) {
 		err = k.Rewrite(ctx, next.TakeOver(old), "state rename", func(*state.Session) error { return nil })
@@ -79,7 +81,8 @@ func (k *Lookup) FinishMove(ctx context.Context, rec *state.Record) error {
 // move stores a record under another name. The old record is deleted last, so a second call completes a
 // killed one.
 func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record, operation string) error {
-	held, both := map[state.Address]*state.Session{}, []state.Address{from, to.Address()}
+	held := map[state.Address]*state.Session{}
+	both := []state.Address{from, to.Address()}
 	stores := map[state.Home]*state.Store{from.Home: k.Store.At(from.Home)}
 	stores[k.Store.Home] = k.Store
 	k.Store.Expect(from.Name(), to.Address().Name())
@@ -94,7 +97,8 @@ func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record,
 		defer k.unlock(ctx, session)
 		held[at] = session
 	}
-	old, next := held[from], held[to.Address()]
+	old := held[from]
+	next := held[to.Address()]
 	if next.Record().Revision() != to.Revision() {
 		return &ChangedError{Manifest: to.Manifest}
 	}

@@ -61,9 +61,11 @@ func (r *Set) CompareRevisions(ctx context.Context, at state.Address, number, ag
 	if err != nil {
 		return revision, nil, err
 	}
-	readBase, base := h.Objects, against
+	readBase := h.Objects
+	base := against
 	if against == 0 {
-		readBase, base = h.Before, number
+		readBase = h.Before
+		base = number
 	}
 	before, beforeErr := readBase(base)
 	after, afterErr := h.Objects(number)

@@ -34,7 +34,8 @@ func (e *ChangedError) Error() string {
 // returns an error, since a part of the change may have succeeded. It deletes a record without
 // entries.
 func (k *Lookup) Rewrite(ctx context.Context, rec *state.Record, operation string, change func(s *state.Session) error) error {
-	h, store := k.host, k.Store
+	h := k.host
+	store := k.Store
 	s, err := store.Begin(ctx, rec.Address(), operation)
 	if err != nil {
 		return err

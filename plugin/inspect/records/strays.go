@@ -91,7 +91,8 @@ func (k *Lookup) FindRemoved(ctx context.Context) (found []state.Address, err er
 		if h.Environment != selected && (k.Store.IsPreview(selected) || k.Store.IsPreview(h.Environment)) {
 			continue // the files of a preview are those of another branch
 		}
-		environments, isRemoved := []string{h.Environment}, true
+		environments := []string{h.Environment}
+		isRemoved := true
 		if h.Environment == "" {
 			environments = k.loaded.File.Tazuna.Spec.Environments
 		}

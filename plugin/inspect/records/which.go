@@ -24,14 +24,16 @@ func Which(ctx context.Context, k *Lookup, environment, word string) (manifests 
 	if err != nil {
 		return nil, nil, err
 	}
-	c, recorded := k.Client, map[object.Ref][]state.Address{}
+	c := k.Client
+	recorded := map[object.Ref][]state.Address{}
 	namespace, _ := c.Namespace()
 	k.Reader.ReadAhead(ctx, names, environment)
 	var all []state.Address
 	var unread error
 	for _, name := range names {
 		found, err := k.Reader.FindAll(ctx, name)
-		all, unread = append(all, found...), errors.Join(unread, err)
+		all = append(all, found...)
+		unread = errors.Join(unread, err)
 	}
 	for _, at := range slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Environment != environment }) {
 		rec, err := k.Reader.Read(ctx, at)

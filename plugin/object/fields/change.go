@@ -37,7 +37,8 @@ func Apply(body map[string]any, edits []Edit) map[string]any {
 func editValue(at Value, edits []Edit) Value {
 	for i, e := range slices.Backward(edits) {
 		if len(e.Path) == 0 {
-			at, edits = e.To, edits[i+1:]
+			at = e.To
+			edits = edits[i+1:]
 			break
 		}
 	}
@@ -104,6 +105,7 @@ func SetLabel(body map[string]any, key, val string) map[string]any {
 	labels, _ := meta["labels"].(map[string]any)
 	labels = Copy(labels)
 	labels[key] = val
-	meta["labels"], out["metadata"] = labels, meta
+	out["metadata"] = meta
+	meta["labels"] = labels
 	return out
 }

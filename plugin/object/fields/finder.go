@@ -132,7 +132,8 @@ func splitKeys(e fieldpath.PathElement) (names []string, values []any) {
 		return nil, []any{(*e.Value).Unstructured()}
 	}
 	for _, key := range *e.Key {
-		names, values = append(names, key.Name), append(values, key.Value.Unstructured())
+		names = append(names, key.Name)
+		values = append(values, key.Value.Unstructured())
 	}
 	return names, values
 }

@@ -74,7 +74,8 @@ func IndexByKey(s *openapi.Schema, list []any) (KeyIndex, bool) {
 		if _, twice := out.at[item.ID]; twice {
 			return KeyIndex{}, false
 		}
-		out.Items, out.at[item.ID] = append(out.Items, item), v
+		out.Items = append(out.Items, item)
+		out.at[item.ID] = v
 	}
 	return out, true
 }
@@ -86,7 +87,8 @@ func IndexByValue(list []any) KeyIndex {
 	for _, v := range list {
 		id := elementID(v)
 		if _, twice := out.at[id]; !twice {
-			out.Items, out.at[id] = append(out.Items, KeyedItem{ID: id}), v
+			out.Items = append(out.Items, KeyedItem{ID: id})
+			out.at[id] = v
 		}
 	}
 	return out

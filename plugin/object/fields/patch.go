@@ -49,7 +49,8 @@ func (p Patch) Encode() ([]byte, error) {
 
 // Pointer returns the JSON pointer of a field. It escapes the keys.
 func Pointer(keys ...string) string {
-	escape, pointer := strings.NewReplacer("~", "~0", "/", "~1"), ""
+	escape := strings.NewReplacer("~", "~0", "/", "~1")
+	pointer := ""
 	for _, key := range keys {
 		pointer += "/" + escape.Replace(key)
 	}

@@ -76,7 +76,8 @@ type ClaimUse struct {
 // ListClaimUses returns the claims of a workload's Pods. body may be nil.
 func ListClaimUses(ref object.Ref, body map[string]any) (uses []ClaimUse) {
 	pod := PodSpec(ref, body)
-	isWritten, isTemplate := findWrittenVolumes(pod), map[string]bool{}
+	isWritten := findWrittenVolumes(pod)
+	isTemplate := map[string]bool{}
 	for _, template := range fields.MapsAt(fields.MapAt(body, "spec"), "volumeClaimTemplates") {
 		volume := fields.TextAt(template, "metadata", "name")
 		isTemplate[volume] = true
@@ -85,7 +86,8 @@ func ListClaimUses(ref object.Ref, body map[string]any) (uses []ClaimUse) {
 		}
 	}
 	for _, volume := range fields.MapsAt(pod, "volumes") {
-		name, source := fields.TextAt(volume, "name"), fields.MapAt(volume, "persistentVolumeClaim")
+		name := fields.TextAt(volume, "name")
+		source := fields.MapAt(volume, "persistentVolumeClaim")
 		if source != nil && !isTemplate[name] {
 			uses = append(uses, ClaimUse{Name: fields.TextAt(source, "claimName"), Writes: isWritten[name] && source["readOnly"] != true})
 		}

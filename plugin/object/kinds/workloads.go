@@ -99,12 +99,17 @@ func GuessOwner(pod metav1.Object) object.Ref {
 	if owner == nil {
 		return ref
 	}
-	child, podLabels := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), pod.GetLabels()
-	ref.Group, ref.Kind, ref.Name = child.Group, child.Kind, owner.Name
+	child := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind)
+	podLabels := pod.GetLabels()
+	ref.Group = child.Group
+	ref.Kind = child.Kind
+	ref.Name = owner.Name
 	for kind, w := range workloads {
 		hash := podLabels[w.HashLabel]
 		if hash != "" && w.Child.Kind == child.Kind && strings.HasSuffix(owner.Name, "-"+hash) {
-			ref.Group, ref.Kind, ref.Name = kind.Group, kind.Kind, strings.TrimSuffix(owner.Name, "-"+hash)
+			ref.Group = kind.Group
+			ref.Kind = kind.Kind
+			ref.Name = strings.TrimSuffix(owner.Name, "-"+hash)
 		}
 	}
 	return ref

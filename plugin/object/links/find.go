@@ -65,7 +65,8 @@ func ListTargets(ref object.Ref, body map[string]any, accepts func(Link) bool) (
 	seen := map[object.Ref]bool{}
 	for _, l := range Find(ref, body) {
 		if accepts(l) && !seen[l.Target] {
-			targets, seen[l.Target] = append(targets, l.Target), true
+			targets = append(targets, l.Target)
+			seen[l.Target] = true
 		}
 	}
 	return targets
@@ -96,7 +97,8 @@ func walk(l Link, value any, depth int, visit func(Link)) {
 			walk(l, item, depth, visit)
 		}
 	case map[string]any:
-		l.Parent, l.Mapping = l.Mapping, v
+		l.Parent = l.Mapping
+		l.Mapping = v
 		if depth == 1 {
 			l.Holder = v
 		}
@@ -129,7 +131,9 @@ func (l *Link) read(namespace string) (isLink bool) {
 }
 
 func (l *Link) readName(namespace string) bool {
-	name, kind, group := fields.TextAt(l.Mapping, l.NameAt), fields.TextAt(l.Mapping, "kind"), fields.TextAt(l.Mapping, "group")
+	name := fields.TextAt(l.Mapping, l.NameAt)
+	kind := fields.TextAt(l.Mapping, "kind")
+	group := fields.TextAt(l.Mapping, "group")
 	group = cmp.Or(group, object.GVKOf(l.Mapping).Group)
 	i := slices.IndexFunc(l.To, func(to schema.GroupKind) bool {
 		return (kind == "" || kind == to.Kind) && (group == "" || group == to.Group)
@@ -153,11 +157,13 @@ func (l *Link) readName(namespace string) bool {
 }
 
 func (l *Link) readSelector(namespace string) bool {
-	spec, raw := fields.MapAt(l.source, "spec"), fields.MapAt(l.Mapping, l.SelectorAt)
+	spec := fields.MapAt(l.source, "spec")
+	raw := fields.MapAt(l.Mapping, l.SelectorAt)
 	if key, isOfObject := strings.CutPrefix(l.SelectorAt, "spec."); isOfObject {
 		raw = fields.MapAt(spec, key)
 	}
-	l.Target, l.Namespaces = object.Ref{Group: l.To[0].Group, Kind: l.To[0].Kind}, readNamespaces(fields.MapAt(spec, "namespaceSelector"), namespace)
+	l.Target = object.Ref{Group: l.To[0].Group, Kind: l.To[0].Kind}
+	l.Namespaces = readNamespaces(fields.MapAt(spec, "namespaceSelector"), namespace)
 	if l.Use == AsEndpoints {
 		l.Selector = labels.SelectorFromValidatedSet(kinds.ReadLabels(raw))
 		return len(raw) > 0 && spec["type"] != "ExternalName"

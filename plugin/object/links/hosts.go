@@ -21,7 +21,8 @@ func HasBackends(kind schema.GroupKind) bool {
 // ListBackends returns the Services that get requests from an Ingress or a route, by host and in the order of
 // the rules. body may be nil.
 func ListBackends(ref object.Ref, body map[string]any) map[string][]object.Ref {
-	backends, spec := map[string][]object.Ref{}, fields.MapAt(body, "spec")
+	backends := map[string][]object.Ref{}
+	spec := fields.MapAt(body, "spec")
 	add := func(host string, part map[string]any) {
 		for _, l := range Find(ref, map[string]any{"spec": part}) {
 			if l.Use == AsBackend && !l.IsOptional {

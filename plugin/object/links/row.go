@@ -83,7 +83,8 @@ func (r *Row) ListScopes(namespace string) (scopes []Scope) {
 	for _, kind := range sources {
 		s := Scope{Kind: kind}
 		if namespace != "" && !IsClusterScoped(kind) {
-			s.Namespace, s.IsWider = namespace, r.CrossesNamespaces
+			s.Namespace = namespace
+			s.IsWider = r.CrossesNamespaces
 		}
 		scopes = append(scopes, s)
 	}

@@ -78,7 +78,8 @@ func listPodRows() []*Row {
 
 // listTrafficRows returns the links that requests follow.
 func listTrafficRows() []*Row {
-	ingress, gateway := inGroup(networking, "Ingress"), inGroup(gatewayAPI, "Gateway")
+	ingress := inGroup(networking, "Ingress")
+	gateway := inGroup(gatewayAPI, "Gateway")
 	routes := inGroup(gatewayAPI, "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute")
 	server := func(from []schema.GroupKind, path string) *Row {
 		return &Row{
@@ -112,7 +113,9 @@ func listTrafficRows() []*Row {
 func listPolicyRows() []*Row {
 	scaled := slices.Concat(inGroup("apps", "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet"), rollout)
 	scalers := slices.Concat(inGroup("autoscaling", "HorizontalPodAutoscaler"), inGroup("keda.sh", "ScaledObject"))
-	policy, serviceMonitor, podMonitor := inGroup(networking, "NetworkPolicy"), inGroup(monitoring, "ServiceMonitor"), inGroup(monitoring, "PodMonitor")
+	policy := inGroup(networking, "NetworkPolicy")
+	serviceMonitor := inGroup(monitoring, "ServiceMonitor")
+	podMonitor := inGroup(monitoring, "PodMonitor")
 	return []*Row{
 		{From: scalers, Path: "spec.scaleTargetRef", To: scaled, NameAt: "name", Purpose: "its target", Use: AsScaled},
 		{From: inGroup("autoscaling.k8s.io", "VerticalPodAutoscaler"), Path: "spec.targetRef", To: scaled, NameAt: "name", Purpose: "its target"},

@@ -196,14 +196,17 @@ func (n *node) expand() {
 // deriveListType gives a list without a type the type that the server derives from its patch
 // strategy. Up to Kubernetes 1.29, containers and many other lists have only that strategy.
 func (n *node) deriveListType() {
-	strategy, key := n.PatchStrategy, n.PatchMergeKey
-	n.PatchStrategy, n.PatchMergeKey = "", ""
+	strategy := n.PatchStrategy
+	key := n.PatchMergeKey
+	n.PatchStrategy = ""
+	n.PatchMergeKey = ""
 	switch {
 	case n.ListType != "" || !slices.Contains(strings.Split(strategy, ","), "merge"):
 	case key == "":
 		n.ListType = "set"
 	default:
-		n.ListType, n.ListMapKeys = "map", []string{key}
+		n.ListType = "map"
+		n.ListMapKeys = []string{key}
 	}
 }
 

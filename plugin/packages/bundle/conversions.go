@@ -45,7 +45,8 @@ func (r *bundleReader) conversions() error {
 		}
 		if f != nil {
 			c, findings := parseConversion(f)
-			all, r.findings = append(all, c), append(r.findings, findings...)
+			all = append(all, c)
+			r.findings = append(r.findings, findings...)
 		}
 	}
 	slices.SortFunc(all, func(a, b Conversion) int { return cmp.Compare(a.Version, b.Version) })

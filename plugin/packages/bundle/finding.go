@@ -23,7 +23,9 @@ const (
 func WithSeverity(findings []yamlio.Finding, s yamlio.Severity) []yamlio.Finding {
 	all := make([]yamlio.Finding, len(findings))
 	for i, f := range findings {
-		f.Severity, f.Key, f.Text = s, printable(f.Key), printable(f.Text)
+		f.Severity = s
+		f.Key = printable(f.Key)
+		f.Text = printable(f.Text)
 		all[i] = f
 	}
 	return all

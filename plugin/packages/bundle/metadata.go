@@ -33,8 +33,11 @@ func ReadMetadata(fsys fs.FS) (*Metadata, []yamlio.Finding, error) {
 		}
 	}
 	b := r.bundle
-	m.Definition, m.Changelog, m.Conversions = b.Definition, b.Changelog, b.Conversions
-	m.SettingsSchema, m.ValuesSchema = b.SettingsSchema, b.ValuesSchema
+	m.Definition = b.Definition
+	m.Changelog = b.Changelog
+	m.Conversions = b.Conversions
+	m.SettingsSchema = b.SettingsSchema
+	m.ValuesSchema = b.ValuesSchema
 	sortFindings(r.findings)
 	return m, r.findings, nil
 }

@@ -157,7 +157,8 @@ func (p *parser) rule(value *yamlio.Node, at string) (r VersionRule) {
 }
 
 func (p *parser) step(value *yamlio.Node, at string) map[string]int64 {
-	limits, fields := map[string]int64{}, []yamlio.Field{{Key: "patches"}, {Key: "minor"}, {Key: "major"}}
+	limits := map[string]int64{}
+	fields := []yamlio.Field{{Key: "patches"}, {Key: "minor"}, {Key: "major"}}
 	for i, f := range fields {
 		fields[i].Read = func(v *yamlio.Node, at string) { limits[f.Key] = p.Integer(v, at, -1, math.MaxInt32) }
 	}

@@ -78,7 +78,8 @@ func (p *parser) legacyModules(pairs []yamlio.Pair, at string) {
 	r := &p.definition.Requirements
 	slices.SortFunc(pairs, func(a, b yamlio.Pair) int { return strings.Compare(a.Key.Value, b.Key.Value) })
 	for _, pair := range pairs {
-		value, here := pair.Value, yamlio.Join(at, pair.Key.Value)
+		value := pair.Value
+		here := yamlio.Join(at, pair.Key.Value)
 		m := ModuleRequirement{Name: p.label(pair.Key, here)}
 		text := ""
 		if !yamlio.IsNull(value) {

@@ -55,7 +55,8 @@ var mainPackage = regexp.MustCompile(`(?m)^package main\b`)
 // compiled program. Otherwise it returns "". It skips files that can't be read, because the loader
 // of hooks reports them.
 func (b *Bundle) UncompiledHooks() string {
-	source, compiled := "", false
+	source := ""
+	compiled := false
 	_ = fs.WalkDir(b.FS, "hooks", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return nil //nolint:nilerr // see above

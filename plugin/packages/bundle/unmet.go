@@ -107,7 +107,8 @@ func (f Facts) noneFits(g ModuleGroup) *Unmet {
 			return nil
 		}
 		if _, enabled := f.Modules[m.Name]; enabled {
-			found, unchecked = append(found, m.Name+" "+u.Found), unchecked || u.Unchecked
+			found = append(found, m.Name+" "+u.Found)
+			unchecked = unchecked || u.Unchecked
 		}
 	}
 	return &Unmet{

@@ -147,13 +147,15 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 		}
 		d.Settings = settings
 	}
-	c, last := app.Status.CurrentVersion, app.Status.LastAppliedConfiguration
+	c := app.Status.CurrentVersion
+	last := app.Status.LastAppliedConfiguration
 	if c != nil && last != nil {
 		applied, err := object.DecodeJSON(last.Raw)
 		if err != nil {
 			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: not a JSON object", app.Namespace, app.Name)
 		}
-		d.Applied, d.AppliedVersion = applied, c.Version
+		d.Applied = applied
+		d.AppliedVersion = c.Version
 		d.Installed = meta.IsStatusConditionTrue(app.Status.Conditions, status.ExternalInstalled)
 	}
 	repository := &api.PackageRepository{}

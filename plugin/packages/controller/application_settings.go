@@ -40,7 +40,9 @@ func (r *applications) refuseSettings(ctx context.Context, app *api.Application,
 	name := d.InstanceName()
 	known, _ := r.store.Get(name)
 	if known.Version == "" && d.AppliedVersion != "" {
-		d.Settings, d.Version, d.Format = d.Applied, d.AppliedVersion, d.AppliedFormat
+		d.Settings = d.Applied
+		d.Version = d.AppliedVersion
+		d.Format = d.AppliedFormat
 		if err := r.runtime.Update(d); err != nil {
 			return fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)
 		}

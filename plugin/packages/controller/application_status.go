@@ -34,7 +34,8 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 		existing.CurrentVersion = app.Status.CurrentVersion.Version
 	}
 	verdict := status.Judge(known, existing)
-	app.Status.Conditions, app.Status.Summary = verdict.Conditions, &verdict.Summary
+	app.Status.Conditions = verdict.Conditions
+	app.Status.Summary = &verdict.Summary
 	if verdict.Phase == status.PhaseSuspended {
 		app.Status.URLs = nil // a suspended application serves no URLs
 	}
@@ -63,7 +64,8 @@ func (r *applications) write(ctx context.Context, app, base *api.Application) er
 	}
 	r.log.Error("the status is too large for the API server, so tracking and lastAppliedConfiguration are not updated",
 		"application", api.InstanceName(app.Namespace, app.Name), "error", err.Error())
-	whole.Status.Tracking, whole.Status.LastAppliedConfiguration = nil, base.Status.LastAppliedConfiguration
+	whole.Status.Tracking = nil
+	whole.Status.LastAppliedConfiguration = base.Status.LastAppliedConfiguration
 	whole.DeepCopyInto(app)
 	return r.client.Status().Patch(ctx, app, patch)
 }

@@ -21,7 +21,8 @@ const heldPause = 15 * time.Second
 
 // listVersions returns the versions of an Application's package by name. Don't change them.
 func (r *applications) listVersions(ctx context.Context, app *api.Application) (map[string]*api.ApplicationPackageVersion, error) {
-	list, out := &api.ApplicationPackageVersionList{}, map[string]*api.ApplicationPackageVersion{}
+	list := &api.ApplicationPackageVersionList{}
+	out := map[string]*api.ApplicationPackageVersion{}
 	err := r.client.List(ctx, list, client.MatchingFields{packageIndex: app.Spec.PackageName}, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, fmt.Errorf("list the versions of package %s: %w", app.Spec.PackageName, err)
@@ -41,7 +42,8 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 	if err != nil {
 		return err
 	}
-	versions, base := update.Versions{}, app.DeepCopy()
+	versions := update.Versions{}
+	base := app.DeepCopy()
 	for name, v := range published {
 		versions[name] = update.ReadVersion(v)
 	}
@@ -66,7 +68,8 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 	name := api.InstanceName(app.Namespace, app.Name)
 	reason, message := r.findUpdateObstacle(app, published[app.InstalledVersion()], published[app.TargetVersion()])
 	if refusal != "" && app.TargetVersion() == app.InstalledVersion() {
-		reason, message = status.ReasonIncompatibleSettings, refusal
+		reason = status.ReasonIncompatibleSettings
+		message = refusal
 	}
 	if reason != "" {
 		r.store.Set(name, status.False(status.UpdateAllowed, reason, message))

@@ -28,7 +28,8 @@ func (c *Changes) Changed(name string) {
 		return // not the name of an Application
 	}
 	c.mu.Lock()
-	queue, pause := c.queue, c.pause
+	queue := c.queue
+	pause := c.pause
 	c.mu.Unlock()
 	if queue != nil {
 		queue.AddAfter(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: instance}}, pause)

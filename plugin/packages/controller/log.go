@@ -44,7 +44,8 @@ func (d quietHandler) Handle(ctx context.Context, r slog.Record) error {
 // isCausedByStop recognizes the errors that controller-runtime logs during a graceful stop: a canceled
 // request, and the released Lease. If a running manager loses the Lease, Start returns that error.
 func isCausedByStop(r slog.Record) bool {
-	stopping, found := r.Message == "error received after stop sequence was engaged", false
+	stopping := r.Message == "error received after stop sequence was engaged"
+	found := false
 	r.Attrs(func(a slog.Attr) bool {
 		if err, ok := a.Value.Any().(error); ok {
 			found = errors.Is(err, context.Canceled) || (stopping && err.Error() == "leader election lost")

@@ -132,7 +132,9 @@ func (r *operations) end(ctx context.Context, o *api.PackageRepositoryOperation,
 		Type: api.ConditionProcessed, Status: metav1.ConditionTrue, Reason: api.ConditionProcessed, ObservedGeneration: o.Generation,
 	}
 	if scanned.reason != "" {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, scanned.reason, scanned.message
+		c.Status = metav1.ConditionFalse
+		c.Reason = scanned.reason
+		c.Message = scanned.message
 	}
 	meta.SetStatusCondition(&o.Status.Conditions, c)
 	meta.SetStatusCondition(&o.Status.Conditions, metav1.Condition{
@@ -184,7 +186,8 @@ func (r *operations) scan(ctx context.Context, p *api.PackageRepository, options
 	scanned := outcome{result: &result}
 	broken := result.Broken()
 	if len(broken) > 0 {
-		scanned.reason, scanned.message = api.ReasonPackagesFailed, brokenText(broken)
+		scanned.reason = api.ReasonPackagesFailed
+		scanned.message = brokenText(broken)
 	}
 	return scanned, nil
 }
@@ -226,12 +229,15 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 	}
 	base := p.DeepCopy()
 	now := metav1.NewTime(r.clock.Now().Truncate(time.Second))
-	p.Status.LastScanTime, p.Status.Message = &now, scanned.message
+	p.Status.LastScanTime = &now
+	p.Status.Message = scanned.message
 	if scanned.result != nil {
-		p.Status.Packages, p.Status.PackagesCount = scanned.result.Packages, len(scanned.result.Packages)
+		p.Status.Packages = scanned.result.Packages
+		p.Status.PackagesCount = len(scanned.result.Packages)
 		count := len(scanned.result.New)
 		if count > 0 {
-			p.Status.LastChangeTime, p.Status.LastNewVersions = &now, count
+			p.Status.LastChangeTime = &now
+			p.Status.LastNewVersions = count
 		}
 		p.Status.PartialScanAvailable = p.Status.PartialScanAvailable || full
 	}
@@ -240,7 +246,9 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 		ObservedGeneration: p.Generation, LastTransitionTime: now,
 	}
 	if scanned.reason != "" {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, scanned.reason, scanned.message
+		c.Status = metav1.ConditionFalse
+		c.Reason = scanned.reason
+		c.Message = scanned.message
 	}
 	meta.SetStatusCondition(&p.Status.Conditions, c)
 	err := r.client.Status().Patch(ctx, p, client.MergeFrom(base))
@@ -286,7 +294,8 @@ func (r *operations) createResults(ctx context.Context, p *api.PackageRepository
 		err := r.makeVersion(ctx, p, v)
 		var taken *takenError
 		if errors.As(err, &taken) || apierrors.IsInvalid(err) {
-			refused[v], err = err.Error(), nil
+			refused[v] = err.Error()
+			err = nil
 		}
 		faults = append(faults, err)
 	}

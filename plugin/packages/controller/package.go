@@ -57,7 +57,8 @@ func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (re
 			delete(p.Status.ReleaseChannels, repository)
 		}
 	}
-	p.Status.UsedBy, p.Status.UsedByCount = users, len(users)
+	p.Status.UsedBy = users
+	p.Status.UsedByCount = len(users)
 	if equality.Semantic.DeepEqual(base.Status, p.Status) {
 		return reconcile.Result{}, nil
 	}

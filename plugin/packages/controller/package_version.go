@@ -72,7 +72,8 @@ func (r *versions) updateFinalizer(ctx context.Context, v *api.ApplicationPackag
 // load loads the metadata of a draft. An error is also written to the condition.
 func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.ApplicationPackageVersion, users []api.InstanceRef) error {
 	base := v.DeepCopy()
-	v.Status.UsedBy, v.Status.UsedByCount = users, len(users)
+	v.Status.UsedBy = users
+	v.Status.UsedByCount = len(users)
 	v.Status.ObservedGeneration = v.Generation
 	_, done := isUsable(v)
 	var fault error
@@ -87,7 +88,8 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 	if !equality.Semantic.DeepEqual(base.Status, v.Status) {
 		err := r.client.Status().Patch(ctx, v, client.MergeFrom(base))
 		if isTooLarge(err) {
-			fault, err = err, r.reportTooLarge(ctx, v, base)
+			fault = err
+			err = r.reportTooLarge(ctx, v, base)
 		}
 		if client.IgnoreNotFound(err) != nil {
 			return errors.Join(fault, fmt.Errorf("write the status of ApplicationPackageVersion %s: %w", v.Name, err))
@@ -111,7 +113,8 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 // reportTooLarge reports that the metadata of a version is too large for the server. The
 // version stays a draft.
 func (r *versions) reportTooLarge(ctx context.Context, v, base *api.ApplicationPackageVersion) error {
-	v.Status.PackageMetadata, v.Status.PackageSchemas = base.Status.PackageMetadata, base.Status.PackageSchemas
+	v.Status.PackageMetadata = base.Status.PackageMetadata
+	v.Status.PackageSchemas = base.Status.PackageSchemas
 	meta.SetStatusCondition(&v.Status.Conditions, metav1.Condition{
 		Type: api.ConditionMetadataLoaded, Status: metav1.ConditionFalse, Reason: api.ReasonFetchingRelease, ObservedGeneration: v.Generation,
 		Message: "the descriptions, changelog and schemas are too large for a Kubernetes object",
@@ -125,7 +128,9 @@ func (r *versions) fetch(ctx context.Context, v *api.ApplicationPackageVersion) 
 	reason, err := r.loadMetadata(ctx, v)
 	c := metav1.Condition{Type: api.ConditionMetadataLoaded, Status: metav1.ConditionTrue, Reason: api.ConditionMetadataLoaded, ObservedGeneration: v.Generation}
 	if err != nil {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, reason, err.Error()
+		c.Status = metav1.ConditionFalse
+		c.Reason = reason
+		c.Message = err.Error()
 	}
 	meta.SetStatusCondition(&v.Status.Conditions, c)
 	return err
@@ -154,7 +159,8 @@ func (r *versions) loadMetadata(ctx context.Context, v *api.ApplicationPackageVe
 	if err != nil {
 		return api.ReasonFetchingRelease, err
 	}
-	v.Status.PackageMetadata, v.Status.PackageSchemas = metadata, schemas
+	v.Status.PackageMetadata = metadata
+	v.Status.PackageSchemas = schemas
 	return "", nil
 }
 

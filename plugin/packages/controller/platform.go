@@ -23,7 +23,8 @@ const (
 
 // readPlatform reads the ConfigMap. A mistake in it is part of the result.
 func (r *facts) readPlatform(ctx context.Context) (Platform, error) {
-	m, name := &corev1.ConfigMap{}, types.NamespacedName{Namespace: r.namespace, Name: PlatformConfigMap}
+	m := &corev1.ConfigMap{}
+	name := types.NamespacedName{Namespace: r.namespace, Name: PlatformConfigMap}
 	err := r.client.Get(ctx, name, m)
 	if err != nil && !apierrors.IsNotFound(err) {
 		return Platform{}, fmt.Errorf("get ConfigMap %s: %w", name, err)

@@ -203,7 +203,8 @@ func (r *repositories) prune(ctx context.Context, newestFirst []api.PackageRepos
 
 func (r *repositories) setPhase(ctx context.Context, p *api.PackageRepository, phase api.Phase, message string) error {
 	base := p.DeepCopy()
-	p.Status.Phase, p.Status.Message = phase, message
+	p.Status.Phase = phase
+	p.Status.Message = message
 	if equality.Semantic.DeepEqual(base.Status, p.Status) {
 		return nil
 	}

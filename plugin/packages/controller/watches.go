@@ -190,7 +190,8 @@ func haveUsersChanged(before, after client.Object) bool {
 }
 
 func haveLabelsChanged(before, after client.Object) bool {
-	a, b := before.GetLabels(), after.GetLabels()
+	a := before.GetLabels()
+	b := after.GetLabels()
 	return a[api.LabelExistInRegistry] != b[api.LabelExistInRegistry] || before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
 }
 

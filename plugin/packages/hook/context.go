@@ -96,7 +96,8 @@ func (c *contexts) read(ctx context.Context, names []string, source Source) erro
 			failures = append(failures, fmt.Errorf("snapshot %q: %w", name, err))
 			continue
 		}
-		c.snapshots[name], c.encoded[name] = taken, data
+		c.snapshots[name] = taken
+		c.encoded[name] = data
 	}
 	return errors.Join(failures...)
 }

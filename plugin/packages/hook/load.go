@@ -247,7 +247,8 @@ func (s *Set) warn(file string, warnings []yamlio.Finding) {
 
 // query runs a program with arguments and returns its standard output.
 func (l Loader) query(ctx context.Context, c candidate, args ...string) ([]byte, error) {
-	doing, limits := strings.Join(args, " "), l.Limits.orDefault()
+	doing := strings.Join(args, " ")
+	limits := l.Limits.orDefault()
 	result, err := process.Run(ctx, process.Command{
 		Path: c.path, Args: args, Dir: filepath.Dir(c.path),
 		Env:       mergeEnvironments(l.Env, identityEnv(l.Instance, l.LogLevel)),

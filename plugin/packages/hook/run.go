@@ -121,7 +121,10 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 
 	secrets := q.secrets(r.Masker, input, got)
 	r.emit(q, lines, secrets, false)
-	result.Took, result.Secrets, result.Dir, result.input = ran.Took, secrets, f.dir, input
+	result.Took = ran.Took
+	result.Secrets = secrets
+	result.Dir = f.dir
+	result.input = input
 	result.Stdout = r.Masker.Scrub(string(ran.Stdout.Bytes()), secrets...)
 	result.Stderr = r.Masker.Scrub(string(ran.Stderr.Bytes()), secrets...)
 	var exit *process.ExitError
@@ -136,7 +139,8 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	case readErr != nil:
 		return result, r.failure(h, q.Triggers, readErr)
 	}
-	result.Patch, result.Metrics = got.Patch, got.Metrics
+	result.Patch = got.Patch
+	result.Metrics = got.Metrics
 	result.Operations, result.Notes = r.confine(got.Operations)
 	return result, nil
 }
@@ -152,11 +156,13 @@ func (r *Runner) prepare(f *files, input *contexts, q Request) error {
 }
 
 func (r *Runner) process(ctx context.Context, q Request, f *files, input *contexts, lines *stream) (process.Result, error) {
-	h, limits := q.Hook, r.Limits.orDefault()
+	h := q.Hook
+	limits := r.Limits.orDefault()
 	under := &Running{Hook: h.ID, Doing: Doing(q.Triggers), Since: r.now()}
 	defer r.end(under)
 	variables := append([]string{contextsFile, valuesFile, settingsFile}, outputs()...)
-	stdout, stderr := &lineWriter{to: lines, name: "stdout"}, &lineWriter{to: lines, name: "stderr"}
+	stdout := &lineWriter{to: lines, name: "stdout"}
+	stderr := &lineWriter{to: lines, name: "stderr"}
 	defer func() { stdout.end(r.now()); stderr.end(r.now()) }()
 	return process.Run(ctx, process.Command{
 		Path: h.Path, Args: h.args, Dir: filepath.Dir(h.Path),

@@ -43,13 +43,15 @@ type stream struct {
 func (s *stream) add(l Line) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waiting, s.size = append(s.waiting, l), s.size+len(l.Text)
+	s.waiting = append(s.waiting, l)
+	s.size = s.size + len(l.Text)
 	for len(s.waiting) > maxLines || s.size > maxLineBytes {
 		s.dropped++
 		if s.dropped == 1 {
 			s.since = s.waiting[0].Time
 		}
-		s.waiting, s.size = s.waiting[1:], s.size-len(s.waiting[0].Text)
+		s.size = s.size - len(s.waiting[0].Text)
+		s.waiting = s.waiting[1:]
 	}
 }
 
@@ -65,7 +67,8 @@ func (s *stream) due() bool {
 // they would be dropped before they are due.
 func (s *stream) take(scrub func(string) string, early bool) []Line {
 	s.mu.Lock()
-	n, old := 0, s.now().Add(-lineDelay)
+	n := 0
+	old := s.now().Add(-lineDelay)
 	for ; n < len(s.waiting) && (!early || s.dropped > 0 || s.waiting[n].Time.Before(old)); n++ {
 		s.size -= len(s.waiting[n].Text)
 	}
@@ -73,7 +76,8 @@ func (s *stream) take(scrub func(string) string, early bool) []Line {
 	if s.dropped > 0 {
 		lines = slices.Insert(lines, 0, Line{Time: s.since, Stream: "stderr", Text: fmt.Sprintf("(%d lines are omitted)", s.dropped)})
 	}
-	s.waiting, s.dropped = s.waiting[n:], 0
+	s.waiting = s.waiting[n:]
+	s.dropped = 0
 	s.mu.Unlock()
 	maskLines(lines, "stdout", scrub, early)
 	maskLines(lines, "stderr", scrub, early)
@@ -128,7 +132,8 @@ func (w *lineWriter) end(now time.Time) {
 	if w.length > maxLineBytes {
 		text = fmt.Sprintf("(a line of %d bytes is omitted)", w.length)
 	}
-	w.begun, w.length = w.begun[:0], 0
+	w.begun = w.begun[:0]
+	w.length = 0
 	if text != "" {
 		w.to.add(Line{Time: now, Stream: w.name, Text: text})
 	}

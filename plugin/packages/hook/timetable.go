@@ -51,7 +51,8 @@ func (t *Timetable) plan(now time.Time) {
 func (t *Timetable) Next() (due time.Time, ok bool) {
 	for _, r := range t.rows {
 		if !ok || r.due.Before(due) {
-			due, ok = r.due, true
+			due = r.due
+			ok = true
 		}
 	}
 	return due, ok

@@ -53,7 +53,8 @@ func ReadCurrent(ctx context.Context, c *cluster.Client, namespace string) (*Opt
 		return nil, err
 	}
 	if policy != nil {
-		o.Protect, o.Operators = true, admission.ReadOperators(policy)
+		o.Protect = true
+		o.Operators = admission.ReadOperators(policy)
 	}
 	o.Rights, err = readRights(ctx, c)
 	return &o, err
@@ -79,7 +80,9 @@ func readDeployment(d *appsv1.Deployment) Options {
 	}
 	at := max(slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == containerName }), 0)
 	container := pod.Spec.Containers[at]
-	o.Image, o.Requests, o.Limits = container.Image, toTexts(container.Resources.Requests), toTexts(container.Resources.Limits)
+	o.Image = container.Image
+	o.Requests = toTexts(container.Resources.Requests)
+	o.Limits = toTexts(container.Resources.Limits)
 	always := args(o)
 	for _, arg := range container.Args {
 		flag, value, _ := strings.Cut(arg, "=")
@@ -142,7 +145,8 @@ func Resets(current, next Options, isGiven func(flag string) bool) []string {
 	if !next.Protect {
 		current.Operators = nil // the flag would be refused
 	}
-	before, after := current.flags(), next.flags()
+	before := current.flags()
+	after := next.flags()
 	var out []string
 	for _, flag := range slices.Sorted(maps.Keys(before)) {
 		if before[flag] != after[flag] && !isGiven(flag) {
@@ -163,7 +167,8 @@ func (o Options) flags() map[string]string {
 		}
 		return strings.Join(all, ",")
 	}
-	plain, hidden := func(v string) string { return v }, func(string) string { return "…" }
+	plain := func(v string) string { return v }
+	hidden := func(string) string { return "…" }
 	return map[string]string{
 		"image": o.Image, "image-pull-secret": strings.Join(o.PullSecrets, ","), "replicas": strconv.Itoa(o.Replicas),
 		"requests": pairs(o.Requests, plain), "limits": pairs(o.Limits, plain), "pod-annotation": pairs(o.Annotations, hidden),

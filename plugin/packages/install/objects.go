@@ -61,7 +61,8 @@ func Objects(o Options) ([]Object, error) {
 // namespace returns the controller's namespace. It enforces the restricted Pod security
 // standard, because the controller needs no more.
 func namespace(o Options) Object {
-	meta, of := metadata("", o.Namespace), labels()
+	meta := metadata("", o.Namespace)
+	of := labels()
 	of["pod-security.kubernetes.io/enforce"] = "restricted"
 	meta["labels"] = of
 	return Object{Body: map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": meta}}

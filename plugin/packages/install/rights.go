@@ -204,7 +204,8 @@ func role(kind, namespace, name, why string, rules []rule) Object {
 	}}
 	bodies := make([]any, 0, len(rules))
 	for _, r := range rules {
-		bodies, o.Rules = append(bodies, r.body()), append(o.Rules, r.why)
+		bodies = append(bodies, r.body())
+		o.Rules = append(o.Rules, r.why)
 	}
 	o.Body["rules"] = bodies
 	return o
@@ -231,7 +232,8 @@ func newAggregatedPart(name, why string, rules []rule) Object {
 	meta := metadata("", name)
 	labels := labels()
 	labels[api.LabelAggregate] = "true"
-	meta["labels"], meta["annotations"] = labels, map[string]any{groupAnnotation: rightsGroup}
+	meta["labels"] = labels
+	meta["annotations"] = map[string]any{groupAnnotation: rightsGroup}
 	o.Body["metadata"] = meta
 	return o
 }
@@ -239,7 +241,8 @@ func newAggregatedPart(name, why string, rules []rule) Object {
 // clusterBinding returns the binding whose role depends on --rbac. The role of a binding is
 // immutable, so another choice replaces the binding.
 func clusterBinding(o Options, to, why string) Object {
-	b, meta := binding(o, "ClusterRoleBinding", "", name, to, why), metadata("", name)
+	b := binding(o, "ClusterRoleBinding", "", name, to, why)
+	meta := metadata("", name)
 	meta["annotations"] = map[string]any{"kapp.k14s.io/update-strategy": "fallback-on-replace"}
 	b.Body["metadata"] = meta
 	return b

@@ -53,7 +53,8 @@ func (r Run) Record() report.RecordedRun {
 }
 
 func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any) *report.RunInput {
-	s, in := &standIns{}, &report.RunInput{}
+	s := &standIns{}
+	in := &report.RunInput{}
 	in.Contexts = r.Result.Contexts(maxInputBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {

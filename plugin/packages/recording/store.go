@@ -53,14 +53,17 @@ func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
 	run.Number = h.number
 	data, err := json.Marshal(run)
 	if len(data) > maxInputBytes {
-		run.Input, run.Result.Operations, run.Result.Values = nil, nil, nil
+		run.Input = nil
+		run.Result.Operations = nil
+		run.Result.Values = nil
 		data, err = json.Marshal(run)
 	}
 	if err != nil {
 		return run.Number, err
 	}
 	h.runs = append(h.runs, kept{run.Number, run.Hook, run.Began, run.Result.Error != "", data})
-	h.size, s.size = h.size+len(data), s.size+len(data)
+	h.size = h.size + len(data)
+	s.size = s.size + len(data)
 	s.trim(h, run.Began)
 	for s.size > maxStoreBytes {
 		s.drop(s.largest(), 0)
@@ -70,7 +73,8 @@ func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
 
 // trim drops the runs beyond the limits of number and age.
 func (s *Store) trim(h *history, now time.Time) {
-	count, failed := map[string]int{}, map[string]bool{}
+	count := map[string]int{}
+	failed := map[string]bool{}
 	for i := len(h.runs) - 1; i >= 0; i-- {
 		k := h.runs[i]
 		count[k.hook]++
@@ -94,7 +98,8 @@ func (s *Store) largest() *history {
 }
 
 func (s *Store) drop(h *history, i int) {
-	h.size, s.size = h.size-len(h.runs[i].data), s.size-len(h.runs[i].data)
+	h.size = h.size - len(h.runs[i].data)
+	s.size = s.size - len(h.runs[i].data)
 	h.runs = slices.Delete(h.runs, i, i+1)
 }
 

@@ -89,7 +89,8 @@ func (s *Service) withNamespace(ctx context.Context, id identity, o object.Objec
 // withHelmMarks adds Helm's annotations and label to an object.
 func withHelmMarks(body map[string]any, id identity) {
 	u := object.Object{Body: body}.Unstructured()
-	annotations, labels := u.GetAnnotations(), u.GetLabels()
+	annotations := u.GetAnnotations()
+	labels := u.GetLabels()
 	if annotations == nil {
 		annotations = map[string]string{}
 	}
@@ -134,7 +135,8 @@ func (r Request) objectsToRecord(a arranged, action nelm.Action) []object.Object
 	for _, p := range a.parts {
 		if p.hook == nil && p.rules.During(action) {
 			ref := p.object.Ref()
-			during[ref], during[object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name}] = true, true
+			during[ref] = true
+			during[object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name}] = true
 		}
 	}
 	var out []object.Object
@@ -166,7 +168,8 @@ func (a arranged) listExpected() []drift.Object {
 // hooks, but only the objects that it has deployed.
 func (r Request) withDeletionHooks() Request {
 	all := r.Objects
-	r.Objects, r.Hooks = nil, slices.Clone(r.Hooks)
+	r.Objects = nil
+	r.Hooks = slices.Clone(r.Hooks)
 	for _, o := range all {
 		rules, err := nelm.Read(o)
 		switch {

@@ -54,7 +54,8 @@ func (r Request) listUnknownAPIs() string {
 
 // spareData removes from a stage the deletions that no user has asked for. Their objects stay in the release.
 func (u *upgrade) spareData(st *stage) {
-	hooks, apis := u.arranged.hooks(), u.listUnknownAPIs()
+	hooks := u.arranged.hooks()
+	apis := u.listUnknownAPIs()
 	isKept := func(claim string) bool {
 		return u.IsUnattended || (u.last() != nil && slices.Contains(u.last().rendering.KeptClaims, claim))
 	}

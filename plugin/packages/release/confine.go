@@ -57,7 +57,8 @@ func (r *record) dropOutside(ctx context.Context, one *Revision) error {
 		if err != nil {
 			failed = err
 		} else if ref := o.Ref(); len(faults) > 0 && !seen[ref] {
-			outside, seen[ref] = append(outside, ref), true
+			outside = append(outside, ref)
+			seen[ref] = true
 		}
 		return len(faults) > 0
 	}

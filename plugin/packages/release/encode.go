@@ -157,12 +157,16 @@ func decode(secret *unstructured.Unstructured, r *Revision) error {
 	if err != nil {
 		return fmt.Errorf("read Secret %s/%s: %w", secret.GetNamespace(), secret.GetName(), err)
 	}
-	r.stored, r.loaded = secret, true
+	r.stored = secret
+	r.loaded = true
 	if stored.Info != nil {
-		r.Description, r.First, r.Last = stored.Info.Description, stored.Info.FirstDeployed, stored.Info.LastDeployed
+		r.Description = stored.Info.Description
+		r.First = stored.Info.FirstDeployed
+		r.Last = stored.Info.LastDeployed
 	}
 	if stored.Chart != nil && stored.Chart.Metadata != nil {
-		r.Package, r.Version = stored.Chart.Metadata.Name, stored.Chart.Metadata.Version
+		r.Package = stored.Chart.Metadata.Name
+		r.Version = stored.Chart.Metadata.Version
 	}
 	r.Objects, r.Unread = helm.ReadManifest(stored.Manifest, "the manifest of revision "+strconv.Itoa(r.Number))
 	for _, h := range stored.Hooks {
@@ -193,7 +197,8 @@ func setStatus(secret *unstructured.Unstructured, status common.Status, descript
 		info = map[string]any{}
 		stored["info"] = info
 	}
-	info["status"], info["description"] = string(status), description
+	info["status"] = string(status)
+	info["description"] = description
 	again, err := helm.Encode(stored)
 	if err != nil {
 		return nil, err
@@ -203,7 +208,8 @@ func setStatus(secret *unstructured.Unstructured, status common.Status, descript
 	if labels == nil {
 		labels = map[string]string{}
 	}
-	labels[helm.StatusLabel], labels["modifiedAt"] = string(status), strconv.FormatInt(modified, 10)
+	labels[helm.StatusLabel] = string(status)
+	labels["modifiedAt"] = strconv.FormatInt(modified, 10)
 	out.SetLabels(labels)
 	out.SetManagedFields(nil)
 	return out, unstructured.SetNestedField(out.Object, again, "data", "release")

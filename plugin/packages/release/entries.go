@@ -70,7 +70,8 @@ func newKnownEntry(id identity, o object.Object, confirmed bool) (known, string)
 	e := known{Entry: state.Entry{Key: state.KeyOf(id.name, o)}, protected: rules.Protected()}
 	if confirmed {
 		if hash, err := object.Hash(o.Body); err == nil {
-			e.ContentHash, e.Body = hash, object.FoldStringData(o.Body)
+			e.ContentHash = hash
+			e.Body = object.FoldStringData(o.Body)
 		}
 	}
 	return e, ""

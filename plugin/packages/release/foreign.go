@@ -23,7 +23,8 @@ func (id identity) explainForeign(o *plan.Object, r nelm.Rules) string {
 		return "" // the package declares it as shared
 	}
 	live := object.Object{Body: o.Live}
-	release, namespace := live.Annotation(helm.ReleaseNameAnnotation), live.Annotation(helm.ReleaseNamespaceAnnotation)
+	release := live.Annotation(helm.ReleaseNameAnnotation)
+	namespace := live.Annotation(helm.ReleaseNamespaceAnnotation)
 	ours := release == id.name && namespace == id.namespace
 	tool, mark := prune.TakenOver{Manager: fieldManager}.Owner(prune.Candidate{Live: o.Live, Entry: prune.Entry{Marks: id.marks()}})
 	switch {

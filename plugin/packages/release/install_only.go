@@ -78,13 +78,15 @@ func (u *upgrade) keepInstallPart(p part, rendered object.Object) {
 		stage = nelm.Before
 	}
 	p.rules.On = []nelm.Moment{{Action: nelm.Upgrade, Stage: stage}}
-	p.rules.DeletePolicies, p.rules.ResourcePolicies = nil, append(p.rules.ResourcePolicies, nelm.SkipUpdate)
+	p.rules.DeletePolicies = nil
+	p.rules.ResourcePolicies = append(p.rules.ResourcePolicies, nelm.SkipUpdate)
 	ref := p.object.Ref()
 	at := slices.IndexFunc(u.arranged.parts, func(other part) bool { return other.object.Ref() == ref })
 	if at >= 0 {
 		u.arranged.parts[at] = p // its annotation deploy-on excludes upgrades
 	} else {
-		u.arranged.parts, u.Objects = append(u.arranged.parts, p), append(u.Objects, rendered)
+		u.arranged.parts = append(u.arranged.parts, p)
+		u.Objects = append(u.Objects, rendered)
 	}
 	if !p.rules.Has(nelm.SkipCreate) {
 		u.kept = append(u.kept, keptObject{ref.Kind, ref.Name})

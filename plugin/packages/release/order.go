@@ -41,7 +41,9 @@ func orderStage(p *plan.Plan, rules map[object.Ref]nelm.Rules, requireAllReady b
 		return stageOrder{}, err
 	}
 	r := &orderer{plan: p, rules: rules, requireAllReady: requireAllReady}
-	r.graph, r.first, r.external = base, len(base.Nodes), map[string]nelm.External{}
+	r.graph = base
+	r.first = len(base.Nodes)
+	r.external = map[string]nelm.External{}
 	r.byWeight()
 	r.addExternals()
 	sure := len(r.links)
@@ -73,7 +75,8 @@ func (r *orderer) edgeAfter(i int, why string) order.Edge {
 	o := r.plan.Objects[i]
 	e := order.Edge{On: i, Need: order.NeedDone, Hard: true, Why: why}
 	if !o.Op.Writes() && !r.requireAllReady {
-		e.Need, e.Hard = order.NeedApplied, false
+		e.Need = order.NeedApplied
+		e.Hard = false
 	}
 	if r.rules[o.Ref].FailMode != nelm.FailAtOnce {
 		e.Hard = false
@@ -121,7 +124,8 @@ func (r *orderer) addExternals() {
 			if !ok {
 				name := "external object " + e.String()
 				node = r.addGroup(name)
-				nodes[e], r.external[name] = node, e
+				nodes[e] = node
+				r.external[name] = e
 			}
 			r.link(i, order.Edge{On: node, Need: order.NeedReady, Hard: true, Why: "an object that it depends on"})
 		}

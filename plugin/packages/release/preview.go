@@ -114,7 +114,8 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 		}
 		into.Objects = append(into.Objects, o)
 	}
-	into.Leftover, into.Notes = append(into.Leftover, st.plan.Leftover...), append(into.Notes, st.plan.Notes...)
+	into.Leftover = append(into.Leftover, st.plan.Leftover...)
+	into.Notes = append(into.Notes, st.plan.Notes...)
 	into.Warnings = append(append(into.Warnings, st.plan.Warnings...), st.order.warnings...)
 }
 

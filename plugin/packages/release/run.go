@@ -219,7 +219,8 @@ func (r *runner) deleteSwept(ctx context.Context) error {
 		return err
 	}
 	executor := r.executor(&stage{})
-	executor.Policy.Guards, executor.Replan = r.id.ownerGuards(), nil
+	executor.Policy.Guards = r.id.ownerGuards()
+	executor.Replan = nil
 	result, err := executor.Run(ctx, p, graph)
 	if err != nil {
 		return err

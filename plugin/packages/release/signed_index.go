@@ -67,7 +67,8 @@ func (s *Service) PrepareKey(ctx context.Context, namespace string) error {
 	if err != nil {
 		return fmt.Errorf("signing key in Secret %s/%s: %w", namespace, IndexName, err)
 	}
-	s.KeyNamespace, s.index = namespace, b
+	s.KeyNamespace = namespace
+	s.index = b
 	return nil
 }
 
@@ -116,7 +117,8 @@ func (b *signedIndex) view(read func(data map[string][]byte)) bool {
 func (b *signedIndex) replace(data map[string][]byte, version string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.data, b.version = data, version
+	b.data = data
+	b.version = version
 }
 
 // read calls read with the copy. It waits for its turn only if the Secret must be read.
@@ -160,7 +162,10 @@ func readSignedIndex(secret *unstructured.Unstructured) (map[string][]byte, erro
 }
 
 func (b *signedIndex) lookUp(ctx context.Context, release string) (key, entry []byte, err error) {
-	err = b.read(ctx, func(data map[string][]byte) { key, entry = data[keyData], data[release] })
+	err = b.read(ctx, func(data map[string][]byte) {
+		key = data[keyData]
+		entry = data[release]
+	})
 	return key, entry, err
 }
 
@@ -231,7 +236,10 @@ func (b *signedIndex) set(ctx context.Context, release string, before seal, entr
 	return b.withTurn(ctx, func() (err error) {
 		for range maxIndexConflicts {
 			var key, stored []byte
-			if err := b.load(ctx, func(data map[string][]byte) { key, stored = data[keyData], data[release] }); err != nil {
+			if err := b.load(ctx, func(data map[string][]byte) {
+				key = data[keyData]
+				stored = data[release]
+			}); err != nil {
 				return err
 			}
 			switch {

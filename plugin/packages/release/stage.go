@@ -34,7 +34,8 @@ type stage struct {
 // newPolicy returns the policy for planning a release.
 func newPolicy(id identity, st *stage) planner.Policy {
 	p := planner.PackagePolicy()
-	p.FindAdded, p.RemoveAdded = true, new(st.removesAdded)
+	p.FindAdded = true
+	p.RemoveAdded = new(st.removesAdded)
 	p.FieldManager = fieldManager
 	p.Selector = api.LabelInstance + "=" + id.instance
 	p.Actor = plan.Controller
@@ -68,7 +69,8 @@ func (s *Service) compareStage(ctx context.Context, id identity, options stage, 
 	if err != nil {
 		return nil, nil, err
 	}
-	st.plan, st.replan = result.Plan, result.Replan
+	st.plan = result.Plan
+	st.replan = result.Replan
 	return st, applyPackageRules(st.plan, st.rules, id), nil
 }
 

@@ -93,7 +93,8 @@ func (s store) create(ctx context.Context, known seal, r *Revision) error {
 	if err := known.attachValues(secret, r); err != nil {
 		return err
 	}
-	r.trust, r.loaded = proven, true
+	r.trust = proven
+	r.loaded = true
 	known.sign(secret, r.trust)
 	made, err := s.cluster.Create(ctx, secrets(), secret.Object, cluster.WriteOptions{})
 	switch {
@@ -119,7 +120,9 @@ func (s store) setStatus(ctx context.Context, known seal, r *Revision, status co
 	if err != nil {
 		return fmt.Errorf("mark revision %d of release %s as %s: %w", r.Number, r.Name, status, err)
 	}
-	r.Status, r.Description, r.stored = status, description, secret
+	r.Status = status
+	r.Description = description
+	r.stored = secret
 	return nil
 }
 

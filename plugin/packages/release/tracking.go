@@ -105,10 +105,14 @@ func (s *stageOperations) addGroups() {
 
 // addObject adds the change of an object, if there is one, and the wait for it.
 func (s *stageOperations) addObject(i int) {
-	o, node, added := s.stage.plan.Objects[i], &s.nodes[i], steps{-1, -1}
-	first, change := len(s.ops), typeOf(o)
+	o := s.stage.plan.Objects[i]
+	node := &s.nodes[i]
+	added := steps{-1, -1}
+	first := len(s.ops)
+	change := typeOf(o)
 	if change != "" {
-		added.do, node.first = first, first
+		added.do = first
+		node.first = first
 		node.applied = s.add(s.newOperation(o, api.CategoryResource, change))
 		node.ready = node.applied
 	}
@@ -120,7 +124,8 @@ func (s *stageOperations) addObject(i int) {
 		if change != "" {
 			wait.DependsOn = []string{node.applied}
 		}
-		added.wait, node.first = len(s.ops), first
+		added.wait = len(s.ops)
+		node.first = first
 		node.ready = s.add(wait)
 	}
 	if node.ready != "" {
@@ -190,7 +195,8 @@ func (t *tracking) add(op api.Operation) string {
 	key := strings.Join(parts, "/")
 	op.Iteration = t.count[key]
 	t.count[key]++
-	op.ID, op.Status = fmt.Sprintf("%s/%d", key, op.Iteration), api.OperationPending
+	op.ID = fmt.Sprintf("%s/%d", key, op.Iteration)
+	op.Status = api.OperationPending
 	if op.DependsOn == nil {
 		op.DependsOn = []string{}
 	}
@@ -203,7 +209,8 @@ func (t *tracking) set(i int, s api.OperationStatus) {
 	if i < 0 || hasEnded(t.ops[i].Status) || t.ops[i].Status == s {
 		return
 	}
-	t.ops[i].Status, t.fresh = s, true
+	t.ops[i].Status = s
+	t.fresh = true
 }
 
 func hasEnded(s api.OperationStatus) bool {
@@ -305,7 +312,8 @@ func (t *tracking) settleMeta() {
 			done := !slices.ContainsFunc(op.DependsOn, func(id string) bool { return status[id] != api.OperationCompleted })
 			if done && op.Type != opWaitExternal {
 				t.set(i, api.OperationCompleted)
-				status[op.ID], again = api.OperationCompleted, true
+				status[op.ID] = api.OperationCompleted
+				again = true
 			}
 		}
 	}
@@ -317,11 +325,13 @@ func (t *tracking) report(now bool) {
 		return
 	}
 	t.settleMeta()
-	t.fresh, t.reportedAt = false, t.clock.Now()
+	t.fresh = false
+	t.reportedAt = t.clock.Now()
 	defer func() { // a panic of the listener must not stop the apply
 		cause := recover()
 		if cause != nil {
-			t.tell, t.panicked = nil, cause
+			t.tell = nil
+			t.panicked = cause
 		}
 	}()
 	t.tell(t.snapshot())

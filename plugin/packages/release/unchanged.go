@@ -45,7 +45,8 @@ func (u *upgrade) matches(ctx context.Context, last *Revision) (bool, error) {
 	if err != nil || sum != last.Checksum {
 		return false, err
 	}
-	stored, rendered := withoutTests(last.Hooks), withoutTests(u.Hooks)
+	stored := withoutTests(last.Hooks)
+	rendered := withoutTests(u.Hooks)
 	if matchesHooks(stored, rendered, rendered) {
 		return true, nil
 	}

@@ -32,7 +32,9 @@ func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
 	err := u.run(ctx)
 	last := u.last()
 	if last != nil {
-		u.outcome.Revision, u.outcome.Deployed, u.outcome.KeptClaims = last.Number, last.Deployed(), u.listKeptClaims(ctx, last)
+		u.outcome.Revision = last.Number
+		u.outcome.Deployed = last.Deployed()
+		u.outcome.KeptClaims = u.listKeptClaims(ctx, last)
 	}
 	if err != nil {
 		var timeout *TimeoutError
@@ -233,7 +235,8 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 	var stages []*stage
 	for _, name := range nelm.Stages() {
 		parts := u.arranged.partsAt(u.action(), name)
-		desired, elsewhere := map[object.Ref]bool{}, u.arranged.hooks()
+		desired := map[object.Ref]bool{}
+		elsewhere := u.arranged.hooks()
 		for _, o := range u.spared {
 			elsewhere[object.Ref{Kind: o.Ref().Kind, Namespace: u.Namespace, Name: o.Name()}] = true
 		}
@@ -324,8 +327,10 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	}
 	last := u.last()
 	if last != nil {
-		revision.Number, revision.First = last.Number+1, last.First
-		revision.Status, revision.Description = common.StatusPendingUpgrade, "Preparing upgrade"
+		revision.Number = last.Number + 1
+		revision.First = last.First
+		revision.Status = common.StatusPendingUpgrade
+		revision.Description = "Preparing upgrade"
 	}
 	for _, old := range u.record.revisions {
 		if old.Status.IsPending() {

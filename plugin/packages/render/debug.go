@@ -26,7 +26,8 @@ func (l *debugLog) flush(r Request, result *Result, lookups []map[string]any) {
 	masker.Show = r.ShowSecrets
 	scrub := masker.Scrubber(secrets...)
 	for _, entry := range l.entries {
-		function, text := entry[0], entry[1]
+		function := entry[0]
+		text := entry[1]
 		if result == nil && !r.ShowSecrets && (function == "include_debug" || function == "tpl_debug") {
 			text = "<not shown, because rendering failed and the text may be a Secret: use --show-secrets>"
 		}

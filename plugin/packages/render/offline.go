@@ -98,7 +98,8 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	given := in.Settings
 	p.Guessed = given == nil
 	if p.Guessed {
-		given, in.Format = p.Sources.Guess(), 0
+		given = p.Sources.Guess()
+		in.Format = 0
 	}
 	var err error
 	p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format})
@@ -118,7 +119,8 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	if err != nil {
 		return err
 	}
-	p.Values, p.ownValues = computed.Values, computed.Values
+	p.Values = computed.Values
+	p.ownValues = computed.Values
 	if in.Complete {
 		p.Values = p.Sources.Complete(p.Values)
 	}
@@ -138,6 +140,8 @@ func (p *Prepared) Render(ctx context.Context, r Request) (*Result, error) {
 			return nil, fmt.Errorf("render package %s: %w", p.Bundle.Definition.Name, err)
 		}
 	}
-	r.Settings, r.Values, r.Secrets = p.Settings, p.Values, p.Secrets
+	r.Settings = p.Settings
+	r.Values = p.Values
+	r.Secrets = p.Secrets
 	return p.Template.Render(ctx, r)
 }

@@ -46,7 +46,8 @@ func (r *Result) resize(requests []api.ResourceRequest) error {
 
 // scale sets the replicas of a workload and the limits of its autoscaler.
 func (r *Result) scale(workload object.Object, request api.ResourceRequest, ignore func(string)) error {
-	least, most := cmp.Or(request.Replicas, request.MinReplicas), cmp.Or(request.Replicas, request.MaxReplicas)
+	least := cmp.Or(request.Replicas, request.MinReplicas)
+	most := cmp.Or(request.Replicas, request.MaxReplicas)
 	i := slices.IndexFunc(r.Objects, func(o object.Object) bool {
 		target, _ := object.Path{"spec", "scaleTargetRef"}.In(o.Body).(map[string]any)
 		return o.GVK().Kind == "HorizontalPodAutoscaler" && target["kind"] == request.Kind && target["name"] == request.Name

@@ -53,7 +53,8 @@ func LineOf(a *api.Application, now time.Time) ApplicationLine {
 	}
 	s := a.Status.Summary
 	if s != nil {
-		line.State, line.Message = string(s.State), s.Message
+		line.State = string(s.State)
+		line.Message = s.Message
 	}
 	return line
 }

@@ -78,13 +78,15 @@ func ValueText(value any) string {
 // ValueChanges lists the changed values as "PATH: OLD → NEW". It prints the result of mask, so a
 // changed secret is listed without its values.
 func ValueChanges(before, after map[string]any, mask func(map[string]any) map[string]any) []string {
-	was, is := mask(before), mask(after)
+	was := mask(before)
+	is := mask(after)
 	all := Leaves(was)
 	maps.Copy(all, Leaves(is))
 	var changes []string
 	for _, path := range slices.Sorted(maps.Keys(all)) {
 		l := all[path]
-		old, now := l.Text(was), l.Text(is)
+		old := l.Text(was)
+		now := l.Text(is)
 		if (old != now || l.Text(before) != l.Text(after)) && (old[0] != '{' || now[0] != '{') {
 			changes = append(changes, path+": "+old+" → "+now)
 		}
@@ -94,7 +96,8 @@ func ValueChanges(before, after map[string]any, mask func(map[string]any) map[st
 
 // ValuesOf lists the values of an application with their origins.
 func ValuesOf(i *Instance) *Values {
-	all, leaves := &Values{Items: []Value{}}, Leaves(i.Values)
+	all := &Values{Items: []Value{}}
+	leaves := Leaves(i.Values)
 	for _, path := range slices.Sorted(maps.Keys(leaves)) {
 		from := cmp.Or(i.Origins[path], "unknown")
 		all.Items = append(all.Items, Value{Path: path, Value: leaves[path].Value, From: from})

@@ -25,7 +25,8 @@ func (w *walker) isDefault(n node) bool {
 	if !kinds.IsBuiltIn(w.ref.Group) {
 		return false
 	}
-	name, parent := nameFromEnd(n.path, 0), nameFromEnd(n.path, 1)
+	name := nameFromEnd(n.path, 0)
+	parent := nameFromEnd(n.path, 1)
 	switch {
 	case name == "kubernetes.io/metadata.name":
 		return w.ref.Kind == "Namespace"

@@ -57,7 +57,8 @@ func (s Search) Find() ([]plan.AddedField, error) {
 		a := o.Author
 		switch {
 		case s.Rules.IsByHand(a.Manager, a.Operation) && !(isTakeover && takeover.IsEarlierTool(a)):
-			w.people, root.people = append(w.people, o), root.people.Union(o.Fields)
+			w.people = append(w.people, o)
+			root.people = root.people.Union(o.Fields)
 		case a.Manager != s.Manager || s.Desired == nil:
 			root.others = root.others.Union(o.Fields)
 		}

@@ -32,7 +32,8 @@ func WithoutValue(message string) string {
 	if !ok || !valueStart.MatchString(rest) {
 		return message
 	}
-	depth, quoted := 0, false
+	depth := 0
+	quoted := false
 	for i := 0; i < len(rest); i++ {
 		c := rest[i]
 		switch {

@@ -120,7 +120,8 @@ func (s scope) child(e fieldpath.PathElement, schema *openapi.Schema) scope {
 // enterAtomic notes that the server replaces the current value as a whole.
 func (s scope) enterAtomic(d, a fields.Value) scope {
 	if s.atomic == nil {
-		s.atomic, s.atomicUnchanged = s.path, a.OK && object.Equal(d.V, a.V)
+		s.atomic = s.path
+		s.atomicUnchanged = a.OK && object.Equal(d.V, a.V)
 	}
 	return s
 }
@@ -365,7 +366,9 @@ func (c *comparer) compareLists(s scope, d []any, a fields.Value, l []any) {
 func (c *comparer) byPosition(s scope, d, a, l []any) {
 	for i := range max(len(d), len(l)) {
 		at := s.child(fieldpath.PathElement{Index: &i}, s.schema.Item())
-		dv, av, lv := fields.Index(d, i), fields.Index(a, i), fields.Index(l, i)
+		dv := fields.Index(d, i)
+		av := fields.Index(a, i)
+		lv := fields.Index(l, i)
 		if !dv.OK && lv.OK {
 			// An additional live element is a difference, since this tool owns the whole list. For
 			// example, `[{}]` in `ingress` allows everything, but `[]` nothing.
@@ -378,7 +381,9 @@ func (c *comparer) byPosition(s scope, d, a, l []any) {
 
 // bySet compares lists of unique values. Their order doesn't matter.
 func (c *comparer) bySet(s scope, d, a, l []any) {
-	di, ai, li := fields.IndexByValue(d), fields.IndexByValue(a), fields.IndexByValue(l)
+	di := fields.IndexByValue(d)
+	ai := fields.IndexByValue(a)
+	li := fields.IndexByValue(l)
 	for _, v := range fields.Distinct(d, a, l) {
 		at := s.child(fieldpath.PathElement{Value: fields.PathValue(v)}, s.schema.Item())
 		c.walk(at, di.Find(v), ai.Find(v), li.Find(v))

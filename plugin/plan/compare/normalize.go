@@ -67,7 +67,8 @@ func WithoutMetadata(body map[string]any, field string, keys ...string) map[stri
 	if len(left) == len(have) {
 		return body
 	}
-	out, meta := fields.Copy(body), fields.Copy(meta)
+	out := fields.Copy(body)
+	meta = fields.Copy(meta)
 	meta[field] = left
 	if len(left) == 0 {
 		delete(meta, field)

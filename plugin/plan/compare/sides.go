@@ -87,7 +87,8 @@ func keepDesiredFields(s *openapi.Schema, w, d fields.Value) fields.Value {
 // keepDesiredInElements applies keepDesiredFields to the elements of a list. It finds them by key if the list has
 // keys.
 func keepDesiredInElements(s *openapi.Schema, got, desired []any) []any {
-	out, byKey := make([]any, 0, len(got)), map[string]any{}
+	out := make([]any, 0, len(got))
+	byKey := map[string]any{}
 	for _, v := range slices.Backward(desired) { // the first element with a key counts
 		if key, ok := fields.KeyOf(s, v); ok {
 			byKey[key.ID] = v
@@ -116,7 +117,8 @@ type sideMap struct {
 func (r sideFilter) maps(s *openapi.Schema, b, w sideMap, d, a fields.Value) (fields.Value, fields.Value) {
 	dm, _ := d.V.(map[string]any)
 	am, _ := a.V.(map[string]any)
-	bo, wo := map[string]any{}, map[string]any{}
+	bo := map[string]any{}
+	wo := map[string]any{}
 	for _, k := range fields.Keys(b.m, w.m) {
 		bv, wv := r.visible(s.Field(k), fields.Get(b.m, k), fields.Get(w.m, k), fields.Get(dm, k), fields.Get(am, k))
 		if bv.OK {
@@ -160,7 +162,8 @@ func (r sideFilter) lists(s *openapi.Schema, b, w []any, d, a fields.Value) (fie
 func (r sideFilter) positions(s *openapi.Schema, b, w, d, a []any) (fields.Value, fields.Value) {
 	var bo, wo []any
 	for i := range max(len(b), len(w)) {
-		bv, wv := fields.Index(b, i), fields.Index(w, i)
+		bv := fields.Index(b, i)
+		wv := fields.Index(w, i)
 		dv := fields.Index(d, i)
 		if dv.OK && bv.OK && wv.OK {
 			bv, wv = r.visible(s.Item(), bv, wv, dv, fields.Index(a, i))
@@ -187,7 +190,8 @@ func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any,
 	cut := func(id string) (fields.Value, fields.Value) {
 		return r.visible(s.Item(), ix[0].Get(id), ix[1].Get(id), ix[2].Get(id), ix[3].Get(id))
 	}
-	bo, wo := []any{}, []any{}
+	bo := []any{}
+	wo := []any{}
 	for _, item := range ix[0].Items {
 		v, _ := cut(item.ID)
 		if v.OK {
@@ -206,7 +210,8 @@ func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any,
 // sortLike sorts the elements of a set like another set. Their order doesn't matter, but would
 // show as changed lines.
 func sortLike(like, set []any) []any {
-	out, index := make([]any, 0, len(set)), fields.IndexByValue(set)
+	out := make([]any, 0, len(set))
+	index := fields.IndexByValue(set)
 	for _, v := range fields.Distinct(like, set) {
 		have := index.Find(v)
 		if have.OK {
@@ -218,7 +223,10 @@ func sortLike(like, set []any) []any {
 
 // set returns the elements of one side that are in the files, were applied, or differ.
 func (r sideFilter) set(side, other, d, a []any) []any {
-	out, di, ai, others := []any{}, fields.IndexByValue(d), fields.IndexByValue(a), fields.IndexByValue(other)
+	out := []any{}
+	di := fields.IndexByValue(d)
+	ai := fields.IndexByValue(a)
+	others := fields.IndexByValue(other)
 	for _, v := range side {
 		if di.Find(v).OK || ai.Find(v).OK || (r.verified && !others.Find(v).OK) {
 			out = append(out, v)

@@ -38,7 +38,8 @@ type ancestry struct {
 
 func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Object) ancestry {
 	a := ancestry{live: live, planned: planned, stays: map[types.UID]bool{}, users: &cluster.Cache[string, usersByObject]{}}
-	a.deletedNamespaces, a.applications = findDeletedNamespaces(p), map[object.Ref]*plan.Object{}
+	a.deletedNamespaces = findDeletedNamespaces(p)
+	a.applications = map[object.Ref]*plan.Object{}
 	for _, o := range planned {
 		if kinds.IsApplication(o.Ref) {
 			a.applications[o.Ref] = o

@@ -48,7 +48,8 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 }
 
 func canAdoptPods(o *plan.Object) bool {
-	was, is := fields.MapAt(o.Live, "spec"), fields.MapAt(o.Send, "spec")
+	was := fields.MapAt(o.Live, "spec")
+	is := fields.MapAt(o.Send, "spec")
 	return object.Equal(was["selector"], is["selector"]) && fields.TextAt(was, "serviceName") == fields.TextAt(is, "serviceName")
 }
 
@@ -73,7 +74,8 @@ func noteLostFields(_ context.Context, c *check) {
 // findLostFields returns the outermost paths of a manager that the new object lacks. They have no
 // values.
 func findLostFields(entry metav1.ManagedFieldsEntry, next map[string]any) []string {
-	owned, lost := fieldpath.NewSet(), sets.New[string]()
+	owned := fieldpath.NewSet()
+	lost := sets.New[string]()
 	if entry.FieldsV1 == nil || owned.FromJSON(bytes.NewReader(entry.FieldsV1.GetRawBytes())) != nil {
 		return nil
 	}

@@ -58,7 +58,8 @@ func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
 	s := newLinkSearch(w)
 	for _, b := range s.findAll(ctx, w.hasOwnCheck) {
 		f := warn(b.source, "loses %s: %s", b.Purpose, b.lack).causedBy(b.causes...).noteIf(b.IsOptional)
-		f.quoted, f.mayRepeat = b.live, isNeed(b.Row) || b.Use == links.AsClass
+		f.quoted = b.live
+		f.mayRepeat = isNeed(b.Row) || b.Use == links.AsClass
 		out = append(out, f)
 	}
 	out = append(out, s.findLostRights(ctx)...)
@@ -77,7 +78,8 @@ func (w *world) hasOwnCheck(source *change, l links.Link) bool {
 func (s *linkSearch) findAll(ctx context.Context, skips func(source *change, l links.Link) bool) (out []brokenLink) {
 	sources := s.listSources(ctx)
 	for _, ref := range sortRefs(sources) {
-		before, c := links.Find(ref, sources[ref]), s.changed[ref]
+		before := links.Find(ref, sources[ref])
+		c := s.changed[ref]
 		after := before
 		if c != nil {
 			after = links.Find(ref, c.after)
@@ -110,7 +112,8 @@ type linkPair struct {
 // pairLinks pairs equal links. A new link takes the place of one of its row that is removed.
 // Other new links get no pair.
 func pairLinks(before, after []links.Link) (pairs []linkPair) {
-	equal, remaining := map[linkKey]links.Link{}, map[linkKey]int{}
+	equal := map[linkKey]links.Link{}
+	remaining := map[linkKey]int{}
 	for _, l := range after {
 		remaining[newLinkKey(l)]++
 	}
@@ -127,7 +130,8 @@ func pairLinks(before, after []links.Link) (pairs []linkPair) {
 		if old, isEqual := equal[newLinkKey(l)]; isEqual {
 			pairs = append(pairs, linkPair{old, l, false})
 		} else if rest := removed[l.Row]; len(rest) > 0 {
-			pairs, removed[l.Row] = append(pairs, linkPair{rest[0], l, true}), rest[1:]
+			pairs = append(pairs, linkPair{rest[0], l, true})
+			removed[l.Row] = rest[1:]
 		}
 	}
 	return pairs

@@ -56,9 +56,11 @@ func newCreatorIndex(all, hooks bodies) creatorIndex {
 // findReflected returns the kind and name that an object asks Reflector, Replicator or Config Syncer to
 // copy. The result is zero for other objects.
 func findReflected(ref object.Ref, body map[string]any) object.Ref {
-	copied, meta := object.Ref{Kind: ref.Kind, Name: ref.Name}, fields.MapAt(body, "metadata")
+	copied := object.Ref{Kind: ref.Kind, Name: ref.Name}
+	meta := fields.MapAt(body, "metadata")
 	if ref.Kind == "Certificate" {
-		copied, meta = newRef(secretKind, "", fields.TextAt(body, "spec", "secretName")), fields.MapAt(body, "spec", "secretTemplate")
+		copied = newRef(secretKind, "", fields.TextAt(body, "spec", "secretName"))
+		meta = fields.MapAt(body, "spec", "secretTemplate")
 	}
 	for key := range fields.MapAt(meta, "annotations") {
 		if key == "reflector.v1.k8s.emberstack.com/reflection-auto-enabled" || key == "kubed.appscode.com/sync" || strings.HasPrefix(key, "replicator.v1.mittwald.de/replicate-to") {
@@ -70,7 +72,8 @@ func findReflected(ref object.Ref, body map[string]any) object.Ref {
 
 // findByName returns the objects that mention a name, or are named like a part of it.
 func (index creatorIndex) findByName(wanted object.Ref) []object.Ref {
-	texts, parts := []string{wanted.Name}, strings.Split(withDashes(wanted.Name), "-")
+	texts := []string{wanted.Name}
+	parts := strings.Split(withDashes(wanted.Name), "-")
 	for from := range parts {
 		for to := from; to < len(parts); to++ {
 			texts = append(texts, strings.Join(parts[from:to+1], "-"))

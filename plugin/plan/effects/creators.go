@@ -93,7 +93,8 @@ func (c *creators) maySync(user *change, wanted object.Ref) bool {
 func (c *creators) isCreator(ref object.Ref, q question) bool {
 	// A new need isn't met by a program that doesn't change.
 	isActive := c.changed[ref] != nil || c.hooks[ref] != nil || !q.isNew
-	body, isNear := c.all()[ref], ref.Namespace == q.wanted.Namespace || ref.Namespace == ""
+	body := c.all()[ref]
+	isNear := ref.Namespace == q.wanted.Namespace || ref.Namespace == ""
 	return (isNear && declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil)) ||
 		(kinds.IsWorkload(ref) && isActive && q.isMissing && c.isProgramFor(ref, body, q.wanted))
 }
@@ -117,7 +118,8 @@ func (c *creators) listGranted(wanted object.Ref) []object.Ref {
 // declares reports whether an object asks a controller to create another one. With byName, it is
 // enough that a custom resource shares a part of its name.
 func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName bool) bool {
-	spec, annotations := fields.MapAt(body, "spec"), fields.MapAt(body, "metadata", "annotations")
+	spec := fields.MapAt(body, "spec")
+	annotations := fields.MapAt(body, "metadata", "annotations")
 	isSecret := wanted.GroupKind() == secretKind
 	switch ref.GroupKind().String() {
 	case "StatefulSet.apps":

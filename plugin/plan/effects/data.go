@@ -54,13 +54,15 @@ func listClaimTemplates(body map[string]any) []map[string]any {
 func listStorage(ref object.Ref, body map[string]any) []storage {
 	var all []storage
 	pod := kinds.PodSpec(ref, body)
-	mounts, seen := indexMounts(pod), map[string]bool{}
+	mounts := indexMounts(pod)
+	seen := map[string]bool{}
 	add := func(s storage) {
 		for _, mount := range mounts[s.name] {
 			s.mounts = append(s.mounts, fields.TextAt(mount, "mountPath"))
 		}
 		if !seen[s.name] {
-			all, seen[s.name] = append(all, s), true
+			all = append(all, s)
+			seen[s.name] = true
 		}
 	}
 	for _, template := range listClaimTemplates(body) {
@@ -167,7 +169,8 @@ func (w *world) inspectClaims(ctx context.Context, namespace string, old, next s
 		}
 	}
 	return filled, !slices.ContainsFunc(next.claims, func(name string) bool {
-		ref, claim := newRef(claimKind, namespace, name), next.template
+		ref := newRef(claimKind, namespace, name)
+		claim := next.template
 		if live[ref] != nil {
 			claim = live[ref]
 		} else if w.creates(ref) {

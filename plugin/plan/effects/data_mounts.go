@@ -20,10 +20,12 @@ type mount struct{ path, subPath string }
 
 // indexClaimMounts returns the mounts and devices of a workload by their claim.
 func indexClaimMounts(ref object.Ref, body map[string]any) map[string][]mount {
-	index, byVolume := map[string][]mount{}, map[string][]mount{}
+	index := map[string][]mount{}
+	byVolume := map[string][]mount{}
 	for _, container := range kinds.Containers(kinds.PodSpec(ref, body)) {
 		for _, m := range append(fields.MapsAt(container, "volumeMounts"), fields.MapsAt(container, "volumeDevices")...) {
-			name, subPath := fields.TextAt(m, "name"), fields.TextAt(m, "subPath")+fields.TextAt(m, "subPathExpr")
+			name := fields.TextAt(m, "name")
+			subPath := fields.TextAt(m, "subPath") + fields.TextAt(m, "subPathExpr")
 			byVolume[name] = append(byVolume[name], mount{path.Clean(fields.TextAt(m, "mountPath")), path.Clean(subPath)})
 		}
 	}
@@ -43,11 +45,13 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 		if !c.isEdit() || !c.startsPods() || kinds.IsIdle(c.after) {
 			continue
 		}
-		before, after := listStorage(c.Ref, c.before), listStorage(c.Ref, c.after)
+		before := listStorage(c.Ref, c.before)
+		after := listStorage(c.Ref, c.after)
 		if len(before) == 0 {
 			continue
 		}
-		oldMounts, mounts := indexClaimMounts(c.Ref, c.before), indexClaimMounts(c.Ref, c.after)
+		oldMounts := indexClaimMounts(c.Ref, c.before)
+		mounts := indexClaimMounts(c.Ref, c.after)
 		for _, old := range before {
 			_, isReplaced := findSuccessor(old, before, after, sameWorkload)
 			if isReplaced || len(old.claims) == 0 {
@@ -90,14 +94,16 @@ func describeLostMount(claim string, before, after []mount) string {
 		return "no longer mounts " + claim
 	}
 	findOther := func(list, known []mount) int {
-		subPaths, roots := sets.New[string](), sets.New[string]()
+		subPaths := sets.New[string]()
+		roots := sets.New[string]()
 		for _, m := range known {
 			subPaths.Insert(m.subPath)
 			roots.Insert(m.findRoot())
 		}
 		return slices.IndexFunc(list, func(m mount) bool { return !subPaths.Has(m.subPath) && !roots.Has(m.findRoot()) })
 	}
-	lost, added := findOther(before, after), findOther(after, before)
+	lost := findOther(before, after)
+	added := findOther(after, before)
 	if lost < 0 || added < 0 {
 		return ""
 	}

@@ -91,7 +91,8 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 	if !slices.ContainsFunc(p.Objects, isChange) && len(p.HookDeletions) == 0 {
 		return nil
 	}
-	w, checks := newWorld(f, p), allChecks()
+	w := newWorld(f, p)
+	checks := allChecks()
 	results := make([][]finding, len(checks))
 	var running sync.WaitGroup
 	for i, c := range checks {
@@ -99,7 +100,8 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 	}
 	running.Wait()
 	var out []plan.Effect
-	seen, stopped := map[[2]string]bool{}, map[object.Ref]bool{}
+	seen := map[[2]string]bool{}
+	stopped := map[object.Ref]bool{}
 	for i, c := range checks {
 		for _, found := range results[i] {
 			if found.mayRepeat && stopped[found.ref] {
@@ -109,7 +111,8 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 			e := w.newEffect(c.name, found)
 			key := [2]string{e.Type, e.Message}
 			if !seen[key] && !errors.Is(cmp.Or(found.errs...), errNoCluster) {
-				seen[key], out = true, append(out, e)
+				seen[key] = true
+				out = append(out, e)
 			}
 		}
 	}
@@ -162,7 +165,9 @@ func notChecked(ref object.Ref, risk string, all ...error) finding {
 }
 
 func describeErrors(actor plan.Actor, all []error) string {
-	reasons, denied, verb := sets.New[string](), sets.New[string](), ""
+	reasons := sets.New[string]()
+	denied := sets.New[string]()
+	verb := ""
 	for _, err := range all {
 		request := (*cluster.Error)(nil)
 		if errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
@@ -196,7 +201,8 @@ func (f finding) causedBy(causes ...*change) finding {
 // newEffect applies the annotations of the object and of the causes.
 func (w *world) newEffect(name string, f finding) plan.Effect {
 	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
-	e.Message, e.Accepted = e.Object.String()+" "+f.text, len(f.causes) > 0
+	e.Message = e.Object.String() + " " + f.text
+	e.Accepted = len(f.causes) > 0
 	e.IsPlainRestart = f.isPlainRestart
 	e.RestartedPods = f.restartedPods
 	if len(f.errs) > 0 {

@@ -49,7 +49,8 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 			var podsErr error
 			pods, podsErr = w.listPods(ctx, namespace)
 			if podsErr != nil {
-				pods, err = nil, podsErr
+				pods = nil
+				err = podsErr
 			}
 		}
 		for _, c := range suspects[namespace] {
@@ -72,7 +73,8 @@ func mayLoseEndpoints(c *change) bool {
 	if !runsContinuously(c.Ref) || c.countPodsBefore() == 0 {
 		return false
 	}
-	before, after := newBackend(kinds.Template(c.Ref, c.before)), newBackend(kinds.Template(c.Ref, c.after))
+	before := newBackend(kinds.Template(c.Ref, c.before))
+	after := newBackend(kinds.Template(c.Ref, c.after))
 	return c.countPodsAfter() == 0 || !after.matches(before.labels) ||
 		slices.ContainsFunc(before.ports.Difference(after.ports).UnsortedList(), func(port string) bool { return !links.IsNumber(port) })
 }
@@ -93,8 +95,11 @@ func (b backend) matches(selector labels.Set) bool {
 func (w *world) predictBackends(namespace string, pods []pod) (backends, backends) {
 	var now, later []backend
 	for _, p := range pods {
-		b, c := newBackend(p.body), w.changed[p.owner]
-		b.ready, b.running, b.source = readiness.IsPodReady(p.body), p.isRunning(), c
+		b := newBackend(p.body)
+		c := w.changed[p.owner]
+		b.ready = readiness.IsPodReady(p.body)
+		b.running = p.isRunning()
+		b.source = c
 		now = append(now, b)
 		switch {
 		case c != nil && c.is(kinds.Pod) && c.isEdit():
@@ -121,7 +126,8 @@ func (b backend) replace(c *change) backend {
 		b.source = c
 		return b
 	}
-	before, after := newBackend(kinds.Template(c.Ref, c.before)), newBackend(kinds.Template(c.Ref, c.after))
+	before := newBackend(kinds.Template(c.Ref, c.before))
+	after := newBackend(kinds.Template(c.Ref, c.after))
 	added := maps.Clone(b.labels)
 	maps.DeleteFunc(added, func(key, _ string) bool {
 		return before.labels.Has(key) || key == "pod-template-hash" || key == "controller-revision-hash"
@@ -131,7 +137,9 @@ func (b backend) replace(c *change) backend {
 
 func listNewBackends(c *change) []backend {
 	b := newBackend(kinds.Template(c.Ref, c.after))
-	b.ready, b.running, b.source = true, true, c
+	b.ready = true
+	b.running = true
+	b.source = c
 	if !c.is(statefulSetKind) {
 		return slices.Repeat([]backend{b}, min(c.countPodsAfter(), 1))
 	}
@@ -172,22 +180,26 @@ func selectBackends(service map[string]any, all backends) []backend {
 }
 
 func (w *world) checkService(ref object.Ref, before map[string]any, now, later backends) []finding {
-	after, own := before, w.changed[ref]
+	after := before
+	own := w.changed[ref]
 	if own != nil {
 		after = own.after
 	}
-	served, selector := selectBackends(before, now), readSelector(after)
+	served := selectBackends(before, now)
+	selector := readSelector(after)
 	if len(served) == 0 || len(selector) == 0 {
 		return nil
 	}
-	first, last := selectBackends(after, now), selectBackends(after, later)
+	first := selectBackends(after, now)
+	last := selectBackends(after, later)
 	var text string
 	report := warn
 	all := describeAll(len(served), "ready Pod")
 	switch {
 	case len(last) == 0 && w.mayOperatorLabel(ref.Namespace, selector, served[0]):
 	case len(last) == 0 && w.mayLabelItself(selector, served[0]):
-		report, text = inform, fmt.Sprintf("loses %s until a new Pod labels itself with %s", all, findUnmatched(selector, later))
+		report = inform
+		text = fmt.Sprintf("loses %s until a new Pod labels itself with %s", all, findUnmatched(selector, later))
 	case len(last) == 0 && len(later.find(selector)) > 0:
 		text = fmt.Sprintf("loses %s: no Pod with %s is ready", all, selector)
 	case len(last) == 0:
@@ -219,7 +231,8 @@ func listCauses(service *change, served []backend) []*change {
 	seen := map[*change]bool{nil: true}
 	for _, b := range served {
 		if !seen[b.source] {
-			causes, seen[b.source] = append(causes, b.source), true
+			causes = append(causes, b.source)
+			seen[b.source] = true
 		}
 	}
 	return causes
@@ -253,7 +266,8 @@ func (w *world) mayLabelItself(selector labels.Set, served backend) bool {
 	if c == nil || !c.startsPods() || slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, newBackends(served)))), served.labels.Has) {
 		return false
 	}
-	account, pods := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.after)), newRef(kinds.Pod, c.Ref.Namespace, "")
+	account := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.after))
+	pods := newRef(kinds.Pod, c.Ref.Namespace, "")
 	return w.creators.isGranted(account, "patch", pods) || w.creators.isGranted(account, "update", pods)
 }
 

@@ -13,7 +13,8 @@ import (
 // the new files. A workload that leaves the files doesn't count, because it may run on.
 func (w *world) findUnmatchedServices() []finding {
 	var services []object.Ref
-	before, after := map[string][]backend{}, map[string][]backend{}
+	before := map[string][]backend{}
+	after := map[string][]backend{}
 	for _, ref := range sortRefs(w.planned) {
 		o := w.planned[ref]
 		switch {
@@ -24,18 +25,23 @@ func (w *world) findUnmatchedServices() []finding {
 			after[ref.Namespace] = append(after[ref.Namespace], newBackend(kinds.Template(ref, o.Desired.Body)))
 			after[ref.Namespace] = append(after[ref.Namespace], listNewBackends(&change{Object: o, after: o.Desired.Body})...)
 			old := newBackend(kinds.Template(ref, o.Live))
-			old.ready, old.source = true, w.changed[ref]
+			old.ready = true
+			old.source = w.changed[ref]
 			before[ref.Namespace] = append(before[ref.Namespace], old)
 		}
 	}
-	old, next := map[string]backends{}, map[string]backends{}
+	old := map[string]backends{}
+	next := map[string]backends{}
 	for namespace := range after {
-		old[namespace], next[namespace] = newBackends(before[namespace]...), newBackends(after[namespace]...)
+		old[namespace] = newBackends(before[namespace]...)
+		next[namespace] = newBackends(after[namespace]...)
 	}
 	var out []finding
 	for _, ref := range services {
-		o, later := w.planned[ref], next[ref.Namespace]
-		served, selector := selectBackends(o.Live, old[ref.Namespace]), readSelector(o.Desired.Body)
+		o := w.planned[ref]
+		later := next[ref.Namespace]
+		served := selectBackends(o.Live, old[ref.Namespace])
+		selector := readSelector(o.Desired.Body)
 		causes := listCauses(w.changed[ref], served)
 		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || len(later.find(selector)) > 0 {
 			continue

@@ -19,8 +19,10 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, isChange) {
 		return nil, nil
 	}
-	actual, intended := newLinkSearch(newWorld(f, p)), newLinkSearch(newWorld(f, withoutRefusals(p)))
-	actual.onlyPlanned, intended.onlyPlanned = true, true
+	actual := newLinkSearch(newWorld(f, p))
+	intended := newLinkSearch(newWorld(f, withoutRefusals(p)))
+	actual.onlyPlanned = true
+	intended.onlyPlanned = true
 	// The order of writes already skips a workload whose needs are refused.
 	skips := func(source *change, l links.Link) bool {
 		return l.IsOptional || (source != nil && l.IsOfPod() && l.Orders)
@@ -29,7 +31,8 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 		source object.Ref
 		link   linkKey
 	}
-	breaksAnyway, holds := sets.New[sourceLink](), map[*plan.Object]plan.Hold{}
+	breaksAnyway := sets.New[sourceLink]()
+	holds := map[*plan.Object]plan.Hold{}
 	for _, b := range intended.findAll(ctx, skips) {
 		breaksAnyway.Insert(sourceLink{b.source, newLinkKey(b.Link)})
 	}

@@ -68,7 +68,8 @@ func (index hostIndex) find(host string) []servedHost {
 
 // findLostHosts reports the hosts that lose their last rule, their class or their certificate.
 func findLostHosts(ctx context.Context, w *world) (out []finding) {
-	planned, live := sync.OnceValue(w.indexPlannedHosts), map[listKey]hostIndex{}
+	planned := sync.OnceValue(w.indexPlannedHosts)
+	live := map[listKey]hostIndex{}
 	for _, c := range w.changes {
 		if c.before == nil || !links.HasBackends(c.Ref.GroupKind()) {
 			continue

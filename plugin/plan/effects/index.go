@@ -13,7 +13,8 @@ func indexByList[T any](items []T, readRef func(T) object.Ref) map[listKey][]T {
 	index := map[listKey][]T{}
 	for _, item := range items {
 		ref := readRef(item)
-		everywhere, home := listKey{kind: ref.GroupKind()}, listKey{kind: ref.GroupKind(), namespace: ref.Namespace}
+		everywhere := listKey{kind: ref.GroupKind()}
+		home := listKey{kind: ref.GroupKind(), namespace: ref.Namespace}
 		index[everywhere] = append(index[everywhere], item)
 		if home != everywhere {
 			index[home] = append(index[home], item)

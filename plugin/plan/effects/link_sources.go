@@ -34,8 +34,10 @@ func listEndangeredRows(c *change) []*links.Row {
 	case c.after == nil:
 		return rows
 	}
-	before, after := readTargetOfSelector(c.Ref, c.before), readTargetOfSelector(c.Ref, c.after)
-	losesLabels, losesPorts := !after.matches(before.labels), !after.ports.IsSuperset(before.ports)
+	before := readTargetOfSelector(c.Ref, c.before)
+	after := readTargetOfSelector(c.Ref, c.after)
+	losesLabels := !after.matches(before.labels)
+	losesPorts := !after.ports.IsSuperset(before.ports)
 	losesKeys := !listKeys(object.FoldStringData(c.after)).IsSuperset(listKeys(c.before))
 	return slices.DeleteFunc(slices.Clone(rows), func(r *links.Row) bool {
 		isEndangered := (losesLabels && r.SelectorAt != "") || (losesPorts && r.PortAt != "") || (losesKeys && r.IsContent())
@@ -69,7 +71,8 @@ func (s *linkSearch) isAtRisk(l links.Link) bool {
 
 // listSources returns the live objects that stay, and whose links may break.
 func (s *linkSearch) listSources(ctx context.Context) bodies {
-	sources, scopes := bodies{}, s.findRisks()
+	sources := bodies{}
+	scopes := s.findRisks()
 	if len(s.risks) > 0 {
 		maps.Copy(sources, s.known)
 	}

@@ -66,7 +66,8 @@ func (s *linkSearch) resolve(ctx context.Context, l links.Link, at moment) resol
 }
 
 func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) resolution {
-	find, name := s.findBefore, need{ref: l.Target}.String()
+	find := s.findBefore
+	name := need{ref: l.Target}.String()
 	if at == afterPlan {
 		find = s.findAfter
 	}
@@ -93,7 +94,8 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 	for _, namespace := range l.Namespaces {
 		key := listKey{kind: l.Target.GroupKind(), namespace: namespace}
 		all, err := s.selectable.Get(key, func() (map[moment]*backends, error) { return s.listSelectable(ctx, key) })
-		r.targets, unread = append(r.targets, all[at].index.Find(l.Selector)...), cmp.Or(unread, err)
+		r.targets = append(r.targets, all[at].index.Find(l.Selector)...)
+		unread = cmp.Or(unread, err)
 	}
 	r.works = slices.ContainsFunc(r.targets, func(b backend) bool { return l.Port == "" || b.ports.Has(l.Port) })
 	kind := l.Target.Kind
@@ -103,7 +105,8 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 	switch {
 	case r.works || s.hasFailed(unread):
 	case l.Port == "":
-		r.isMissing, r.lack = true, fmt.Sprintf("no %s will match %s", kind, l.Selector)
+		r.isMissing = true
+		r.lack = fmt.Sprintf("no %s will match %s", kind, l.Selector)
 	case len(r.targets) == 0: // the link without a port reports that
 	case !slices.ContainsFunc(r.targets, func(b backend) bool { return links.MayListenOn(b.spec, l.Port) }):
 		r.lack = fmt.Sprintf("no selected %s declares port %s", kind, l.Port)
@@ -123,7 +126,8 @@ func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[momen
 	}
 	live, err := s.listBefore(ctx, key.kind, key.namespace)
 	for _, ref := range sortRefs(live) {
-		b, c := newBackend(live[ref]), s.changed[ref]
+		b := newBackend(live[ref])
+		c := s.changed[ref]
 		if key.kind == kinds.Pod {
 			c = s.changed[kinds.GuessOwner(&unstructured.Unstructured{Object: live[ref]})]
 		}
@@ -139,7 +143,8 @@ func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[momen
 		}
 	}
 	for _, ref := range s.plannedTargets()[key] {
-		before, c := readTargetOfSelector(ref, s.known[ref]), s.changed[ref]
+		before := readTargetOfSelector(ref, s.known[ref])
+		c := s.changed[ref]
 		add(beforePlan, before, c)
 		if c == nil {
 			add(afterPlan, before, nil)

@@ -20,7 +20,8 @@ type grants struct {
 
 // indexGrants returns the grants of live bindings before and after the plan.
 func (s *linkSearch) indexGrants(live ...bodies) (before, after grants) {
-	before, after = grants{map[object.Ref][]object.Ref{}, s.findBefore}, grants{map[object.Ref][]object.Ref{}, s.findAfter}
+	before = grants{map[object.Ref][]object.Ref{}, s.findBefore}
+	after = grants{map[object.Ref][]object.Ref{}, s.findAfter}
 	for _, all := range live {
 		for ref, body := range all {
 			before.add(ref, body)
@@ -58,7 +59,8 @@ func (s *linkSearch) hasRights(ctx context.Context, g grants, account object.Ref
 func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
 	accounts := map[object.Ref][]*change{}
 	for _, ref := range sortRefs(s.known) {
-		body, c := s.known[ref], s.changed[ref]
+		body := s.known[ref]
+		c := s.changed[ref]
 		if c != nil && c.differsInPod("serviceAccountName") {
 			account := readAccount(ref, kinds.PodSpec(ref, c.after))
 			accounts[account] = append(accounts[account], c)
@@ -84,7 +86,8 @@ func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
 
 // findLostRights reports the workloads whose account has rights now, and none after the plan.
 func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
-	accounts, namespaces := s.findEndangeredAccounts(), sets.New[string]()
+	accounts := s.findEndangeredAccounts()
+	namespaces := sets.New[string]()
 	if s.comparesFiles || len(accounts) == 0 {
 		return nil
 	}
@@ -109,7 +112,8 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 		s.hasFailed(err) // the workloads of the plan are still judged
 		for _, ref := range sortRefs(residents) {
 			spec := fields.MapAt(residents[ref].after, "spec")
-			old, account := readAccount(ref, fields.MapAt(residents[ref].before, "spec")), readAccount(ref, spec)
+			old := readAccount(ref, fields.MapAt(residents[ref].before, "spec"))
+			account := readAccount(ref, spec)
 			if accounts[account] == nil || s.hasRights(ctx, after, account) || !s.hasRights(ctx, before, old) {
 				continue
 			}

@@ -63,7 +63,8 @@ func findMissingReferences(ctx context.Context, w *world) []finding {
 func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	var out []finding
 	var missing []string
-	old, seen := sets.New(listNeeds(c.Ref, c.before)...), sets.New[string]()
+	old := sets.New(listNeeds(c.Ref, c.before)...)
+	seen := sets.New[string]()
 	for _, n := range listNeeds(c.Ref, c.after) {
 		isExpected := func(holder map[string]any) bool {
 			return w.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && w.creators.maySync(c, n.ref))
@@ -100,7 +101,8 @@ func (w *world) describeMissing(ctx context.Context, n need, isExpected func(hol
 	if kinds.IsInjected(n.ref) || w.hooks[n.ref] != nil {
 		return "", nil
 	}
-	o, c := w.planned[n.ref], w.changed[n.ref]
+	o := w.planned[n.ref]
+	c := w.changed[n.ref]
 	isOmitted := w.omitted[o]
 	if o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone()) && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
 		return "", nil // the plan shows that it waits for the object, or can't write it

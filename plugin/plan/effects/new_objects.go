@@ -25,7 +25,8 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 	if w.cluster == nil {
 		return nil
 	}
-	texts, failures := make([][]string, len(w.changes)), make([]error, len(w.changes))
+	texts := make([][]string, len(w.changes))
+	failures := make([]error, len(w.changes))
 	var running errgroup.Group
 	running.SetLimit(maxParallelDryRuns)
 	for i, c := range w.changes {

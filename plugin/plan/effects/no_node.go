@@ -57,7 +57,8 @@ func changesPlacement(c *change) bool {
 
 // explainNoNode returns "" if a node takes a Pod.
 func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
-	demands, taints := placement.ReadDemands(spec), sets.New[string]()
+	demands := placement.ReadDemands(spec)
+	taints := sets.New[string]()
 	for _, node := range nodes {
 		fits, taint := demands.Fit(node)
 		if fits {

@@ -145,9 +145,11 @@ func (c *change) readRollout() (surge, unavailable int) {
 	case c.keepsAllOldPods():
 		return total, 0
 	case c.is(deploymentKind, kinds.Rollout):
-		surge, unavailable = read("strategy", "maxSurge", quarter, true), read("strategy", "maxUnavailable", quarter, false)
+		surge = read("strategy", "maxSurge", quarter, true)
+		unavailable = read("strategy", "maxUnavailable", quarter, false)
 	case c.is(daemonSetKind):
-		surge, unavailable = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true), read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
+		surge = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true)
+		unavailable = read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
 	}
 	if surge == 0 {
 		unavailable = max(unavailable, 1)
@@ -183,7 +185,8 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 		all[p.owner] = resident{p.body, p.body, p.body}
 	}
 	for _, ref := range w.knownWorkloads()[namespace] {
-		body, c := w.known[ref], w.changed[ref]
+		body := w.known[ref]
+		c := w.changed[ref]
 		if c != nil {
 			body = c.after
 		}

@@ -136,14 +136,16 @@ const maxProbePrefix = 48
 // policies often refuse bare Pods.
 func newProbe(c *change) map[string]any {
 	template := kinds.Template(c.Ref, c.after)
-	meta, spec := fields.Copy(fields.MapAt(template, "metadata")), fields.Copy(fields.MapAt(template, "spec"))
+	meta := fields.Copy(fields.MapAt(template, "metadata"))
+	spec := fields.Copy(fields.MapAt(template, "spec"))
 	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
 	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
 	if !child.Empty() {
 		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
 	}
 	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"
-	meta["namespace"], meta["ownerReferences"] = c.Ref.Namespace, []any{owner}
+	meta["namespace"] = c.Ref.Namespace
+	meta["ownerReferences"] = []any{owner}
 	var volumes []any
 	fromTemplates := map[string]bool{}
 	for _, s := range listStorage(c.Ref, c.after) {

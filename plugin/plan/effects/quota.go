@@ -56,7 +56,9 @@ func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
 	var slow []finding
 	for _, b := range budgets {
 		others := b.growth - b.measureGrowth(c)
-		final, least, most := b.used+others+b.measureGrowth(c), b.measurePeak(c, false)+min(others, 0), b.measurePeak(c, true)+min(others, 0)
+		final := b.used + others + b.measureGrowth(c)
+		least := b.measurePeak(c, false) + min(others, 0)
+		most := b.measurePeak(c, true) + min(others, 0)
 		switch {
 		case b.isNew:
 		case final > b.hard && b.measureGrowth(c) > 0:
@@ -83,7 +85,8 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 	live, _ := w.listBefore(ctx, quotaKind, namespace) // listAfter has read it
 	var out []budget
 	for _, ref := range sortRefs(quotas) {
-		quota, status := decode[corev1.ResourceQuota](quotas[ref]), decode[corev1.ResourceQuotaStatus](fields.MapAt(live[ref], "status"))
+		quota := decode[corev1.ResourceQuota](quotas[ref])
+		status := decode[corev1.ResourceQuotaStatus](fields.MapAt(live[ref], "status"))
 		for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
 			used, isCounted := status.Used[name]
 			b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), used: toMilli(used), isNew: !isCounted, defaults: defaults}
@@ -110,7 +113,8 @@ func (b budget) describe(who string, amount float64) string {
 
 // measureGrowth returns how much more a workload uses after its rollout.
 func (b budget) measureGrowth(c *change) float64 {
-	before, after := b.measureSpec(kinds.PodSpec(c.Ref, c.before)), b.measureSpec(kinds.PodSpec(c.Ref, c.after))
+	before := b.measureSpec(kinds.PodSpec(c.Ref, c.before))
+	after := b.measureSpec(kinds.PodSpec(c.Ref, c.after))
 	kept := min(c.countPodsBefore(), c.countPodsAfter())
 	if c.endsAllPods() {
 		kept = 0
@@ -121,12 +125,15 @@ func (b budget) measureGrowth(c *change) float64 {
 // measurePeak returns the highest use during a rollout, either with the full surge or with as few
 // Pods as maxUnavailable allows.
 func (b budget) measurePeak(c *change, withSurge bool) float64 {
-	before, after := b.measureSpec(kinds.PodSpec(c.Ref, c.before)), b.measureSpec(kinds.PodSpec(c.Ref, c.after))
+	before := b.measureSpec(kinds.PodSpec(c.Ref, c.before))
+	after := b.measureSpec(kinds.PodSpec(c.Ref, c.after))
 	if !c.endsAllPods() || after == 0 {
 		return 0
 	}
 	surge, unavailable := c.readRollout()
-	old, wanted, peak := c.countPodsBefore(), c.countPodsAfter(), 0.0
+	old := c.countPodsBefore()
+	wanted := c.countPodsAfter()
+	peak := 0.0
 	total := wanted - unavailable + 1 // one Pod starts while the others are available
 	if withSurge && surge > 0 {
 		total = wanted + surge
@@ -187,7 +194,8 @@ func addDefaults(r *corev1.ResourceRequirements, ranges []corev1.LimitRangeItem)
 		if item.Type == corev1.LimitTypeContainer {
 			limits := withDefaults(item.Default, item.Max) // a LimitRange of the files doesn't have its own defaults yet
 			requests := withDefaults(item.DefaultRequest, withDefaults(limits, item.Min))
-			r.Requests, r.Limits = withDefaults(r.Requests, requests), withDefaults(r.Limits, limits)
+			r.Requests = withDefaults(r.Requests, requests)
+			r.Limits = withDefaults(r.Limits, limits)
 		}
 	}
 }
@@ -202,7 +210,8 @@ func isInScope(quota corev1.ResourceQuotaSpec, pod corev1.PodSpec, isBestEffort 
 		all = append(all, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
 	}
 	return !slices.ContainsFunc(all, func(r corev1.ScopedResourceSelectorRequirement) bool {
-		hasClass, isListed := pod.PriorityClassName != "", slices.Contains(r.Values, pod.PriorityClassName)
+		hasClass := pod.PriorityClassName != ""
+		isListed := slices.Contains(r.Values, pod.PriorityClassName)
 		return !map[corev1.ResourceQuotaScope]bool{
 			corev1.ResourceQuotaScopeBestEffort:     isBestEffort,
 			corev1.ResourceQuotaScopeNotBestEffort:  !isBestEffort,

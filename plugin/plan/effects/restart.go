@@ -24,7 +24,8 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		if !runsContinuously(c.Ref) || !c.isEdit() || running == 0 {
 			continue
 		}
-		all, restarted := describeAll(running, "Pod"), min(running, c.countPodsAfter())-c.readPartition()
+		all := describeAll(running, "Pod")
+		restarted := min(running, c.countPodsAfter()) - c.readPartition()
 		// Files don't show which of two numbers is running, or what an autoscaler has set.
 		isUncounted := w.comparesFiles && !c.is(kinds.Pod) && (c.differsAt("spec", "replicas") || object.Field(c.after, "spec", "replicas") == nil)
 		if isUncounted {

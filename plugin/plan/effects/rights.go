@@ -114,7 +114,8 @@ func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, sus
 
 // addGains adds the rights of a binding that its subjects don't have yet.
 func (r *rightsCheck) addGains(ctx context.Context, b binding) {
-	role, causes := r.after.resolve(ctx, b.role), []*change(nil)
+	role := r.after.resolve(ctx, b.role)
+	var causes []*change
 	c := r.changed[b.ref]
 	if mayGrant(c) {
 		causes = append(causes, c)
@@ -163,7 +164,8 @@ func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject ob
 
 // newRight converts a rule with one verb, and with one resource or URL.
 func newRight(namespace string, rule rbacv1.PolicyRule) right {
-	verb, group := rule.Verbs[0], strings.Join(rule.APIGroups, "")
+	verb := rule.Verbs[0]
+	group := strings.Join(rule.APIGroups, "")
 	resource := strings.Join(slices.Concat(rule.Resources, rule.NonResourceURLs), "")
 	isSensitive := slices.Contains([]string{"escalate", "bind", "impersonate"}, verb) || group == "*" || (kinds.IsBuiltIn(group) && (verb == "*" || resource == "*"))
 	if group == "" && resource == "secrets" {
@@ -181,7 +183,8 @@ func newRight(namespace string, rule rbacv1.PolicyRule) right {
 
 func (r *rightsCheck) describeGains() []finding {
 	var installed, existing []object.Ref
-	sensitive, applied := sets.New[string](), r.listAppliedManifests()
+	sensitive := sets.New[string]()
+	applied := r.listAppliedManifests()
 	for _, subject := range sortRefs(r.gains) {
 		g := r.gains[subject]
 		if !r.isNewlyInstalled(subject, applied) {
@@ -269,7 +272,8 @@ func (r *rightsCheck) listAppliedManifests() sets.Set[string] {
 
 // describe names the sensitive rights first. Their changes are the causes of a warning.
 func (g gain) describe(subject object.Ref) finding {
-	sensitive, other := gain{}, gain{}
+	sensitive := gain{}
+	other := gain{}
 	for added, causes := range g {
 		_, isEverywhere := g[right{"", added.resource, added.verb, added.isSensitive}]
 		if isEverywhere && added.namespace != "" {
@@ -282,9 +286,11 @@ func (g gain) describe(subject object.Ref) finding {
 		}
 	}
 	parts := wording.Shorten(append(sensitive.listPhrases(), other.listPhrases()...), maxNames)
-	f, reasons := warn(subject, "gains %s", strings.Join(parts, "; ")), sensitive
+	f := warn(subject, "gains %s", strings.Join(parts, "; "))
+	reasons := sensitive
 	if len(sensitive) == 0 {
-		f.severity, reasons = plan.SeverityInfo, other
+		f.severity = plan.SeverityInfo
+		reasons = other
 	}
 	causes := sets.New[*change]()
 	for _, list := range reasons {

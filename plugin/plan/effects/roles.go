@@ -102,7 +102,8 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 	if role, found := s.done[ref]; found {
 		return role
 	}
-	role, isPart := resolvedRole{parts: []object.Ref{ref}}, map[object.Ref]bool{ref: true}
+	role := resolvedRole{parts: []object.Ref{ref}}
+	isPart := map[object.Ref]bool{ref: true}
 	for i := 0; i < len(role.parts); i++ {
 		body, err := s.find(ctx, role.parts[i])
 		selectors := fields.MapsAt(fields.MapAt(body, "aggregationRule"), "clusterRoleSelectors")
@@ -115,7 +116,8 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 		role.err = cmp.Or(role.err, err)
 		for _, part := range selectRoles(all, selectors) {
 			if !isPart[part] {
-				role.parts, isPart[part] = append(role.parts, part), true
+				role.parts = append(role.parts, part)
+				isPart[part] = true
 			}
 		}
 	}

@@ -70,14 +70,17 @@ func findChangedKeys(c *change) sets.Set[string] {
 }
 
 func (w *world) findStaleReaders(ctx context.Context, config *change, changed sets.Set[string], pods []reader) []finding {
-	owners, keys, counts := bodies{}, map[object.Ref]sets.Set[string]{}, map[object.Ref]int{}
+	owners := bodies{}
+	keys := map[object.Ref]sets.Set[string]{}
+	counts := map[object.Ref]int{}
 	for _, p := range pods {
 		if !p.isRunning() || p.owner.Group == "batch" || w.changed[p.owner].endsAllPods() {
 			continue
 		}
 		stale := findKeysReadAtStart(fields.MapAt(p.body, "spec"), p.references, changed)
 		if len(stale) > 0 {
-			owners[p.owner], keys[p.owner] = p.body, keys[p.owner].Union(stale)
+			owners[p.owner] = p.body
+			keys[p.owner] = keys[p.owner].Union(stale)
 			counts[p.owner]++
 		}
 	}
@@ -98,7 +101,8 @@ func (w *world) findStaleReaders(ctx context.Context, config *change, changed se
 }
 
 func describeStale(owner object.Ref, pods int, config *change, keys []string) finding {
-	verb, until := "doesn't get the new", "its "+wording.Count(pods, "Pod")+" restart"
+	verb := "doesn't get the new"
+	until := "its " + wording.Count(pods, "Pod") + " restart"
 	if slices.ContainsFunc(keys, func(key string) bool { return readKey(config.before, key).V != nil }) {
 		verb = "keeps the old"
 	}
@@ -113,7 +117,8 @@ func describeStale(owner object.Ref, pods int, config *change, keys []string) fi
 // findKeysReadAtStart returns the keys that a Pod reads by env, envFrom or subPath. The kubelet
 // updates other mounts.
 func findKeysReadAtStart(pod map[string]any, references []links.Link, keys sets.Set[string]) sets.Set[string] {
-	found, mounts := sets.New[string](), sync.OnceValue(func() map[string][]map[string]any { return indexMounts(pod) })
+	found := sets.New[string]()
+	mounts := sync.OnceValue(func() map[string][]map[string]any { return indexMounts(pod) })
 	for _, r := range references {
 		var read []string
 		switch r.Use {

@@ -54,7 +54,8 @@ type definitionChange struct {
 func newDefinitionChange(c *change) definitionChange {
 	d := definitionChange{change: c, narrowed: map[string]*openapi.Schema{}}
 	d.kind = kinds.ReadDefinition(c.before).GroupKind
-	before, after := indexVersions(c.before), indexVersions(c.after)
+	before := indexVersions(c.before)
+	after := indexVersions(c.after)
 	for _, name := range fields.SortedKeys(before) {
 		if before[name]["served"] == true && (d.listed == "" || before[name]["storage"] == true) {
 			d.listed = name
@@ -111,9 +112,11 @@ func mayDropField(old, next map[string]any) bool {
 
 // checkStored judges the objects of the plan by their new content.
 func (w *world) checkStored(d definitionChange, stored bodies) []finding {
-	dropped, users := sets.New[string](), []string(nil)
+	dropped := sets.New[string]()
+	var users []string
 	for _, ref := range sortRefs(stored) {
-		body, versions := stored[ref], listWrittenVersions(stored[ref])
+		body := stored[ref]
+		versions := listWrittenVersions(stored[ref])
 		o := w.planned[ref]
 		if o != nil && !o.IsRemovedFromFiles() && !w.omitted[o] {
 			versions = sets.New(o.Desired.GVK().Version)
@@ -139,7 +142,8 @@ func (w *world) checkStored(d definitionChange, stored bodies) []finding {
 // metadata. Operators write these, and are upgraded together with their definitions. An entry stays in
 // managedFields as long as its values do, so a later write in another version outdates it.
 func listWrittenVersions(body map[string]any) sets.Set[string] {
-	versions, entries := sets.New[string](), fields.MapsAt(fields.MapAt(body, "metadata"), "managedFields")
+	versions := sets.New[string]()
+	entries := fields.MapsAt(fields.MapAt(body, "metadata"), "managedFields")
 	writesContent := func(entry map[string]any) bool {
 		return slices.ContainsFunc(fields.Keys(fields.MapAt(entry, "fieldsV1")), func(key string) bool { return key != "f:status" && key != "f:metadata" })
 	}
@@ -190,7 +194,8 @@ func describeField(value any, path object.Path, s *openapi.Schema) (string, *ope
 		if _, isList := value.([]any); isList {
 			s = s.Item()
 		} else {
-			s, names = s.Field(step), append(names, step)
+			s = s.Field(step)
+			names = append(names, step)
 		}
 		value = object.Child(value, step)
 	}

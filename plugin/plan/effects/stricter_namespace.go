@@ -69,7 +69,8 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 	}
 	defaults, unread := w.listDefaults(ctx, c.Ref.Namespace)
 	pods, _ := w.listPods(ctx, c.Ref.Namespace)
-	before, quota := decode[corev1.ResourceQuota](c.before).Spec.Hard, decode[corev1.ResourceQuota](c.after)
+	before := decode[corev1.ResourceQuota](c.before).Spec.Hard
+	quota := decode[corev1.ResourceQuota](c.after)
 	for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
 		b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), defaults: defaults}
 		old, wasLimited := before[name]

@@ -48,7 +48,8 @@ func listHostPorts(ref object.Ref, body map[string]any) (all []hostPort) {
 
 // describeSharedPort names a host port that two workloads need on the same node, or returns "".
 func (s *search) describeSharedPort(ctx context.Context, old *Departing, o *plan.Object) (string, error) {
-	held, wanted := listHostPorts(old.Ref, old.Live), listHostPorts(o.Ref, o.PredictResult())
+	held := listHostPorts(old.Ref, old.Live)
+	wanted := listHostPorts(o.Ref, o.PredictResult())
 	i := slices.IndexFunc(wanted, func(port hostPort) bool { return slices.ContainsFunc(held, port.collidesWith) })
 	if i < 0 {
 		return "", nil
@@ -63,7 +64,8 @@ func (s *search) describeSharedPort(ctx context.Context, old *Departing, o *plan
 // competeForNodes reports whether a new workload needs a node on which a departing one has a Pod.
 func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Object) (bool, error) {
 	after := o.PredictResult()
-	before, spec := kinds.PodSpec(old.Ref, old.Live), kinds.PodSpec(o.Ref, after)
+	before := kinds.PodSpec(old.Ref, old.Live)
+	spec := kinds.PodSpec(o.Ref, after)
 	takesAllNodes := o.Ref.GroupKind() == daemonSetKind
 	differs := func(key string) bool { return !object.Equal(before[key], spec[key]) }
 	if (takesAllNodes || old.Ref.GroupKind() == daemonSetKind) && !slices.ContainsFunc([]string{"nodeSelector", "affinity", "tolerations"}, differs) {

@@ -51,7 +51,8 @@ func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, 
 		return nil, nil
 	}
 	after := o.PredictResult()
-	old, next := links.FindSelector(o.Ref, o.Live), links.FindSelector(o.Ref, after)
+	old := links.FindSelector(o.Ref, o.Live)
+	next := links.FindSelector(o.Ref, after)
 	if old == nil || (next != nil && next.String() == old.String()) {
 		return nil, nil
 	}
@@ -65,7 +66,8 @@ func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, 
 
 // findBackendMoves returns a move for each Service that gets requests of a host which other Services answer now.
 func (s *search) findBackendMoves(ctx context.Context, o *plan.Object) (moves []move, err error) {
-	before, after := s.listFormerBackends(o), links.ListBackends(o.Ref, o.PredictResult())
+	before := s.listFormerBackends(o)
+	after := links.ListBackends(o.Ref, o.PredictResult())
 	for _, host := range slices.Sorted(maps.Keys(after)) {
 		for i, to := range after[host] {
 			if i < len(before[host]) && before[host][i] == to {
@@ -154,7 +156,8 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 	if err != nil {
 		return err
 	}
-	h, selector := &o.Handover, links.FindSelector(m.to, m.service)
+	h := &o.Handover
+	selector := links.FindSelector(m.to, m.service)
 	h.MovesTraffic = true
 	h.Lags = !s.NoWait
 	if selector != nil && len(ready) == 0 && !slices.Contains(h.Unserved, m.to) {

@@ -55,7 +55,8 @@ func isSteeredBy(mover, workload object.Ref, body map[string]any) bool {
 // mountsNewCertificate reports whether Pods read a Secret that an Ingress newly names. cert-manager creates it for the Ingress.
 func mountsNewCertificate(workload object.Ref, body map[string]any, ingress *plan.Object) bool {
 	isSecret := func(l links.Link) bool { return l.Target.Kind == "Secret" }
-	old, read := links.ListTargets(ingress.Ref, ingress.Live, isSecret), links.ListTargets(workload, body, isSecret)
+	old := links.ListTargets(ingress.Ref, ingress.Live, isSecret)
+	read := links.ListTargets(workload, body, isSecret)
 	return slices.ContainsFunc(links.ListTargets(ingress.Ref, ingress.PredictResult(), isSecret), func(secret object.Ref) bool {
 		return slices.Contains(read, secret) && !slices.Contains(old, secret)
 	})

@@ -147,9 +147,11 @@ type insider struct {
 
 // direct relates an object to one member of the group.
 func (a *changeAdder) direct(r rules.Relation, member int) {
-	later, earlier := r.Object, member
+	later := r.Object
+	earlier := member
 	if r.Before {
-		later, earlier = member, r.Object
+		later = member
+		earlier = r.Object
 	}
 	a.link(later, earlier, r.Why, gateKey(r), false)
 }
@@ -247,9 +249,11 @@ func (a *changeAdder) removeLast(gates int) {
 func (a *changeAdder) tryEach(relations []rules.Relation) {
 	for _, r := range relations {
 		for _, m := range a.members[r.Group] {
-			later, earlier := r.Object, m
+			later := r.Object
+			earlier := m
 			if r.Before {
-				later, earlier = m, r.Object
+				later = m
+				earlier = r.Object
 			}
 			if !a.graph.reaches(earlier, later) {
 				a.direct(r, m)

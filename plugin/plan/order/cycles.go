@@ -28,7 +28,9 @@ func (g *Graph) breakCycles() {
 // markCycles marks the nodes on cycles and between two cycles. They remain after repeatedly removing
 // the nodes without incoming or outgoing edges.
 func (g *Graph) markCycles() []bool {
-	later, open, waited := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes)), make([]int, len(g.Nodes))
+	later := make([][]int, len(g.Nodes))
+	open := make([]int, len(g.Nodes))
+	waited := make([]int, len(g.Nodes))
 	for i, n := range g.Nodes {
 		open[i] = len(n.After)
 		for _, e := range n.After {
@@ -80,7 +82,8 @@ func removeFreeNodes(left []bool, holds []int, next func(int) []int) {
 
 // isAcyclic reports whether the graph has no cycle.
 func (g *Graph) isAcyclic() bool {
-	later, open := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes))
+	later := make([][]int, len(g.Nodes))
+	open := make([]int, len(g.Nodes))
 	var free []int
 	for i, n := range g.Nodes {
 		for _, e := range n.After {

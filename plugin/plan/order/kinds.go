@@ -67,9 +67,12 @@ func linkDuplicateDefinition(s *orderSide, defined map[schema.GroupKind]int, i i
 // definitions maps kinds and groups to the objects that serve them. groups has the
 // CustomResourceDefinitions whose kind is unknown, because a deletion may have only metadata.
 func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, services map[string]int) {
-	defined, groups, services = map[schema.GroupKind]int{}, map[string]int{}, map[string]int{}
+	defined = map[schema.GroupKind]int{}
+	groups = map[string]int{}
+	services = map[string]int{}
 	for _, i := range s.members {
-		ref, body := s.objects[i].Ref, s.body(i)
+		ref := s.objects[i].Ref
+		body := s.body(i)
 		switch {
 		case kinds.IsDefinition(ref):
 			gk := kinds.ReadDefinition(body).GroupKind

@@ -149,7 +149,8 @@ func orderRules() []orderRule {
 
 func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Graph, error) {
 	g := &Graph{objects: objects, Nodes: make([]Node, len(objects), len(objects)+64)}
-	stay, leave := newOrderSide(g, false), newOrderSide(g, true)
+	stay := newOrderSide(g, false)
+	leave := newOrderSide(g, true)
 	for i, o := range objects {
 		g.Nodes[i].Object = i
 		switch {
@@ -174,7 +175,8 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 	if err != nil {
 		return Graph{}, fmt.Errorf("order the objects: %w", err)
 	}
-	g.Sequence, g.Warnings = sequence, asked.Warnings
+	g.Sequence = sequence
+	g.Warnings = asked.Warnings
 	return *g, nil
 }
 

@@ -92,7 +92,8 @@ func (h *blockers) id(set []int) int {
 	id, known := h.ids[key]
 	if !known {
 		id = len(h.sets)
-		h.ids[key], h.sets = id, append(h.sets, set)
+		h.ids[key] = id
+		h.sets = append(h.sets, set)
 	}
 	return id
 }
@@ -120,7 +121,8 @@ func (h *blockers) split(group int, waiters []place) {
 	part := func(set int) int {
 		if _, known := parts[set]; !known {
 			parts[set] = h.graph.addGroup(h.graph.Nodes[group].Group)
-			sets, h.of = append(sets, set), append(h.of, set)
+			sets = append(sets, set)
+			h.of = append(h.of, set)
 		}
 		return parts[set]
 	}

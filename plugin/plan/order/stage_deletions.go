@@ -47,7 +47,8 @@ func (s *stager) addDeleted(manifest string) int {
 		return group
 	}
 	group := s.graph.addGroup(GateDeleted(manifest))
-	s.deleted[manifest], s.ended[manifest] = group, group
+	s.deleted[manifest] = group
+	s.ended[manifest] = group
 	if hooks, ok := s.deletion[manifest]; ok {
 		s.link(group, hooks, "the hooks before them")
 	}

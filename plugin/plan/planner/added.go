@@ -59,7 +59,9 @@ func exemptFromTakeover(c *comparison, list []plan.AddedField) error {
 		if !own.Adopted(e.Author) || rest.Equals(e.Fields) {
 			continue
 		}
-		own.Entries[i].Fields, e.Fields, e.Author.OnlyAdded = rest, e.Fields.Difference(rest), true
+		own.Entries[i].Fields = rest
+		e.Fields = e.Fields.Difference(rest)
+		e.Author.OnlyAdded = true
 		raw, err := e.Fields.ToJSON()
 		if err != nil {
 			return fmt.Errorf("encode the fields of manager %q: %w", e.Author.Manager, err)

@@ -110,7 +110,8 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 	for _, f := range list {
 		paths = append(paths, f.Paths()...)
 	}
-	c, update := t.comparison, newUpdate(t)
+	c := t.comparison
+	update := newUpdate(t)
 	for _, o := range c.obstacles {
 		paths = append(paths, o.path)
 	}
@@ -119,7 +120,8 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 			paths = append(paths, f.Path) // an apply would remove it, although others own a part of it
 		}
 	}
-	trial, o := *t, *t.Object
+	trial := *t
+	o := *t.Object
 	trial.Object = &o
 	r := removal{fields: list}
 	body := update.Without(update.Merge(), paths)
@@ -129,7 +131,8 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 	} else {
 		r.result, r.err = dryRunPatch(ctx, &trial, body)
 	}
-	r.patch, r.send = trial.Patch, trial.Send
+	r.patch = trial.Patch
+	r.send = trial.Send
 	return r
 }
 
@@ -137,8 +140,12 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 // owners.
 func planRemoval(t *target, r removal) {
 	c := t.comparison
-	t.Patch, t.Send, c.result, c.dryRunErr = r.patch, r.send, r.result, r.err
-	removed, known := fieldpath.NewSet(), compare.NewIndex(c.local.Findings)
+	t.Patch = r.patch
+	t.Send = r.send
+	c.result = r.result
+	c.dryRunErr = r.err
+	removed := fieldpath.NewSet()
+	known := compare.NewIndex(c.local.Findings)
 	for _, f := range t.Added {
 		if !f.Remove {
 			continue

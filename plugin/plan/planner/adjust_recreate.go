@@ -39,7 +39,8 @@ func tryReplace(ctx context.Context, t *target) (refusal string) {
 		return cmp.Or(describeRefusal(t, err), "no reason")
 	}
 	t.SetOp(plan.OpReplace, t.Reason)
-	t.Diff.After, t.Status = t.comparison.desired, t.comparison.status
+	t.Diff.After = t.comparison.desired
+	t.Status = t.comparison.status
 	return ""
 }
 

@@ -18,7 +18,8 @@ func markUnverified(_ context.Context, t *target) error {
 	case c.dryRunErr == nil:
 	case needsNewDefinition(t, c.dryRunErr):
 		t.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
-		t.Status, c.dryRunErr = c.changedStatus(), nil
+		t.Status = c.changedStatus()
+		c.dryRunErr = nil
 	default:
 		t.Unverified = whyUnanswered(t, c.dryRunErr)
 		if t.Unverified != "" {

@@ -35,7 +35,10 @@ func keepAdmitted(ctx context.Context, t *target) error {
 	}
 	c.sendAsNew = t.Send
 	t.edit(edits, edits)
-	t.Patch, c.result, c.dryRunErr, c.obstacles = nil, nil, nil, nil
+	t.Patch = nil
+	c.result = nil
+	c.dryRunErr = nil
+	c.obstacles = nil
 	return runSteps(ctx, t, []step{compareWithLive, dryRunUpdate})
 }
 
@@ -56,11 +59,13 @@ func findAdmitted(t *target) (out []compare.Finding) {
 	for _, a := range t.entry.Admitted {
 		recorded[a.Path] = a
 	}
-	ours, byUpdate := c.ownership.Owned(), compare.NewIndex(compare.Bodies(c.desired, c.desired, c.result, c.schema, c.custom, nil).Findings)
+	ours := c.ownership.Owned()
+	byUpdate := compare.NewIndex(compare.Bodies(c.desired, c.desired, c.result, c.schema, c.custom, nil).Findings)
 	for _, f := range findRewritten(t, c.desired, c.live) {
 		a, isKnown := recorded[f.Path.String()]
 		if !isKnown && isFrozen && compare.Holds(ours, f.Unit()) {
-			a, isKnown = newAdmitted(f, true), true
+			a = newAdmitted(f, true)
+			isKnown = true
 		}
 		if !isKnown || a.Removed == f.Live.OK || len(c.ownership.AllButUs(f)) > 0 || !c.isUnchangedInFiles(f.Unit()) {
 			continue
@@ -94,7 +99,8 @@ func mustKeepAdmitted(c *comparison, f compare.Finding, a state.Admitted, isRewr
 // additions to atomic values.
 func findRewritten(t *target, sent, stored map[string]any) []compare.Finding {
 	var finder fields.Finder
-	schema, custom := cmp.Or(t.schema, t.schemaAtWrite()), !kinds.IsBuiltIn(t.Ref.Group)
+	schema := cmp.Or(t.schema, t.schemaAtWrite())
+	custom := !kinds.IsBuiltIn(t.Ref.Group)
 	local := compare.Bodies(sent, sent, stored, schema, custom, nil)
 	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool { return f.Guessed || fields.Related(f.Path, statusPath()) })
 	if !local.Suspect {

@@ -99,7 +99,9 @@ func (c *comparison) mayDiffer() bool {
 func findOwnedFields(desired, live map[string]any, own compare.Ownership) []compare.Finding {
 	var out []compare.Finding
 	var finder fields.Finder
-	ours, all, found := own.Owned(), own.OwnedOrAdopted(), compare.NewIndex(nil)
+	ours := own.Owned()
+	all := own.OwnedOrAdopted()
+	found := compare.NewIndex(nil)
 	for p := range all.Leaves().All() {
 		if len(p) == 0 || finder.Lookup(desired, p).OK {
 			continue

@@ -18,7 +18,8 @@ import (
 
 // newGuards returns the filters that a removed entry must pass before its object is deleted.
 func newGuards(ctx context.Context, d *draft) []prune.Filter {
-	claims, policy := d.planner.Claims, d.planner.Policy
+	claims := d.planner.Claims
+	policy := d.planner.Policy
 	claimed := func(c prune.Candidate) (string, error) {
 		claim, err := claims.findByLabel(ctx, c.Ref, c.Live, c.Entry.Label, nil)
 		if claim.Manifest == "" && err == nil && claims != nil && (policy.Prune || len(d.manifest(c.Entry.Manifest).Record.Siblings) > 0) {
@@ -56,7 +57,8 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 // planDeletions deletes, refuses, forgets or keeps each entry that was removed from the files.
 func planDeletions(d *draft, guards []prune.Filter) {
 	for _, e := range d.removed {
-		m, live := d.manifest(e.manifest), d.live[e.ref]
+		m := d.manifest(e.manifest)
+		live := d.live[e.ref]
 		if live == nil && e.isDeletedIfMissing() {
 			m.Gone = append(m.Gone, e.entry.Key)
 			continue
@@ -129,6 +131,7 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 // describeLeftovers adds the facts of the run to the left-over objects.
 func describeLeftovers(d *draft) {
 	for i, l := range d.plan.Leftover {
-		d.plan.Leftover[i].Reason, d.plan.Leftover[i].Destroy = cmp.Or(l.Reason, d.planner.WhyUnpruned), d.planner.Destroys
+		d.plan.Leftover[i].Reason = cmp.Or(l.Reason, d.planner.WhyUnpruned)
+		d.plan.Leftover[i].Destroy = d.planner.Destroys
 	}
 }

@@ -24,7 +24,8 @@ func planHandovers(ctx context.Context, d *draft) error {
 
 // listStaying returns the live objects that have left the files, and that are no objects of the plan.
 func listStaying(d *draft) (all []handover.Departing) {
-	isPlanned, reasons := map[object.Ref]bool{}, map[object.Ref]string{}
+	isPlanned := map[object.Ref]bool{}
+	reasons := map[object.Ref]string{}
 	for _, o := range d.plan.Objects {
 		isPlanned[o.Ref] = true
 	}

@@ -51,15 +51,18 @@ func pairPredecessors(ctx context.Context, d *draft) {
 // reference that changes to the object names it. Without such a reference, the predecessor is the
 // newest removed object whose name differs only in the hash.
 func findPredecessors(desired, removed []*plan.Object) map[*plan.Object]object.Ref {
-	configs, families := map[object.Ref]*plan.Object{}, map[object.Ref]int{}
+	configs := map[object.Ref]*plan.Object{}
+	families := map[object.Ref]int{}
 	for _, o := range desired {
 		if isConfig(o.Ref) {
 			configs[o.Ref] = o
 			families[withoutSuffix(o.Ref)]++
 		}
 	}
-	out, renames := map[*plan.Object]object.Ref{}, findRenamedReferences(desired, configs)
-	isRemoved, newest := map[object.Ref]bool{}, map[object.Ref]*plan.Object{}
+	out := map[*plan.Object]object.Ref{}
+	renames := findRenamedReferences(desired, configs)
+	isRemoved := map[object.Ref]bool{}
+	newest := map[object.Ref]*plan.Object{}
 	for _, o := range removed {
 		isRemoved[o.Ref] = true
 		family := withoutSuffix(o.Ref)
@@ -127,7 +130,8 @@ func isSameFamily(a, b object.Ref) bool {
 }
 
 func isNewer(a, b *plan.Object) bool {
-	first, second := (&unstructured.Unstructured{Object: a.Live}).GetCreationTimestamp(), (&unstructured.Unstructured{Object: b.Live}).GetCreationTimestamp()
+	first := (&unstructured.Unstructured{Object: a.Live}).GetCreationTimestamp()
+	second := (&unstructured.Unstructured{Object: b.Live}).GetCreationTimestamp()
 	if !first.Equal(&second) {
 		return second.Before(&first)
 	}
@@ -138,7 +142,8 @@ func isNewer(a, b *plan.Object) bool {
 // setPredecessor compares an object with its predecessor. applied is the last apply of the
 // predecessor, or nil. It compares all keys, but only those labels and annotations that were in the files.
 func setPredecessor(o, old *plan.Object, applied map[string]any) {
-	live, desired := withName(compare.Normalize(old.Live), o.Ref.Name), compare.NormalizeApplied(o.Desired.Body)
+	live := withName(compare.Normalize(old.Live), o.Ref.Name)
+	desired := compare.NormalizeApplied(o.Desired.Body)
 	if applied != nil {
 		applied = compare.NormalizeApplied(applied)
 	}

@@ -62,7 +62,9 @@ func planRepairs(d *draft) {
 // findRepair returns the reason to write the record of a manifest, or "". It marks the unchanged
 // objects whose entries are out of date.
 func findRepair(in Input, targets []*target, m *plan.Manifest) string {
-	gone, stale, unmasked := m.Gone, 0, 0
+	gone := m.Gone
+	stale := 0
+	unmasked := 0
 	for _, t := range targets {
 		switch {
 		case t.Op != plan.OpNone || t.Strategy.LeftAlone():

@@ -31,7 +31,8 @@ func omitUnselected(d *draft) error {
 	omitted := map[object.Ref]bool{}
 	for i, o := range whole.Objects {
 		if p.Except[o.Ref] || !selected[i] {
-			omitted[o.Ref], d.plan.Omitted = true, append(d.plan.Omitted, o)
+			omitted[o.Ref] = true
+			d.plan.Omitted = append(d.plan.Omitted, o)
 		}
 	}
 	d.plan.Objects = slices.DeleteFunc(d.plan.Objects, func(o *plan.Object) bool { return omitted[o.Ref] })

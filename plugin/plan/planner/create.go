@@ -19,15 +19,18 @@ func planNew(ctx context.Context, t *target) error {
 	desired, status := buildRequest(t)
 	t.repeats = findRepeats(t.Ref, desired)
 	if len(t.repeats) > 0 {
-		desired, t.Send = fields.Apply(desired, removals(t.repeats)), fields.Apply(t.Send, removals(t.repeats))
+		desired = fields.Apply(desired, removals(t.repeats))
+		t.Send = fields.Apply(t.Send, removals(t.repeats))
 	}
 	t.SetOp(plan.OpCreate, "")
-	t.Status, t.Diff.After = status, desired
+	t.Status = status
+	t.Diff.After = desired
 	wasApplied := t.entry.UID != "" && t.entry.ContentHash != ""
 	t.Missing = wasApplied && t.lastRun().Result != state.ResultRunning // a killed run may have deleted it
 	n := t.Strategy.ReplicasOnCreation
 	if n != nil {
-		t.Send, t.Diff.After = fields.Set(t.Send, replicasPath(), *n), fields.Set(desired, replicasPath(), *n)
+		t.Send = fields.Set(t.Send, replicasPath(), *n)
+		t.Diff.After = fields.Set(desired, replicasPath(), *n)
 	}
 	if err := checkNew(ctx, t, desired); err != nil {
 		return err
@@ -42,7 +45,8 @@ func planNew(ctx context.Context, t *target) error {
 // DryRunCreates is set, or if the schema alone can't decide. An object with a fault fails with a
 // *plan.InvalidError.
 func checkNew(ctx context.Context, t *target, desired map[string]any) error {
-	faults, noDryRun := findFaults(t), whyNoDryRun(t)
+	faults := findFaults(t)
+	noDryRun := whyNoDryRun(t)
 	switch {
 	case len(faults) > 0 && (noDryRun != "" || faults[0].Certain):
 		t.Fail(newSchemaError(t, faults))

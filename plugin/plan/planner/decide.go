@@ -22,13 +22,16 @@ func decideOp(_ context.Context, t *target) error {
 	if d.op == plan.OpRefuse {
 		t.Remedy = plan.ForceConflicts
 	}
-	t.Force, t.Differences, t.Hidden = d.force, d.shown, append(d.hidden, c.hiddenByRules()...)
+	t.Force = d.force
+	t.Differences = d.shown
+	t.Hidden = append(d.hidden, c.hiddenByRules()...)
 	if c.dryRunErr == nil {
 		t.Status = c.changedStatus()
 	}
 	if len(d.shown) > 0 {
 		t.Diff.Before, t.Diff.After = c.diffSides()
-		t.Diff.FullBefore, t.Diff.FullAfter = c.live, c.result
+		t.Diff.FullBefore = c.live
+		t.Diff.FullAfter = c.result
 	}
 	return nil
 }
@@ -81,7 +84,8 @@ func isOwnedWithOtherSpelling(c *comparison) bool {
 		}
 		found := false
 		entry.Fields.Leaves().Iterate(func(p fieldpath.Path) {
-			d, l := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.live, p)
+			d := c.finder.Lookup(c.desired, p)
+			l := c.finder.Lookup(c.live, p)
 			found = found || (d.OK && l.OK && !object.Equal(d.V, l.V))
 		})
 		if found {
@@ -94,7 +98,8 @@ func isOwnedWithOtherSpelling(c *comparison) bool {
 // diffSides returns both sides of the text diff. The diff never shows the status that controllers
 // wrote.
 func (c *comparison) diffSides() (before, after map[string]any) {
-	after, verified := c.result, c.result != nil
+	after = c.result
+	verified := c.result != nil
 	if !verified {
 		after = c.desired
 	}

@@ -112,7 +112,8 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 // collectTargets lists the objects of the manifests that are part of the run.
 func collectTargets(ctx context.Context, d *draft) []*target {
 	var out []*target
-	p, inputs := d.planner, d.inputs
+	p := d.planner
+	inputs := d.inputs
 	run := &runFacts{
 		labels:      map[string]bool{},
 		definitions: findDefinedKinds(inputs),
@@ -121,7 +122,8 @@ func collectTargets(ctx context.Context, d *draft) []*target {
 		pruned:      findPruned(p, d.removed),
 		pods:        d.pods,
 	}
-	scaled, namespaces := findScaled(inputs), findNamespaces(inputs)
+	scaled := findScaled(inputs)
+	namespaces := findNamespaces(inputs)
 	for _, in := range inputs {
 		label := in.applySetID()
 		run.labels[label] = true
@@ -133,7 +135,9 @@ func collectTargets(ctx context.Context, d *draft) []*target {
 		}
 		for _, o := range in.Objects {
 			t := newTarget(ctx, p, run, in, o)
-			t.label, t.scaled, t.newNamespace = label, scaled[t.Ref], namespaces[t.Ref.Namespace]
+			t.label = label
+			t.scaled = scaled[t.Ref]
+			t.newNamespace = namespaces[t.Ref.Namespace]
 			out = append(out, t)
 		}
 	}
@@ -154,11 +158,13 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 	if t.previous.ref != (object.Ref{}) {
 		t.previous.entry, _ = in.findEntry(t.previous.ref)
 	}
-	t.Awaited, t.Masking = t.entry.Awaited, newMasking(p, t.entry, t.previous.entry)
+	t.Awaited = t.entry.Awaited
+	t.Masking = newMasking(p, t.entry, t.previous.entry)
 	t.Masking.Recorded = append(t.Masking.Recorded, in.Hidden[ref]...)
 	var err error
 	t.Strategy, err = p.Policy.readStrategy(o.Body)
-	t.Strategy.Authoritative, t.Strategy.WaitTimeout = in.Authoritative, cmp.Or(t.Strategy.WaitTimeout, in.WaitTimeout)
+	t.Strategy.Authoritative = in.Authoritative
+	t.Strategy.WaitTimeout = cmp.Or(t.Strategy.WaitTimeout, in.WaitTimeout)
 	if err == nil {
 		err = findMapping(ctx, t)
 	}
@@ -178,7 +184,8 @@ func findMapping(ctx context.Context, t *target) error {
 	case err == nil && len(m.Verbs) > 0 && !m.Can("get"):
 		return fmt.Errorf("the server doesn't store objects of kind %s, so they can't be applied", gvk.Kind)
 	case err == nil:
-		t.Mapping, t.MappingKnown = m, true
+		t.Mapping = m
+		t.MappingKnown = true
 		readSchemaVersion(ctx, t)
 	case t.definition != nil:
 		t.markNotServedYet()
@@ -192,7 +199,8 @@ func findMapping(ctx context.Context, t *target) error {
 func newMasking(p *Planner, entries ...state.Entry) plan.Masking {
 	m := plan.Masking{Secrets: p.Hasher.Secrets}
 	for _, e := range entries {
-		m.Recorded, m.Unknown = append(m.Recorded, e.MaskRules()...), m.Unknown || e.Secrecy == state.HiddenUnknown
+		m.Recorded = append(m.Recorded, e.MaskRules()...)
+		m.Unknown = m.Unknown || e.Secrecy == state.HiddenUnknown
 	}
 	return m
 }
@@ -202,7 +210,8 @@ func (t *target) failAtOrigin(err error) { t.Fail(fmt.Errorf("%s: %w", t.Desired
 
 // markNotServedYet plans an object as on a cluster that never had its kind.
 func (t *target) markNotServedYet() {
-	t.Mapping, t.MappingKnown = cluster.Mapping{}, false
+	t.Mapping = cluster.Mapping{}
+	t.MappingKnown = false
 	t.note("its CustomResourceDefinition is created by the same run")
 }
 

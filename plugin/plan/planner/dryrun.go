@@ -82,7 +82,8 @@ func dryRunPatch(ctx context.Context, t *target, body map[string]any) (map[strin
 	if err != nil {
 		return nil, err
 	}
-	t.Patch, patch.TakesOver = patch, c.takesOver
+	t.Patch = patch
+	patch.TakesOver = c.takesOver
 	for _, o := range c.obstacles {
 		patch.Removed = append(patch.Removed, o.path.String())
 	}
@@ -146,8 +147,10 @@ func (c *comparison) normalizeAnswer(answer *unstructured.Unstructured, err erro
 // withPreconditions returns the body to send with uid and resourceVersion as preconditions. With
 // resourceVersion alone, the write would recreate a deleted object.
 func withPreconditions(t *target) map[string]any {
-	out, meta := fields.Copy(t.Send), fields.Copy(fields.MapAt(t.Send, "metadata"))
-	meta["uid"], meta["resourceVersion"] = string(t.UID), t.ResourceVersion
+	out := fields.Copy(t.Send)
+	meta := fields.Copy(fields.MapAt(t.Send, "metadata"))
+	meta["uid"] = string(t.UID)
+	meta["resourceVersion"] = t.ResourceVersion
 	out["metadata"] = meta
 	return out
 }

@@ -22,7 +22,8 @@ func explain(c *comparison) *plan.Explanation {
 	all = append(all, differing...)
 	for _, j := range append(all, c.judgeRuledPaths(indexJudged(all))...) {
 		d := c.newDifference(j)
-		d.Live, d.Desired = nil, nil
+		d.Live = nil
+		d.Desired = nil
 		out.Paths = append(out.Paths, plan.ExplainedPath{
 			Difference: d, Owners: c.ownership.Filter(j.Finding, func(compare.Author) bool { return true }),
 		})

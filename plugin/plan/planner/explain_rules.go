@@ -17,7 +17,8 @@ import (
 func (c *comparison) hiddenByRules() []plan.Difference {
 	var out []plan.Difference
 	add := func(p fieldpath.Path, because string) {
-		d, l := c.finder.Lookup(c.files, p), c.finder.Lookup(c.live, p)
+		d := c.finder.Lookup(c.files, p)
+		l := c.finder.Lookup(c.live, p)
 		if !d.OK || compare.HoldsNothing(d.V) || compare.Same(fields.SchemaAt(c.schema, p), d, l, c.custom) {
 			return
 		}
@@ -48,7 +49,8 @@ func (c *comparison) excludedDifferences() []fieldpath.Path {
 		return nil
 	}
 	var out []fieldpath.Path
-	shown, excluded := compare.NewIndex(c.local.Findings), fields.NewPaths(c.excluded)
+	shown := compare.NewIndex(c.local.Findings)
+	excluded := fields.NewPaths(c.excluded)
 	for _, f := range compare.Bodies(c.desired, nil, c.live, c.schema, c.custom, nil).Findings {
 		if excluded.Covers(f.Path) && !shown.Overlaps(f) {
 			out = append(out, f.Path)

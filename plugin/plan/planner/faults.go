@@ -48,7 +48,8 @@ func newSchemaError(t *target, faults []check.Fault) error {
 
 // newCreateError describes the fields that the server's refusal of a new object names.
 func newCreateError(t *target, err error) error {
-	e, causes := &plan.InvalidError{}, apierror.Causes(err)
+	e := &plan.InvalidError{}
+	causes := apierror.Causes(err)
 	for _, c := range causes {
 		var path object.Path
 		if !apierror.IsWholeObject(c.Field) {

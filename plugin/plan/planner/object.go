@@ -125,7 +125,9 @@ func runSteps(ctx context.Context, t *target, steps []step) error {
 }
 
 func setLive(o *plan.Object, live *unstructured.Unstructured) {
-	o.Live, o.UID, o.ResourceVersion = live.Object, live.GetUID(), live.GetResourceVersion()
+	o.Live = live.Object
+	o.UID = live.GetUID()
+	o.ResourceVersion = live.GetResourceVersion()
 }
 
 // hasFinished reports whether a deleted Job was applied with the desired content and has

@@ -51,7 +51,9 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusal error) (map[s
 	if !apierrors.IsInvalid(refusal) || apierror.IsAdmissionDenied(refusal) {
 		return nil, refusal
 	}
-	c, before, body := t.comparison, t.Patch, newUpdate(t).Merge()
+	c := t.comparison
+	before := t.Patch
+	body := newUpdate(t).Merge()
 	at := blame{body: body, causes: apierror.Causes(refusal)}
 	for _, find := range []func() []obstacle{
 		func() []obstacle { return findLeftoverDefaults(c, body, t.Send, previewAsNew(ctx, t), at) },
@@ -77,7 +79,8 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusal error) (map[s
 			return result, err
 		}
 	}
-	t.Patch, c.obstacles = before, nil
+	t.Patch = before
+	c.obstacles = nil
 	return nil, refusal
 }
 
@@ -220,7 +223,8 @@ func (b blame) names(p fieldpath.Path) bool {
 
 // serverPath writes a path as the server's messages do: spec.containers[0].env.
 func serverPath(body map[string]any, p fieldpath.Path) string {
-	out, at := "", fields.Map(body)
+	out := ""
+	at := fields.Map(body)
 	for _, e := range p {
 		if e.FieldName != nil {
 			out += "." + *e.FieldName

@@ -74,7 +74,8 @@ func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
 // mayBlockOnlyAChange reports whether the files change a field beside a foreign one, and no applied
 // field there was edited. Drift elsewhere gives no right to remove such a field.
 func mayBlockOnlyAChange(c *comparison, foreign fieldpath.Path) bool {
-	isNew, isDisplaced := false, false
+	isNew := false
+	isDisplaced := false
 	for _, f := range c.local.Findings {
 		last := len(foreign) - 1
 		if len(f.Path) == len(foreign) && f.Path[:last].Equals(foreign[:last]) && f.Desired.OK {
@@ -103,7 +104,8 @@ func eachForeignField(c *comparison, body map[string]any, mapping fieldpath.Path
 // removeFewest dry-runs the body without the candidates, and then spares each one that the server
 // accepts. It adds the others to the obstacles.
 func removeFewest(ctx context.Context, t *target, body map[string]any, candidates []obstacle) (map[string]any, error) {
-	c, earlier := t.comparison, t.comparison.obstacles
+	c := t.comparison
+	earlier := t.comparison.obstacles
 	try := func(removed []obstacle) (map[string]any, error) {
 		c.obstacles = slices.Concat(earlier, removed)
 		without := body
@@ -117,12 +119,17 @@ func removeFewest(ctx context.Context, t *target, body map[string]any, candidate
 		return result, err
 	}
 	for i := len(candidates) - 1; i >= 0 && err == nil && len(candidates) > 1; i-- {
-		patch, obstacles, fewer := t.Patch, c.obstacles, slices.Delete(slices.Clone(candidates), i, i+1)
+		patch := t.Patch
+		obstacles := c.obstacles
+		fewer := slices.Delete(slices.Clone(candidates), i, i+1)
 		answer, refusal := try(fewer)
 		if apierrors.IsInvalid(refusal) {
-			t.Patch, c.obstacles = patch, obstacles
+			t.Patch = patch
+			c.obstacles = obstacles
 		} else {
-			result, err, candidates = answer, refusal, fewer
+			result = answer
+			err = refusal
+			candidates = fewer
 		}
 	}
 	return result, err

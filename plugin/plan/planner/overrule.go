@@ -22,7 +22,8 @@ func overruleOwners(c *comparison, list []judged) {
 		isAsApplied := c.finder.Lookup(c.applied, j.Unit()).OK && !edits.Overlaps(j.Finding)
 		objects := func(a compare.Author) bool { return !c.canOverrule(a, j.Finding, isAsApplied) }
 		if !slices.ContainsFunc(c.ownership.Others(j.Finding), objects) {
-			list[i].verdict, list[i].overrules = plan.VerdictChange, true
+			list[i].verdict = plan.VerdictChange
+			list[i].overrules = true
 		}
 	}
 }

@@ -117,7 +117,8 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 	}
 	r.Planner.DryRunCreates = false // the object is written next
 	t := *first
-	t.planner, t.proven = &r.Planner, false
+	t.planner = &r.Planner
+	t.proven = false
 	t.Object = &plan.Object{
 		Manifest: old.Manifest, Ref: old.Ref, Key: old.Key, Mapping: old.Mapping, MappingKnown: true,
 		Desired: old.Desired, ContentHash: old.ContentHash, Strategy: old.Strategy, Masking: old.Masking, Awaited: old.Awaited,

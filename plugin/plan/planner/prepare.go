@@ -52,7 +52,8 @@ func prepareDesired(ctx context.Context, t *target) error {
 
 // rewrite changes the compared body and the body to send in the same way.
 func (t *target) rewrite(change func(body map[string]any) map[string]any) {
-	t.comparison.desired, t.Send = change(t.comparison.desired), change(t.Send)
+	t.comparison.desired = change(t.comparison.desired)
+	t.Send = change(t.Send)
 }
 
 // edit changes the desired object, and the last-applied object if that is known.
@@ -73,5 +74,6 @@ type leftField struct {
 
 // leave leaves a field to the cluster.
 func (c *comparison) leave(p fieldpath.Path, because string) {
-	c.left, c.leftBecause = append(c.left, p), append(c.leftBecause, leftField{p, because})
+	c.left = append(c.left, p)
+	c.leftBecause = append(c.leftBecause, leftField{p, because})
 }

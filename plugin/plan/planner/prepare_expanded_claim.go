@@ -17,8 +17,11 @@ func leaveExpandedSize(_ context.Context, t *target) error {
 	if t.Ref.GroupKind() != (schema.GroupKind{Kind: "PersistentVolumeClaim"}) {
 		return nil
 	}
-	c, p := t.comparison, fieldpath.MakePathOrDie("spec", "resources", "requests", "storage")
-	desired, applied, live := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.applied, p), c.finder.Lookup(c.live, p)
+	c := t.comparison
+	p := fieldpath.MakePathOrDie("spec", "resources", "requests", "storage")
+	desired := c.finder.Lookup(c.desired, p)
+	applied := c.finder.Lookup(c.applied, p)
+	live := c.finder.Lookup(c.live, p)
 	// The files may also ask for less than they applied. The server refuses that, as it should.
 	isExpanded := c.policy.Restores || object.IsLargerQuantity(live.V, applied.V) ||
 		(len(c.ownership.AllButUs(compare.Finding{Path: p})) > 0 && !compare.Holds(c.ownership.Owned(), p))

@@ -18,7 +18,8 @@ func findIgnoredFields(_ context.Context, t *target) error {
 	c := t.comparison
 	var unchanged []fieldpath.Path
 	for _, path := range rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live) {
-		d, a := c.finder.Lookup(c.desired, path), c.finder.Lookup(c.applied, path)
+		d := c.finder.Lookup(c.desired, path)
+		a := c.finder.Lookup(c.applied, path)
 		if d.OK && a.OK && object.Equal(d.V, a.V) && !fields.Related(path, statusPath()) {
 			unchanged = append(unchanged, path)
 		}

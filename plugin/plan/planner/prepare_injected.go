@@ -54,7 +54,8 @@ func keepInjectedItems(t *target, f compare.Finding, isShared bool) {
 	}
 	injected := findExtraItems(live, applied, c.custom)
 	// Without these facts, an extra item may be an earlier form of one of our own.
-	isComplete, isKnown := len(live)-len(injected) == len(applied), c.applied != nil
+	isComplete := len(live)-len(injected) == len(applied)
+	isKnown := c.applied != nil
 	if len(injected) == 0 || !((isShared && (isKnown || isComplete)) || (isOurs && isKnown && isComplete)) {
 		return
 	}

@@ -27,7 +27,8 @@ func appliedByRecord(t *target) (map[string]any, plan.Basis) {
 	if t.entry.ContentHash == "" {
 		return nil, plan.BasisFields
 	}
-	c, last := t.comparison, compare.WithoutIgnoredStatus(t.entry.LastApplied())
+	c := t.comparison
+	last := compare.WithoutIgnoredStatus(t.entry.LastApplied())
 	switch {
 	case t.hasRecordedContent():
 		return withStatus(c.desired, last), plan.BasisUnchanged

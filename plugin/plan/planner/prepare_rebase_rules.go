@@ -11,7 +11,8 @@ import (
 // keeps the bodies as the user wrote them, for explanations.
 func applyRebaseRules(_ context.Context, t *target) error {
 	c := t.comparison
-	c.files, c.last = c.desired, c.applied
+	c.files = c.desired
+	c.last = c.applied
 	c.byRules = rules.Rebase(c.policy.Rules, c.schema, c.desired, c.live)
 	removed := c.byRules.Removed
 	if len(removed) > 0 {

@@ -17,8 +17,10 @@ const leftToAutoscaler = "spec.replicas is left to the autoscaler"
 // leaveReplicas leaves spec.replicas to an autoscaler. It also leaves a count that the strategy
 // only sets at creation.
 func leaveReplicas(ctx context.Context, t *target) error {
-	c, p := t.comparison, replicasPath()
-	desired, live := fields.Lookup(c.desired, p), fields.Lookup(c.live, p)
+	c := t.comparison
+	p := replicasPath()
+	desired := fields.Lookup(c.desired, p)
+	live := fields.Lookup(c.live, p)
 	switch {
 	case t.Strategy.ReplicasOnCreation != nil:
 		c.left = append(c.left, p)
@@ -55,7 +57,8 @@ func leaveReplicas(ctx context.Context, t *target) error {
 // leaveZeroReplicas leaves a workload at zero if an autoscaler may have set that. The server records no owner for
 // a zero from the scale subresource.
 func leaveZeroReplicas(ctx context.Context, t *target) error {
-	c, p := t.comparison, replicasPath()
+	c := t.comparison
+	p := replicasPath()
 	isZero := func(body map[string]any) bool { return object.Equal(fields.Lookup(body, p).V, int64(0)) }
 	if !isZero(c.live) || isZero(c.desired) || compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p) {
 		return nil
@@ -71,7 +74,8 @@ func leaveZeroReplicas(ctx context.Context, t *target) error {
 // mustKeepCount reports whether an update must send the live count although the files have none. Until
 // an autoscaler first scales the workload, this tool owns the count, and omitting it would reset it to 1.
 func mustKeepCount(ctx context.Context, t *target, live any) (keeps bool, err error) {
-	c, count := t.comparison, compare.Finding{Path: replicasPath()}
+	c := t.comparison
+	count := compare.Finding{Path: replicasPath()}
 	if c.applied != nil && !fields.Lookup(c.applied, count.Path).OK {
 		return compare.Holds(c.ownership.Owned(), count.Path), nil // an earlier run kept it
 	}

@@ -27,7 +27,8 @@ func revealStatus(_ context.Context, t *target) error {
 	if c.desired["status"] == nil || c.applied == nil {
 		return nil
 	}
-	isChanged, desired := !object.Equal(c.desired["status"], c.applied["status"]), map[string]any{"status": c.desired["status"]}
+	isChanged := !object.Equal(c.desired["status"], c.applied["status"])
+	desired := map[string]any{"status": c.desired["status"]}
 	if !isChanged && t.Mapping.HasStatus() {
 		return nil // it isn't sent
 	}

@@ -115,7 +115,8 @@ func inputKey(t *target) string {
 func readSchemaVersion(ctx context.Context, t *target) {
 	if t.tracked && !kinds.IsBuiltIn(t.Ref.Group) {
 		version, err := t.planner.Cluster.SchemaVersion(ctx, t.Mapping.GVK.GroupVersion())
-		t.schemaVersion, t.schemaUnknown = version, err != nil
+		t.schemaVersion = version
+		t.schemaUnknown = err != nil
 	}
 }
 
@@ -164,6 +165,8 @@ func isProven(t *target, meta *unstructured.Unstructured) bool {
 	if key == "" {
 		return false
 	}
-	proof, version, cache := key+stamp(meta.Object, t.planner.Policy.Rules), meta.GetResourceVersion(), t.planner.Verdicts
+	proof := key + stamp(meta.Object, t.planner.Policy.Rules)
+	version := meta.GetResourceVersion()
+	cache := t.planner.Verdicts
 	return (t.entry.InputKey == proof && t.entry.ResourceVersion == version) || (cache != nil && cache.Equal(t.entry.UID, version, proof))
 }

@@ -63,7 +63,8 @@ func newKindRead(c Reader, m cluster.Mapping) *kindRead {
 
 // add asks for an object. label is its ApplySet label, which it has if it was applied.
 func (r *kindRead) add(ref object.Ref, label string, applied bool) {
-	r.refs[ref], r.namespaces[ref.Namespace] = true, true
+	r.refs[ref] = true
+	r.namespaces[ref.Namespace] = true
 	if label == "" || !applied {
 		r.unlabelled = true
 		return

@@ -36,7 +36,8 @@ func (r *kindRead) handleError(ctx context.Context, err error) ([]*unstructured.
 func (r *kindRead) readRemoved(ctx context.Context, m cluster.Mapping) ([]*unstructured.Unstructured, error) {
 	again := newKindRead(r.cluster, m)
 	for _, e := range r.removed {
-		e.mapping, e.mappingKnown = m, true
+		e.mapping = m
+		e.mappingKnown = true
 		again.add(e.ref, "", false)
 	}
 	return again.list(ctx, false)
@@ -64,7 +65,8 @@ func (r *kindRead) markUnserved(err, discoveryErr error) {
 		}
 	}
 	for _, e := range r.removed {
-		e.mappingKnown, e.unserved = false, discoveryErr
+		e.mappingKnown = false
+		e.unserved = discoveryErr
 	}
 }
 

@@ -70,17 +70,21 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 // newRemovedEntry finds the resource of an entry. holders are the manifests that contain its object.
 func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry, holders []Input) *removedEntry {
 	e := &removedEntry{manifest: in.Manifest, entry: entry, ref: entry.Key.Ref(), label: in.applySetID(), damaged: len(in.Record.Damaged) > 0}
-	e.marks, e.waitTimeout = in.findMarks(e.ref), in.WaitTimeout
+	e.marks = in.findMarks(e.ref)
+	e.waitTimeout = in.WaitTimeout
 	e.surplus = slices.Contains(in.Versions.surplus, e.ref)
 	if len(holders) > 0 {
-		e.movedTo, e.waits = holders[0].Manifest, holders[0].Unselected
+		e.movedTo = holders[0].Manifest
+		e.waits = holders[0].Unselected
 	}
 	m, err := c.Mapping(ctx, e.ref.GroupKind(), entry.Key.Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) && len(none.Served) > 0 {
 		m, err = c.Mapping(ctx, e.ref.GroupKind(), none.Served[0])
 	}
-	e.mapping, e.mappingKnown, e.unserved = m, err == nil, err
+	e.mapping = m
+	e.mappingKnown = err == nil
+	e.unserved = err
 	if e.mappingKnown && !m.Namespaced {
 		e.ref.Namespace = "" // the original tool records a namespace for cluster-scoped objects
 	}
@@ -103,7 +107,8 @@ func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidat
 		c.Entry.Unserved = e.unserved
 	}
 	if live != nil {
-		c.UID, c.Live = live.GetUID(), live.Object
+		c.UID = live.GetUID()
+		c.Live = live.Object
 	}
 	return c
 }

@@ -37,13 +37,15 @@ func (p Planner) WithRenewals(ctx context.Context, in Input, now time.Time) (Inp
 
 // getNewest returns the live object or its newest version, or nil if neither exists.
 func getNewest(ctx context.Context, c Reader, o object.Object, existing []object.Ref) (map[string]any, error) {
-	ref, highest := o.Ref(), -1
+	ref := o.Ref()
+	highest := -1
 	for _, version := range existing {
 		name, n, ok := rules.SplitVersion(version.Name)
 		base := version
 		base.Name = name
 		if ok && n > highest && base == o.Ref() && rules.IsVersioned(o) {
-			ref, highest = version, n
+			ref = version
+			highest = n
 		}
 	}
 	m, err := c.Mapping(ctx, ref.GroupKind(), o.GVK().Version)

@@ -33,7 +33,8 @@ func planTakeover(ctx context.Context, t *target) (err error) {
 		case t.hasLabelOfSibling():
 			t.note(movesNote)
 		default:
-			t.Untracked, t.FormerManagers = true, findAdoptedManagers(c.ownership)
+			t.Untracked = true
+			t.FormerManagers = findAdoptedManagers(c.ownership)
 		}
 	}
 	if !t.Mapping.SupportsOnlyPut() {
@@ -71,7 +72,9 @@ func findAdoptedManagers(own compare.Ownership) []string {
 // run that is about to delete the object notices the new resourceVersion. A label that another tool
 // owns isn't changed. For other newly tracked objects, see plan.Object.IsNewToRecord.
 func needsRecordLabel(t *target) bool {
-	own, label, isClaimed := t.comparison.ownership, applySetLabel(t.Live), t.claim.Manifest != ""
+	own := t.comparison.ownership
+	label := applySetLabel(t.Live)
+	isClaimed := t.claim.Manifest != ""
 	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return e.Author.Manager == PackagePolicy().FieldManager })
 	switch {
 	case t.label == "" || t.entry.ContentHash != "" || t.isOtherEnvironment(t.claim): // the user may lack the right to write a shared object
@@ -91,7 +94,8 @@ func moveUnservedOwners(ctx context.Context, t *target) error {
 	if len(unserved) == 0 {
 		return nil
 	}
-	c, to := t.comparison, t.Mapping.GVK.GroupVersion().String()
+	c := t.comparison
+	to := t.Mapping.GVK.GroupVersion().String()
 	live, err := takeover.WithServedOwners(t.Live, unserved, to)
 	if err == nil {
 		c.ownership.Entries, err = compare.Owners(live)

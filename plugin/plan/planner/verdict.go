@@ -37,7 +37,8 @@ func judgeValues(c *comparison) []judged {
 		return out
 	}
 	server := compare.Exact(c.result, c.live, c.schema, c.custom).Findings
-	inServer, inLocal := compare.NewIndex(server), compare.NewIndex(c.local.Findings)
+	inServer := compare.NewIndex(server)
+	inLocal := compare.NewIndex(c.local.Findings)
 	changes := c.adopts
 	for _, f := range c.local.Findings {
 		v := confirm(judge(f, c.ownership), f, inServer)
@@ -124,7 +125,8 @@ func judgeServerChange(f compare.Finding, c *comparison) plan.Verdict {
 func (c *comparison) isUnchangedInFiles(p fieldpath.Path) bool {
 	same, known := c.unchangedInFiles[p.String()]
 	if !known {
-		d, a := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.applied, p)
+		d := c.finder.Lookup(c.desired, p)
+		a := c.finder.Lookup(c.applied, p)
 		same = d.OK && a.OK && object.Equal(d.V, a.V)
 		if c.unchangedInFiles == nil {
 			c.unchangedInFiles = map[string]bool{}
@@ -137,7 +139,8 @@ func (c *comparison) isUnchangedInFiles(p fieldpath.Path) bool {
 // judgeEmptied judges a value that the server removes because it is empty in the files.
 func judgeEmptied(f compare.Finding, c *comparison) plan.Verdict {
 	result := f.Desired
-	f.Desired, f.Applied = c.finder.Lookup(c.desired, f.Path), c.finder.Lookup(c.applied, f.Path)
+	f.Desired = c.finder.Lookup(c.desired, f.Path)
+	f.Applied = c.finder.Lookup(c.applied, f.Path)
 	if result.OK || !f.Desired.OK || !compare.HoldsNothing(f.Desired.V) || compare.HoldsNothing(f.Live.V) {
 		return plan.VerdictServer
 	}

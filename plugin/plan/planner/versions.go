@@ -178,7 +178,8 @@ func diffPreviousVersion(ctx context.Context, t *target, desired map[string]any)
 	last, known := compare.LastApplied(t.previous.live.Object, compare.KappOriginal)
 	applied := compare.WithoutIgnoredStatus(t.previous.entry.LastApplied())
 	if applied != nil {
-		last, known = reveal(t.planner.Hasher, t.previous.entry, applied, desired, live), true
+		last = reveal(t.planner.Hasher, t.previous.entry, applied, desired, live)
+		known = true
 	}
 	if known {
 		last = withName(last, t.Ref.Name)

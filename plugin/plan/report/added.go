@@ -121,14 +121,16 @@ func markAdded(o *plan.Object, masker mask.Masker) []plan.Difference {
 	if len(o.Added) == 0 {
 		return o.Differences
 	}
-	list, added := slices.Clone(o.Differences), fieldpath.NewSet()
+	list := slices.Clone(o.Differences)
+	added := fieldpath.NewSet()
 	for _, f := range o.Added {
 		added.Insert(f.At)
 	}
 	for i, d := range list {
 		if added.Has(d.At) {
 			list[i].At = withoutSetValue(o.Live, d.At, masker)
-			list[i].Path, list[i].Added = list[i].At.String(), true
+			list[i].Path = list[i].At.String()
+			list[i].Added = true
 		}
 	}
 	return list

@@ -77,14 +77,16 @@ func (b builder) build(p *plan.Plan) *Plan {
 		}
 	}
 	r.noteAdoptions(p.Objects)
-	r.Effects, r.Summary = b.effects(p.Effects), summarise(r)
+	r.Summary = summarise(r)
+	r.Effects = b.effects(p.Effects)
 	r.Summary.Omitted = p.OmittedChanges()
 	return r
 }
 
 // objects masks on all cores, since each object is searched for secrets, even an unchanged one.
 func (b builder) objects(planned []*plan.Object) []Object {
-	out, step := make([]Object, len(planned)), runtime.GOMAXPROCS(0)
+	out := make([]Object, len(planned))
+	step := runtime.GOMAXPROCS(0)
 	var workers sync.WaitGroup
 	for first := range step {
 		workers.Go(func() {
@@ -114,9 +116,12 @@ func (b builder) object(o *plan.Object) Object {
 	}
 	labelled := o.Live
 	if o.Desired.Body != nil {
-		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body
+		out.Origin = o.Desired.Origin.String()
+		labelled = o.Desired.Body
 	}
-	out.names, out.allLabels, out.Labels = o.Mapping.Names, readLabels(labelled), visibleLabels(labelled, masker)
+	out.names = o.Mapping.Names
+	out.allLabels = readLabels(labelled)
+	out.Labels = visibleLabels(labelled, masker)
 	if o.IsRemovedFromFiles() && len(o.Added) > 0 {
 		shown := readLabels(hideAdded(o.Live, o, masker))
 		maps.DeleteFunc(out.Labels, func(key, value string) bool { return shown[key] != value })
@@ -125,15 +130,19 @@ func (b builder) object(o *plan.Object) Object {
 		out.Reason = o.DescribeRefusal()
 	}
 	if o.Err != nil {
-		out.Reason, out.failure = o.Err.Error(), o.Failure()
+		out.Reason = o.Err.Error()
+		out.failure = o.Failure()
 		out.ScopeUnknown = o.Ref.Namespace == "" && plan.IsUnserved(o.Err)
 	}
-	out.OpStrategy, out.WaitTo = strategyName(o), waitTarget(o, b.rules)
+	out.OpStrategy = strategyName(o)
+	out.WaitTo = waitTarget(o, b.rules)
 	out.State, out.Info = reconcileState(o, b.rules)
 	out.Info = b.scrubReason(o, out.Info)
-	before, after := o.Diff.Before, o.Diff.After
+	before := o.Diff.Before
+	after := o.Diff.After
 	if b.full && o.Diff.FullAfter != nil {
-		before, after = o.Diff.FullBefore, o.Diff.FullAfter
+		before = o.Diff.FullBefore
+		after = o.Diff.FullAfter
 	}
 	out.Before, out.After = masker.Pair(hideAdded(before, o, masker), hideAdded(after, o, masker))
 	out.After = o.WithoutGenerated(out.After)
@@ -199,8 +208,10 @@ func maskDifferences(list []plan.Difference, before, after map[string]any, maske
 	var finder fields.Finder
 	out := make([]plan.Difference, 0, len(list))
 	for _, d := range list {
-		live, want := finder.Lookup(before, d.At), finder.Lookup(after, d.At)
-		d.Live, d.Desired = live.V, want.V
+		live := finder.Lookup(before, d.At)
+		want := finder.Lookup(after, d.At)
+		d.Live = live.V
+		d.Desired = want.V
 		out = append(out, d)
 	}
 	return out

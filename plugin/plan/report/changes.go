@@ -61,7 +61,8 @@ func (o Object) Changes() []Change {
 	if o.Before != nil && o.After != nil {
 		out = walkMaps(nil, o.Before, o.After)
 	}
-	index, paths := newChangeIndex(out), pathNamer{lists: map[[2]*any]namedLists{}}
+	index := newChangeIndex(out)
+	paths := pathNamer{lists: map[[2]*any]namedLists{}}
 	for _, d := range o.Differences {
 		path := paths.name(d.At, o.Before, o.After)
 		if !index.assign(path, d) {

@@ -24,7 +24,9 @@ func (n *pathNamer) name(at fieldpath.Path, a, b any) Path {
 	for _, e := range at {
 		var s Step
 		if e.FieldName != nil {
-			s.Name, a, b = *e.FieldName, asMap(a)[*e.FieldName], asMap(b)[*e.FieldName]
+			s.Name = *e.FieldName
+			a = asMap(a)[*e.FieldName]
+			b = asMap(b)[*e.FieldName]
 		} else {
 			s, a, b = n.nameItem(e, asList(a), asList(b))
 		}
@@ -62,7 +64,8 @@ func (n *pathNamer) index(a, b []any) namedLists {
 	lists, known := n.lists[id]
 	if !known {
 		lists.key = findItemKey(a, b)
-		lists.a, lists.b = indexBy(a, lists.key), indexBy(b, lists.key)
+		lists.a = indexBy(a, lists.key)
+		lists.b = indexBy(b, lists.key)
 		n.lists[id] = lists
 	}
 	return lists

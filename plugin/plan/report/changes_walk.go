@@ -12,7 +12,10 @@ import (
 
 // walk splits two versions of a value into changes.
 func walk(path Path, a, b fields.Value) []Change {
-	mapA, mapB, listA, listB := asMap(a.V), asMap(b.V), asList(a.V), asList(b.V)
+	mapA := asMap(a.V)
+	mapB := asMap(b.V)
+	listA := asList(a.V)
+	listB := asList(b.V)
 	oneSided := a.OK != b.OK && slices.Contains([]string{"metadata", "labels", "annotations", "data", "env"}, path[len(path)-1].Name)
 	switch {
 	case mapA != nil && mapB != nil, oneSided && len(mapA)+len(mapB) > 0:
@@ -44,7 +47,8 @@ func walkMaps(path Path, a, b map[string]any) []Change {
 }
 
 func walkByKey(path Path, a, b []any, key string) []Change {
-	inA, inB := indexBy(a, key), indexBy(b, key)
+	inA := indexBy(a, key)
+	inB := indexBy(b, key)
 	var out []Change
 	var orderA, orderB []any
 	visit := func(name string) {

@@ -10,7 +10,8 @@ import (
 
 // strategyName returns the name of the strategy that chose an operation, for kapp's table.
 func strategyName(o *plan.Object) string {
-	s, op := o.Strategy, o.Op
+	s := o.Strategy
+	op := o.Op
 	switch {
 	case op == plan.OpUpdate && len(o.OverriddenOwners()) > 0:
 		return "force conflicts"
@@ -66,13 +67,16 @@ func reconcileState(o *plan.Object, config *rules.Config) (state, info string) {
 	case readiness.Ready:
 		state = stateOK
 	case readiness.Failed:
-		state, info = stateFail, verdict.Reason
+		state = stateFail
+		info = verdict.Reason
 	default:
-		state, info = stateOngoing, verdict.Reason
+		state = stateOngoing
+		info = verdict.Reason
 	}
 	deletion := readiness.Deletion(o.Live)
 	if deletion != "" && o.IsRemovedFromFiles() {
-		state, info = stateOngoing, deletion // the run won't recreate it
+		state = stateOngoing
+		info = deletion // the run won't recreate it
 	}
 	if onlyIfFailed && state != stateFail {
 		return "", ""

@@ -26,12 +26,14 @@ func (b builder) effects(list []plan.Effect) []plan.Effect {
 			for _, o := range e.Sources {
 				quoted := listQuotedBodies(o)
 				if len(quoted) > 0 {
-					masker.Rules, bodies = append(slices.Clip(masker.Rules), o.MaskRules(b.rules)...), append(bodies, quoted...)
+					masker.Rules = append(slices.Clip(masker.Rules), o.MaskRules(b.rules)...)
+					bodies = append(bodies, quoted...)
 				}
 			}
 		}
 		text := hideShortWords(masker.ScrubAnswer(e.Predicate(), bodies...), masker.With(bodies...))
-		out[i].Message, out[i].Sources = e.Object.String()+" "+text, nil
+		out[i].Message = e.Object.String() + " " + text
+		out[i].Sources = nil
 	}
 	return out
 }

@@ -32,7 +32,8 @@ func Explain(p *plan.Plan, s Selection, masker mask.Masker) []Explanation {
 }
 
 func explain(o *plan.Object, shown Object, masker mask.Masker) Explanation {
-	out, e := Explanation{Object: shown, Paths: []plan.ExplainedPath{}}, o.Diff.Explanation
+	out := Explanation{Object: shown, Paths: []plan.ExplainedPath{}}
+	e := o.Diff.Explanation
 	if e == nil {
 		return out
 	}
@@ -41,7 +42,10 @@ func explain(o *plan.Object, shown Object, masker mask.Masker) Explanation {
 	bodies := masker.All(o.Live, e.Files, e.Applied)
 	for _, p := range e.Paths {
 		last := finder.Lookup(bodies[2], p.At)
-		p.Live, p.Desired, p.Applied, p.HasApplied = finder.Lookup(bodies[0], p.At).V, finder.Lookup(bodies[1], p.At).V, last.V, last.OK
+		p.Live = finder.Lookup(bodies[0], p.At).V
+		p.Desired = finder.Lookup(bodies[1], p.At).V
+		p.Applied = last.V
+		p.HasApplied = last.OK
 		out.Paths = append(out.Paths, p)
 	}
 	return out

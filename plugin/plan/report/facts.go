@@ -35,7 +35,8 @@ func (o Object) MainFacts() []Fact {
 			facts = append(facts, Fact{Label: noun, Count: n})
 		}
 	}
-	body, spec := o.After, asMap(o.After["spec"])
+	body := o.After
+	spec := asMap(o.After["spec"])
 	add("", collectField(findContainers(body), "image")...)
 	add("replicas", spec["replicas"])
 	add("schedule", spec["schedule"])

@@ -24,11 +24,13 @@ func Fold(plans []*Plan) (common []Common, remaining []*Plan) {
 	for _, places := range findEqualChanges(plans) {
 		var in []int
 		for _, at := range places {
-			in, folded[at] = append(in, at.plan), true
+			in = append(in, at.plan)
+			folded[at] = true
 		}
 		i := slices.IndexFunc(common, func(c Common) bool { return slices.Equal(c.In, in) })
 		if i < 0 {
-			i, common = len(common), append(common, Common{In: in, Plan: &Plan{APIVersion: plan.APIVersion, Kind: Kind}})
+			i = len(common)
+			common = append(common, Common{In: in, Plan: &Plan{APIVersion: plan.APIVersion, Kind: Kind}})
 		}
 		common[i].Plan.Objects = append(common[i].Plan.Objects, joinObjects(plans, places))
 	}
@@ -66,7 +68,8 @@ func findEqualChanges(plans []*Plan) [][]place {
 			seen[change]++
 			key := occurrence{change, seen[change]}
 			if _, ok := index[key]; !ok {
-				index[key], all = len(all), append(all, nil)
+				index[key] = len(all)
+				all = append(all, nil)
 			}
 			all[index[key]] = append(all[index[key]], place{i, j})
 		}
@@ -115,9 +118,13 @@ func joinObjects(plans []*Plan, places []place) Object {
 	}
 	if len(namespaces) > 1 {
 		o.Namespace = "{" + strings.Join(namespaces, ",") + "}"
-		o.Before, o.After = inNamespace(o.Before, o.Namespace), inNamespace(o.After, o.Namespace)
+		o.Before = inNamespace(o.Before, o.Namespace)
+		o.After = inNamespace(o.After, o.Namespace)
 	}
-	o.Created, o.State, o.Hidden = nil, "", nil // they belong to one cluster
+	// These fields belong to one cluster.
+	o.Created = nil
+	o.State = ""
+	o.Hidden = nil
 	return o
 }
 
@@ -127,8 +134,10 @@ func inNamespace(body map[string]any, namespace string) map[string]any {
 	if metadata["namespace"] == nil {
 		return body
 	}
-	body, metadata = maps.Clone(body), maps.Clone(metadata)
-	body["metadata"], metadata["namespace"] = metadata, namespace
+	body = maps.Clone(body)
+	metadata = maps.Clone(metadata)
+	body["metadata"] = metadata
+	metadata["namespace"] = namespace
 	return body
 }
 

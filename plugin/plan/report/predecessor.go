@@ -25,7 +25,8 @@ func (b builder) predecessor(o *plan.Object) *Predecessor {
 	if old == nil {
 		return nil
 	}
-	out, masker := &Predecessor{Name: old.Ref.Name}, b.maskerFor(o)
+	out := &Predecessor{Name: old.Ref.Name}
+	masker := b.maskerFor(o)
 	if old.Diff.Before != nil {
 		masker.Rules = slices.Concat(masker.Rules, old.MaskRules(b.rules))
 		out.Before, out.After = masker.Pair(old.Diff.Before, old.Diff.After)
@@ -43,7 +44,9 @@ func (o Object) SincePredecessor() (changed Object, ok bool) {
 	if o.Predecessor == nil || o.Predecessor.Before == nil {
 		return o, false
 	}
-	o.Before, o.After, o.Differences = o.Predecessor.Before, o.Predecessor.After, nil
+	o.Before = o.Predecessor.Before
+	o.After = o.Predecessor.After
+	o.Differences = nil
 	return o, true
 }
 

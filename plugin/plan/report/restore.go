@@ -37,7 +37,10 @@ func parsePath(finder *fields.Finder, text string, a, b any) fieldpath.Path {
 	for text != "" {
 		if text[0] != '[' {
 			name := findLeadingKey(text[1:], asMap(a), asMap(b))
-			out, text, a, b = append(out, fields.Name(name)), text[1+len(name):], asMap(a)[name], asMap(b)[name]
+			out = append(out, fields.Name(name))
+			text = text[1+len(name):]
+			a = asMap(a)[name]
+			b = asMap(b)[name]
 			continue
 		}
 		e, rest, ok := cutElement(text)
@@ -51,7 +54,10 @@ func parsePath(finder *fields.Finder, text string, a, b any) fieldpath.Path {
 			}
 			return nil
 		}
-		out, text, a, b = append(out, e), rest, item(a), item(b)
+		out = append(out, e)
+		text = rest
+		a = item(a)
+		b = item(b)
 	}
 	return out
 }

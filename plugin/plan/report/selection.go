@@ -39,7 +39,10 @@ func (r *Plan) Select(s Selection) *Plan {
 	}
 	out := *r
 	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o Object) bool { return !s.selects(o) })
-	out.Hooks, out.Leftover, out.RecordOnly, out.Added = nil, nil, nil, selectAdded(r.Added, out.Objects)
+	out.Hooks = nil
+	out.Leftover = nil
+	out.RecordOnly = nil
+	out.Added = selectAdded(r.Added, out.Objects)
 	out.Summary = summarise(&out)
 	return &out
 }
@@ -103,7 +106,8 @@ func matchesGlob(pattern, text string) bool {
 		if !strings.HasPrefix(text, parts[0]) {
 			return false
 		}
-		text, parts = text[len(parts[0]):], parts[1:]
+		text = text[len(parts[0]):]
+		parts = parts[1:]
 	}
 	for i, part := range parts {
 		if i == len(parts)-1 && !anchored(len(pattern)-1) {
@@ -193,7 +197,8 @@ func SelectObjects(whole *plan.Plan, only Selection) *plan.Plan {
 		return whole
 	}
 	part := *whole
-	part.Objects, part.Omitted = nil, slices.Clone(whole.Omitted)
+	part.Objects = nil
+	part.Omitted = slices.Clone(whole.Omitted)
 	for i, o := range whole.Objects {
 		if isSelected[i] {
 			part.Objects = append(part.Objects, o)

@@ -40,7 +40,8 @@ func summarise(r *Plan) Summary {
 		}
 		s.Hidden += len(o.Hidden)
 	}
-	s.Leftover, s.RecordOnly = len(r.Leftover), len(r.RecordOnly)
+	s.Leftover = len(r.Leftover)
+	s.RecordOnly = len(r.RecordOnly)
 	return s
 }
 
@@ -73,6 +74,7 @@ func (s *Summary) countOp(op plan.Op) {
 
 // SummarisesItsOps reports whether the summary counts the operations of the objects.
 func (r *Plan) SummarisesItsOps() bool {
-	s, want := r.Summary, summarise(r)
+	s := r.Summary
+	want := summarise(r)
 	return s.Create == want.Create && s.Update == want.Update && s.Delete == want.Delete
 }

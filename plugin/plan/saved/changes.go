@@ -32,7 +32,8 @@ func compareDigests(was, now *File) []string {
 	for _, o := range now.Objects {
 		found[o.ref()] = o
 	}
-	shown, differing := was.differences(), now.differences()
+	shown := was.differences()
+	differing := now.differences()
 	for _, o := range was.Objects {
 		current, ok := found[o.ref()]
 		delete(found, o.ref())
@@ -75,9 +76,11 @@ func (o Object) ref() object.Ref {
 // describeChange returns a sentence if the object differs from the saved plan, and an empty text
 // otherwise.
 func (o Object) describeChange(now Object, found bool) string {
-	was, is := o.Effect, now.Effect
+	was := o.Effect
+	is := now.Effect
 	if o.Fixed != nil && now.Fixed != nil {
-		was, is = *o.Fixed, *now.Fixed
+		was = *o.Fixed
+		is = *now.Fixed
 	}
 	switch {
 	case !found && o.Op == plan.OpDelete:
@@ -121,7 +124,8 @@ func participle(op plan.Op) string {
 // are no longer in a record because a planned deletion has already happened.
 func compareRecords(was, now *File) []string {
 	var out []string
-	current, deleted := map[string]Manifest{}, map[object.Ref]bool{}
+	current := map[string]Manifest{}
+	deleted := map[object.Ref]bool{}
 	for _, m := range now.Manifests {
 		current[m.Name] = m
 	}

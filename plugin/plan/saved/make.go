@@ -59,9 +59,11 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		}
 		if plan.HasGeneratedName(o.Desired) {
 			generatedNames++
-			bound.Name, bound.Ordinal = plan.GeneratedValue, generatedNames
+			bound.Name = plan.GeneratedValue
+			bound.Ordinal = generatedNames
 		}
-		f.Objects, f.leftToCluster[bound.ref()] = append(f.Objects, bound), o.Diff.LeftToCluster
+		f.Objects = append(f.Objects, bound)
+		f.leftToCluster[bound.ref()] = o.Diff.LeftToCluster
 	}
 	return f, nil
 }

@@ -70,7 +70,8 @@ func sameValues(a, b report.Object, left []fieldpath.Path) bool {
 			left = append(slices.Clip(left), d.At)
 		}
 	}
-	a.After, b.After = fields.Remove(a.After, left...), fields.Remove(b.After, left...)
+	a.After = fields.Remove(a.After, left...)
+	b.After = fields.Remove(b.After, left...)
 	return sameMasked(a.After, b.After) && slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
 		return y.Added || (sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired))
 	})

@@ -63,8 +63,10 @@ func (a *Adoptables) AppliedFieldsWithoutHelmLabel(ctx context.Context, m cluste
 // withKindAndName copies apiVersion, kind, name and namespace from the live object. Objects
 // rendered by Helm may have no namespace.
 func withKindAndName(body, live map[string]any) map[string]any {
-	out, meta := fields.Copy(body), fields.Copy(fields.MapAt(body, "metadata"))
-	out["apiVersion"], out["kind"] = live["apiVersion"], live["kind"]
+	out := fields.Copy(body)
+	meta := fields.Copy(fields.MapAt(body, "metadata"))
+	out["apiVersion"] = live["apiVersion"]
+	out["kind"] = live["kind"]
 	for _, k := range []string{"name", "namespace"} {
 		v := fields.MapAt(live, "metadata")[k]
 		if v != nil {

@@ -27,7 +27,8 @@ func extract(s *openapi.Schema, v any, set *fieldpath.Set) any {
 
 // extractAt reduces one field or element. It returns false if the set has no path at or below it.
 func extractAt(s *openapi.Schema, v any, set *fieldpath.Set, e fieldpath.PathElement) (any, bool) {
-	below, member := set.WithPrefix(e), set.Members.Has(e)
+	below := set.WithPrefix(e)
+	member := set.Members.Has(e)
 	switch {
 	case !below.Empty():
 		return extract(s, v, below), true

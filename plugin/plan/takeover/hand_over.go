@@ -21,7 +21,8 @@ func HandOver(entries []metav1.ManagedFieldsEntry, from string, by metav1.Manage
 		})
 	}
 	at := func(i int) string { return fmt.Sprintf("/metadata/managedFields/%d", i) }
-	own, other := find(from, by), find(to, metav1.ManagedFieldsOperationApply)
+	own := find(from, by)
+	other := find(to, metav1.ManagedFieldsOperationApply)
 	if own < 0 || own == other {
 		return nil, nil
 	}
@@ -29,7 +30,8 @@ func HandOver(entries []metav1.ManagedFieldsEntry, from string, by metav1.Manage
 	if other < 0 {
 		return ops.Replace(at(own)+"/manager", to).Replace(at(own)+"/operation", metav1.ManagedFieldsOperationApply), nil
 	}
-	a, b := entries[own].APIVersion, entries[other].APIVersion
+	a := entries[own].APIVersion
+	b := entries[other].APIVersion
 	if a != b && by == metav1.ManagedFieldsOperationApply {
 		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
 	}

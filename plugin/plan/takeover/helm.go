@@ -45,7 +45,8 @@ func (h *Releases) LastApplied(ctx context.Context, c Reader, ref object.Ref, li
 	r := h.release(key)
 	r.once.Do(func() {
 		stored, err := storage.Read(ctx, c, key)
-		r.objects, r.err = stored.Objects, err
+		r.objects = stored.Objects
+		r.err = err
 	})
 	if r.err != nil {
 		return nil, fmt.Errorf("the manifest of Helm release %s/%s can't be read: %w", key.Namespace, key.Name, r.err)

@@ -108,7 +108,8 @@ func WithServedOwners(live map[string]any, unserved []string, to string) (map[st
 		who := fmt.Sprintf("%q %s %s %q", e.Manager, e.Operation, e.APIVersion, e.Subresource)
 		i, twice := at[who]
 		if !twice {
-			at[who], entries = len(entries), append(entries, e)
+			at[who] = len(entries)
+			entries = append(entries, e)
 			continue
 		}
 		joined, err := joinEntries(entries[i], e)

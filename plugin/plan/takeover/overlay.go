@@ -73,7 +73,9 @@ func overlayPositions(live, want []any) []any {
 // mergeOrder returns the keys of two lists in the order of a server-side apply: the desired
 // elements in their order, and the others as close to their old place as possible.
 func mergeOrder(live, want []string) []string {
-	inLive, inWant, done := newSet(live), newSet(want), map[string]bool{}
+	inLive := newSet(live)
+	inWant := newSet(want)
+	done := map[string]bool{}
 	shared := slices.DeleteFunc(slices.Clone(want), func(id string) bool { return !inLive[id] })
 	out := make([]string, 0, len(live)+len(want))
 	for len(live) > 0 || len(want) > 0 {
@@ -82,12 +84,14 @@ func mergeOrder(live, want []string) []string {
 		}
 		switch {
 		case len(live) > 0 && !inWant[live[0]]:
-			out, live = append(out, live[0]), live[1:]
+			out = append(out, live[0])
+			live = live[1:]
 		case len(live) > 0 && (len(shared) == 0 || live[0] != shared[0]):
 			live = live[1:] // it has another position among the desired elements
 		default:
 			done[want[0]] = true
-			out, want = append(out, want[0]), want[1:]
+			out = append(out, want[0])
+			want = want[1:]
 		}
 	}
 	return out

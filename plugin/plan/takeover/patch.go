@@ -68,7 +68,8 @@ func replaceContent(from, to map[string]any) fields.Patch {
 func replaceFields(parent string, from, to map[string]any, skip func(string) bool) fields.Patch {
 	var patch fields.Patch
 	for _, k := range fields.Keys(from, to) {
-		have, want := fields.Get(from, k), fields.Get(to, k)
+		have := fields.Get(from, k)
+		want := fields.Get(to, k)
 		path := parent + fields.Pointer(k)
 		switch {
 		case skip(k) || (have.OK && want.OK && object.Equal(have.V, want.V)):

@@ -171,7 +171,8 @@ func (r *run) round(ctx context.Context) error {
 			}
 			stopTicker()
 			ticker := r.clock.NewTicker(r.settings.Interval)
-			again, stopTicker = ticker.C(), ticker.Stop
+			again = ticker.C()
+			stopTicker = ticker.Stop
 		}
 		if err := r.answer(now); err != nil {
 			return err
@@ -249,13 +250,16 @@ func (r *run) judge(now *unstructured.Unstructured) (good bool, reason string) {
 // count counts an answer, and ends the test after enough equal ones in a row.
 func (r *run) count(good bool, reason string) error {
 	if good {
-		r.good, r.bad = r.good+1, 0
+		r.good = r.good + 1
+		r.bad = 0
 		if r.good >= r.settings.Successes {
 			return errPassed
 		}
 		return nil
 	}
-	r.good, r.bad, r.reason = 0, r.bad+1, reason
+	r.good = 0
+	r.bad = r.bad + 1
+	r.reason = reason
 	if r.settings.Failures > 0 && r.bad >= r.settings.Failures {
 		return r.notPassed(fmt.Sprintf("after %d consecutive failed checks", r.bad))
 	}

@@ -35,7 +35,9 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook) 
 		}
 		o.Masking.Recorded = mask.HidePaths(o.Ref, slices.Concat(mask.AnchorPaths(o.Live, hidden), mask.AnchorPaths(shown.Body, r.Hasher.Hidden(shown.Body))))
 	}
-	o.Manifest, o.Masking.Secrets, o.Notes = r.Manifest, r.Hasher.Secrets, []string{"a hook of release " + release}
+	o.Manifest = r.Manifest
+	o.Masking.Secrets = r.Hasher.Secrets
+	o.Notes = []string{"a hook of release " + release}
 	return o
 }
 

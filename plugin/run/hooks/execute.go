@@ -36,7 +36,9 @@ func (h *hook) writeAndWait(ctx context.Context) error {
 // planWrite plans one object. live is as for planner.Planner.
 func (h *hook) planWrite(ctx context.Context, o object.Object, live map[object.Ref]*unstructured.Unstructured) (*plan.Plan, error) {
 	policy := planner.ManifestPolicy()
-	policy.FieldManager, policy.ForceConflicts, policy.Strategies = h.Policy.FieldManager, true, readStrategy
+	policy.FieldManager = h.Policy.FieldManager
+	policy.ForceConflicts = true
+	policy.Strategies = readStrategy
 	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy, Hasher: h.Hasher, Live: live}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{o}}})
 	if err != nil {
 		return nil, err

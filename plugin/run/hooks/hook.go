@@ -128,7 +128,8 @@ func withAnnotations(o object.Object, mark, hidden string) object.Object {
 	o = o.DeepCopy()
 	annotations := map[string]string{}
 	maps.Copy(annotations, o.Unstructured().GetAnnotations())
-	annotations[MarkAnnotation], annotations[HiddenAnnotation] = mark, hidden
+	annotations[MarkAnnotation] = mark
+	annotations[HiddenAnnotation] = hidden
 	o.Unstructured().SetAnnotations(annotations)
 	return o
 }

@@ -166,7 +166,8 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 // findMissingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
 // that the cluster doesn't serve, since their objects can't exist. It also sets t.deployed.
 func (s takeoverPlanner) findMissingObjects(ctx context.Context, t *Takeover) (map[state.Key]object.Object, error) {
-	desired, out := s.collectDesiredRefs(), map[state.Key]object.Object{}
+	desired := s.collectDesiredRefs()
+	out := map[state.Key]object.Object{}
 	for _, o := range t.stored.Objects {
 		keys, err := inventory.OfRelease(ctx, s.Client, t.Manifest, t.Namespace, []object.Object{o})
 		if plan.IsUnserved(err) {

@@ -89,7 +89,8 @@ func (r Run) Rollback() Rollback {
 
 // listObjects returns the objects of the plan, and the further ones that interrupted runs have changed.
 func (r Run) listObjects() []*plan.Object {
-	all, planned := slices.Clone(r.Plan.Objects), indexObjects(r.Plan)
+	all := slices.Clone(r.Plan.Objects)
+	planned := indexObjects(r.Plan)
 	for _, manifest := range slices.Sorted(maps.Keys(r.Interrupted)) {
 		earlier := r.Interrupted[manifest]
 		for _, ref := range slices.SortedFunc(maps.Keys(earlier.Changed), object.CompareRefs) {
@@ -228,7 +229,8 @@ func (b *Rollback) Restrict(p *plan.Plan) {
 		}
 	}
 	p.Objects = slices.DeleteFunc(p.Objects, func(o *plan.Object) bool { return !b.allowed[o.Ref] })
-	p.Leftover, p.Notes = nil, nil
+	p.Leftover = nil
+	p.Notes = nil
 	for _, o := range p.Objects {
 		o.Strategy.NoWait = o.Strategy.NoWait || slices.Contains(b.Unready, o.Ref)
 	}

@@ -56,7 +56,8 @@ func (r *Restoration) followChecksums(live map[object.Ref]Live) {
 			continue
 		}
 		r.Objects[i].Body = object.Copy(o.Body)
-		desired, current := readPodAnnotations(o.Ref(), r.Objects[i].Body), readPodAnnotations(o.Ref(), live[o.Ref()].Body)
+		desired := readPodAnnotations(o.Ref(), r.Objects[i].Body)
+		current := readPodAnnotations(o.Ref(), live[o.Ref()].Body)
 		needsRestart := slices.ContainsFunc(used, r.isRolledBack)
 		for _, key := range keys {
 			desired[key] = chooseChecksum(fields.TextAt(desired, key), fields.TextAt(current, key), needsRestart)

@@ -119,7 +119,8 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 		if t.isOutside(e) {
 			r.Kept = append(r.Kept, ref)
 		} else if kinds.IsDefinition(ref) && !selected[ref] {
-			r.Kept, r.definitions = append(r.Kept, ref), append(r.definitions, ref)
+			r.Kept = append(r.Kept, ref)
+			r.definitions = append(r.definitions, ref)
 		} else if isClaim(ref) && !selected[ref] && !t.DeletesClaims {
 			r.leave(ref, "a later revision has added it, and it may hold data")
 		}
@@ -130,7 +131,8 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 }
 
 func (r *Restoration) restoreEntry(e state.Entry, live Live) {
-	ref, body := e.Key.Ref(), e.LastApplied()
+	ref := e.Key.Ref()
+	body := e.LastApplied()
 	now, _ := r.target.Record.Find(ref)
 	isUnchanged := e.ContentHash != "" && strings.HasPrefix(now.ContentHash, e.ContentHash) // the history may shorten hashes
 	staysLeftOver := slices.Contains(r.target.Leftover, ref) &&
@@ -146,7 +148,8 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 			r.definitions = append(r.definitions, ref)
 		}
 	case body == nil && (isUnchanged || e.ContentHash == ""):
-		r.Kept, r.unknown = append(r.Kept, ref), append(r.unknown, ref)
+		r.Kept = append(r.Kept, ref)
+		r.unknown = append(r.unknown, ref)
 	case body == nil:
 		r.refuse(e, "the history doesn't have its content")
 	default:
@@ -155,7 +158,8 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 }
 
 func (r *Restoration) leave(ref object.Ref, reason string) {
-	r.Kept, r.left = append(r.Kept, ref), append(r.left, Lost{ref, reason})
+	r.Kept = append(r.Kept, ref)
+	r.left = append(r.left, Lost{ref, reason})
 }
 
 // LeaveUnwritable takes the objects out of the rollback that would only hold back the others. It reports
@@ -202,7 +206,8 @@ func (r *Restoration) refuse(e state.Entry, reason string) {
 // the result of rules.HiddenBy. Paths that the rules cover aren't repeated, so that the entries equal
 // those of an apply of the files.
 func (r *Restoration) Hasher(byRules func(map[string]any) []mask.Rule) mask.Hasher {
-	plain, more := mask.Hasher{Key: r.target.HashKey, Hide: byRules}, map[object.Ref][]object.Path{}
+	plain := mask.Hasher{Key: r.target.HashKey, Hide: byRules}
+	more := map[object.Ref][]object.Path{}
 	for _, o := range r.Objects {
 		paths := r.hidden[o.Ref()]
 		if len(paths) > 0 {

@@ -20,7 +20,8 @@ const maxNames = 5
 // Otherwise a Secret with other values stays as it is, and any other object gets its current secret values.
 // recorded is the last-applied object.
 func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live Live) {
-	ref, body := e.Key.Ref(), r.reveal(e, live.Body)
+	ref := e.Key.Ref()
+	body := r.reveal(e, live.Body)
 	var keys []string
 	if isSecret(ref) {
 		keys = findChangedKeys(body, recorded, live.Body)
@@ -35,7 +36,8 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 		r.restorable[ref] = !containsHash(earlier)
 	}
 	if len(keys) > 0 {
-		r.Kept, r.secrets = append(r.Kept, ref), append(r.secrets, Lost{ref, r.describeChange(keys, live)})
+		r.secrets = append(r.secrets, Lost{ref, r.describeChange(keys, live)})
+		r.Kept = append(r.Kept, ref)
 		return
 	}
 	var current currentValues
@@ -94,7 +96,9 @@ func findChangedKeys(desired, recorded, live map[string]any) (keys []string) {
 		}
 		return out
 	}
-	want, applied, have := values(desired), values(recorded), values(live)
+	want := values(desired)
+	applied := values(recorded)
+	have := values(live)
 	for _, key := range fields.Keys(want, applied) {
 		if mask.IsKeyed(want[key]) || (want[key] == nil && have[key] != nil) {
 			keys = append(keys, key)
@@ -119,9 +123,12 @@ func (c *currentValues) fill(at object.Path, value, recorded, live any) any {
 		}
 		return out
 	case []any:
-		out, findRecorded, findLive := make([]any, len(v)), matchItems(v, recorded), matchItems(v, live)
+		out := make([]any, len(v))
+		findRecorded := matchItems(v, recorded)
+		findLive := matchItems(v, live)
 		for i, item := range v {
-			recordedItem, liveItem := findRecorded(i), findLive(i)
+			recordedItem := findRecorded(i)
+			liveItem := findLive(i)
 			if itemName(item) == "" && !containsHash(recordedItem) {
 				liveItem = nil // only the position is the same, so it may be another argument
 			}

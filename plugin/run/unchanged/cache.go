@@ -96,7 +96,8 @@ func (m *Cache) Remember(uid, resourceVersion, inputKey string) {
 	if ok && have.ResourceVersion == resourceVersion && have.InputKey == inputKey {
 		return
 	}
-	m.entries[uid], m.dirty = next, true
+	m.entries[uid] = next
+	m.dirty = true
 }
 
 // Close writes the cache if it has changed.

@@ -7,7 +7,9 @@ import (
 // catchUp adds the changes of a record that the history lacks. No run may be active.
 func (h *History) catchUp(rec *state.Record) {
 	if !rec.Exists { // an older version has deleted the record and left its history
-		h.Revisions, h.versions, h.maxRevisions = nil, nil, 0
+		h.Revisions = nil
+		h.versions = nil
+		h.maxRevisions = 0
 		clear(h.bodies)
 		return
 	}
@@ -24,13 +26,15 @@ func (h *History) catchUp(rec *state.Record) {
 // endKilledRun ends the newest revision. If the record has the end of its run, the revision gets that
 // result and those objects. Otherwise it keeps the planned objects, since any of them may be live.
 func (h *History) endKilledRun(rec *state.Record) {
-	last, recorded := &h.Revisions[len(h.Revisions)-1], DescribeLastRun(rec)
+	last := &h.Revisions[len(h.Revisions)-1]
+	recorded := DescribeLastRun(rec)
 	last.Result = Interrupted
 	next := runStart(last.Number + 1)
 	switch {
 	case last.Settings.IsAnnounced && recorded.Number < last.Number && !recorded.Time.After(last.Time): // it has written nothing
 		start := runStart(last.Number)
-		h.Revisions, h.versions = h.Revisions[:len(h.Revisions)-1], h.versions.set(start, h.versions.convert(start, rec.Entries))
+		h.Revisions = h.Revisions[:len(h.Revisions)-1]
+		h.versions = h.versions.set(start, h.versions.convert(start, rec.Entries))
 	case recorded.Number != last.Number:
 		h.versions = h.versions.set(next, h.versions.at(runStart(last.Number)))
 	case recorded.Result == RolledBack:
@@ -64,7 +68,8 @@ func describeRecord(rec *state.Record) Revision {
 // that isn't higher than the last one is replaced.
 func (h *History) add(r Revision, entries []state.Entry) {
 	last, _ := h.Last()
-	r.Number, r.Environment = max(r.Number, last.Number+1), h.environment
+	r.Number = max(r.Number, last.Number+1)
+	r.Environment = h.environment
 	h.set(runEnd(r.Number), entries)
 	if r.Imported != "" {
 		r.Counts = countChanges(h.versions.at(runStart(r.Number)), h.versions.at(runEnd(r.Number)))

@@ -11,7 +11,8 @@ import (
 // Copy replaces the history of one record with that of another. A damaged one counts as empty.
 // The caller holds both locks.
 func Copy(ctx context.Context, client state.Client, from, to *state.Record) error {
-	source, target := newSecret(client, from), newSecret(client, to)
+	source := newSecret(client, from)
+	target := newSecret(client, to)
 	target.partBytes = source.partBytes
 	own, err := source.readOwn(ctx)
 	if err == nil || errors.Is(err, ErrDamaged) {

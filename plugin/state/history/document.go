@@ -103,13 +103,16 @@ func decode(packed []byte) (*document, error) {
 func (d document) toHistory(rec *state.Record) (*History, error) {
 	manifest := rec.Manifest
 	for i, v := range d.Versions {
-		d.Versions[i].Key, d.Versions[i].Environments = renameKey(manifest, v.Key), nil
+		d.Versions[i].Key = renameKey(manifest, v.Key)
+		d.Versions[i].Environments = nil
 	}
 	for i := range d.Revisions {
 		d.Revisions[i].Environment = rec.Environment
 	}
 	h := newHistory(rec)
-	h.Revisions, h.versions, h.maxRevisions = d.Revisions, d.Versions, d.MaxRevisions
+	h.Revisions = d.Revisions
+	h.versions = d.Versions
+	h.maxRevisions = d.MaxRevisions
 	for _, b := range d.Bodies {
 		key, err := state.ParseKey(renameKey(manifest, b.Key))
 		if err != nil {

@@ -56,14 +56,16 @@ func (d document) namesOthers(own ...string) bool {
 func (d document) extract(rec *state.Record, names ...string) document {
 	isOwn := func(name string) bool { return slices.Contains(names, name) }
 	part := document{Format: format, MaxRevisions: d.MaxRevisions}
-	written, keys := map[moment]bool{}, map[string]bool{}
+	written := map[moment]bool{}
+	keys := map[string]bool{}
 	for _, v := range d.Versions {
 		if len(v.Environments) == 0 {
 			v.Environments = rec.FindEnvironments(v.ref())
 		}
 		if slices.ContainsFunc(v.Environments, isOwn) {
 			written[v.From] = written[v.From] || (v.ref().Namespace != "" && len(v.Environments) == 1)
-			v.Environments, keys[v.Key] = nil, true
+			v.Environments = nil
+			keys[v.Key] = true
 			part.Versions = append(part.Versions, v)
 		}
 	}

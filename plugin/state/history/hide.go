@@ -71,7 +71,9 @@ func (x hider) findPaths(ref object.Ref, body map[string]any) (paths []object.Pa
 // hide returns the body of an entry with hashes in all hidden places. It returns nil if the body is
 // unknown, or if a value needs a hash and the key is missing.
 func (x hider) hide(e state.Entry) map[string]any {
-	body, ref, current := e.LastApplied(), e.Key.Ref(), x.history.hasher
+	body := e.LastApplied()
+	ref := e.Key.Ref()
+	current := x.history.hasher
 	if body == nil {
 		return nil
 	}

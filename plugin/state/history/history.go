@@ -132,7 +132,9 @@ func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 		}
 		e := state.Entry{Key: key, ContentHash: v.Hash, Awaited: v.IsNeverReady}
 		if known, ok := h.bodies[v.contentID]; ok {
-			e.ContentHash, e.Order, e.Body = known.ContentHash, known.Order, hider.hide(known)
+			e.ContentHash = known.ContentHash
+			e.Order = known.Order
+			e.Body = hider.hide(known)
 			e.Hidden = findHashes(e.Body)
 		}
 		entries = append(entries, e)

@@ -21,7 +21,8 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 			break
 		}
 	}
-	hider, encoded := h.newHider(), h.encoded
+	hider := h.newHider()
+	encoded := h.encoded
 	for withSpares := true; ; withSpares = false {
 		d := document{Format: format, MaxRevisions: h.maxRevisions, Revisions: h.Revisions, Versions: h.versions, Environment: &h.environment}
 		for _, id := range h.selectBodies(recorded, withSpares) {
@@ -48,7 +49,8 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 //   - The planned contents of a running revision, unless it is the first. They describe a killed run.
 func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []contentID {
 	last, _ := h.Last()
-	hasChanged, selected := map[string]bool{}, map[contentID]bool{}
+	hasChanged := map[string]bool{}
+	selected := map[contentID]bool{}
 	for _, v := range h.versions {
 		hasChanged[v.Key] = hasChanged[v.Key] || v.To != 0
 	}
@@ -85,7 +87,8 @@ func (h *History) dropOldest() bool {
 // findProtected returns the newest revision and the targets of a rollback from it: the last good one
 // before it, and the last good one that no rollback has left.
 func findProtected(revisions []Revision, hasRun func(Revision) bool) map[int]bool {
-	protected, left := map[int]bool{}, map[int]bool{}
+	protected := map[int]bool{}
+	left := map[int]bool{}
 	for i, r := range slices.Backward(revisions) {
 		left[r.RollbackFrom] = true
 		switch {

@@ -187,7 +187,8 @@ func DescribeLastRun(rec *state.Record) Revision {
 	}
 	switch run.Result {
 	case state.ResultDone, "": // the original tool records no result
-		r.Result, r.Commit = Done, cmp.Or(r.Commit, rec.GitCommitHash)
+		r.Result = Done
+		r.Commit = cmp.Or(r.Commit, rec.GitCommitHash)
 	case state.ResultPartial:
 		r.Result = Partial
 	case state.ResultUndone:

@@ -123,7 +123,8 @@ func (s *secret) fetch(ctx context.Context) (err error) {
 		return err
 	}
 	last, _ := strconv.Atoi(s.first.GetAnnotations()[annotationLastPart]) // 0 if it is missing
-	s.lastPart, s.packed = min(last, maxPartNumber), readData(s.first)
+	s.lastPart = min(last, maxPartNumber)
+	s.packed = readData(s.first)
 	for text := range strings.FieldsSeq(s.first.GetAnnotations()[annotationParts]) {
 		part, err := strconv.Atoi(text)
 		if err != nil || part < 1 || part > s.lastPart || slices.Contains(s.parts, part) {
@@ -136,7 +137,8 @@ func (s *secret) fetch(ctx context.Context) (err error) {
 		if u == nil {
 			return ErrDamaged
 		}
-		s.parts, s.packed = append(s.parts, part), append(s.packed, readData(u)...)
+		s.parts = append(s.parts, part)
+		s.packed = append(s.packed, readData(u)...)
 	}
 	return nil
 }
@@ -212,7 +214,8 @@ func (s *secret) putFirst(ctx context.Context, data []byte, parts []int) error {
 	}
 	u, err := s.put(ctx, 0, s.first, data, annotations)
 	if err == nil {
-		s.first, s.parts = u, parts
+		s.first = u
+		s.parts = parts
 	}
 	return err
 }
@@ -266,7 +269,8 @@ func (s *secret) delete(ctx context.Context) error {
 	if err := s.deletePart(ctx, 0); err != nil {
 		return err
 	}
-	s.first, s.packed = nil, nil
+	s.first = nil
+	s.packed = nil
 	return nil
 }
 

@@ -47,7 +47,8 @@ func (h *History) ListNamespacesWithOldValues() sets.Set[string] {
 	for _, e := range earlier {
 		changed.Insert(e.Key.Ref())
 	}
-	current, namespaces := h.ListCurrentHashes(changed.Has), sets.New[string]()
+	current := h.ListCurrentHashes(changed.Has)
+	namespaces := sets.New[string]()
 	for _, e := range earlier {
 		if !current[e.Key.Ref()].HasAll(mask.ListHashes(e.Body)...) {
 			namespaces.Insert(e.Key.Namespace)

@@ -16,7 +16,8 @@ func (h *History) HasRun(r Revision) bool {
 	if !r.IsGood() || !r.Settings.IsAnnounced { // other revisions don't know about readiness
 		return r.IsGood()
 	}
-	isLeftOver, isBad := sets.New(r.Leftover...), map[contentID]bool{}
+	isLeftOver := sets.New(r.Leftover...)
+	isBad := map[contentID]bool{}
 	for _, v := range h.versions {
 		if v.IsNeverReady || (r.Result == Partial && h.isFromFailedRun(v)) {
 			isBad[v.contentID] = true
@@ -50,9 +51,12 @@ func (h *History) HasHad(ref object.Ref) bool {
 // NoteReadiness notes what a run has seen of the current contents of objects. A content that has failed to
 // become ready keeps that mark until it is seen ready, unless an earlier run has succeeded with it.
 func (w *Writer) NoteReadiness(observe func(object.Ref) (isReady, hasFailed bool)) {
-	h, isNeverReady, confirmed := w.history, map[contentID]bool{}, map[contentID]bool{}
+	h := w.history
+	isNeverReady := map[contentID]bool{}
+	confirmed := map[contentID]bool{}
 	for _, v := range h.versions {
-		isNeverReady[v.contentID], confirmed[v.contentID] = isNeverReady[v.contentID] || v.IsNeverReady, confirmed[v.contentID] || h.isConfirmed(v)
+		isNeverReady[v.contentID] = isNeverReady[v.contentID] || v.IsNeverReady
+		confirmed[v.contentID] = confirmed[v.contentID] || h.isConfirmed(v)
 	}
 	for _, v := range h.versions.at(latest) {
 		isReady, hasFailed := observe(v.ref())

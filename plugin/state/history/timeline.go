@@ -91,14 +91,17 @@ func (t timeline) set(at moment, wanted []version) timeline {
 		if v.existsAt(at - 1) {
 			v.To = at
 			if missing[v.contentID] {
-				v.To, missing[v.contentID] = 0, false
+				missing[v.contentID] = false
+				v.To = 0
 			}
 		}
 		out = append(out, v)
 	}
 	for _, v := range wanted {
 		if missing[v.contentID] {
-			v.From, v.To, missing[v.contentID] = at, 0, false
+			missing[v.contentID] = false
+			v.From = at
+			v.To = 0
 			out = append(out, v)
 		}
 	}

@@ -60,14 +60,16 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 		return nil, err
 	}
 	h.catchUp(rec)
-	h.hasher, h.maxRevisions = o.Hasher, cmp.Or(o.MaxRevisions, h.maxRevisions)
+	h.hasher = o.Hasher
+	h.maxRevisions = cmp.Or(o.MaxRevisions, h.maxRevisions)
 	h.desired = map[object.Ref][]map[string]any{}
 	for _, d := range o.Desired {
 		family := findFamily(d.Ref())
 		h.desired[family] = append(h.desired[family], d.Body)
 	}
 	last, _ := h.Last()
-	w.history, w.wasUnproven = h, !h.HasRun(last)
+	w.history = h
+	w.wasUnproven = !h.HasRun(last)
 	return w, nil
 }
 
@@ -100,7 +102,8 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
 	if r.Counts != (Counts{}) || changes != (Counts{}) || (exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r))) {
-		r.Number, r.Result = w.record.Record().LastRun.Revision+1, Running
+		r.Number = w.record.Record().LastRun.Revision + 1
+		r.Result = Running
 		h.add(r, planned)
 		w.number = h.Revisions[len(h.Revisions)-1].Number
 	}
@@ -110,7 +113,8 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 
 // hasOtherCharts reports whether a chart or its values have changed, which can run hooks.
 func hasOtherCharts(last, next Revision) bool {
-	a, b := last.Settings.Renderings, next.Settings.Renderings
+	a := last.Settings.Renderings
+	b := next.Settings.Renderings
 	return len(a) > 0 && len(b) > 0 && !slices.EqualFunc(a, b, func(x, y state.Rendering) bool { return x.Inputs == y.Inputs })
 }
 

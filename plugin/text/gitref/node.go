@@ -53,7 +53,8 @@ func (n *node) newChild(name string, mode fs.FileMode) *node {
 func (t *Tree) walk(at *node, path string, links int) (_ *node, err error) {
 	volume := filepath.VolumeName(path)
 	if filepath.IsAbs(path) {
-		at, path = &node{path: volume + string(filepath.Separator), mode: fs.ModeDir}, path[len(volume):]
+		at = &node{path: volume + string(filepath.Separator), mode: fs.ModeDir}
+		path = path[len(volume):]
 	}
 	for name := range strings.SplitSeq(filepath.ToSlash(path), "/") {
 		at, err = t.findChild(at, name)
@@ -123,8 +124,10 @@ func (t *Tree) readChildren(dir *node) (err error) {
 			return errors.New("git has an invalid tree for it")
 		}
 		child := dir.newChild(name, gitModes[mode]|0o600)
-		child.id, child.isSubmodule = hex.EncodeToString(rest[:size]), mode == submoduleMode
-		dir.children[name], data = child, rest[size:]
+		child.id = hex.EncodeToString(rest[:size])
+		child.isSubmodule = mode == submoduleMode
+		dir.children[name] = child
+		data = rest[size:]
 	}
 	return nil
 }
@@ -140,7 +143,10 @@ func (t *Tree) enterSubmodule(dir *node) error {
 	}
 	r, err := findRepository(dir.repository.ctx, dir.path)
 	if err == nil {
-		dir.repository, dir.name, dir.isSubmodule, t.repositories = r, "", false, append(t.repositories, r)
+		dir.repository = r
+		dir.name = ""
+		dir.isSubmodule = false
+		t.repositories = append(t.repositories, r)
 	}
 	return err
 }

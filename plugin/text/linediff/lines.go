@@ -58,17 +58,20 @@ func newDiffer(a, b []string) *differ {
 		return out
 	}
 	d := &differ{a: number(a), b: number(b)}
-	d.seenA, d.seenB = make([]int32, len(ids)), make([]int32, len(ids))
+	d.seenA = make([]int32, len(ids))
+	d.seenB = make([]int32, len(ids))
 	d.lastB = make([]int32, len(ids))
 	return d
 }
 
 func (d *differ) search(a0, a1, b0, b1, depth int) {
 	for a0 < a1 && b0 < b1 && d.a[a0] == d.b[b0] {
-		a0, b0 = a0+1, b0+1
+		a0 = a0 + 1
+		b0 = b0 + 1
 	}
 	for a0 < a1 && b0 < b1 && d.a[a1-1] == d.b[b1-1] {
-		a1, b1 = a1-1, b1-1
+		a1 = a1 - 1
+		b1 = b1 - 1
 	}
 	if a0 == a1 || b0 == b1 {
 		d.emit(a0, a1, b0, b1)
@@ -79,7 +82,8 @@ func (d *differ) search(a0, a1, b0, b1, depth int) {
 	if depth < maxAnchorDepth {
 		anchors = d.anchors(a0, a1)
 	}
-	left, right := d.shared(a0, a1, d.a, d.seenB), d.shared(b0, b1, d.b, d.seenA)
+	left := d.shared(a0, a1, d.a, d.seenB)
+	right := d.shared(b0, b1, d.b, d.seenA)
 	d.forget(a0, a1, b0, b1)
 
 	if len(anchors) == 0 {
@@ -88,7 +92,8 @@ func (d *differ) search(a0, a1, b0, b1, depth int) {
 	}
 	for _, m := range anchors {
 		d.search(a0, m.x, b0, m.y, depth+1)
-		a0, b0 = m.x+1, m.y+1
+		a0 = m.x + 1
+		b0 = m.y + 1
 	}
 	d.search(a0, a1, b0, b1, depth+1)
 }
@@ -189,14 +194,16 @@ func (d *differ) matches(left, right []int) []match {
 		}
 		return out
 	}
-	la, rb := pick(d.a, left), pick(d.b, right)
+	la := pick(d.a, left)
+	rb := pick(d.b, right)
 	for len(todo) > 0 {
 		s := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		if s.l0 == s.l1 || s.r0 == s.r1 {
 			continue
 		}
-		x, y := s.l0, s.r0
+		x := s.l0
+		y := s.r0
 		equal := func(n int) {
 			for ; n > 0; n, x, y = n-1, x+1, y+1 {
 				out = append(out, match{left[x], right[y]})
@@ -205,7 +212,8 @@ func (d *differ) matches(left, right []int) []match {
 		var gaps []stretch
 		for _, g := range lcs.DiffRunes(la[s.l0:s.l1], rb[s.r0:s.r1]) {
 			equal(s.l0 + g.Start - x)
-			x, y = s.l0+g.End, s.r0+g.ReplEnd
+			x = s.l0 + g.End
+			y = s.r0 + g.ReplEnd
 			gaps = append(gaps, stretch{s.l0 + g.Start, x, s.r0 + g.ReplStart, y})
 		}
 		equal(s.l1 - x)
@@ -224,7 +232,8 @@ func (d *differ) emit(a0, a1, b0, b1 int) {
 	}
 	n := len(d.edits)
 	if n > 0 && d.edits[n-1].A1 == a0 && d.edits[n-1].B1 == b0 {
-		d.edits[n-1].A1, d.edits[n-1].B1 = a1, b1
+		d.edits[n-1].A1 = a1
+		d.edits[n-1].B1 = b1
 		return
 	}
 	d.edits = append(d.edits, Edit{a0, a1, b0, b1})
@@ -235,7 +244,8 @@ func (d *differ) emit(a0, a1, b0, b1 int) {
 func (d *differ) alignBlocks(a, b []string) {
 	for i := range d.edits {
 		e := &d.edits[i]
-		low, high := Edit{}, Edit{A0: len(a), B0: len(b)}
+		low := Edit{}
+		high := Edit{A0: len(a), B0: len(b)}
 		if i > 0 {
 			low = d.edits[i-1]
 		}
@@ -275,11 +285,13 @@ func bestShift(lines []string, from, to, room, after int) int {
 	for down < after && lines[from+down] == lines[to+down] {
 		down++
 	}
-	best, least := 0, math.MaxInt
+	best := 0
+	least := math.MaxInt
 	for shift := -up; shift <= down; shift++ {
 		n := indentation(lines[from+shift])
 		if n <= least {
-			best, least = shift, n
+			best = shift
+			least = n
 		}
 	}
 	return best

@@ -20,11 +20,13 @@ func DidYouMean(word string, known []string) string {
 
 // Near is DidYouMean for a message that already lists the known words.
 func Near(word string, known []string) string {
-	best, least := "", len(word)/3+2
+	best := ""
+	least := len(word)/3 + 2
 	for _, k := range known {
 		d := distance(word, k, 1)
 		if d < least {
-			best, least = k, d
+			best = k
+			least = d
 		}
 	}
 	if best == "" {
@@ -37,11 +39,13 @@ func Near(word string, known []string) string {
 // at most two letters, and in less than half of the known word. It is stricter than Near, for
 // callers that refuse a misspelling but accept other unknown words.
 func Correct(word string, known []string) string {
-	best, least := "", 3
+	best := ""
+	least := 3
 	for _, k := range known {
 		d := distance(word, k, 2)
 		if d < least && 2*d < len(k) {
-			best, least = k, d
+			best = k
+			least = d
 		}
 	}
 	return best
@@ -56,7 +60,8 @@ func distance(a, b string, swapCost int) int {
 	if len(a) > maxWordBytes || len(b) > maxWordBytes {
 		return max(len(a), len(b))
 	}
-	a, b = strings.ToLower(a), strings.ToLower(b)
+	a = strings.ToLower(a)
+	b = strings.ToLower(b)
 	rows := make([][]int, len(a)+1)
 	for i := range rows {
 		rows[i] = make([]int, len(b)+1)

@@ -32,7 +32,8 @@ func splitJSON(whole part, text []byte) []part {
 		}
 		end := int(decoder.InputOffset())
 		begin := end - len(raw)
-		line, counted = line+bytes.Count(text[counted:begin], []byte("\n")), begin
+		line = line + bytes.Count(text[counted:begin], []byte("\n"))
+		counted = begin
 		parts = append(parts, part{text: text[begin:end], line: line, isJSON: true})
 	}
 }
@@ -77,7 +78,8 @@ type jsonParser struct {
 func (p *jsonParser) value() *Node {
 	for ; bytes.IndexByte([]byte(" \t\r\n,:"), p.text[p.offset]) >= 0; p.offset++ {
 		if p.text[p.offset] == '\n' {
-			p.line, p.lineStart = p.line+1, p.offset+1
+			p.line = p.line + 1
+			p.lineStart = p.offset + 1
 		}
 	}
 	first := p.text[p.offset]
@@ -92,17 +94,20 @@ func (p *jsonParser) value() *Node {
 	case '[':
 		p.collection(n, SequenceNode)
 	case '"':
-		n.Value, n.Style = p.readString(), yaml.DoubleQuotedStyle
+		n.Value = p.readString()
+		n.Style = yaml.DoubleQuotedStyle
 	case 't', 'f', 'n':
 		n.Value = p.word()
 	default:
-		n.Value, n.Style = p.word(), jsonNumberStyle
+		n.Value = p.word()
+		n.Style = jsonNumberStyle
 	}
 	return n
 }
 
 func (p *jsonParser) collection(n *Node, kind yaml.Kind) {
-	n.Kind, n.Style = kind, yaml.FlowStyle
+	n.Kind = kind
+	n.Style = yaml.FlowStyle
 	p.offset++
 	for item := p.value(); item != nil; item = p.value() {
 		n.Content = append(n.Content, item)
@@ -113,7 +118,8 @@ func (p *jsonParser) collection(n *Node, kind yaml.Kind) {
 }
 
 func (p *jsonParser) readString() (text string) {
-	begin, hasEscapes := p.offset, false
+	begin := p.offset
+	hasEscapes := false
 	for p.offset++; p.text[p.offset] != '"'; p.offset++ {
 		if p.text[p.offset] == '\\' {
 			hasEscapes = true

@@ -94,7 +94,8 @@ func (w *weigher) weigh(n *Node, level int) extent {
 	}
 	for _, child := range n.Content {
 		part := w.weigh(child, level+1)
-		total.bytes, total.levels = total.bytes+part.bytes, max(total.levels, 1+part.levels)
+		total.bytes = total.bytes + part.bytes
+		total.levels = max(total.levels, 1+part.levels)
 		if total.bytes > w.limit || w.cycle != nil || w.deep != nil {
 			break // the result is known, and the sum can't overflow
 		}

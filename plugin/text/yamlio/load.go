@@ -48,7 +48,8 @@ func (r *Reader) Objects(data []byte, isOther func(root *Node) bool) (set object
 		case l.other != nil:
 			others = append(others, l.other)
 		case l.Findings() == 0:
-			set.Objects, set.Warnings = append(set.Objects, l.objects...), append(set.Warnings, l.warnings()...)
+			set.Objects = append(set.Objects, l.objects...)
+			set.Warnings = append(set.Warnings, l.warnings()...)
 		}
 		for _, f := range l.Faults {
 			if r.Dialect == Released {

@@ -29,7 +29,8 @@ func (r *Reader) reportUnknownField(key *Node, at string, fields []Field) {
 // parent lacks is probably indented too far.
 func (r *Reader) advise(key, at string, fields []Field) (advice string, isTypo bool) {
 	i := strings.LastIndex(at, ".")
-	parent, block := at[:max(i, 0)], at[i+1:]
+	parent := at[:max(i, 0)]
+	block := at[i+1:]
 	if at != "" && slices.Contains(r.unset[parent], key) {
 		block, _, _ = strings.Cut(block, "[")
 		return `; move it one level up, next to "` + block + `"`, true

@@ -25,7 +25,8 @@ func (r *Reader) pairs(n *Node, at *path) []Pair {
 	written := make(map[string]*Node, len(n.Content)/2)
 	var deferred []Pair
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		key, value := n.Content[i], Resolve(n.Content[i+1])
+		key := n.Content[i]
+		value := Resolve(n.Content[i+1])
 		isMerge := isMergeKey(key)
 		if isMerge && r.Dialect.prefersOwnKeys() {
 			deferred = append(deferred, r.readMergeKey(value, at)...)
@@ -104,7 +105,8 @@ func (r *Reader) readMergeKey(n *Node, at *path) []Pair {
 // key returns a node with the text of a key, or nil after a mistake.
 func (r *Reader) key(n *Node, at *path) *Node {
 	target := Resolve(n)
-	text, ok := target.Value, target.Kind == ScalarNode
+	text := target.Value
+	ok := target.Kind == ScalarNode
 	word, isWord := boolWord(target)
 	switch {
 	case !ok || r.Dialect.keepsKeys() || (isWord && r.Dialect.keepsWordKeys()):

@@ -63,7 +63,8 @@ func (r *Reader) Documents(data []byte) []Document {
 	if err != nil {
 		return documents
 	}
-	documents, r.Faults = nil, r.Faults[:before]
+	documents = nil
+	r.Faults = r.Faults[:before]
 	for i, root := range roots {
 		if !IsNull(root) && r.checkExpansion(root, len(data)) {
 			documents = append(documents, Document{Root: root, Number: i + 1})
@@ -227,7 +228,8 @@ func restoreBareTags(root *Node, text []byte) {
 
 func copyTags(to, from *Node) {
 	if to.Kind == ScalarNode && from.Style&yaml.TaggedStyle != 0 {
-		to.Tag, to.Style = from.Tag, from.Style
+		to.Tag = from.Tag
+		to.Style = from.Style
 	}
 	for i := range min(len(to.Content), len(from.Content)) {
 		copyTags(to.Content[i], from.Content[i])

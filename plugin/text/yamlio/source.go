@@ -40,13 +40,15 @@ func (s source) Line(path object.Path, value any) int {
 	if root == nil {
 		return s.begin
 	}
-	found, n := root.Line, root
+	found := root.Line
+	n := root
 	for i, step := range path {
 		key, next := s.text.child(n, step)
 		if next == nil || (i == len(path)-1 && !writes(next, value)) {
 			break
 		}
-		found, n = key.Line, next
+		found = key.Line
+		n = next
 	}
 	return found
 }
@@ -54,7 +56,8 @@ func (s source) Line(path object.Path, value any) int {
 // object returns the object that begins at a line, or nil if the text can't be parsed.
 func (t *SourceText) object(line int) *Node {
 	if t.objects == nil {
-		t.objects, t.pairs = map[int]*Node{}, map[*Node]map[string]Pair{}
+		t.objects = map[int]*Node{}
+		t.pairs = map[*Node]map[string]Pair{}
 		for _, d := range (&Reader{Dialect: Objects, Offset: t.first - 1}).Documents(t.data) {
 			t.addObjects(d.Root)
 		}

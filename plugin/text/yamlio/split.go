@@ -95,7 +95,10 @@ func (c *chunker) add(data []byte, offset, end, line int) {
 }
 
 func (c *chunker) start(offset, line int) {
-	c.from, c.line, c.begun, c.heading = offset, line, false, false
+	c.from = offset
+	c.line = line
+	c.begun = false
+	c.heading = false
 }
 
 func (c *chunker) flush(data []byte, end int) {

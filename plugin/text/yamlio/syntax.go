@@ -20,9 +20,11 @@ const maxSearchBytes = 1 << 20
 // explain returns a message for a syntax error and its line, counted from 1 in the part.
 func (r *Reader) explain(p part, err error) (line int, message string) {
 	message = "not YAML: " + withoutLine(err)
-	noticed, opened := reportedLine(err), reportedLine(err)
+	noticed := reportedLine(err)
+	opened := reportedLine(err)
 	if len(p.text) <= maxSearchBytes {
-		noticed, opened = noticedLine(p.text, err), openedLine(p.text)
+		noticed = noticedLine(p.text, err)
+		opened = openedLine(p.text)
 	}
 	switch {
 	case strings.Contains(message, "unknown anchor"):

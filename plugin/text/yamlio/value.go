@@ -71,7 +71,8 @@ func (r *Reader) value(n *Node, at *path) any {
 		}
 		return r.values(r.pairs(n, at), at)
 	case SequenceNode:
-		list, here := make([]any, len(n.Content)), &path{parent: at, isIndex: true}
+		list := make([]any, len(n.Content))
+		here := &path{parent: at, isIndex: true}
 		for i, item := range n.Content {
 			here.index = i
 			list[i] = r.value(item, here)
@@ -101,7 +102,8 @@ func (r *Reader) readSimpleMapping(n *Node, at *path) map[string]any {
 }
 
 func (r *Reader) values(pairs []Pair, at *path) map[string]any {
-	m, here := make(map[string]any, len(pairs)), &path{parent: at}
+	m := make(map[string]any, len(pairs))
+	here := &path{parent: at}
 	for _, p := range pairs {
 		here.key = p.Key.Value
 		m[here.key] = r.value(p.Value, here)

@@ -47,7 +47,8 @@ func start(args []string, memory int64) (*child, error) {
 	c.command = exec.Command(program, append(args[:len(args):len(args)], fmt.Sprint(memory))...) //nolint:noctx // see above
 	c.command.Args[0] = os.Args[0]
 	c.command.Env = []string{"GOTRACEBACK=none"} // the child gets no credentials
-	c.command.Stderr, c.command.SysProcAttr = c.errors, attributes()
+	c.command.Stderr = c.errors
+	c.command.SysProcAttr = attributes()
 	c.in, err = c.command.StdinPipe()
 	if err != nil {
 		return nil, fmt.Errorf("start a process for templates: %w", err)

@@ -65,7 +65,9 @@ func ParseConfig(data []byte, file string, isBuilt bool) (Config, []report.Findi
 	r.Unknown = func(key *yamlio.Node, at string, known []string) {
 		r.Warn(key, at, "%q can't be configured here, and is ignored%s", key.Value, wording.DidYouMean(key.Value, known))
 	}
-	config, static, built := Config{}, Config{}, Config{}
+	config := Config{}
+	static := Config{}
+	built := Config{}
 	root := r.Document(data)
 	if root != nil && !yamlio.IsNull(root) {
 		r.Mapping(root, "",

@@ -51,7 +51,8 @@ func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Find
 		UncompiledHooks: b.UncompiledHooks(), Config: in.Config,
 	}}
 	if in.Placeholders {
-		i.looked.UnbuiltImages, b = b.UnbuiltImages(), b.WithPlaceholders()
+		i.looked.UnbuiltImages = b.UnbuiltImages()
+		b = b.WithPlaceholders()
 	}
 	i.looked.Images = b.Digests
 	i.ofFiles(in.Findings, "package")
@@ -120,7 +121,8 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	if s != nil {
 		i.looked.SettingsProperties = s.Properties()
 	}
-	i.looked.Values, i.looked.Schemas = p.Values, p.Sources.Schemas
+	i.looked.Values = p.Values
+	i.looked.Schemas = p.Sources.Schemas
 	if !p.Guessed {
 		i.secretsOf(p)
 	}
@@ -137,7 +139,8 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	}
 	// An error here means that objects are outside the instance's space. Other rules report
 	// that.
-	i.looked.Objects, i.looked.Unstable = rendered.All(), findUnstable(ctx, p, i.in.Request, rendered)
+	i.looked.Objects = rendered.All()
+	i.looked.Unstable = findUnstable(ctx, p, i.in.Request, rendered)
 	if slices.ContainsFunc(i.looked.Objects, func(o object.Object) bool { return o.Namespace() != "" }) {
 		i.looked.FollowsNamespace = findNamespaceFollowers(ctx, p, i.in.Request)
 	}

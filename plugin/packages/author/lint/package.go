@@ -92,7 +92,8 @@ func Check(p *Package) []report.Finding {
 	for _, r := range rules() {
 		for _, f := range r.run(p) {
 			if severity, isReported := p.Config.limit(r.setting, f.Severity); isReported {
-				f.Rule, f.Severity = r.name, severity
+				f.Rule = r.name
+				f.Severity = severity
 				all = append(all, f)
 			}
 		}

@@ -51,7 +51,8 @@ func CheckBuilt(ctx context.Context, b *bundle.Bundle, masker mask.Masker) []rep
 	if dir != "" {
 		add(report.Error, dir, 0, uncompiledText(dir))
 	}
-	unbuilt, reads := b.UnbuiltImages(), missingImageReads(b)
+	unbuilt := b.UnbuiltImages()
+	reads := missingImageReads(b)
 	for name, dir := range unbuilt {
 		if _, isRead := reads[name]; isRead {
 			add(report.Error, dir, 0, missingDigestText(name))

@@ -24,7 +24,8 @@ func isGroupKind(body map[string]any, apiVersion, kind string) bool {
 
 func isNamed(body map[string]any, kind string) bool {
 	own, _ := body["kind"].(string)
-	own, kind = strings.ToLower(own), strings.ToLower(kind)
+	own = strings.ToLower(own)
+	kind = strings.ToLower(kind)
 	return kind == own || kind == plural(own) || shortNames()[kind] == own
 }
 

@@ -101,14 +101,18 @@ func (r *recording) entry(ctx context.Context, k *binding.Kubernetes, value *yam
 			e.Object = r.Map(v, at)
 			e.Ref = object.RefOf(e.Object)
 		}},
-		{Key: "filterResult", Null: true, Read: func(v *yamlio.Node, at string) { e.Result, e.Filtered = r.Value(v, at), true }},
+		{Key: "filterResult", Null: true, Read: func(v *yamlio.Node, at string) {
+			e.Result = r.Value(v, at)
+			e.Filtered = true
+		}},
 	}...)
 	if k.Filter != nil && !e.Filtered && e.Object != nil {
 		result, err := k.Filter.Apply(ctx, e.Object)
 		if err != nil {
 			r.Found(value, at, "%v", err)
 		}
-		e.Result, e.Filtered = result, true
+		e.Result = result
+		e.Filtered = true
 	}
 	if !k.KeepFullObjects {
 		e.Object = nil

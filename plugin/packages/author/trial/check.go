@@ -36,7 +36,8 @@ func (t *Hooks) Ready(ctx context.Context, set *hook.Set) []report.Readiness {
 		answer := report.Readiness{Hook: h.ID, Ready: true}
 		_, err := t.Runner.Run(ctx, hook.Request{Hook: h, Values: t.Values, Settings: t.Settings, Source: t.Cluster})
 		if err != nil {
-			answer.Ready, answer.Message = false, t.Masker.Scrub(reason(err), t.secrets()...)
+			answer.Ready = false
+			answer.Message = t.Masker.Scrub(reason(err), t.secrets()...)
 		}
 		all = append(all, answer)
 	}

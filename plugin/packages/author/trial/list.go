@@ -35,7 +35,8 @@ func hookOf(h *hook.Hook) report.Hook {
 	out := report.Hook{ID: h.ID, Type: string(h.Kind), File: h.File, Bindings: []report.Binding{}}
 	s := h.Config.Settings
 	if s.MinInterval > 0 {
-		out.MinInterval, out.Burst = s.MinInterval.String(), s.Burst
+		out.MinInterval = s.MinInterval.String()
+		out.Burst = s.Burst
 	}
 	for _, stage := range binding.Stages() {
 		if order, ok := h.Config.Orders[stage]; ok {

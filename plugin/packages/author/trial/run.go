@@ -100,13 +100,16 @@ func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline
 
 // runOnce executes one run and applies its result.
 func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
-	before, secrets, done := t.Values, t.secrets(), len(t.Cluster.Steps())
+	before := t.Values
+	secrets := t.secrets()
+	done := len(t.Cluster.Steps())
 	q := hook.Request{Hook: call.Hook, Triggers: call.Triggers, Values: t.Values, Settings: t.Settings, Source: t.Cluster}
 	if !t.Masker.Show {
 		q.Secrets = t.findSecretValues
 	}
 	if t.Output != nil {
-		show, scrub := t.Output(call.Hook.ID), t.Masker.Scrubber(secrets...)
+		show := t.Output(call.Hook.ID)
+		scrub := t.Masker.Scrubber(secrets...)
 		q.Output = func(l hook.Line) { l.Text = scrub(l.Text); show(l) }
 	}
 	result, err := t.Runner.Run(ctx, q)

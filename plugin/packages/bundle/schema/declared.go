@@ -13,7 +13,8 @@ func (s *Schema) Undeclared(path []string) (index int, similar string) {
 	nodes := []*node{s.root}
 	for i, key := range path {
 		var below []*node
-		declared, closed := map[string]any{}, false
+		declared := map[string]any{}
+		closed := false
 		for _, n := range withBranches(nodes) {
 			if (n.open && len(n.propertySchemas(key)) == 0) || (key == "*" && len(n.properties) > 0) {
 				return -1, ""
@@ -23,7 +24,8 @@ func (s *Schema) Undeclared(path []string) (index int, similar string) {
 				below = append(below, n.items)
 			}
 			for name := range n.properties {
-				declared[name], closed = true, true
+				declared[name] = true
+				closed = true
 			}
 		}
 		nodes = below

@@ -85,7 +85,8 @@ func (s *Schema) missingFaults(e *jsonschema.ValidationError, names []string) []
 		f.Path = keyOf(append(e.InstanceLocation[:len(e.InstanceLocation):len(e.InstanceLocation)], name))
 		if raw[helmKey] != nil && !slices.Contains(always, any(name)) {
 			found := s.source.placeOf(at.to(helmKey))
-			f.File, f.Line = found.file, found.line
+			f.File = found.file
+			f.Line = found.line
 		}
 		all = append(all, f)
 	}

@@ -66,7 +66,9 @@ func (c *Certificates) Renew() error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.current, c.bundle, c.until = &made, bundle, c.clock().Now().Add(CertificateAge/2)
+	c.until = c.clock().Now().Add(CertificateAge / 2)
+	c.current = &made
+	c.bundle = bundle
 	return nil
 }
 

@@ -208,7 +208,8 @@ func (j *judge) findReplacedSettings() (values.Change, error) {
 	c := values.Change{NewVersion: j.changesVersion(), AppliedFormat: j.installed.SettingsVersion()}
 	before := j.Old.Status.LastAppliedConfiguration
 	if before == nil {
-		before, c.AppliedFormat = j.Old.Spec.Settings, max(j.Old.Spec.SettingsVersion, 1)
+		before = j.Old.Spec.Settings
+		c.AppliedFormat = max(j.Old.Spec.SettingsVersion, 1)
 	}
 	applied, err := decodeMapping(before)
 	c.Applied = applied

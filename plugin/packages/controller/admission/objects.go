@@ -138,7 +138,8 @@ func withApplications(name string, constraints map[string]any, conditions []any,
 
 // withBinding returns a policy and the binding that enforces it.
 func withBinding(name string, policy, binding map[string]any) []map[string]any {
-	binding["policyName"], binding["validationActions"] = name, []any{"Deny"}
+	binding["policyName"] = name
+	binding["validationActions"] = []any{"Deny"}
 	of := func(kind string, spec map[string]any) map[string]any {
 		return map[string]any{
 			"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": map[string]any{"name": name, "labels": labels()}, "spec": spec,

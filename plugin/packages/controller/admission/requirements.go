@@ -25,8 +25,10 @@ func ReadRequirements(v *api.ApplicationPackageVersion) bundle.Requirements {
 	}
 	m := published.Modules
 	if m != nil {
-		r.Mandatory, r.Conditional = toModules(m.Mandatory), toModules(m.Conditional)
-		r.AnyOf, r.NoneOf = toGroups(m.AnyOf), toGroups(m.NoneOf)
+		r.Mandatory = toModules(m.Mandatory)
+		r.Conditional = toModules(m.Conditional)
+		r.AnyOf = toGroups(m.AnyOf)
+		r.NoneOf = toGroups(m.NoneOf)
 	}
 	return r
 }

@@ -32,7 +32,8 @@ func (j *judge) findInstalledVersion(ctx context.Context) (*api.ApplicationPacka
 
 // checkCompatible checks the change of the version, and the format of the settings.
 func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Verdict {
-	s, latest := j.New.Spec, version.SettingsVersion()
+	s := j.New.Spec
+	latest := version.SettingsVersion()
 	out := Verdict{Warnings: update.Warnings(s.Update)}
 	format := max(s.SettingsVersion, 1)
 	switch {

@@ -50,7 +50,8 @@ func (s Socket) Get(ctx context.Context, path string, query url.Values) (int, []
 	if err != nil {
 		return 0, nil, err
 	}
-	r.URL.Path, r.URL.RawPath = unescapePath(path), path
+	r.URL.Path = unescapePath(path)
+	r.URL.RawPath = path
 	resp, err := (&http.Client{Transport: transport}).Do(r)
 	if err != nil {
 		return 0, nil, s.explain(errors.Unwrap(err)) // without the URL, which may have secret settings

@@ -19,7 +19,9 @@ func (c Client) Global(ctx context.Context) (*report.Global, error) {
 }
 
 func (s server) converge(_ context.Context, q question) (any, error) {
-	out, nodes, queues := map[string]report.Unconverged{}, s.Scheduler().Nodes, s.Queues("").Queues
+	out := map[string]report.Unconverged{}
+	nodes := s.Scheduler().Nodes
+	queues := s.Queues("").Queues
 	for _, name := range s.Names() {
 		one := report.Unconverged{Order: schedule.ApplicationOrder}
 		node := nodes[name]

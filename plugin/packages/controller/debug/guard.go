@@ -67,7 +67,8 @@ func (g Guard) snapshot(m masking, s report.Snapshot) report.Snapshot {
 		masked := m.maskSnapshot(live.State{Kind: kind, Snapshot: []live.Shown{{Object: e.Object, FilterResult: e.FilterResult}}})
 		entries[i] = report.SnapshotEntry{Object: masked.Snapshot[0].Object, FilterResult: masked.Snapshot[0].FilterResult}
 	}
-	s.Snapshot, s.Error = entries, m.maskText(s.Error)
+	s.Snapshot = entries
+	s.Error = m.maskText(s.Error)
 	return s
 }
 

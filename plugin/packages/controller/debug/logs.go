@@ -105,7 +105,8 @@ func hookLine(l report.LogLine) report.LogLine {
 		})
 		return value
 	}
-	l.Source, l.Message = take("hook"), take("line")
+	l.Source = take("hook")
+	l.Message = take("line")
 	return l
 }
 

@@ -53,7 +53,8 @@ func (m masking) maskValues(v map[string]any) map[string]any {
 }
 
 func (m masking) maskInstance(i report.Instance) report.Instance {
-	i.Values, i.Status.Settings = m.maskValues(i.Values), m.maskValues(i.Status.Settings)
+	i.Values = m.maskValues(i.Values)
+	i.Status.Settings = m.maskValues(i.Status.Settings)
 	conditions := make([]report.Condition, len(i.Status.Conditions))
 	for n, c := range i.Status.Conditions {
 		c.Message = m.maskText(c.Message)

@@ -21,7 +21,8 @@ func Unknown(name string, known []string) string {
 	}
 	more := ""
 	if len(near) > maxNames {
-		near, more = near[:maxNames], ", …"
+		near = near[:maxNames]
+		more = ", …"
 	}
 	return fmt.Sprintf(unknownMark+"%q not found; known applications include %s%s", name, strings.Join(near, ", "), more)
 }

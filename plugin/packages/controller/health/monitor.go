@@ -178,7 +178,8 @@ func (m *Monitor) change(by func(changed map[string]bool)) {
 // the same namespace.
 func (m *Monitor) set(body map[string]any, changed map[string]bool) {
 	u := &unstructured.Unstructured{Object: body}
-	ref, name := object.RefOf(body), u.GetLabels()[api.LabelHealth]
+	ref := object.RefOf(body)
+	name := u.GetLabels()[api.LabelHealth]
 	namespace, _, ok := api.SplitInstanceName(name)
 	if !ok || namespace != ref.Namespace {
 		name = ""
@@ -192,12 +193,15 @@ func (m *Monitor) set(body map[string]any, changed map[string]bool) {
 	}
 	if m.workloads == nil {
 		m.unready = map[object.Ref]*unstructured.Unstructured{}
-		m.workloads, m.owner = map[string]map[object.Ref]readiness.Verdict{}, map[object.Ref]string{}
+		m.workloads = map[string]map[object.Ref]readiness.Verdict{}
+		m.owner = map[object.Ref]string{}
 	}
 	if m.workloads[name] == nil {
 		m.workloads[name] = map[object.Ref]readiness.Verdict{}
 	}
-	m.owner[ref], m.workloads[name][ref], changed[name] = name, Judge(body), true
+	m.owner[ref] = name
+	m.workloads[name][ref] = Judge(body)
+	changed[name] = true
 	m.unready[ref] = u
 	if m.workloads[name][ref].State != readiness.Waiting {
 		delete(m.unready, ref)
@@ -232,7 +236,8 @@ func (m *Monitor) CheckPods(ctx context.Context, live *pods.Reader) {
 		m.change(func(changed map[string]bool) {
 			name := m.owner[ref]
 			if m.unready[ref] == workload && len(troubles) > 0 && troubles[0].Fault.Text != "" {
-				m.workloads[name][ref], changed[name] = readiness.Verdict{State: readiness.Failed, Reason: "its Pods " + troubles[0].Fault.Text}, true
+				m.workloads[name][ref] = readiness.Verdict{State: readiness.Failed, Reason: "its Pods " + troubles[0].Fault.Text}
+				changed[name] = true
 			}
 		})
 	}

@@ -137,7 +137,8 @@ func readShared(p *source.Package, version string) (*Shared, error) {
 	if err := bundle.AsError(findings); err != nil {
 		return nil, fmt.Errorf("package %s: %w", p.Definition.Name, err)
 	}
-	s.Schemas, s.Warnings = set, append(s.Warnings, bundle.Warnings(findings)...)
+	s.Schemas = set
+	s.Warnings = append(s.Warnings, bundle.Warnings(findings)...)
 	if !p.Renders {
 		return s, nil
 	}

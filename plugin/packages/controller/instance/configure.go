@@ -103,7 +103,10 @@ func (i *Instance) Configure(ctx context.Context, given map[string]any, change v
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.given = given
-	i.settings, i.values, i.checked, i.configured = effective, computed.Values, digest, true
+	i.settings = effective
+	i.values = computed.Values
+	i.checked = digest
+	i.configured = true
 	return warnings, nil
 }
 
@@ -121,7 +124,8 @@ func (i *Instance) Assume(ctx context.Context, effective map[string]any) error {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.settings, i.values = effective, computed.Values
+	i.settings = effective
+	i.values = computed.Values
 	return nil
 }
 

@@ -13,9 +13,13 @@ import (
 // describes the user's settings that a hook has changed. Neither has secret values.
 func (i *Instance) Origins() (origins map[string]string, overwritten []string) {
 	i.mu.Lock()
-	given, settings, values, patches := i.given, i.settings, i.values, i.patches
+	given := i.given
+	settings := i.settings
+	values := i.values
+	patches := i.patches
 	i.mu.Unlock()
-	origins, shown := map[string]string{}, i.MaskValues(values)
+	origins = map[string]string{}
+	shown := i.MaskValues(values)
 	for path, leaf := range report.Leaves(shown) {
 		from := "default"
 		if _, set := leaf.In(given); set {

@@ -15,9 +15,11 @@ import (
 // without templates.
 func (i *Instance) Render(ctx context.Context, r render.Request) (*render.Result, error) {
 	i.mu.Lock()
-	r.Settings, r.Values = i.settings, i.values
+	r.Settings = i.settings
+	r.Values = i.values
 	i.mu.Unlock()
-	r.Instance, r.Secrets = render.Instance{Namespace: i.id.Namespace, Name: i.id.Name}, i.Secrets()
+	r.Instance = render.Instance{Namespace: i.id.Namespace, Name: i.id.Name}
+	r.Secrets = i.Secrets()
 	return i.shared.render(ctx, r)
 }
 

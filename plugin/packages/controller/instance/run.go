@@ -94,10 +94,12 @@ func (i *Instance) Synchronizations() []Synchronization {
 	var all []Synchronization
 	for _, h := range i.set.Hooks {
 		for _, wait := range []bool{true, false} {
-			call, queue := hook.Pending{Hook: h}, ""
+			call := hook.Pending{Hook: h}
+			queue := ""
 			for _, k := range h.Config.Kubernetes {
 				if k.OnSynchronization && k.WaitForSynchronization == wait {
-					call.Triggers, queue = append(call.Triggers, hook.Synchronized(k.Name)), k.Queue
+					call.Triggers = append(call.Triggers, hook.Synchronized(k.Name))
+					queue = k.Queue
 				}
 			}
 			if len(call.Triggers) > 0 {

@@ -61,6 +61,7 @@ func (i *Instance) Restore(ctx context.Context, saved []byte) error {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.values, i.patches = computed.Values, patches
+	i.values = computed.Values
+	i.patches = patches
 	return nil
 }

@@ -143,12 +143,14 @@ func (j *Journal) Scrub(name string, since time.Time, scrub func(string) string)
 		if l.Time.Before(since) {
 			continue
 		}
-		p, fields := j.all[name], slices.Clone(l.Fields)
+		p := j.all[name]
+		fields := slices.Clone(l.Fields)
 		for n := range fields {
 			fields[n].Value = scrub(fields[n].Value)
 		}
 		p.lines[i].Fields = fields
 		grown := p.lines[i].size() - l.size()
-		p.bytes, j.bytes = p.bytes+grown, j.bytes+grown
+		p.bytes = p.bytes + grown
+		j.bytes = j.bytes + grown
 	}
 }

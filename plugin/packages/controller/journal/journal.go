@@ -88,7 +88,8 @@ func (j *Journal) add(name string, l Line) {
 		p = &pages{}
 		j.all[name] = p
 	}
-	p.lines, p.bytes = append(p.lines, l), p.bytes+l.size()
+	p.lines = append(p.lines, l)
+	p.bytes = p.bytes + l.size()
 	j.bytes += l.size()
 	j.trim(p, j.limits.Bytes)
 	if j.bytes > totalBytes {
@@ -124,11 +125,13 @@ func (j *Journal) halveLargest() {
 // makeRoom drops the application whose last line is the oldest.
 func (j *Journal) makeRoom() {
 	for len(j.all) >= max(j.limits.Applications, 1) {
-		oldest, last := "", uint64(0)
+		oldest := ""
+		last := uint64(0)
 		for name, p := range j.all {
 			n := p.lines[len(p.lines)-1].Number
 			if oldest == "" || n < last {
-				oldest, last = name, n
+				oldest = name
+				last = n
 			}
 		}
 		j.bytes -= j.all[oldest].bytes
@@ -166,7 +169,8 @@ func (j *Journal) Read(name string, q Query) Page {
 	if !ok {
 		return page
 	}
-	page.Known, page.Missed = true, p.lost > q.After
+	page.Known = true
+	page.Missed = p.lost > q.After
 	for _, l := range p.lines {
 		if l.Number > q.After && !l.Time.Before(q.Since) {
 			page.Lines = append(page.Lines, l)

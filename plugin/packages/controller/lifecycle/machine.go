@@ -46,7 +46,8 @@ func (m *Machine) IsRestless() bool { return m.isRestless }
 func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 	table := rules()
 	for todo := []Occurrence{o}; len(todo) > 0; {
-		o, todo = todo[0], todo[1:]
+		o = todo[0]
+		todo = todo[1:]
 		event := o.Event
 		if event == NewValues && m.valueRuns >= maxValueRuns {
 			event = RestlessValues
@@ -61,13 +62,16 @@ func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 			m.postponed = append(slices.DeleteFunc(m.postponed, func(old Occurrence) bool { return replaces(o.Event, old.Event) }), o)
 			continue
 		case Load: // the new bundle gets its own decision and its own run
-			todo, m.postponed = nil, nil
+			todo = nil
+			m.postponed = nil
 		}
 		if r.do != None && r.do != calm {
 			steps = append(steps, Step{r.do, o.Reason})
 		}
 		restartsTimer = restartsTimer || r.next != m.state
-		m.state, todo, m.postponed = r.next, append(todo, m.postponed...), nil
+		m.state = r.next
+		todo = append(todo, m.postponed...)
+		m.postponed = nil
 	}
 	return steps, restartsTimer
 }
@@ -82,11 +86,13 @@ func replaces(event, old Event) bool {
 func (m *Machine) trackSettling(event Event, r rule) {
 	switch {
 	case r.next == Paused:
-		m.valueRuns, m.isRestless = m.valueRuns+1, true
+		m.valueRuns = m.valueRuns + 1
+		m.isRestless = true
 	case event == NewValues && r.do == Run:
 		m.valueRuns++
 	case event == NewSpec, slices.Contains([]Action{calm, Load, Suspend, Remove}, r.do):
-		m.valueRuns, m.isRestless = 0, false
+		m.valueRuns = 0
+		m.isRestless = false
 	}
 }
 

@@ -63,7 +63,8 @@ func (o *Operations) Update(parent context.Context) (context.Context, bool) {
 	}
 	o.update.end(UpdateSuperseded)
 	o.reconciliation.end(UpdateStarted)
-	o.update, o.reconciliation = newOperation(parent), nil
+	o.update = newOperation(parent)
+	o.reconciliation = nil
 	return o.update.ctx, true
 }
 

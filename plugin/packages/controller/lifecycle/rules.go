@@ -90,8 +90,13 @@ type row map[Event]rule
 
 // rules is the table of state and event. Machine.Handle is its only reader.
 func rules() map[State]row {
-	load, run, suspend, remove := rule{Load, Loading}, rule{Run, Preparing}, rule{Suspend, Suspended}, rule{Remove, Removing}
-	wait, pause, apply := rule{postpone, Applying}, rule{None, Paused}, rule{None, Applying}
+	load := rule{Load, Loading}
+	run := rule{Run, Preparing}
+	suspend := rule{Suspend, Suspended}
+	remove := rule{Remove, Removing}
+	wait := rule{postpone, Applying}
+	pause := rule{None, Paused}
+	apply := rule{None, Applying}
 	return map[State]row{
 		Unloaded: {
 			NewVersion: load, Deleted: remove,

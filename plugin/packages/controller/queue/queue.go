@@ -140,7 +140,8 @@ func (q *fifo) merge(head *entry) any {
 		}
 		rest = append(rest, e)
 	}
-	head.Payload, q.entries = merged, rest
+	head.Payload = merged
+	q.entries = rest
 	return merged
 }
 

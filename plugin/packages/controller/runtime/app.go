@@ -104,9 +104,11 @@ type view struct {
 func (r *Runtime) view(a *app) view {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	applied, version := a.applied, a.appliedVersion
+	applied := a.applied
+	version := a.appliedVersion
 	if applied == nil && a.desired.AppliedVersion != "" {
-		applied, version = a.desired.Applied, a.desired.AppliedVersion
+		applied = a.desired.Applied
+		version = a.desired.AppliedVersion
 	}
 	return view{
 		state: a.machine.State(), mode: a.mode,
@@ -139,7 +141,8 @@ func (r *Runtime) takeMonitor(a *app) Monitor {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	monitor := a.monitor
-	a.monitor, a.armed = nil, false
+	a.monitor = nil
+	a.armed = false
 	return monitor
 }
 

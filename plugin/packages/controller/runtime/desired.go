@@ -97,7 +97,8 @@ type Facts struct {
 
 // WithModules returns the facts with these modules.
 func (f Facts) WithModules(all []api.Module) Facts {
-	f.Modules, f.Needs = map[string]string{}, map[string]map[string]string{}
+	f.Modules = map[string]string{}
+	f.Needs = map[string]map[string]string{}
 	for i := range all {
 		m := &all[i]
 		if m.Enabled() {

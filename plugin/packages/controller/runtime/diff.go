@@ -50,7 +50,8 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 			if err != nil {
 				return nil, nil, err
 			}
-			seen, c.Secrets = one, append(c.Secrets, mask.AsSecret(one.Result.Secrets))
+			seen = one
+			c.Secrets = append(c.Secrets, mask.AsSecret(one.Result.Secrets))
 			return one.Result.Objects, one.Result.Hooks, nil
 		},
 	})
@@ -76,7 +77,8 @@ type previewer func(context.Context, release.Mode) (*instance.Preview, error)
 // deletes it.
 func (r *Runtime) previewFunc(ctx context.Context, v view, w debug.Wanted) (_ previewer, done func() error, _ error) {
 	done = func() error { return nil }
-	isSame, look := w.Version == v.desired.Version, v.loaded.Look
+	isSame := w.Version == v.desired.Version
+	look := v.loaded.Look
 	switch {
 	case isSame && v.loaded == nil:
 		return nil, nil, debug.ErrNotLoaded

@@ -173,7 +173,8 @@ func (r *Runtime) Hide(name string) debug.Hide {
 func (v view) hide() debug.Hide {
 	hide := debug.Hide{Secrets: []map[string]any{mask.AsSecret(v.desired.Registry.Password, v.desired.Registry.DockerCfg)}}
 	if v.loaded != nil {
-		hide.Values, hide.Secrets = v.loaded.MaskValues, append(hide.Secrets, mask.AsSecret(v.loaded.Secrets()))
+		hide.Values = v.loaded.MaskValues
+		hide.Secrets = append(hide.Secrets, mask.AsSecret(v.loaded.Secrets()))
 	}
 	return hide
 }

@@ -105,7 +105,10 @@ func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.
 			a.runs = map[string]report.LastRun{}
 		}
 		run := a.runs[call.Hook.ID]
-		run.Began, run.Took, run.Why, run.Error = began.UTC().Format(time.RFC3339), took.Round(time.Millisecond).String(), hook.Doing(call.Triggers), text
+		run.Began = began.UTC().Format(time.RFC3339)
+		run.Took = took.Round(time.Millisecond).String()
+		run.Why = hook.Doing(call.Triggers)
+		run.Error = text
 		run.Runs++
 		if failed != nil {
 			run.Failures++
@@ -142,7 +145,8 @@ func (r *Runtime) synchronize(ctx context.Context, a *app, loaded *instance.Inst
 	quit := make(chan struct{})
 	defer close(quit)
 	for _, s := range loaded.Synchronizations() {
-		name, done := a.name+"/"+s.Queue, func(error) {}
+		name := a.name + "/" + s.Queue
+		done := func(error) {}
 		if s.Wait {
 			name += "/sync"
 			waiting++
@@ -224,7 +228,8 @@ func merge(payload any, waiting []any) (any, []int) {
 	if !ok {
 		return payload, nil
 	}
-	all, taken := []hook.Pending{head}, []int(nil)
+	all := []hook.Pending{head}
+	var taken []int
 	for i, w := range waiting {
 		p, ok := w.(hook.Pending)
 		if !ok {

@@ -214,7 +214,8 @@ func (r *Runtime) Update(d Desired) error {
 		before = new(a.desired.lifecycleFields())
 	}
 	r.retry(a, d)
-	a.desired, a.isSubmitted = d, true
+	a.desired = d
+	a.isSubmitted = true
 	r.reportMaintenance(a)
 	for _, o := range lifecycle.Decide(before, d.lifecycleFields()) {
 		r.handle(a, o.Event, o.Reason)

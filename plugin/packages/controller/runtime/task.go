@@ -87,10 +87,12 @@ func (r *Runtime) enqueueOnce(ctx context.Context, a *app, t task) {
 // reportFailure reports a failure in a condition. During a removal, the message also has the step
 // and the time of the next attempt, because the Application shows them nowhere else.
 func (r *Runtime) reportFailure(a *app, t task, err error, next time.Time) {
-	of, reason := t.of, t.reason
+	of := t.of
+	reason := t.reason
 	var failed *reasonError
 	if errors.As(err, &failed) {
-		of, reason = failed.of, failed.reason
+		of = failed.of
+		reason = failed.reason
 	}
 	if of == "" {
 		return

@@ -34,7 +34,10 @@ func (r *Runtime) enable(a *app) task {
 			v.loaded.MarkStarted()
 		}
 		monitor.Arm()
-		r.set(func() { a.armed, a.stopped = a.monitor == monitor, "" })
+		r.set(func() {
+			a.armed = a.monitor == monitor
+			a.stopped = ""
+		})
 		return nil
 	}}
 }

@@ -89,7 +89,12 @@ func (r *Runtime) schedule(a *app) {
 // uses it.
 func (r *Runtime) replacePackage(a *app, loaded *instance.Instance) error {
 	before := r.takeLoaded(a)
-	r.set(func() { a.loaded, a.stale, a.answers, a.runs = loaded, false, nil, nil })
+	r.set(func() {
+		a.loaded = loaded
+		a.stale = false
+		a.answers = nil
+		a.runs = nil
+	})
 	if before == nil {
 		return nil // preflight has already deleted unused bundles
 	}

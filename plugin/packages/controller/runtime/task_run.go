@@ -130,7 +130,8 @@ func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte
 			if err != nil {
 				return nil, nil, withReason(status.ManifestsApplied, status.ReasonRenderFailed, err)
 			}
-			results[mode], unknownAPIs = result, result.UnknownAPIs
+			results[mode] = result
+			unknownAPIs = result.UnknownAPIs
 			r.set(func() { a.ran = true })
 			return result.Objects, result.Hooks, nil
 		},
@@ -158,7 +159,8 @@ func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte
 // newProgressReporter returns a function that reports the progress of an apply. The first report marks
 // the apply as started.
 func (r *Runtime) newProgressReporter(a *app) func(api.Tracking) {
-	begun, waits := false, ""
+	begun := false
+	waits := ""
 	return func(t api.Tracking) {
 		now := describeAwaited(t)
 		if now != waits && now != "" {
@@ -196,7 +198,11 @@ func (r *Runtime) recordSuccess(a *app, v view, settings map[string]any, o relea
 }
 
 func (r *Runtime) commit(a *app, v view, settings map[string]any, result *render.Result) {
-	r.set(func() { a.applied, a.appliedVersion, a.ran = settings, v.desired.Version, true })
+	r.set(func() {
+		a.applied = settings
+		a.appliedVersion = v.desired.Version
+		a.ran = true
+	})
 	r.Store.Commit(a.name, status.Applied{Version: v.desired.Version, Settings: settings, URLs: toURLs(result.Endpoints), Ignored: result.Ignored})
 }
 

@@ -26,7 +26,9 @@ func (r *Runtime) addToTimeline(a *app, format string, args ...any) {
 
 // runObserved runs a hook, shows its progress in the timeline and in the queue, and records it.
 func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster) (instance.Ran, error) {
-	id, quiet, early := call.Hook.ID, call.Hook.TellsReadiness(), false
+	id := call.Hook.ID
+	quiet := call.Hook.TellsReadiness()
+	early := false
 	doing := report.Activity{What: fmt.Sprintf("hook %s (%s)", id, hook.Doing(call.Triggers)), Hook: id, Since: r.Clock.Now()}
 	limit := loaded.TimeLimit()
 	if limit > 0 {
@@ -38,7 +40,8 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 	}
 	ran, err := loaded.Run(ctx, call, c, func(l hook.Line) {
 		r.Lines.Note(a.name, l.Time, debug.HookOutput, "hook", id, "stream", l.Stream, "line", l.Text)
-		doing.LastLine, early = fmt.Sprintf("%.200s", l.Text), early || l.Early
+		doing.LastLine = fmt.Sprintf("%.200s", l.Text)
+		early = early || l.Early
 		queue.SetActivity(ctx, doing)
 	})
 	if early {
@@ -48,7 +51,8 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 		r.addToTimeline(a, "hook %s was stopped: %v", id, context.Cause(ctx))
 		return ran, err
 	}
-	ran.Record.Began, ran.Record.Version = doing.Since.UTC().Truncate(time.Second), loaded.Definition().Version
+	ran.Record.Began = doing.Since.UTC().Truncate(time.Second)
+	ran.Record.Version = loaded.Definition().Version
 	number, lost := r.recorded.Add(a.name, ran.Record)
 	if lost != nil {
 		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", lost.Error())

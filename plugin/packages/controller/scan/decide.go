@@ -59,7 +59,8 @@ func Decide(known Known, found Found, full bool) Result {
 	for _, name := range names {
 		d.Report.Discovered = append(d.Report.Discovered, api.PackageInfo{Name: name, Type: bundle.TypeApplication})
 	}
-	d.Report.Total, d.Report.NewVersionsOverall = len(names), len(d.New)
+	d.Report.Total = len(names)
+	d.Report.NewVersionsOverall = len(d.New)
 	d.limitFailed()
 	return d.Result
 }

@@ -65,7 +65,8 @@ func Look(ctx context.Context, from Lister) (Found, error) {
 			p.Versions, p.Err = from.Versions(ctx, name)
 			n := len(p.Versions.Names)
 			if n > MaxVersions {
-				p.Versions.Names, p.Err = nil, fmt.Errorf("versions: wanted at most %d, found %d", MaxVersions, n)
+				p.Versions.Names = nil
+				p.Err = fmt.Errorf("versions: wanted at most %d, found %d", MaxVersions, n)
 			}
 			if p.Err == nil {
 				p.Channels, p.ChannelsErr = from.Channels(ctx, name)

@@ -47,7 +47,8 @@ func (d Decision) Enabled() bool { return d.Kind == Enable }
 // forInstalled returns the decision for a node that is installed. Only a known fact stops it.
 func (d Decision) forInstalled() Decision {
 	if d.Unchecked {
-		d.Kind, d.Message = Enable, "not checked: "+d.Message
+		d.Kind = Enable
+		d.Message = "not checked: " + d.Message
 	}
 	return d
 }

@@ -153,7 +153,8 @@ func (s *Scheduler) settleModules() {
 		changed = false
 		for _, n := range s.nodes {
 			if n.Kind == Module && n.state == Idle && n.decision.Enabled() && s.areDependenciesActive(n) {
-				n.state, changed = Active, true
+				n.state = Active
+				changed = true
 			}
 		}
 	}
@@ -202,7 +203,9 @@ func (s *Scheduler) updateState(n *node) []Event {
 		if !wasTakenAway {
 			events = append(events, Event{Kind: TakeAway, Name: n.Name, Reason: n.decision.Reason, Decision: n.decision})
 		}
-		n.state, n.reason, n.Installed = Idle, "", false
+		n.state = Idle
+		n.reason = ""
+		n.Installed = false
 	case n.state == Idle && s.mayRun(n):
 		events = append(events, s.schedule(n, reasonRequirementsMet))
 	case n.state != Idle && n.seen != s.moduleVersions(n):
@@ -212,7 +215,10 @@ func (s *Scheduler) updateState(n *node) []Event {
 }
 
 func (s *Scheduler) schedule(n *node, reason string) Event {
-	n.state, n.reason, n.seen, n.Installed = Scheduled, reason, s.moduleVersions(n), true
+	n.seen = s.moduleVersions(n)
+	n.state = Scheduled
+	n.reason = reason
+	n.Installed = true
 	return Event{Kind: Run, Name: n.Name, Reason: reason, Decision: n.decision}
 }
 

@@ -129,7 +129,8 @@ func (s *Scheduler) SetModules(modules []Node) ([]Event, error) {
 		err := s.Check(m)
 		var cycle *CycleError
 		if errors.As(err, &cycle) {
-			m.Disabled, m.Requirements = err.Error(), bundle.Requirements{}
+			m.Disabled = err.Error()
+			m.Requirements = bundle.Requirements{}
 		}
 		if err != nil {
 			refused = append(refused, err.Error())
@@ -175,7 +176,8 @@ func (s *Scheduler) Complete(name string) []Event {
 func (s *Scheduler) Again(name, reason string) {
 	n, ok := s.nodes[name]
 	if ok && n.Kind == Application && n.state != Idle {
-		n.state, n.reason = Scheduled, reason
+		n.state = Scheduled
+		n.reason = reason
 	}
 }
 

@@ -29,7 +29,8 @@ func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest
 	if err != nil {
 		return err
 	}
-	g, w := &Guest{}, newWorker(o, func(string) {})
+	g := &Guest{}
+	w := newWorker(o, func(string) {})
 	if err := w.newRuntime(nil, g); err != nil {
 		return err
 	}

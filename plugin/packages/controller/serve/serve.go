@@ -186,7 +186,8 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go w.checkPods(ctx)
-	ready, answered := make(chan struct{}), make(chan error, 1)
+	ready := make(chan struct{})
+	answered := make(chan error, 1)
 	go func() { answered <- w.serveDebugSocket(ctx, cancel, func() { close(ready) }) }()
 	select {
 	case err := <-answered:

@@ -75,7 +75,8 @@ func (j *judge) reportDeleting() {
 	j.why = &finding{reason: ExternalDeleting, message: pendingDeletions(j.in)}
 	f := findBlocker(j.in, installPipeline())
 	if f != nil && f.failed {
-		j.why.message, j.why.failed = f.message, true
+		j.why.message = f.message
+		j.why.failed = true
 	}
 	for _, external := range conditionOrder() {
 		j.isFalse(external, j.why)
@@ -110,7 +111,8 @@ func (j *judge) install() {
 		return
 	}
 	j.isTrue(ExternalInstalled)
-	j.phase, j.why = PhaseReconcile, explainReadiness(j.in)
+	j.phase = PhaseReconcile
+	j.why = explainReadiness(j.in)
 	j.setReadiness()
 }
 

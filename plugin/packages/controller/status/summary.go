@@ -18,7 +18,8 @@ func (j *judge) summary() api.Summary {
 		return api.Summary{State: api.StateReady, Message: shorten(c.Message), Tip: suggestNextStep(j.phase, newFinding(c), j.reported.Name)}
 	}
 	if j.why == nil && j.in.Failed(UpdateAllowed) {
-		j.phase, j.why = PhaseUpdate, newFinding(j.in.Get(UpdateAllowed))
+		j.phase = PhaseUpdate
+		j.why = newFinding(j.in.Get(UpdateAllowed))
 	}
 	if j.why == nil && j.phase == PhaseReconcile {
 		return api.Summary{State: api.StateReady}

@@ -35,12 +35,14 @@ func (all Versions) listNewer(start, mode string) []Version {
 // possible.
 func (all Versions) Path(start, mode string) []string {
 	line := append([]Version{all[start]}, all.listNewer(start, mode)...)
-	end, next := make([]int, len(line)), make([]int, len(line))
+	end := make([]int, len(line))
+	next := make([]int, len(line))
 	for i := range slices.Backward(line) {
 		end[i] = i
 		for j := len(line) - 1; j > i; j-- {
 			if end[j] > end[i] && Check(line[i], line[j]).Text == "" {
-				end[i], next[i] = end[j], j
+				end[i] = end[j]
+				next[i] = j
 			}
 		}
 	}
@@ -78,11 +80,13 @@ func (all Versions) SkipRefusing(app *api.Application, check func(version string
 // Status returns status.update, or nil. An automatic mode keeps a chosen version until it is
 // installed, and only chooses the next one while the application is settled.
 func (all Versions) Status(app *api.Application, settled bool) *api.UpdateStatus {
-	at, out := app.InstalledVersion(), &api.UpdateStatus{}
+	at := app.InstalledVersion()
+	out := &api.UpdateStatus{}
 	if _, known := all[at]; !known {
 		return nil
 	}
-	policy, old := app.Spec.Update, app.Status.Update
+	policy := app.Spec.Update
+	old := app.Status.Update
 	if policy.Automatic() {
 		path := all.Path(at, policy.Mode)
 		switch {

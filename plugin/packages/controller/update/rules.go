@@ -61,9 +61,14 @@ func Check(from, to Version) Refusal {
 		}
 		return Refusal{}
 	}
-	direction, own, limits := "upgrade", from.Upgrade.Step, map[string]int64{"patches": -1, "minor": 1, "major": 0}
+	direction := "upgrade"
+	own := from.Upgrade.Step
+	limits := map[string]int64{"patches": -1, "minor": 1, "major": 0}
 	if b.LessThan(a) {
-		direction, own, limits["minor"], a, b = "downgrade", from.Downgrade.Step, 0, b, a
+		direction = "downgrade"
+		own = from.Downgrade.Step
+		limits["minor"] = 0
+		a, b = b, a
 	}
 	maps.Copy(limits, own)
 	part, size := distance(a, b)

@@ -18,7 +18,8 @@ func NextStart(windows []api.UpdateWindow, now time.Time) time.Time {
 	for ahead := range 8 {
 		day := now.UTC().Truncate(24*time.Hour).AddDate(0, 0, ahead)
 		for _, w := range windows {
-			from, to := day.Add(timeOfDay(w.From)), day.Add(timeOfDay(w.To))
+			from := day.Add(timeOfDay(w.From))
+			to := day.Add(timeOfDay(w.To))
 			if from.Before(now) {
 				from = now
 			}

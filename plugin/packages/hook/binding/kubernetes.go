@@ -281,7 +281,8 @@ func (r *kubernetesReading) instanceNamespace() {
 			r.fail(yamlio.Join(at, "nameSelector"), "%s: wanted %q, found %q", hint, r.options.Namespace, name)
 		}
 	}
-	k.Namespaces, k.NamespaceLabels = []string{r.options.Namespace}, nil
+	k.Namespaces = []string{r.options.Namespace}
+	k.NamespaceLabels = nil
 	gv, err := schema.ParseGroupVersion(k.APIVersion)
 	if err != nil {
 		return // already reported

@@ -61,7 +61,9 @@ type parser struct {
 // hook parses the configuration at a path, and records its findings. name is the name of the hook
 // in a batch binary.
 func (p *parser) hook(value *yamlio.Node, at, name string) Config {
-	p.at, p.hookName, p.names = at, name, map[string]string{}
+	p.at = at
+	p.hookName = name
+	p.names = map[string]string{}
 	config := Config{Orders: map[Type]int64{}, AllSnapshots: p.batch}
 	if p.Mapping(value, at, p.hookFields(&config, value)...) && p.Findings() == 0 {
 		p.checkConfig(&config, at)

@@ -163,8 +163,10 @@ func sum(a, b snapshot.Counts) snapshot.Counts {
 func (b *bound) stop() {
 	b.mu.Lock()
 	b.stopped = true
-	parts, namespaces := b.trackers, b.namespaces
-	b.trackers, b.namespaces = nil, nil
+	parts := b.trackers
+	namespaces := b.namespaces
+	b.trackers = nil
+	b.namespaces = nil
 	b.mu.Unlock()
 	if namespaces != nil {
 		namespaces.Stop()
@@ -254,7 +256,8 @@ func (c *chosen) Reset(bodies []map[string]any) {
 	for _, name := range names {
 		c.bound.follow(name, c.late)
 	}
-	c.names, c.late = names, true
+	c.names = names
+	c.late = true
 }
 
 func (c *chosen) Set(body map[string]any) {

@@ -109,7 +109,8 @@ func (t task) withServedKind(body map[string]any) map[string]any {
 		return body
 	}
 	body = object.Object{Body: body}.DeepCopy().Body
-	body["kind"], body["apiVersion"] = t.mapping.GVK.Kind, t.mapping.GVK.GroupVersion().String()
+	body["kind"] = t.mapping.GVK.Kind
+	body["apiVersion"] = t.mapping.GVK.GroupVersion().String()
 	return body
 }
 
@@ -161,9 +162,11 @@ func (t task) readLive(ctx context.Context) (map[string]any, error) {
 
 // patch sends the patch of the hook unchanged.
 func (t task) patch(ctx context.Context) error {
-	kind, patch := types.MergePatchType, any(t.operation.MergePatch)
+	kind := types.MergePatchType
+	patch := any(t.operation.MergePatch)
 	if t.operation.Verb == output.JSONPatchVerb {
-		kind, patch = types.JSONPatchType, t.operation.JSONPatch
+		kind = types.JSONPatchType
+		patch = t.operation.JSONPatch
 	}
 	data, err := object.EncodeJSON(patch)
 	if err != nil {

@@ -62,12 +62,14 @@ func ParseMetrics(data []byte) ([]Metric, error) {
 
 func (f *faults) metric(value *yamlio.Node, at string) Metric {
 	m := Metric{Labels: map[string]string{}}
-	hasValue, actions := false, 0
+	hasValue := false
+	actions := 0
 	short := func(action MetricAction) yamlio.Field {
 		return yamlio.Field{Key: string(action), Read: func(v *yamlio.Node, at string) {
 			actions++
 			hasValue = true
-			m.Action, m.Value = action, f.number(v, at)
+			m.Action = action
+			m.Value = f.number(v, at)
 		}}
 	}
 	before := f.Findings()

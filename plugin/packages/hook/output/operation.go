@@ -143,7 +143,8 @@ func (o Operation) Scope(namespace, instance string) (Operation, string) {
 		notes = append(notes, fmt.Sprintf("name %q became %q", o.Name, prefix+o.Name))
 		o.Name = prefix + o.Name
 	}
-	o.Namespace, o.Confined = namespace, true
+	o.Namespace = namespace
+	o.Confined = true
 	if o.Object != nil {
 		metadata, _ := o.Object["metadata"].(map[string]any)
 		o.Object = withKey(o.Object, "metadata", withKey(withKey(metadata, "namespace", namespace), "name", o.Name))

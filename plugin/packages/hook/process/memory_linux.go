@@ -15,7 +15,8 @@ func memoryOf(groups map[int]bool, limit int64) map[int]int64 {
 	if err != nil {
 		return nil // /proc existed when the program started
 	}
-	resident, members := map[int]int64{}, map[string]int{}
+	resident := map[int]int64{}
+	members := map[string]int{}
 	var total int64
 	for _, entry := range entries {
 		name := entry.Name()

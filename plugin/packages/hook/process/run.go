@@ -132,7 +132,8 @@ func follow(ctx context.Context, c Command, p *program) (*os.ProcessState, *Stop
 	defer watch.Stop()
 	done := make(chan struct{})
 	defer close(done)
-	memory, grace := c.Memory.watch(c.Owner, p.pid, done), c.Grace
+	memory := c.Memory.watch(c.Owner, p.pid, done)
+	grace := c.Grace
 	var cause error
 	for cause == nil {
 		select {

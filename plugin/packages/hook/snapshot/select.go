@@ -15,7 +15,8 @@ import (
 // The caller checks the kind. If the binding selects namespaces by labels, the caller checks
 // the namespace too.
 func Selects(k *binding.Kubernetes, body map[string]any) bool {
-	name, namespace := fieldText(body, "metadata.name"), fieldText(body, "metadata.namespace")
+	name := fieldText(body, "metadata.name")
+	namespace := fieldText(body, "metadata.namespace")
 	if len(k.Names) > 0 && !slices.Contains(k.Names, name) {
 		return false
 	}

@@ -119,7 +119,8 @@ func newEntry(ctx context.Context, k *binding.Kubernetes, ref object.Ref, body m
 		if err != nil {
 			return Entry{}, &Error{Binding: k.Name, Ref: ref, Err: err}
 		}
-		entry.Result, entry.Filtered = result, true
+		entry.Result = result
+		entry.Filtered = true
 	}
 	return entry, nil
 }

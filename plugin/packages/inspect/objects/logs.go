@@ -84,7 +84,8 @@ func findPods(ctx context.Context, live *pods.Reader, app *api.Application, warn
 func readPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod, tail int, warn func(string)) (items []report.LogLine) {
 	trouble := readiness.JudgePod(pod)
 	for _, container := range pod.ListStarted() {
-		source, name := podlog.Source{Namespace: pod.GetNamespace(), Pod: pod.GetName(), Container: container}, pod.GetName()+"/"+container
+		source := podlog.Source{Namespace: pod.GetNamespace(), Pod: pod.GetName(), Container: container}
+		name := pod.GetName() + "/" + container
 		lines, err := reader.Tail(ctx, source, trouble.Container == container && trouble.Previous, tail)
 		if err != nil {
 			warn(name + ": " + err.Error())

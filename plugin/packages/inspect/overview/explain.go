@@ -131,7 +131,9 @@ func explain(o *report.Overview) *report.Explanation {
 		state := stateOf(o, s, e.Stands != "")
 		e.Steps = append(e.Steps, report.Step{Name: s.name, State: state})
 		if state != Done && e.Stands == "" {
-			e.Stands, e.Why, stood = s.name, why(o, s), s
+			e.Stands = s.name
+			e.Why = why(o, s)
+			stood = s
 		}
 	}
 	if o.State == string(api.StateSuspended) && o.Unmet != "" {
@@ -142,7 +144,8 @@ func explain(o *report.Overview) *report.Explanation {
 	_, held := find(o.Conditions, string(status.UpdateAllowed))
 	_, isRestless := find(o.Conditions, string(status.ValuesSettled))
 	if (held && e.Stands == "") || (isRestless && failedOf(e) != Failed) {
-		e.Why, e.Next = o.Message, o.Tip
+		e.Why = o.Message
+		e.Next = o.Tip
 	}
 	return e
 }

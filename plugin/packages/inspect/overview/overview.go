@@ -48,10 +48,13 @@ func Of(f Facts, now time.Time) *report.Overview {
 	o.Conditions = conditions(f)
 	t := a.Status.Tracking
 	if t != nil {
-		o.Completed, o.Remaining, o.Operations = t.Completed, t.Remaining, tree(t.Report.Operations)
+		o.Completed = t.Completed
+		o.Remaining = t.Remaining
+		o.Operations = tree(t.Report.Operations)
 	}
 	if f.Instance != nil {
-		o.Hooks, o.LastRuns = append(o.Hooks, f.Instance.Hooks...), f.Instance.LastRuns
+		o.Hooks = append(o.Hooks, f.Instance.Hooks...)
+		o.LastRuns = f.Instance.LastRuns
 	}
 	if f.Node != nil && f.Node.Decision.Kind != "enable" {
 		o.Unmet = f.Node.Decision.Message

@@ -23,9 +23,11 @@ func adviseOnRight(why string) string {
 		if strings.Contains(found[3], "/") {
 			verbs = found[2]
 		}
-		user, rule = found[1], fmt.Sprintf("{apiGroups: [%q], resources: [%s], verbs: [%s]}", found[4], found[3], verbs)
+		user = found[1]
+		rule = fmt.Sprintf("{apiGroups: [%q], resources: [%s], verbs: [%s]}", found[4], found[3], verbs)
 	} else if found := escalationWords.FindStringSubmatch(why); found != nil {
-		user, rule = found[1], "the rules of the package's Role, because a user can grant only its own rights"
+		user = found[1]
+		rule = "the rules of the package's Role, because a user can grant only its own rights"
 	} else {
 		return ""
 	}

@@ -83,8 +83,12 @@ func instanceOf(name string, value any) (*report.Instance, error) {
 		return nil, err
 	}
 	i.Status.Tracking = trackingOf(i.Status.Tracking)
-	i.Digests, i.Values, i.Status.Settings = orEmpty(i.Digests), orEmpty(i.Values), orEmpty(i.Status.Settings)
-	i.Hooks, i.Status.Conditions, i.Status.URLs = emptyIfNil(i.Hooks), emptyIfNil(i.Status.Conditions), emptyIfNil(i.Status.URLs)
+	i.Digests = orEmpty(i.Digests)
+	i.Values = orEmpty(i.Values)
+	i.Status.Settings = orEmpty(i.Status.Settings)
+	i.Hooks = emptyIfNil(i.Hooks)
+	i.Status.Conditions = emptyIfNil(i.Status.Conditions)
+	i.Status.URLs = emptyIfNil(i.Status.URLs)
 	return i, nil
 }
 
@@ -122,7 +126,9 @@ func (h *holdings) shown(i report.Instance) (*report.Instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	cleaned.Name, cleaned.Namespace = i.Name, i.Namespace // users search by these names
+	// Users search by these names.
+	cleaned.Name = i.Name
+	cleaned.Namespace = i.Namespace
 	return cleaned, nil
 }
 
@@ -137,7 +143,8 @@ func clean[T any](value T, held *holdings) (*T, error) {
 	if err != nil {
 		return nil, fmt.Errorf("hide secrets: %w", err)
 	}
-	scrub, names := held.masker.Scrubber(held.secrets...), held.names()
+	scrub := held.masker.Scrubber(held.secrets...)
+	names := held.names()
 	return decode[T](cleanValue(body, func(text string) string {
 		for _, name := range names {
 			rest, found := strings.CutPrefix(text, name)

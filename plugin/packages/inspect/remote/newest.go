@@ -170,7 +170,9 @@ func (l lane) queue() report.Queue {
 			add(failed.Hook, "", "")
 		}
 		head := &q.Tasks[0]
-		head.Error, head.NextRetry, head.Attempts = failed.Error, failed.NextRetry, failed.Attempts
+		head.Error = failed.Error
+		head.NextRetry = failed.NextRetry
+		head.Attempts = failed.Attempts
 	}
 	q.Length = max(q.Length, len(q.Tasks))
 	return q

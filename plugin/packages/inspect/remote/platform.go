@@ -156,7 +156,8 @@ func (p Platform) unknownFormatError(ctx context.Context, q question, unknown *s
 func (p Platform) convertFailure(ctx context.Context, q question, out Output) (answer, error) {
 	masker := p.Masker
 	masker.Show = q.show
-	held, hidden := &holdings{}, error(nil)
+	held := &holdings{}
+	var hidden error
 	if !q.show {
 		held, hidden = p.listAll(ctx)
 		if hidden != nil {

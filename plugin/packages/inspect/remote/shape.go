@@ -92,7 +92,8 @@ func withStatus(of map[string]any) map[string]any {
 	if _, there := of["status"]; there {
 		return of
 	}
-	moved, status := maps.Clone(of), map[string]any{}
+	moved := maps.Clone(of)
+	status := map[string]any{}
 	for _, key := range []string{"version", "conditions", "tracking", "settings", "urls"} {
 		if value, there := moved[key]; there {
 			status[key] = value
@@ -251,7 +252,8 @@ func node(value any) (*report.Node, error) {
 	if _, there := of["effectiveOrder"]; !there {
 		n.EffectiveOrder = n.Order
 	}
-	n.Subscriptions, n.Subscribers = sorted(n.Subscriptions, older.Followees), sorted(n.Subscribers, older.Followers)
+	n.Subscriptions = sorted(n.Subscriptions, older.Followees)
+	n.Subscribers = sorted(n.Subscribers, older.Followers)
 	n.Dependencies = orEmpty(n.Dependencies)
 	return n, nil
 }

@@ -47,7 +47,8 @@ func parseQuestion(path string, query url.Values) (q question, ok bool) {
 	for _, t := range []topic{snapshots, renders, logs} {
 		if name, found := strings.CutPrefix(path, string(t)+"/"); found {
 			plain, err := url.PathUnescape(name)
-			q.topic, q.name = t, plain
+			q.topic = t
+			q.name = plain
 			return q, err == nil && plain != ""
 		}
 	}
@@ -60,9 +61,11 @@ func parseQuestion(path string, query url.Values) (q question, ok bool) {
 func (q question) spellings() [][]string {
 	switch q.topic {
 	case queues: // the newest version prints a table without -o json
-		newest, newer := []string{"queue", "dump", "-o", "json"}, []string{"queue", "dump"}
+		newest := []string{"queue", "dump", "-o", "json"}
+		newer := []string{"queue", "dump"}
 		if q.name != "" {
-			newest, newer = append(newest, "--name", q.name), append(newer, "--name", q.name)
+			newest = append(newest, "--name", q.name)
+			newer = append(newer, "--name", q.name)
 		}
 		return [][]string{newest, newer, {"queue", "list"}}
 	case nodes:

@@ -46,7 +46,8 @@ var (
 
 // Run implements Runner.
 func (s Streams) Run(ctx context.Context, c Container, command []string, input []byte) (Output, error) {
-	limit, maxBytes := s.Limit, s.MaxBytes
+	limit := s.Limit
+	maxBytes := s.MaxBytes
 	if limit == 0 {
 		limit = DefaultLimit
 	}

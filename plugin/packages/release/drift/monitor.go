@@ -147,10 +147,12 @@ func (m *Monitor) Check(ctx context.Context) {
 func (m *Monitor) listDue() (map[string][]Object, map[string]int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	out, turns := map[string][]Object{}, map[string]int{}
+	out := map[string][]Object{}
+	turns := map[string]int{}
 	for name, e := range m.state {
 		if e.pauses == 0 && len(e.objects) > 0 {
-			out[name], turns[name] = e.objects, e.turn
+			out[name] = e.objects
+			turns[name] = e.turn
 		}
 	}
 	return out, turns

@@ -60,7 +60,8 @@ func (e External) String() string {
 // valid states.
 func (a *annotations) dependency(key, prefix string, states ...string) Dependency {
 	d := Dependency{ID: strings.TrimPrefix(key, prefix)}
-	state, selects := "", false
+	state := ""
+	selects := false
 	for part := range strings.SplitSeq(a.text(key), ",") {
 		name, value, ok := strings.Cut(strings.TrimSpace(part), "=")
 		field := map[string]*string{
@@ -70,7 +71,8 @@ func (a *annotations) dependency(key, prefix string, states ...string) Dependenc
 			a.fault(key, "wanted state=%s and at least one of name, namespace, kind, group, version, each as NAME=VALUE; found %q", strings.Join(states, "|"), part)
 			return d
 		}
-		*field, selects = value, selects || name != "state"
+		*field = value
+		selects = selects || name != "state"
 	}
 	switch {
 	case !slices.Contains(states, state):
@@ -115,7 +117,8 @@ func (a *annotations) external(key, id string) External {
 	e.Kind, e.Group, _ = strings.Cut(kind, ".")
 	version, group, _ := strings.Cut(e.Group, ".")
 	if apiVersion.MatchString(version) {
-		e.Version, e.Group = version, group
+		e.Version = version
+		e.Group = group
 	}
 	if e.Kind == "" || e.Name == "" || strings.Contains(e.Name, "/") {
 		a.fault(key, "wanted KIND[.VERSION.GROUP]/NAME; found %q", a.text(key))

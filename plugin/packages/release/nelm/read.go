@@ -181,10 +181,12 @@ func (a *annotations) byName(r *Rules) {
 func (a *annotations) readDeployOn() []Moment {
 	var out []Moment
 	for _, word := range a.list(DeployOnAnnotation) {
-		stage, action := Main, word
+		stage := Main
+		action := word
 		for prefix, s := range map[string]Stage{"pre-": Before, "post-": After} {
 			if rest, ok := strings.CutPrefix(word, prefix); ok {
-				stage, action = s, rest
+				stage = s
+				action = rest
 			}
 		}
 		if action == "delete" {

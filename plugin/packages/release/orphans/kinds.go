@@ -48,7 +48,9 @@ func Parse(value any) ([]Kind, error) {
 			if group == "" || rest == "" || strings.Contains(rest, "/") {
 				return nil, fmt.Errorf("item %d: version: wanted GROUP/VERSION or VERSION, found %q", i+1, version)
 			}
-			k.Group, k.Version, k.AnyGroup = group, rest, false
+			k.Group = group
+			k.Version = rest
+			k.AnyGroup = false
 		}
 		out = append(out, k)
 	}

@@ -36,7 +36,8 @@ func Reads(files fs.FS) []Read { return slices.Collect(maps.Values(analyse(files
 
 // recordRead records that a template reads a value, and returns the value.
 func (f *frame) recordRead(at parse.Node, v value) value {
-	file, key := f.tree.ParseName, strings.Join(v.place, ".")
+	file := f.tree.ParseName
+	key := strings.Join(v.place, ".")
 	_, known := f.reads[key]
 	if !known && len(v.place) > 0 && strings.HasPrefix(file, "templates/") {
 		f.reads[key] = Read{file, f.line(f.tree, at.Position()), v.place}
