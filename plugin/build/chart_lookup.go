@@ -18,8 +18,11 @@ func (b Builder) newLookup(r release) chart.LookupFunc {
 	key := helm.Key{Name: r.name, Namespace: b.releaseNamespace(r)}
 	return func(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
 		answer, err := b.Cluster.Lookup(ctx, apiVersion, kind, namespace, name)
-		if err != nil || len(answer) == 0 || b.History == nil {
+		if err != nil {
 			return answer, err
+		}
+		if len(answer) == 0 || b.History == nil {
+			return answer, nil
 		}
 		answer = object.Copy(answer)
 		found := []map[string]any{answer}

@@ -164,8 +164,11 @@ func (b Builder) helmfileVar(ctx context.Context, v helmfile.Var) (any, error) {
 // helmfilePath returns the path of the helmfile if path is a directory.
 func (b Builder) helmfilePath(path string) (string, error) {
 	info, err := b.Files.Stat(path)
-	if err != nil || !info.IsDir() {
+	if err != nil {
 		return path, err
+	}
+	if !info.IsDir() {
+		return path, nil
 	}
 	for _, name := range helmfile.Names() {
 		if _, err := b.Files.Stat(filepath.Join(path, name)); err == nil {

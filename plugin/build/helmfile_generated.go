@@ -57,8 +57,11 @@ func (b Builder) compareWithSecond(ctx context.Context, part *helmfilePart, rend
 	}
 	of.FindHookSamples = func(ctx context.Context) ([]helm.Hook, error) {
 		second, err := renderAgain(ctx, part.Release)
-		if err != nil || len(second.releases[0].Hooks) != len(of.Hooks) {
+		if err != nil {
 			return nil, err
+		}
+		if len(second.releases[0].Hooks) != len(of.Hooks) {
+			return nil, nil
 		}
 		samples := slices.Clone(of.Hooks)
 		for i, other := range second.releases[0].Hooks {

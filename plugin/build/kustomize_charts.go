@@ -49,8 +49,11 @@ func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmCh
 	}
 	first, err := render()
 	secrets := first.listSecretValues()
-	if err != nil || len(secrets) == 0 {
+	if err != nil {
 		return first.Set, err
+	}
+	if len(secrets) == 0 {
+		return first.Set, nil
 	}
 	b.FindUnusedValues = false
 	second, err := render()

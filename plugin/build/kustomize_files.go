@@ -57,8 +57,11 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 		return nil, fs.ErrNotExist
 	}
 	data, err := o.tree.ReadFile(path)
-	if err != nil || o.convert == nil {
+	if err != nil {
 		return data, err
+	}
+	if o.convert == nil {
+		return data, nil
 	}
 	data, err = o.convert(path, data)
 	if err != nil {

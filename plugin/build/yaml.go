@@ -141,8 +141,11 @@ type lister struct {
 
 func (l *lister) list(dir string) error {
 	canonical, err := l.tree.Resolve(dir)
-	if err != nil || l.seen[canonical] {
+	if err != nil {
 		return err
+	}
+	if l.seen[canonical] {
+		return nil
 	}
 	l.seen[canonical] = true
 	entries, err := l.tree.ReadDir(dir)

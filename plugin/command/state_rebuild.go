@@ -93,8 +93,11 @@ func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *records.Lo
 	}
 	for _, place := range places {
 		found, err := records.FindUnlisted(ctx, env.Loader(), k, place, o.manager)
-		if err != nil || len(found) > 0 {
+		if err != nil {
 			return place, found, err
+		}
+		if len(found) > 0 {
+			return place, found, nil
 		}
 	}
 	return rec, nil, nil

@@ -157,8 +157,11 @@ func addServerVersions(ctx context.Context, env *cli.Env, result *info.Versions)
 // It warns if there are several leaders.
 func addControllerVersion(ctx context.Context, env *cli.Env, client *cluster.Client, result *info.Versions) error {
 	leaders, err := controller.FindLeaders(ctx, client)
-	if err != nil || len(leaders) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(leaders) == 0 {
+		return nil
 	}
 	leader := leaders[0]
 	result.Controller = &info.ControllerVersion{Version: leader.Version, Namespace: leader.Namespace, Holder: leader.Holder}

@@ -178,8 +178,11 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run.Run, error) {
 	for {
 		err := d.showRun(ctx, r, d.showPlan)
-		if err != nil || o.run.Agreed {
+		if err != nil {
 			return r, err
+		}
+		if o.run.Agreed {
+			return r, nil
 		}
 		restores, err := d.confirmSecrets(ctx, r)
 		if restores {
@@ -189,12 +192,18 @@ func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run
 			}
 			continue
 		}
-		if err != nil || r.Question() == "" {
+		if err != nil {
 			return r, err
 		}
+		if r.Question() == "" {
+			return r, nil
+		}
 		except, err := d.confirm(ctx, r.Question(), r.Plan())
-		if err != nil || except == nil {
+		if err != nil {
 			return r, err
+		}
+		if except == nil {
+			return r, nil
 		}
 		r, err = r.Without(ctx, except)
 		if err != nil {

@@ -49,8 +49,11 @@ func (p *Planned) findUndeployed(ctx context.Context, m plan.Manifest, w *histor
 		return nil, errors.New("the history is unavailable")
 	}
 	found, err := rollback.FindInterrupted(w.History(), w.Number(), isApply)
-	if err != nil || found == nil || len(found.Changed) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if found == nil || len(found.Changed) == 0 {
+		return nil, nil
 	}
 	found.Live, err = p.readLive(ctx, found.ToRead())
 	if err != nil {
@@ -62,8 +65,11 @@ func (p *Planned) findUndeployed(ctx context.Context, m plan.Manifest, w *histor
 		}
 	}
 	isDeployed, err := p.isDeployed(ctx, m, found)
-	if err != nil || isDeployed {
+	if err != nil {
 		return nil, err
+	}
+	if isDeployed {
+		return nil, nil
 	}
 	return found, nil
 }

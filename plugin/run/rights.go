@@ -27,8 +27,11 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Rig
 		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
 		return nil
 	}
-	if err != nil || len(missing) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(missing) == 0 {
+		return nil
 	}
 	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):"
 	for _, right := range missing {

@@ -35,8 +35,11 @@ func (s *Store) acquire(ctx context.Context, at Address, operation string) (l *l
 			return nil, false, fmt.Errorf("locking manifest %q: %w", manifest, err)
 		}
 		taken, err := s.takeOver(ctx, l, sentAt, watched)
-		if err != nil || taken {
+		if err != nil {
 			return l, false, err
+		}
+		if taken {
+			return l, false, nil
 		}
 	}
 }
@@ -60,8 +63,11 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 		found := watched.judge(u, s.clock().Now(), s.Wait)
 		if found == leaseFree || l.isOwn(u) { // its holder may have handed it over
 			taken, err := s.update(ctx, l, u)
-			if err != nil || taken {
+			if err != nil {
 				return taken, err
+			}
+			if taken {
+				return taken, nil
 			}
 			continue // another run was faster
 		}

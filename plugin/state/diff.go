@@ -131,8 +131,11 @@ func nearest(rec *Record, found []int, k Key) int {
 // Has reports whether an entry has the content of a built object.
 func (e Entry) Has(o object.Object, h mask.Hasher) (bool, error) {
 	same, err := h.Matches(o.Body, e.ContentHash)
-	if same || err != nil || e.Key.Namespace == o.Namespace() {
+	if err != nil {
 		return same, err
+	}
+	if same || e.Key.Namespace == o.Namespace() {
+		return same, nil
 	}
 	return h.Matches(asRecorded(o, e.Key), e.ContentHash)
 }

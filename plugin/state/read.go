@@ -49,8 +49,11 @@ func (s *Store) read(ctx context.Context, name string) (*group, *draft, []bodyPa
 // readShards reads the ConfigMaps of a record; none if it doesn't exist.
 func (s *Store) readShards(ctx context.Context, manifest string) ([]*shard, error) {
 	first, err := s.readFirst(ctx, manifest)
-	if err != nil || first == nil {
+	if err != nil {
 		return nil, err
+	}
+	if first == nil {
+		return nil, nil
 	}
 	count, err := shardCount(first)
 	if err != nil {

@@ -149,8 +149,11 @@ func parseMetadata(value string) (Metadata, error) {
 		return m, nil
 	}
 	at, err := takeString(fields, fieldLastSyncedAt)
-	if err != nil || at == "" {
+	if err != nil {
 		return m, err
+	}
+	if at == "" {
+		return m, nil
 	}
 	m.LastSyncedAt, err = time.Parse(time.RFC3339, at)
 	if err != nil {

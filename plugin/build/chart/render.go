@@ -86,8 +86,11 @@ func (l *lookups) lookup(apiVersion, kind, namespace, name string) (map[string]a
 		return map[string]any{}, nil
 	}
 	found, err := l.answer(l.ctx, apiVersion, kind, namespace, name)
-	if err != nil || found == nil {
+	if err != nil {
 		return map[string]any{}, err
+	}
+	if found == nil {
+		return map[string]any{}, nil
 	}
 	return found, nil
 }

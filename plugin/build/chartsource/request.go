@@ -28,8 +28,11 @@ type login struct {
 // getText fetches a file of at most limit bytes, which the server may compress.
 func (w *web) getText(ctx context.Context, u *url.URL, limit int64) ([]byte, error) {
 	data, isEncoded, err := w.get(ctx, u, "gzip", limit)
-	if err != nil || !isEncoded {
+	if err != nil {
 		return data, err
+	}
+	if !isEncoded {
+		return data, nil
 	}
 	data, err = decompress(data, limit)
 	if err != nil {
@@ -84,8 +87,11 @@ func (w *web) sendWithLogins(ctx context.Context, u *url.URL, encoding string) (
 	}
 	for ; ; logins = logins[1:] {
 		response, err := w.send(ctx, u, encoding, logins[0])
-		if err != nil || response.StatusCode != http.StatusUnauthorized || len(logins) == 1 {
+		if err != nil {
 			return response, err
+		}
+		if response.StatusCode != http.StatusUnauthorized || len(logins) == 1 {
+			return response, nil
 		}
 		_ = response.Body.Close() // it was only read
 	}

@@ -60,8 +60,11 @@ func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, 
 		return nil, nil, err
 	}
 	all, err = p.template(ctx, in, states)
-	if err != nil || !in.fetchesSecrets() {
+	if err != nil {
 		return all, nil, err
+	}
+	if !in.fetchesSecrets() {
+		return all, nil, nil
 	}
 	secrets, err = p.fetchedValues(ctx, in, states, all)
 	return all, secrets, err

@@ -80,8 +80,11 @@ func (c *Client) upload(ctx context.Context, to *remote.Repository, p packed, ta
 	for _, b := range p.blobs {
 		err := c.retryTransfer(ctx, func(ctx context.Context) error {
 			there, err := to.Exists(ctx, b.descriptor)
-			if err != nil || there {
+			if err != nil {
 				return err
+			}
+			if there {
+				return nil
 			}
 			return ignoreExists(to.Push(ctx, b.descriptor, b.reader()))
 		})

@@ -75,8 +75,11 @@ func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Obje
 			owner.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: guess.Group + "/", Kind: guess.Kind, Name: guess.Name}})
 		}
 		current = owner
-		if owner == nil || err != nil {
+		if err != nil {
 			return nil, err
+		}
+		if owner == nil {
+			return nil, nil
 		}
 	}
 	return chain, nil

@@ -32,8 +32,11 @@ func (e *Env) credentialPlugins() (clientcmdapi.PluginPolicy, error) {
 	if text != "" {
 		e.Warn(text)
 	}
-	if err != nil || preferences == nil {
+	if err != nil {
 		return clientcmdapi.PluginPolicy{}, err
+	}
+	if preferences == nil {
+		return clientcmdapi.PluginPolicy{}, nil
 	}
 	policy := clientcmdapi.PluginPolicy{PolicyType: clientcmdapi.PolicyType(preferences.CredentialPluginPolicy)}
 	for _, entry := range preferences.CredentialPluginAllowlist {

@@ -88,8 +88,11 @@ func (f *follower) lines(ctx context.Context, name string, last *report.Logs, sh
 				return err
 			})
 		}
-		if err != nil || ctx.Err() != nil {
+		if err != nil {
 			return err
+		}
+		if ctx.Err() != nil {
+			return nil
 		}
 		if logs.Journal != id { // the lines of another process have their own numbers
 			query = journal.Query{}

@@ -346,8 +346,11 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 
 func (o *hooksRunOptions) print(env *cli.Env, runs *report.HookRuns) error {
 	err := env.PrintResult(o.output, runs, func(to printers.Options) error { return packageprinters.HookRuns(runs, to) })
-	if err != nil || !runs.Failed() {
+	if err != nil {
 		return err
+	}
+	if !runs.Failed() {
+		return nil
 	}
 	failed := 0
 	for _, r := range runs.Runs {

@@ -76,8 +76,11 @@ func (o *askOptions) instancesAndQueues(ctx context.Context, env *cli.Env) (map[
 	defer cancel()
 	transport, err := o.transport(ctx, env)
 	_, deckhouse := transport.(remote.Platform)
-	if deckhouse || err != nil {
+	if err != nil {
 		return nil, nil, err
+	}
+	if deckhouse {
+		return nil, nil, nil
 	}
 	client := debug.Client{Transport: transport, Masker: env.Masker(false)}
 	all, err := client.Instances(ctx)

@@ -105,8 +105,11 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env, text string) error 
 		logs.Items = []report.LogLine{}
 	}
 	err = o.print(env, logs)
-	if err != nil || !o.follow {
+	if err != nil {
 		return err
+	}
+	if !o.follow {
+		return nil
 	}
 	return newFollower(env, &o.ask, name, client).lines(ctx, name, logs, o.print)
 }

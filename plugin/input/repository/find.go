@@ -65,8 +65,11 @@ func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 
 // skipForeign skips hidden directories, those of package managers, and the contents of charts.
 func skipForeign(dir fs.FS, at string, err error) error {
-	if err != nil || at == "." {
+	if err != nil {
 		return err
+	}
+	if at == "." {
+		return nil
 	}
 	name := path.Base(at)
 	_, notInChart := fs.Stat(dir, path.Join(path.Dir(at), "Chart.yaml"))

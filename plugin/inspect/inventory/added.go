@@ -36,14 +36,20 @@ func (c Comparison) findAdded(ctx context.Context, rec *state.Record, e state.En
 	body := e.LastApplied()
 	if body != nil {
 		strategy, err := rules.StrategyOf(body)
-		if err != nil || strategy.LeftAlone() {
+		if err != nil {
 			return nil, err
+		}
+		if strategy.LeftAlone() {
+			return nil, nil
 		}
 		search.Desired = compare.Normalize(body)
 	}
 	list, err := search.Find()
-	if err != nil || len(list) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(list) == 0 {
+		return nil, nil
 	}
 	if search.Desired == nil {
 		// Only if our fields match the hash, no person has taken over a field of the files.

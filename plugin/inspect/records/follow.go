@@ -45,8 +45,11 @@ func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func
 			return ctx.Err()
 		}
 		done, err := show(found, lost)
-		if done || err != nil {
+		if err != nil {
 			return err
+		}
+		if done {
+			return nil
 		}
 		select {
 		case <-ctx.Done():

@@ -58,8 +58,11 @@ func (u untracking) write(ctx context.Context, client *cluster.Client, f invento
 		return nil
 	}
 	patch, err := u.patch(f.Object)
-	if err != nil || patch == nil {
+	if err != nil {
 		return err
+	}
+	if patch == nil {
+		return nil
 	}
 	namespace := f.Object.GetNamespace()
 	name := f.Object.GetName()

@@ -43,8 +43,11 @@ func (k *Lookup) Rename(ctx context.Context, old, next *state.Record) (err error
 func (k *Lookup) RenameTo(ctx context.Context, from state.Address, manifest, environment string) error {
 	k.Refresh()
 	old, err := k.Reader.Read(ctx, from)
-	if err != nil || !old.Exists {
+	if err != nil {
 		return err
+	}
+	if !old.Exists {
+		return nil
 	}
 	next, err := k.Reader.Find(ctx, manifest, environment)
 	if err != nil {

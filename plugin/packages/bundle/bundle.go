@@ -133,8 +133,11 @@ func (r *bundleReader) definition() error {
 
 func (r *bundleReader) digests() error {
 	f, err := r.file(DigestsFile)
-	if err != nil || f == nil {
+	if err != nil {
 		return err
+	}
+	if f == nil {
+		return nil
 	}
 	digests, findings := ParseDigests(f.Data, f.Name)
 	r.bundle.Digests = digests
@@ -213,8 +216,11 @@ func (r *bundleReader) entries(dir string) ([]fs.DirEntry, error) {
 
 func (r *bundleReader) changelog() error {
 	f, err := r.file(ChangelogFile)
-	if err != nil || f == nil {
+	if err != nil {
 		return err
+	}
+	if f == nil {
+		return nil
 	}
 	changelog, findings := ParseChangelog(f.Data, f.Name)
 	r.bundle.Changelog = changelog

@@ -113,8 +113,11 @@ func (r *applications) submitDesired(ctx context.Context, app *api.Application) 
 		return reconcile.Result{}, fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	err = r.writeStatus(ctx, app)
-	if err != nil || !r.waitsForTarget(app) {
+	if err != nil {
 		return reconcile.Result{}, err
+	}
+	if !r.waitsForTarget(app) {
+		return reconcile.Result{}, nil
 	}
 	return reconcile.Result{RequeueAfter: heldPause}, nil
 }

@@ -88,8 +88,11 @@ func ReadLeader(ctx context.Context, c *cluster.Client, namespace string) (*Lead
 		return nil, fmt.Errorf("find the packages controller: %w", err)
 	}
 	leader, held, err := findHolder(lease)
-	if err != nil || !held {
+	if err != nil {
 		return nil, err
+	}
+	if !held {
+		return nil, nil
 	}
 	return &leader, nil
 }

@@ -115,8 +115,11 @@ func readRights(ctx context.Context, c *cluster.Client) (Rights, error) {
 		kind, name string
 	}{{RightsCommon, "ClusterRole", nameCommon}, {RightsMinimal, "ClusterRole", nameMinimal}, {RightsAll, "ClusterRoleBinding", name}} {
 		found, err := get(ctx, c, schema.GroupKind{Group: "rbac.authorization.k8s.io", Kind: sign.kind}, "", sign.name)
-		if found != nil || err != nil {
+		if err != nil {
 			return sign.rights, err
+		}
+		if found != nil {
+			return sign.rights, nil
 		}
 	}
 	return RightsNone, nil

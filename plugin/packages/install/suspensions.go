@@ -32,8 +32,11 @@ type Suspension struct {
 // change gets the modules of the cluster. Versions that it doesn't set are unknown, and suspend nothing.
 func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*controller.Facts)) ([]Suspension, error) {
 	apps, err := listTyped[api.Application](ctx, c, api.KindApplication)
-	if err != nil || len(apps) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(apps) == 0 {
+		return nil, nil
 	}
 	modules, err := listTyped[api.Module](ctx, c, api.KindModule)
 	if err != nil {

@@ -99,8 +99,11 @@ func (u *upgrade) watchMissing(ctx context.Context, st *stage, written *sync.Map
 func (s *Service) createMissing(ctx context.Context, id identity, all arranged) (out Restored, err error) {
 	out.Expected = all.listExpected()
 	missing, err := drift.Absent(ctx, s.Cluster, id.instance, out.Expected)
-	if err != nil || len(missing) == 0 {
+	if err != nil {
 		return out, err
+	}
+	if len(missing) == 0 {
+		return out, nil
 	}
 	parts := slices.DeleteFunc(all.parts, func(p part) bool { return !slices.Contains(missing, p.object.Ref()) })
 	for i, p := range parts {

@@ -25,8 +25,11 @@ func (u *upgrade) isUnchanged(ctx context.Context, last *Revision) (bool, error)
 			return false, err
 		}
 		same, err := u.matches(ctx, last)
-		if err != nil || !same {
+		if err != nil {
 			return false, err
+		}
+		if !same {
+			return false, nil
 		}
 	}
 	return true, nil
@@ -42,8 +45,11 @@ func (u *upgrade) matches(ctx context.Context, last *Revision) (bool, error) {
 		return false, err
 	}
 	sum, err := (Request{Objects: u.Objects, Hooks: last.Hooks}).Checksum()
-	if err != nil || sum != last.Checksum {
+	if err != nil {
 		return false, err
+	}
+	if sum != last.Checksum {
+		return false, nil
 	}
 	stored := withoutTests(last.Hooks)
 	rendered := withoutTests(u.Hooks)

@@ -69,8 +69,11 @@ func (s *Service) startUninstall(ctx context.Context, r *record) (arranged, erro
 		return arranged{}, err
 	}
 	hooks, err := s.arrange(ctx, r.id, dropInvalid(last.Objects), readableHooks(last.Hooks))
-	if err != nil || last.trust == proven {
+	if err != nil {
 		return hooks, err
+	}
+	if last.trust == proven {
+		return hooks, nil
 	}
 	var left []object.Ref
 	for _, stage := range nelm.Stages() {

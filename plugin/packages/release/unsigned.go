@@ -65,8 +65,11 @@ func (u *upgrade) hasSameObjects(r *Revision) (bool, error) {
 		return false, err
 	}
 	b, err := json.Marshal(stored.Hooks)
-	if err != nil || (string(a) != string(b) && len(desired)+len(stored.Hooks) > 0) {
+	if err != nil {
 		return false, err
+	}
+	if string(a) != string(b) && len(desired)+len(stored.Hooks) > 0 {
+		return false, nil
 	}
 	for _, action := range []nelm.Action{nelm.Install, nelm.Upgrade} {
 		manifest, err := manifestOf(u.objectsToRecord(u.arranged, action))

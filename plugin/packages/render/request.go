@@ -85,8 +85,11 @@ func (r Request) space() confine.Space {
 // instance.
 func (r Request) lookup(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
 	err := r.space().CheckLookup(apiVersion, kind, namespace, name)
-	if err != nil || r.Lookup == nil {
+	if err != nil {
 		return nil, err
+	}
+	if r.Lookup == nil {
+		return nil, nil
 	}
 	return r.Lookup(ctx, apiVersion, kind, namespace, name)
 }

@@ -33,8 +33,11 @@ func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 
 func (w *world) checkBudgets(ctx context.Context, namespace string) (out []finding, unread error) {
 	pods, err := w.listPods(ctx, namespace)
-	if err != nil || len(pods) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(pods) == 0 {
+		return nil, nil
 	}
 	now, later := w.predictBackends(namespace, pods)
 	before, unread := w.listBefore(ctx, disruptionBudgetKind, namespace)

@@ -78,8 +78,11 @@ func (w *world) findBudgets(ctx context.Context, namespace string) ([]budget, er
 
 func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
 	quotas, err := w.listAfter(ctx, quotaKind, namespace)
-	if err != nil || len(quotas) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(quotas) == 0 {
+		return nil, nil
 	}
 	defaults, err := w.listDefaults(ctx, namespace)
 	live, _ := w.listBefore(ctx, quotaKind, namespace) // listAfter has read it

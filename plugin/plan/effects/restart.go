@@ -94,8 +94,11 @@ func (w *world) isRelieved(ctx context.Context, c *change, cache *cluster.Cache[
 func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, error) {
 	served := &servedPods{sets.New[*change](), sets.New[string]()}
 	services, err := w.listBefore(ctx, serviceKind, namespace)
-	if err != nil || len(services) == 0 {
+	if err != nil {
 		return served, err
+	}
+	if len(services) == 0 {
+		return served, nil
 	}
 	pods, err := w.listPods(ctx, namespace)
 	now, _ := w.predictBackends(namespace, pods)

@@ -31,8 +31,11 @@ type rivalry struct {
 // planRivals deletes each departing workload before a new one that it can't run beside. If one of them stays, the new one is refused.
 func (s *search) planRivals(ctx context.Context) error {
 	all, err := s.findRivalries(ctx)
-	if err != nil || len(all) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(all) == 0 {
+		return nil
 	}
 	obstacle := slices.IndexFunc(s.plan.Objects, keepsDeletions)
 	for _, r := range all {
@@ -167,8 +170,11 @@ func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Obj
 		}
 	}
 	shared, err := s.describeSharedClaim(ctx, old, o)
-	if shared != "" || err != nil {
+	if err != nil {
 		return shared, err
+	}
+	if shared != "" {
+		return shared, nil
 	}
 	return s.describeSharedPort(ctx, old, o)
 }

@@ -10,8 +10,11 @@ func refuseTakenOver(ctx context.Context, t *target) error {
 		return nil
 	}
 	claim, err := t.planner.Claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
-	if err != nil || (claim.ContentHash != "" && claim.ContentHash == t.ContentHash) {
+	if err != nil {
 		return err
+	}
+	if claim.ContentHash != "" && claim.ContentHash == t.ContentHash {
+		return nil
 	}
 	respectClaim(t, claim)
 	return nil

@@ -65,8 +65,11 @@ func (t *target) hasLabelOfSibling() bool {
 func findClaim(ctx context.Context, t *target) (Claim, error) {
 	claims := t.planner.Claims
 	claim, err := claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
-	if claim.Manifest != "" || err != nil || claims == nil || t.label == "" || t.hasLabelOfSibling() {
+	if err != nil {
 		return claim, err
+	}
+	if claim.Manifest != "" || claims == nil || t.label == "" || t.hasLabelOfSibling() {
+		return claim, nil
 	}
 	claim, err = claims.FindOutside(ctx, t.Ref)
 	switch {

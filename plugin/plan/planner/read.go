@@ -174,8 +174,11 @@ func (r *kindRead) read(ctx context.Context) ([]*unstructured.Unstructured, erro
 		return r.list(ctx, false)
 	}
 	list, err := r.list(ctx, true)
-	if err != nil || r.proveAll(list) {
+	if err != nil {
 		return list, err
+	}
+	if r.proveAll(list) {
+		return list, nil
 	}
 	return r.list(ctx, false)
 }

@@ -150,8 +150,11 @@ func digestObject(o *plan.Object, d Digester) (Object, error) {
 		return out, nil
 	}
 	out.Effect, err = digestChange(o, o.FullChange(), d)
-	if err != nil || len(o.Diff.LeftToCluster) == 0 {
+	if err != nil {
 		return out, err
+	}
+	if len(o.Diff.LeftToCluster) == 0 {
+		return out, nil
 	}
 	fixed, err := digestChange(o, o.Change(), d)
 	out.Fixed = &fixed

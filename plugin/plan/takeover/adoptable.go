@@ -54,8 +54,11 @@ func (a *Adoptables) AppliedFields(ctx context.Context, m cluster.Mapping, live 
 // label that Helm adds to the rendered object.
 func (a *Adoptables) AppliedFieldsWithoutHelmLabel(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, rendered object.Object) (map[string]any, error) {
 	body, err := a.AppliedFields(ctx, m, live)
-	if err != nil || fields.TextAt(rendered.Body, "metadata", "labels", helm.ManagedByLabel) != "" {
+	if err != nil {
 		return body, err
+	}
+	if fields.TextAt(rendered.Body, "metadata", "labels", helm.ManagedByLabel) != "" {
+		return body, nil
 	}
 	return compare.WithoutMetadata(body, "labels", helm.ManagedByLabel), nil
 }

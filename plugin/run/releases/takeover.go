@@ -128,8 +128,11 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 // belong to another release or to another record by now are left alone.
 func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) error {
 	missing, err := s.findMissingObjects(ctx, t)
-	if err != nil || len(missing) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(missing) == 0 {
+		return nil
 	}
 	entries := make([]state.Entry, 0, len(missing))
 	for k := range missing {

@@ -36,8 +36,11 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 			d.Bodies = append(d.Bodies, encoded[id])
 		}
 		packed, err := d.encode()
-		if err != nil || len(packed) <= maxBytes || (!withSpares && !h.dropOldest()) {
+		if err != nil {
 			return &d, packed, err
+		}
+		if len(packed) <= maxBytes || (!withSpares && !h.dropOldest()) {
+			return &d, packed, nil
 		}
 	}
 }

@@ -89,8 +89,11 @@ func (s *secret) read(ctx context.Context) (*History, error) {
 // readOwn returns the record's part of the document, or nil.
 func (s *secret) readOwn(ctx context.Context) (*document, error) {
 	err := s.fetch(ctx)
-	if err != nil || len(s.packed) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(s.packed) == 0 {
+		return nil, nil
 	}
 	d, err := decode(s.packed)
 	if err != nil {

@@ -26,12 +26,18 @@ func (n *node) readContent() ([]byte, error) {
 		return data, err
 	}
 	current, err := os.ReadFile(n.path)
-	if err != nil || hasID(current, n.id) {
+	if err != nil {
 		return current, err
 	}
+	if hasID(current, n.id) {
+		return current, nil
+	}
 	staged, err := n.repository.ask("./"+n.name+"\n", 1, "hash-object", "--stdin-paths")
-	if err != nil || staged[0] == n.id {
+	if err != nil {
 		return current, err
+	}
+	if staged[0] == n.id {
+		return current, nil
 	}
 	stored, data, err := n.readBlob()
 	if hasID(bytes.ReplaceAll(current, crlf, lf), staged[0]) && !bytes.Contains(stored, crlf) { // git sees no change of line ends

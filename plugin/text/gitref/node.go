@@ -61,13 +61,19 @@ func (t *Tree) walk(at *node, path string, links int) (_ *node, err error) {
 		if at != nil && at.mode&fs.ModeSymlink != 0 {
 			var target string
 			target, err = at.readLink()
-			if err != nil || links == maxLinks {
+			if err != nil {
 				return nil, err
+			}
+			if links == maxLinks {
+				return nil, nil
 			}
 			at, err = t.walk(at.parent, target, links+1)
 		}
-		if at == nil || err != nil {
+		if err != nil {
 			return nil, err
+		}
+		if at == nil {
+			return nil, nil
 		}
 	}
 	return at, nil

@@ -23,8 +23,11 @@ func IsHash(text string) bool { return hashText.MatchString(text) }
 // older if it is an ancestor. If the clone lacks the other commit, or the history between the two, their times decide.
 func FindOlderHead(ctx context.Context, inputs []string, than Commit) (head Commit, isOlder bool, err error) {
 	r, head, err := findHead(ctx, inputs)
-	if err != nil || !IsHash(than.Hash) {
+	if err != nil {
 		return head, false, err
+	}
+	if !IsHash(than.Hash) {
+		return head, false, nil
 	}
 	other, err := r.readCommit(than.Hash)
 	switch {

@@ -163,8 +163,11 @@ func decodeYAML(text []byte) (root *Node, err error) {
 		decoder := yaml.NewDecoder(bytes.NewReader(text))
 		var first, next Node
 		err := decoder.Decode(&first)
-		if err != nil || len(first.Content) == 0 {
+		if err != nil {
 			return err
+		}
+		if len(first.Content) == 0 {
+			return nil
 		}
 		root = first.Content[0]
 		if err := decoder.Decode(&next); err != nil {

@@ -59,8 +59,11 @@ func (s *server) work() error {
 		said := s.render(<-s.frames)
 		said.Last = needsRestart(s.memory)
 		err := s.write(s.out, said)
-		if err != nil || said.Last {
+		if err != nil {
 			return err
+		}
+		if said.Last {
+			return nil
 		}
 	}
 }

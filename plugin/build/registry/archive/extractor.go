@@ -158,8 +158,11 @@ func (x *Extractor) directory(name string) error {
 		return nil
 	}
 	there, err := x.preparePath(name, true)
-	if err != nil || there {
+	if err != nil {
 		return err
+	}
+	if there {
+		return nil
 	}
 	return x.mkdir(name)
 }

@@ -61,8 +61,11 @@ func walk(root string, visit func(path, name string, info fs.FileInfo) error) er
 			return filepath.SkipDir
 		}
 		name, err := filepath.Rel(root, path)
-		if err != nil || hidden || info.IsDir() {
+		if err != nil {
 			return err
+		}
+		if hidden || info.IsDir() {
+			return nil
 		}
 		return visit(path, name, info)
 	})

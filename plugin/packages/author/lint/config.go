@@ -52,8 +52,11 @@ func FindConfig(dir string) (string, error) {
 			return "", err
 		}
 		full, err := filepath.Abs(dir)
-		if err != nil || full == filepath.Dir(full) {
+		if err != nil {
 			return "", err
+		}
+		if full == filepath.Dir(full) {
+			return "", nil
 		}
 	}
 }

@@ -50,8 +50,11 @@ func Example(name string) ([]File, error) {
 // readEmbedded returns the files of an embedded directory, with the name of the package in them.
 func readEmbedded(dir, name string) (files []File, err error) {
 	err = fs.WalkDir(embedded, dir, func(from string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+		if err != nil {
 			return err
+		}
+		if entry.IsDir() {
+			return nil
 		}
 		data, err := embedded.ReadFile(from)
 		files = append(files, File{Name: from[len(dir)+1:], Data: bytes.ReplaceAll(data, []byte(placeholder), []byte(name))})

@@ -56,8 +56,11 @@ func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 		return refuse("metadata.name: wanted at most %d characters, found %d", api.MaxInstanceName, n), nil
 	}
 	version, verdict, err := j.findVersion(ctx)
-	if err != nil || verdict.Refused != "" {
+	if err != nil {
 		return verdict, err
+	}
+	if verdict.Refused != "" {
+		return verdict, nil
 	}
 	j.installed, err = j.findInstalledVersion(ctx)
 	if err != nil {
@@ -68,8 +71,11 @@ func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 		return remarks, nil
 	}
 	verdict, err = j.checkSettings(ctx, version)
-	if err != nil || verdict.Refused != "" {
+	if err != nil {
 		return verdict, err
+	}
+	if verdict.Refused != "" {
+		return verdict, nil
 	}
 	verdict.Warnings = append(verdict.Warnings, remarks.Warnings...)
 	text := j.checkRequirements(version)

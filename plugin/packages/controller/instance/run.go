@@ -61,8 +61,11 @@ func (i *Instance) applyResult(ctx context.Context, result hook.Result, c Cluste
 		Values: before, Objects: c,
 		CheckValues: func(values map[string]any) error { return i.sources.Check(ctx, values, schema.Check{Old: before}) },
 	})
-	if err != nil || !taken.Changed {
+	if err != nil {
 		return false, err
+	}
+	if !taken.Changed {
+		return false, nil
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()

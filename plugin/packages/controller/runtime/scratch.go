@@ -103,8 +103,11 @@ func (s *Scratch) deleteAbandoned(log *slog.Logger) (err error) {
 func clearLeft(path string, isDir bool, log *slog.Logger) error {
 	if isDir {
 		lock, held, err := tryLock(filepath.Join(path, lockFile))
-		if err != nil || !held {
+		if err != nil {
 			return err
+		}
+		if !held {
+			return nil
 		}
 		defer lock.Close()
 		ended, err := process.EndStrays(path)

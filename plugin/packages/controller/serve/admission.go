@@ -142,8 +142,11 @@ func (f *facts) HasPackage(ctx context.Context, name string) (bool, error) {
 // Version implements admission.Facts.
 func (f *facts) Version(ctx context.Context, name string) (*api.ApplicationPackageVersion, error) {
 	u, err := f.get(ctx, api.KindApplicationPackageVersion, name)
-	if u == nil || err != nil {
+	if err != nil {
 		return nil, err
+	}
+	if u == nil {
+		return nil, nil
 	}
 	v := &api.ApplicationPackageVersion{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, v); err != nil {

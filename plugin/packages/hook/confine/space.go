@@ -111,8 +111,11 @@ func (e *Error) Error() string {
 // Kinds.
 func (s Space) Check(objects []object.Object) error {
 	faults, err := s.Faults(objects)
-	if err != nil || len(faults) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(faults) == 0 {
+		return nil
 	}
 	return &Error{Namespace: s.Namespace, Faults: faults}
 }

@@ -196,8 +196,11 @@ func propagation(v output.Verb) metav1.DeletionPropagation {
 // under the same name in the meantime.
 func (t task) remove(ctx context.Context) error {
 	live, err := t.readLive(ctx)
-	if live == nil || err != nil {
+	if err != nil {
 		return err
+	}
+	if live == nil {
+		return nil
 	}
 	uid := (&unstructured.Unstructured{Object: live}).GetUID()
 	err = t.Client.Delete(ctx, t.mapping, t.namespace, t.operation.Name,

@@ -26,8 +26,11 @@ func EndStrays(dir string) (ended int, err error) {
 	seen := map[int]bool{}
 	for range strayLooks { // a process may start another before it is killed
 		strays, err := straysOf(dir)
-		if err != nil || len(strays) == 0 {
+		if err != nil {
 			return len(seen), err
+		}
+		if len(strays) == 0 {
+			return len(seen), nil
 		}
 		var faults []error
 		for _, pid := range strays {

@@ -17,8 +17,11 @@ func (p Platform) convergence(ctx context.Context, q question, data []byte) (*re
 		return nil, &shapeError{wanted: "converged"}
 	}
 	out, err := decode[report.Convergence](found)
-	if err != nil || q.show {
+	if err != nil {
 		return out, err
+	}
+	if q.show {
+		return out, nil
 	}
 	held, err := p.listAll(ctx)
 	if err != nil {
@@ -46,8 +49,11 @@ func (p Platform) parseGlobal(q question, data []byte) (*report.Global, error) {
 		return nil, err
 	}
 	out, err := decode[report.Global](info)
-	if err != nil || q.show {
+	if err != nil {
 		return out, err
+	}
+	if q.show {
+		return out, nil
 	}
 	out.Values = mask.Texts(out.Values)
 	return clean(*out, &holdings{secrets: secretsIn(found), masker: p.Masker})

@@ -168,8 +168,11 @@ func queuesOf(data []byte) (*report.Queues, error) {
 // snapshotsOf parses snapshots. It returns nil if the application doesn't exist.
 func snapshotsOf(data []byte) (*report.Snapshots, error) {
 	found, err := read(data)
-	if found == nil || err != nil {
+	if err != nil {
 		return nil, err
+	}
+	if found == nil {
+		return nil, nil
 	}
 	all, err := decode[report.Snapshots](found)
 	if err != nil {
