@@ -2,10 +2,10 @@ package printers
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -40,7 +40,7 @@ func (l EffectLine) Sign() string {
 func FoldEffects(list []plan.Effect, names Names) []EffectLine {
 	var out []EffectLine
 	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
-		texts := foldEqualEffects(slices.DeleteFunc(slices.Clone(list), func(e plan.Effect) bool { return e.Severity != severity }), names)
+		texts := foldEqualEffects(slice.Filter(list, func(e plan.Effect) bool { return e.Severity == severity }), names)
 		more := len(texts) - maxMinorEffects
 		if more > 1 && severity != plan.SeverityWarning {
 			texts = append(texts[:maxMinorEffects], fmt.Sprintf("… and %d more lines (-o json lists all effects)", more))

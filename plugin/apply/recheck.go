@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
@@ -109,7 +110,7 @@ func (r *run) readIfSuspect(reader *pods.Reader, o *plan.Object, live *unstructu
 	if all == nil {
 		return found, err
 	}
-	running := slices.DeleteFunc(slices.Clone(all), func(pod readiness.Pod) bool { return kinds.HasEnded(pod.Object) })
+	running := slice.Filter(all, func(pod readiness.Pod) bool { return !kinds.HasEnded(pod.Object) })
 	isOld := func(pod readiness.Pod) bool { return pod.Age == readiness.Old }
 	found.hasCrashed = slices.ContainsFunc(running, func(pod readiness.Pod) bool {
 		return !isOld(pod) && pod.CountCrashes()-crashes[pod.GetUID()] >= minCrashes

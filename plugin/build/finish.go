@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Scoper reports whether a kind is namespaced.
@@ -68,7 +69,7 @@ func withoutSpare(results []Result) []Result {
 	}
 	out := slices.Clone(results)
 	for i := range out {
-		out[i].Objects = slices.DeleteFunc(slices.Clone(out[i].Objects), func(o object.Object) bool { return o.IfMissing && built[o.Ref()] })
+		out[i].Objects = slice.Filter(out[i].Objects, func(o object.Object) bool { return !o.IfMissing || !built[o.Ref()] })
 	}
 	return out
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
 )
@@ -77,8 +78,8 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool, error) {
 	offered := *p
 	offered.Objects = slices.Concat(
-		slices.DeleteFunc(slices.Clone(p.Objects), func(o *plan.Object) bool { return o.Op == plan.OpNone }),
-		slices.DeleteFunc(slices.Clone(p.Omitted), func(o *plan.Object) bool { return !d.except[o.Ref] }))
+		slice.Filter(p.Objects, func(o *plan.Object) bool { return o.Op != plan.OpNone }),
+		slice.Filter(p.Omitted, func(o *plan.Object) bool { return d.except[o.Ref] }))
 	var choices []review.Choice
 	for i, report := range d.view.report(d.env, &offered).Objects {
 		choices = append(choices, review.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})

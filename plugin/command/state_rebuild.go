@@ -3,12 +3,12 @@ package command
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -50,7 +50,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 	if err != nil {
 		return err
 	}
-	lost := slices.DeleteFunc(slices.Clone(rec.Damaged), func(d state.DamagedEntry) bool { return d.DataKey != "" })
+	lost := slice.Filter(rec.Damaged, func(d state.DamagedEntry) bool { return d.DataKey == "" })
 	for _, f := range added {
 		env.Note("%s: not in the record", f.Key.Ref())
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -91,8 +92,8 @@ func guessBySpelling(word string, known []string) string {
 // one letter. A word that only looks similar, such as "history" and "destroy", may mean to read.
 func withoutDeleting(word string, names []string) []string {
 	deleting := []string{"destroy", "forget", "unlock", "uninstall", "disable", "--prune", "--recreate", "--remove-added", "--force"}
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return slices.Contains(deleting, name) && !isSlip(strings.ToLower(word), name)
+	return slice.Filter(names, func(name string) bool {
+		return !slices.Contains(deleting, name) || isSlip(strings.ToLower(word), name)
 	})
 }
 

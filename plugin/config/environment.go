@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
@@ -194,7 +195,7 @@ func (f *File) CheckCluster(context, uid string) error {
 func (f *File) WithoutEnvironment() *File {
 	bare := *f
 	bare.Environment = Environment{}
-	bare.guards = slices.DeleteFunc(slices.Clone(f.guards), func(g guard) bool { return g.Environment != "" })
+	bare.guards = slice.Filter(f.guards, func(g guard) bool { return g.Environment == "" })
 	return &bare
 }
 

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -47,9 +48,9 @@ func (f *File) Select(names, tags []string) ([]Manifest, error) {
 	if err := f.checkSelection(names, tags); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(manifests), func(m Manifest) bool {
+	return slice.Filter(manifests, func(m Manifest) bool {
 		tagged := slices.ContainsFunc(m.Tags, func(t string) bool { return slices.Contains(tags, t) })
-		return !tagged && !slices.Contains(names, m.Name)
+		return tagged || slices.Contains(names, m.Name)
 	}), nil
 }
 

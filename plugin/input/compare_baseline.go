@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -133,16 +134,16 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 	s.hasNewFile = isTazunaFile && s.isNew(paths[0])
 	if s.hasNewFile {
 		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
-	} else if paths = slices.DeleteFunc(slices.Clone(paths), b.noteIfNew); len(s.Files) > 0 {
+	} else if paths = slice.Reject(paths, b.noteIfNew); len(s.Files) > 0 {
 		s.Files = paths
 	}
 	b.isEmpty = len(paths) == 0
-	s.Overrides.Values = slices.DeleteFunc(slices.Clone(s.Overrides.Values), func(path string) bool {
+	s.Overrides.Values = slice.Filter(s.Overrides.Values, func(path string) bool {
 		if !IsStream(path) && s.isNew(path) && !b.revision.IsTracked(path) { // the pipeline has generated it
 			b.shared = append(b.shared, path)
-			return false
+			return true
 		}
-		return !IsStream(path) && b.noteIfNew(path)
+		return IsStream(path) || !b.noteIfNew(path)
 	})
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
@@ -85,7 +86,7 @@ func (l *Loaded) checkOverrides(results []build.Result) error {
 	if l.Source.isBaseline {
 		return nil // it may be older than an image or a key
 	}
-	results = slices.DeleteFunc(slices.Clone(results), func(r build.Result) bool { return !l.Selected[r.Manifest] })
+	results = slice.Filter(results, func(r build.Result) bool { return l.Selected[r.Manifest] })
 	var charts []string
 	for _, r := range results {
 		if r.HasCharts {

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
@@ -331,7 +332,7 @@ func (l *Loaded) FileManifests() []config.Manifest {
 
 // SelectedManifests returns the selected manifests of the tazuna.yaml.
 func (l *Loaded) SelectedManifests() []config.Manifest {
-	return slices.DeleteFunc(slices.Clone(l.FileManifests()), func(m config.Manifest) bool { return !l.Selected[m.Name] })
+	return slice.Filter(l.FileManifests(), func(m config.Manifest) bool { return l.Selected[m.Name] })
 }
 
 // NeedRecord refuses plain objects without --manifest.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Elements of a Path that select list items regardless of their position. They are never stored.
@@ -136,7 +137,7 @@ func (a anchors) selectItems(key string, list []any, positions []int) string {
 		for _, i := range positions {
 			isSelected[encodeItem(list[i])] = true
 		}
-		a.elements[key] = ItemsExcept(slices.DeleteFunc(slices.Clone(list), func(item any) bool { return isSelected[encodeItem(item)] }))
+		a.elements[key] = ItemsExcept(slice.Filter(list, func(item any) bool { return !isSelected[encodeItem(item)] }))
 	}
 	return a.elements[key]
 }

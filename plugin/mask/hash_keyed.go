@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // keyedPrefix is the prefix of a keyed hash that replaces a value.
@@ -74,8 +75,8 @@ func (h Hasher) hidden(body map[string]any) []Rule {
 	}
 	var out []Rule
 	for _, rule := range rules {
-		rule.Paths = slices.DeleteFunc(slices.Clone(rule.Paths), func(p object.Path) bool {
-			return len(p) > 0 && (p[0] == "data" || p[0] == "stringData")
+		rule.Paths = slice.Filter(rule.Paths, func(p object.Path) bool {
+			return len(p) == 0 || (p[0] != "data" && p[0] != "stringData")
 		})
 		if len(rule.Paths) > 0 {
 			out = append(out, rule)

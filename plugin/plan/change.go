@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -102,7 +103,7 @@ func (p *Plan) covers(other *Plan, isSame func(a, b *Object) bool) bool {
 }
 
 func (p *Plan) changedObjects() []*Object {
-	return slices.DeleteFunc(slices.Clone(p.Objects), func(o *Object) bool { return o.Op == OpNone })
+	return slice.Filter(p.Objects, func(o *Object) bool { return o.Op != OpNone })
 }
 
 func (p *Plan) repairs() map[string]string {

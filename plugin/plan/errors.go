@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -68,12 +69,12 @@ const HeldAdvice = `Run the command again when the API answers, or stop tracking
 
 // CountHeld counts the deletions that failed reads hold.
 func CountHeld(leftover []Leftover) int {
-	return len(slices.DeleteFunc(slices.Clone(leftover), func(l Leftover) bool { return !l.IsHeld }))
+	return len(slice.Filter(leftover, func(l Leftover) bool { return l.IsHeld }))
 }
 
 // UncheckedError returns an error if objects are left over because the run couldn't check them.
 func UncheckedError(leftover []Leftover) error {
-	all := slices.DeleteFunc(slices.Clone(leftover), func(l Leftover) bool { return !l.Unchecked })
+	all := slice.Filter(leftover, func(l Leftover) bool { return l.Unchecked })
 	if len(all) == 0 {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -168,7 +169,7 @@ func (p *Plan) Partial(manifest string) bool {
 
 // OmittedChanges counts the omitted objects that differ.
 func (p *Plan) OmittedChanges() int {
-	return len(slices.DeleteFunc(slices.Clone(p.Omitted), func(o *Object) bool { return o.Op == OpNone }))
+	return len(slice.Filter(p.Omitted, func(o *Object) bool { return o.Op != OpNone }))
 }
 
 // NeedsHashKey reports whether an object of the plan can't be hashed yet.

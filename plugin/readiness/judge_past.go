@@ -1,12 +1,12 @@
 package readiness
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -53,5 +53,5 @@ func (p Pod) CountRestarts() (count int) {
 
 // selectEvents leaves out the events about other containers.
 func (c container) selectEvents(all []Event) []Event {
-	return slices.DeleteFunc(slices.Clone(all), func(e Event) bool { return e.Container != "" && e.Container != c.Name })
+	return slice.Filter(all, func(e Event) bool { return e.Container == "" || e.Container == c.Name })
 }

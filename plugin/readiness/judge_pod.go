@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Trouble is the reason why a Pod isn't ready, or hasn't finished. Its texts aren't masked.
@@ -92,7 +93,7 @@ func JudgePod(p Pod) Trouble {
 	hasStarted := slices.ContainsFunc(containers, func(c container) bool { return c.State.Waiting == nil || !isCreating(c.waitingReason()) })
 	if hasStarted || slices.ContainsFunc(events, func(e Event) bool { return e.Reason == "Pulling" }) {
 		// The Pod has its volumes and its network, so the warnings about them are over.
-		events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.Reason != "Unhealthy" && e.Reason != "Killing" })
+		events = slice.Filter(events, func(e Event) bool { return e.Reason == "Unhealthy" || e.Reason == "Killing" })
 	}
 	for _, c := range containers {
 		t := c.judge(events)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // sign is one statement in the status of a custom resource.
@@ -27,7 +28,7 @@ func findSign(live *unstructured.Unstructured) sign {
 		return sign{meaning: progress, text: stale}
 	}
 	all := listSigns(live)
-	major := slices.DeleteFunc(slices.Clone(all), func(s sign) bool { return s.isMinor })
+	major := slice.Filter(all, func(s sign) bool { return !s.isMinor })
 	if found := findWorst(major); found.meaning != neutral || hasSign(major, success) {
 		if found.meaning == failure && isAtWork(live) {
 			found.meaning = progress

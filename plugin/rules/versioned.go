@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
@@ -275,7 +276,7 @@ func (v *versioner) old() {
 		if o.isNew {
 			v.show(o)
 		}
-		earlier := slices.DeleteFunc(slices.Clone(o.earlier), func(n int) bool { return n == o.chosen })
+		earlier := slice.Filter(o.earlier, func(n int) bool { return n != o.chosen })
 		surplus := max(0, len(earlier)-o.keep)
 		for i, n := range earlier {
 			if i < surplus && !o.frozen {

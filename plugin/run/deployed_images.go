@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -118,7 +119,7 @@ func checkImages(p *Prepared, results []build.Result) error {
 	if !p.loaded.Source.UsesDeployedImages() {
 		return nil
 	}
-	results = slices.DeleteFunc(slices.Clone(results), func(r build.Result) bool { return !p.loaded.Selected[r.Manifest] })
+	results = slice.Filter(results, func(r build.Result) bool { return p.loaded.Selected[r.Manifest] })
 	if err := p.images.choice.Check(results); err != nil {
 		return host.Refuse("%w", err)
 	}

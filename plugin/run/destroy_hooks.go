@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -27,8 +28,8 @@ type installedRevisions map[string][]history.Revision
 // hooks. The objects to delete come from the records.
 func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, error) {
 	charts := *p.loaded
-	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
-		return !slices.Contains(p.recordOnly, m.Name) || !build.HasReleases(m.Type)
+	charts.Manifests = slice.Filter(p.loaded.Manifests, func(m build.Manifest) bool {
+		return slices.Contains(p.recordOnly, m.Name) && build.HasReleases(m.Type)
 	})
 	if len(charts.Manifests) == 0 {
 		return nil, nil
@@ -93,8 +94,8 @@ func readInstalledRevisions(ctx context.Context, p *Prepared, rec *state.Record)
 	if err != nil {
 		return nil, err
 	}
-	all := slices.DeleteFunc(slices.Clone(past.Revisions), func(r history.Revision) bool {
-		return r.Operation == releases.OperationDestroy || r.Result == history.RolledBack
+	all := slice.Filter(past.Revisions, func(r history.Revision) bool {
+		return r.Operation != releases.OperationDestroy && r.Result != history.RolledBack
 	})
 	if len(all) == 0 || all[len(all)-1].Imported == history.FromRecord {
 		return []history.Revision{fromRecord}, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -96,8 +97,8 @@ func isImageOverride(name string) bool { return override.ParseName(name).Flag ==
 
 // findMissingOverrides returns the names in last that aren't given.
 func findMissingOverrides(last, given []string) []string {
-	return slices.DeleteFunc(slices.Clone(last), func(name string) bool {
-		return slices.ContainsFunc(given, func(other string) bool { return normalizeOverride(other) == normalizeOverride(name) })
+	return slice.Filter(last, func(name string) bool {
+		return !slices.ContainsFunc(given, func(other string) bool { return normalizeOverride(other) == normalizeOverride(name) })
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
@@ -50,8 +51,8 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Rig
 // mayGrantRights reports whether the user can write an object of the run that may add rights. Some
 // clusters make the creator of a Namespace its administrator.
 func (r *Run) mayGrantRights(ctx context.Context) bool {
-	granting := slices.DeleteFunc(slices.Clone(r.planned.Plan.Objects), func(o *plan.Object) bool {
-		return !o.Op.Writes() || o.IsRemovedFromFiles() || (o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace")
+	granting := slice.Filter(r.planned.Plan.Objects, func(o *plan.Object) bool {
+		return o.Op.Writes() && !o.IsRemovedFromFiles() && (o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == "Namespace")
 	})
 	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" })
 	if i >= 0 {

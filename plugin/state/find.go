@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // FindFirst returns the record without an environment, if it is alone under the name of its manifest. It
@@ -118,7 +119,7 @@ func (g *group) correctHeaders(manifest string, listed []Header) []Header {
 	if g == nil || g.manifest != manifest {
 		return listed
 	}
-	listed = slices.DeleteFunc(slices.Clone(listed), func(h Header) bool { return h.name == "" })
+	listed = slice.Filter(listed, func(h Header) bool { return h.name != "" })
 	for _, rec := range g.records {
 		listed = append(listed, rec.Header())
 	}

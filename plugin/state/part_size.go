@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // minPartBytes is the smallest size that the parts of a record shrink to.
@@ -70,7 +72,7 @@ func (s *Session) saveMoved(ctx context.Context) error {
 	s.mu.Lock()
 	moved := s.draft.moved
 	first := s.draft.first()
-	added := slices.DeleteFunc(slices.Clone(s.draft.shards[1:]), func(sh *shard) bool { return sh.live != nil })
+	added := slice.Filter(s.draft.shards[1:], func(sh *shard) bool { return sh.live == nil })
 	first.dirty = true
 	s.mu.Unlock()
 	if !moved {

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Record lists the objects that a manifest has installed in one environment. It doesn't change after it
@@ -115,7 +116,7 @@ func (r *Record) Find(ref object.Ref) (Entry, bool) {
 
 // Without returns the record without the entries of some objects.
 func (r *Record) Without(objects map[object.Ref]bool) *Record {
-	return r.WithEntries(slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return objects[e.Key.Ref()] }))
+	return r.WithEntries(slice.Filter(r.Entries, func(e Entry) bool { return !objects[e.Key.Ref()] }))
 }
 
 // WithEntries returns the record with other entries, which are sorted by state key.

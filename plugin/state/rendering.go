@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // renderingsDataKey is the data key with Renderings. It is in the first Secret with bodies, since
@@ -110,7 +112,7 @@ func KeepCommonHooks(renderings, others []Rendering) []Rendering {
 		case !found || other.IsBorrowed:
 		case r.Hooks != nil && other.Hooks != nil:
 			isReplaced := func(hash string) bool { return !slices.Contains(other.Hooks.Hashes, hash) }
-			out[i].Hooks = &HookHashes{KeyID: r.Hooks.KeyID, Hashes: slices.DeleteFunc(slices.Clone(r.Hooks.Hashes), isReplaced)}
+			out[i].Hooks = &HookHashes{KeyID: r.Hooks.KeyID, Hashes: slice.Reject(r.Hooks.Hashes, isReplaced)}
 		case r.Inputs != other.Inputs:
 			out[i].Hooks = cmp.Or(other.Hooks, &HookHashes{})
 		}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // succession gives entries to another environment. They stay in the same objects.
@@ -80,8 +81,8 @@ func (r *Record) WithUnclear() *Record {
 
 func (r *Record) succeed(old *Record, objects sets.Set[object.Ref]) *Record {
 	next := r.reopen(old.group, Address{r.Manifest, r.Environment, old.name, &succession{old.Environment, objects}, r.Home})
-	next.Siblings = slices.DeleteFunc(slices.Clone(r.Siblings), func(at Address) bool {
-		return at.Environment == old.Environment && next.group.records[old.Environment] == nil
+	next.Siblings = slice.Filter(r.Siblings, func(at Address) bool {
+		return at.Environment != old.Environment || next.group.records[old.Environment] != nil
 	})
 	return next
 }
@@ -124,7 +125,7 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 // remain, their environment may need the cluster-scoped objects too.
 func (r *Record) withoutClaimed(isClaimed func(object.Ref) bool) *Record {
 	hasMore := slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Key.Namespace != "" && !isClaimed(e.Key.Ref()) })
-	rest := slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return isClaimed(e.Key.Ref()) && (e.Key.Namespace != "" || !hasMore) })
+	rest := slice.Filter(r.Entries, func(e Entry) bool { return !isClaimed(e.Key.Ref()) || (e.Key.Namespace == "" && hasMore) })
 	if len(rest) == 0 {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -145,5 +146,5 @@ func (q Request) meansOtherInstallation(h state.Header) bool {
 }
 
 func filter(all []state.Header, keeps func(state.Header) bool) []state.Header {
-	return slices.DeleteFunc(slices.Clone(all), func(h state.Header) bool { return !keeps(h) })
+	return slice.Filter(all, keeps)
 }

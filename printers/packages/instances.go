@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -105,7 +106,7 @@ func (p *printer) printBriefState(i *report.Instance) {
 	isDefault := func(v report.Value) bool { return v.From == "default" }
 	shown := values
 	if len(values) > maxTerminalValues {
-		shown = slices.DeleteFunc(slices.Clone(values), isDefault)
+		shown = slice.Reject(values, isDefault)
 		shown = shown[:min(len(shown), maxTerminalValues)]
 	}
 	t := &printers.Table{Header: []string{"PATH", "FROM", "VALUE"}}

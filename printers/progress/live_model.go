@@ -11,6 +11,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -75,7 +76,7 @@ func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 // press moves the cursor among the busy rows, or prints the details of its row above the table.
 func (m *liveModel) press(key Key) tea.Cmd {
 	m.keys = true
-	busy := slices.DeleteFunc(slices.Clone(m.rows), func(r *row) bool { return !r.isBusy() })
+	busy := slice.Filter(m.rows, (*row).isBusy)
 	at := slices.Index(busy, m.selected())
 	switch {
 	case at < 0:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
@@ -78,7 +79,7 @@ func withSummary(o facts.ObjectStatus) facts.ObjectStatus {
 	}
 	o.Reason = o.Summary[0]
 	o.Cause = o.Summary[1:]
-	o.Details = slices.DeleteFunc(slices.Clone(o.Observations), func(line string) bool { return slices.Contains(o.Cause, line) })
+	o.Details = slice.Filter(o.Observations, func(line string) bool { return !slices.Contains(o.Cause, line) })
 	return o
 }
 

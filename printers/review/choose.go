@@ -12,6 +12,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -99,7 +100,7 @@ func (m *chooser) page() int { return max(1, m.height/2) }
 
 // View implements tea.Model.
 func (m *chooser) View() tea.View {
-	on := len(slices.DeleteFunc(slices.Clone(m.choices), func(c Choice) bool { return c.Off }))
+	on := len(slice.Filter(m.choices, func(c Choice) bool { return !c.Off }))
 	lines := []styled{
 		{{fmt.Sprintf("%d of %d selected", on, len(m.choices)), styleName}, {"  ↑↓ move, space switch, a all, n none, enter done, q cancel", styleNote}}, nil,
 	}

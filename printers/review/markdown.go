@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -77,7 +78,7 @@ func (o layout) newFold(e entry) (fold, error) {
 	if f.open {
 		isReason := func(it item) bool { return it.remark.Style == styleBad }
 		isOther := func(it item) bool { return !isReason(it) }
-		e.items = append(slices.DeleteFunc(slices.Clone(e.items), isOther), slices.DeleteFunc(slices.Clone(e.items), isReason)...)
+		e.items = append(slice.Reject(e.items, isOther), slice.Reject(e.items, isReason)...)
 	}
 	for _, line := range o.ownItemLines(e) {
 		f.lines = append(f.lines, signedLine.ReplaceAllString(line.String(), "$2$1$3"))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -159,7 +160,7 @@ func closing(r *report.Plan) styled {
 	}
 	among := func(op plan.Op, v plan.Verdict, words string, s style) {
 		others := func(o report.Object) bool { return o.Op != op || (o.CountVerdict(v) == 0 && !o.Missing) }
-		n := len(slices.DeleteFunc(slices.Clone(r.Objects), others))
+		n := len(slice.Reject(r.Objects, others))
 		if n > 0 {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}
@@ -221,7 +222,7 @@ const maxListedAdoptions = 3
 
 // foldAdoptions replaces many adoptions without a remark by one line.
 func foldAdoptions(entries []entry) []entry {
-	rest := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.object.Op == plan.OpAdopt && len(e.items) == 0 })
+	rest := slice.Filter(entries, func(e entry) bool { return e.object.Op != plan.OpAdopt || len(e.items) > 0 })
 	n := len(entries) - len(rest)
 	if n <= maxListedAdoptions {
 		return entries

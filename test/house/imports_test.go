@@ -23,6 +23,7 @@ const module = "github.com/kubectl-tazuna/kubectl-tazuna/"
 var mayImport = map[string][]string{
 	// Values without access to a cluster.
 	"plugin/object":           {},
+	"plugin/slice":            {},
 	"plugin/mask":             {"plugin/object"},
 	"plugin/object/kinds":     {"plugin/object/fields"},
 	"plugin/object/placement": {},
@@ -134,7 +135,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/text/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+var shared = []string{"plugin/slice", "plugin/text/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
 
 // separate lists packages that their folder only groups. The right to import the folder doesn't include them.
 var separate = []string{

@@ -15,6 +15,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // File is one file of a chart.
@@ -204,8 +205,8 @@ func MergeValues(base, over map[string]any) map[string]any {
 
 // FindMentionedAPIs returns the API versions whose group the chart mentions.
 func (c *Chart) FindMentionedAPIs(apis []string, values map[string]any) []string {
-	return slices.DeleteFunc(slices.Clone(apis), func(api string) bool {
+	return slice.Filter(apis, func(api string) bool {
 		group, _, _ := strings.Cut(api, "/")
-		return !c.Mentions(group, values)
+		return c.Mentions(group, values)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Rendered is the output for one release.
@@ -73,8 +74,8 @@ func collect(out fs.FS, releases []Release) ([]Rendered, error) {
 func findRelease(releases []Release, dir string) (Release, error) {
 	namespace, rest, _ := strings.Cut(dir, "@")
 	name, _, _ := strings.Cut(rest, "@")
-	found := slices.DeleteFunc(slices.Clone(releases), func(r Release) bool {
-		return r.Name+contextSuffix(releases, r.ownContext) != rest || cmp.Or(r.Namespace, namespace) != namespace
+	found := slice.Filter(releases, func(r Release) bool {
+		return r.Name+contextSuffix(releases, r.ownContext) == rest && cmp.Or(r.Namespace, namespace) == namespace
 	})
 	switch {
 	case len(found) == 0:

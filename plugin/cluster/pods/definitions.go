@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // maxSingleDefinitions is the number of definitions from which one list is faster than single reads.
@@ -26,7 +27,7 @@ func (r *Reader) listLinkedDefinitions(ctx context.Context) ([]*unstructured.Uns
 	if err != nil {
 		return nil, err
 	}
-	candidates := slices.DeleteFunc(slices.Clone(all), hasNoWebhook)
+	candidates := slice.Reject(all, hasNoWebhook)
 	if len(candidates) > maxSingleDefinitions {
 		return r.ListKind(ctx, kind, "")
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
 )
@@ -76,7 +77,7 @@ func (o *Output) parse() (err error) {
 
 // complete offers the values that begin with the word. The shell adds no blank after "=".
 func (o *Output) complete(_ *cobra.Command, _ []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	values := slices.DeleteFunc(slices.Clone(o.values(true)), func(v string) bool { return !strings.HasPrefix(v, word) })
+	values := slice.Filter(o.values(true), func(v string) bool { return strings.HasPrefix(v, word) })
 	if len(values) == 1 && strings.HasSuffix(values[0], "=") {
 		return values, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
@@ -100,7 +101,7 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 	}
 	c.Details = append(own, c.Details...)
 	if c.Headline == "" {
-		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
+		c.Summary = slices.Concat(c.Brief, slice.Filter(own, func(line string) bool { return !slices.Contains(c.Brief, line) }))
 	}
 	f.addRoot(&c, f.findRoot(ctx, live, troubles, all))
 	c.Observations = append(observed, c.Observations...)

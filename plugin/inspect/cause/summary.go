@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // errorLine matches a log line that probably names the reason of a crash.
@@ -16,7 +17,7 @@ var errorLine = regexp.MustCompile(`(?i)^\S.*\b(panic|fatal|\w*error|\w*exceptio
 func summarizePod(t readiness.Trouble, first string, remarks, log []string) []string {
 	pod := "Pod " + t.Pod.GetName()
 	heading := "the end of the log of " + pod + ":"
-	lines := slices.DeleteFunc(slices.Clone(log), func(line string) bool { return strings.TrimSpace(line) == "" })
+	lines := slice.Filter(log, func(line string) bool { return strings.TrimSpace(line) != "" })
 	if len(lines) > 0 && t.Ending == readiness.Exited && t.Output == "" {
 		first += ": " + strings.TrimSpace(lines[findErrorLine(lines)])
 	}

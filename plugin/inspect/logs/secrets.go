@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -26,7 +26,7 @@ func (r *Reader) keepMasked(ctx context.Context, containers []*container) []*con
 	}
 	live := pods.NewReader(r.Client)
 	recordedErr := r.hideRecorded(ctx)
-	return slices.DeleteFunc(slices.Clone(containers), func(c *container) bool {
+	return slice.Filter(containers, func(c *container) bool {
 		body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c.pod)
 		err = cmp.Or(err, r.logs.Unlock(ctx, live, &unstructured.Unstructured{Object: body}), recordedErr)
 		if err != nil {
@@ -35,14 +35,14 @@ func (r *Reader) keepMasked(ctx context.Context, containers []*container) []*con
 			c.isRefused = apierrors.IsForbidden(err)
 			r.warn(ctx, err.Error(), fmt.Errorf("logs that may quote an unreadable Secret aren't shown. --show-secrets shows them unmasked: %w", err))
 		}
-		return err != nil
+		return err == nil
 	})
 }
 
 // hideRecorded reads the recorded objects with secret values. As in status, it is no error if the user may
 // not read one.
 func (r *Reader) hideRecorded(ctx context.Context) error {
-	entries := slices.DeleteFunc(slices.Clone(r.entries), func(e state.Entry) bool { return r.Masker.Show || !inventory.HasHashedValues(e) })
+	entries := slice.Filter(r.entries, func(e state.Entry) bool { return !r.Masker.Show && inventory.HasHashedValues(e) })
 	live, err := inventory.Live(ctx, r.Client, entries)
 	var rules []mask.Rule
 	var objects []*unstructured.Unstructured

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -218,7 +219,7 @@ func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, e
 	if !rec.Exists && !slices.Contains(r.Unrecorded, at.Manifest) {
 		r.Unrecorded = append(r.Unrecorded, at.Manifest)
 	}
-	r.secretEntries[at] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
+	r.secretEntries[at] = slice.Filter(rec.Entries, func(e state.Entry) bool { return inventory.HasHashedValues(e) })
 	return rec, nil
 }
 

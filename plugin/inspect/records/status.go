@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -76,7 +77,7 @@ const maxNamespaces = 5
 
 func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []facts.ManifestStatus {
 	var out []facts.ManifestStatus
-	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
+	for _, rec := range slice.Reject(records, r.IsFilteredOut) {
 		out = append(out, r.judgeRecord(ctx, rec, live))
 	}
 	all := listObjects(out...)

@@ -3,27 +3,27 @@ package records
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // FindStrays returns the other records of a manifest that -e can't select. They have no environment, or
 // one that the file no longer declares. A preview has none, since it never takes over a record.
 func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
-	return slices.DeleteFunc(slices.Clone(rec.Siblings), func(at state.Address) bool {
+	return slice.Filter(rec.Siblings, func(at state.Address) bool {
 		if k.Store.IsPreview(rec.Environment) || k.Store.IsPreview(at.Environment) {
-			return true
+			return false
 		}
 		_, isDeclared := k.Store.Namespaces[at.Environment]
 		if isDeclared || at.Environment == "" || !k.loaded.File.DescribesProject {
-			return at.Environment != ""
+			return at.Environment == ""
 		}
 		l, err := k.LoadEnvironment(at.Environment) // its name may be a template
-		return l != nil || err != nil
+		return l == nil && err == nil
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -51,10 +52,10 @@ func (k *Lookup) findEnvironmentsElsewhere(ctx context.Context, q target.Request
 	if apierrors.IsForbidden(err) {
 		all, err = k.listDeclaredHomes(ctx, q.Manifest)
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(h state.Header) bool {
+	return slice.Filter(all, func(h state.Header) bool {
 		_, isDeclared := config.FindEnvironment(declared, h.Environment)
 		isLocal := slices.ContainsFunc(local, func(own state.Header) bool { return own.Environment == h.Environment })
-		return h.Manifest != q.Manifest || !isDeclared || isLocal || h.IsInstallation || k.isOfOtherProject(h)
+		return h.Manifest == q.Manifest && isDeclared && !isLocal && !h.IsInstallation && !k.isOfOtherProject(h)
 	}), err
 }
 

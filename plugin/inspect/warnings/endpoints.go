@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // checkEndpoints reports a Service that reaches no Pod.
@@ -141,8 +142,8 @@ func findOperatedWithoutPods(subjects map[object.Ref]Subject) sets.Set[object.Re
 // number only counts if the Service has no other port that works.
 func checkTargetPorts(ref object.Ref, service map[string]any, selected []*unstructured.Unstructured) []finding {
 	ports := slices.DeleteFunc(links.Find(ref, service), func(l links.Link) bool { return l.Port == "" })
-	broken := slices.DeleteFunc(slices.Clone(ports), func(l links.Link) bool {
-		return slices.ContainsFunc(selected, func(pod *unstructured.Unstructured) bool {
+	broken := slice.Filter(ports, func(l links.Link) bool {
+		return !slices.ContainsFunc(selected, func(pod *unstructured.Unstructured) bool {
 			spec := fields.MapAt(pod.Object, "spec")
 			return links.ListPorts(spec).Has(l.Port) || links.MayListenOn(spec, l.Port)
 		})

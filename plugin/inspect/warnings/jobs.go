@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 var (
@@ -30,8 +31,8 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 	if s.hasFailed(jobKind.Kind, err) {
 		return nil
 	}
-	jobs := slices.DeleteFunc(slices.Clone(all), func(job *unstructured.Unstructured) bool {
-		return !slices.ContainsFunc(job.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == live.GetUID() })
+	jobs := slice.Filter(all, func(job *unstructured.Unstructured) bool {
+		return slices.ContainsFunc(job.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == live.GetUID() })
 	})
 	slices.SortStableFunc(jobs, func(a, b *unstructured.Unstructured) int {
 		return b.GetCreationTimestamp().Compare(a.GetCreationTimestamp().Time)

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // maxRestartAge is how long a restart or an eviction gets a warning.
@@ -35,7 +36,7 @@ func (s *search) checkRestarts(ctx context.Context, ref object.Ref, live *unstru
 	if s.hasFailed(kinds.Pod.Kind, err) {
 		return nil
 	}
-	own := slices.DeleteFunc(slices.Clone(all), func(t pastTrouble) bool { return !s.owns(ctx, ref, t) })
+	own := slice.Filter(all, func(t pastTrouble) bool { return s.owns(ctx, ref, t) })
 	if len(own) == 0 {
 		return nil
 	}

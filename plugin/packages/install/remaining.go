@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Remaining lists objects that an installation leaves in the cluster and that aren't in its records.
@@ -103,7 +104,7 @@ func RemoveFinalizers(ctx context.Context, c *cluster.Client) error {
 }
 
 func removeFinalizers(ctx context.Context, c *cluster.Client, m cluster.Mapping, u *unstructured.Unstructured) error {
-	kept := slices.DeleteFunc(slices.Clone(u.GetFinalizers()), func(f string) bool { return slices.Contains(ourFinalizers(), f) })
+	kept := slice.Filter(u.GetFinalizers(), func(f string) bool { return !slices.Contains(ourFinalizers(), f) })
 	if len(kept) == len(u.GetFinalizers()) {
 		return nil
 	}

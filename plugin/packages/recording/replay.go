@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Replayer runs recorded runs with the hooks of a package.
@@ -42,9 +43,9 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 		Recorded: run, Replayed: Run{q, result, err, r.Schemas}.Record().Result,
 		Given: slices.Sorted(maps.Keys(report.Leaves(r.Values))),
 	}
-	replay.StandIns = slices.DeleteFunc(slices.Clone(run.Input.StandIns), func(path string) bool {
+	replay.StandIns = slice.Filter(run.Input.StandIns, func(path string) bool {
 		where, path, _ := strings.Cut(path, ".")
-		return where != "snapshots" && slices.ContainsFunc(replay.Given, func(given string) bool {
+		return where == "snapshots" || !slices.ContainsFunc(replay.Given, func(given string) bool {
 			return strings.HasPrefix(given+".", path+".") || strings.HasPrefix(path, given+"[")
 		})
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // retainScaledClaims changes whenScaled to Retain in the StatefulSets that an unattended update scales down. It
@@ -46,10 +47,10 @@ func (u *upgrade) listFormerlyKept(ctx context.Context, statefulSet map[string]a
 	if u.last() == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(u.last().rendering.KeptClaims), func(claim string) bool {
+	return slice.Filter(u.last().rendering.KeptClaims, func(claim string) bool {
 		prefix := kinds.TrimOrdinal(claim)
 		isUsed := slices.ContainsFunc(kinds.ListOrdinals(statefulSet), func(ordinal int) bool { return claim == prefix+strconv.Itoa(ordinal) })
-		return isUsed || !slices.Contains(kinds.ListClaimPrefixes(statefulSet), prefix) || u.isDeleted(ctx, claim)
+		return !isUsed && slices.Contains(kinds.ListClaimPrefixes(statefulSet), prefix) && !u.isDeleted(ctx, claim)
 	})
 }
 

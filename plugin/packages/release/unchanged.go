@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // isUnchanged reports whether the templates still render a deployed revision. It renders them in
@@ -67,7 +68,7 @@ func isTest(h helm.Hook) bool {
 }
 
 func withoutTests(hooks []helm.Hook) []helm.Hook {
-	return slices.DeleteFunc(slices.Clone(hooks), isTest)
+	return slice.Reject(hooks, isTest)
 }
 
 // matchesHooks compares stored hooks with two renderings of the same input.

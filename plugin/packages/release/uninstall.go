@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"helm.sh/helm/v4/pkg/release/common"
@@ -14,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Uninstall deletes the objects of an application's release, waits until they no longer exist, and
@@ -91,16 +91,16 @@ func (s *Service) startUninstall(ctx context.Context, r *record) (arranged, erro
 // objects, and an uninstall must not fail because another user has added them to the
 // record.
 func dropInvalid(objects []object.Object) []object.Object {
-	return slices.DeleteFunc(slices.Clone(objects), func(o object.Object) bool {
+	return slice.Filter(objects, func(o object.Object) bool {
 		_, err := nelm.Read(o)
-		return err != nil
+		return err == nil
 	})
 }
 
 func readableHooks(hooks []helm.Hook) []helm.Hook {
-	return slices.DeleteFunc(slices.Clone(hooks), func(h helm.Hook) bool {
+	return slice.Filter(hooks, func(h helm.Hook) bool {
 		_, err := nelm.ReadHook(h)
-		return err != nil
+		return err == nil
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -166,8 +167,8 @@ func (p place) types() spec.StringOrArray {
 // listRequiredFields lists the fields that the value must have. The server sets a missing field that
 // has a default.
 func (p place) listRequiredFields() []string {
-	return slices.DeleteFunc(slices.Clone(p.schema.Required()), func(name string) bool {
-		return p.schema.Field(name).Default() != nil
+	return slice.Filter(p.schema.Required(), func(name string) bool {
+		return p.schema.Field(name).Default() == nil
 	})
 }
 

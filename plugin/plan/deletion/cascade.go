@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -119,8 +120,8 @@ func (c *check) describeContents(o *plan.Object, found *census) string {
 	case kinds.IsDefinition(o.Ref):
 		return "deleting it also deletes " + wording.Count(found.contained, "object") + " of its kind"
 	}
-	owned := slices.DeleteFunc(slices.Clone(found.owned), func(ref object.Ref) bool {
-		return ref.GroupKind() == kinds.Claim || ref.GroupKind() == namespaceKind
+	owned := slice.Filter(found.owned, func(ref object.Ref) bool {
+		return ref.GroupKind() != kinds.Claim && ref.GroupKind() != namespaceKind
 	})
 	if len(owned) == 0 || kinds.IsApplication(o.Ref) || found.describeProtected(false) != "" {
 		return ""

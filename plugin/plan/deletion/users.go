@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -88,11 +89,11 @@ func (s *userSearch) find(ctx context.Context, o *plan.Object, used object.Ref) 
 	}
 	outside := s.listOutside(ctx, links.Scope{Kind: used.GroupKind(), Namespace: used.Namespace})
 	s.reportUnknown(o, "", outside.unread...) // the effect broken-link needs the same lists
-	return slices.DeleteFunc(slices.Clone(outside.index[used]), func(user object.Ref) bool {
+	return slice.Filter(outside.index[used], func(user object.Ref) bool {
 		_, isGone, err := s.owners.findRoots(ctx, outside.live[user], 0)
 		s.reportUnknown(o, "", err)
 		mayHaveSameOwner := err != nil && used != o.Ref
-		return isGone || mayHaveSameOwner || cluster.IsFailedRead(err)
+		return !isGone && !mayHaveSameOwner && !cluster.IsFailedRead(err)
 	})
 }
 
@@ -115,7 +116,7 @@ func newNeedableLister(p *plan.Plan, policy Policy) func(*plan.Object) []object.
 }
 
 func listKeepingRows(kind schema.GroupKind) []*links.Row {
-	return slices.DeleteFunc(slices.Clone(links.RowsTo(kind)), func(r *links.Row) bool { return !r.CanKeep(kind) })
+	return slice.Filter(links.RowsTo(kind), func(r *links.Row) bool { return r.CanKeep(kind) })
 }
 
 func findDeletedNamespaces(p *plan.Plan) map[string]bool {

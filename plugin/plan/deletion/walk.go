@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -79,7 +80,7 @@ func walk(ctx context.Context, c *check) {
 }
 
 func (c *check) addContents(o *plan.Object, found []member, err error) {
-	found = slices.DeleteFunc(slices.Clone(found), func(m member) bool { return state.IsSecretHistory(m.ref) }) // it only serves the other contents
+	found = slice.Filter(found, func(m member) bool { return !state.IsSecretHistory(m.ref) }) // it only serves the other contents
 	taken := c.cascades[o]
 	taken.members = append(taken.members, found...)
 	taken.isPartial = taken.isPartial || cluster.JudgeRead(err) != cluster.ReadAnswered

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // risk is a row whose links into a namespace may break. An empty namespace stands for any.
@@ -39,9 +40,9 @@ func listEndangeredRows(c *change) []*links.Row {
 	losesLabels := !after.matches(before.labels)
 	losesPorts := !after.ports.IsSuperset(before.ports)
 	losesKeys := !listKeys(object.FoldStringData(c.after)).IsSuperset(listKeys(c.before))
-	return slices.DeleteFunc(slices.Clone(rows), func(r *links.Row) bool {
+	return slice.Filter(rows, func(r *links.Row) bool {
 		isEndangered := (losesLabels && r.SelectorAt != "") || (losesPorts && r.PortAt != "") || (losesKeys && r.IsContent())
-		return !isEndangered
+		return isEndangered
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -92,7 +93,7 @@ func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, sus
 	clusterWide, clusterErr := r.listBefore(ctx, clusterRoleBindingKind, "")
 	all := maps.Clone(clusterWide)
 	for _, namespace := range namespaces {
-		roles := slices.DeleteFunc(slices.Clone(suspects[namespace]), func(c *change) bool { return isBinding(c.Ref) })
+		roles := slice.Filter(suspects[namespace], func(c *change) bool { return !isBinding(c.Ref) })
 		if namespace == "" && len(roles) == 0 {
 			continue
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // move is traffic that leaves some Pods.
@@ -74,7 +75,7 @@ func (s *search) findBackendMoves(ctx context.Context, o *plan.Object) (moves []
 				continue
 			}
 			m := move{to: to}
-			m.from, err = s.findServing(ctx, slices.DeleteFunc(slices.Clone(before[host]), func(ref object.Ref) bool { return ref == to }))
+			m.from, err = s.findServing(ctx, slice.Filter(before[host], func(ref object.Ref) bool { return ref != to }))
 			if err != nil {
 				return nil, err
 			}

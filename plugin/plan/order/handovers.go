@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
@@ -104,7 +105,7 @@ func (g *Graph) dropOverruledWaits(node int, h *plan.Handover) {
 		return !slices.ContainsFunc(g.Nodes[node].After, func(e Edge) bool { return e.On < len(g.objects) && g.objects[e.On].Ref == w.For })
 	}
 	if slices.ContainsFunc(h.Waits, isOverruled) {
-		h.Waits = slices.DeleteFunc(slices.Clone(h.Waits), isOverruled)
+		h.Waits = slice.Reject(h.Waits, isOverruled)
 		h.WhyUnawaited = "the order of the run puts it first"
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // newGuards returns the filters that a removed entry must pass before its object is deleted.
@@ -105,7 +106,7 @@ func (d *draft) dropMovesNote(ref object.Ref) {
 // newShared describes an object that is left to another record, and whether the other guards keep
 // it too.
 func newShared(d *draft, e *removedEntry, guards []prune.Filter) plan.Shared {
-	others := slices.DeleteFunc(slices.Clone(guards), func(f prune.Filter) bool { return f.Name() == (prune.OtherRecord{}).Name() })
+	others := slice.Filter(guards, func(f prune.Filter) bool { return f.Name() != (prune.OtherRecord{}).Name() })
 	return plan.Shared{Object: newDeletion(d, e), Entry: e.entry, Kept: prune.First(others, e.candidate(d.live[e.ref]))}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // errDryRunSkipped means that the dry-run was skipped, so the local verdict stands. A server that
@@ -164,8 +165,8 @@ func withoutGuesses(c *comparison) []compare.Finding {
 		server = compare.NewIndex(compare.Exact(c.result, c.live, c.schema, c.custom).Findings)
 	}
 	ours := c.ownership.Owned()
-	return slices.DeleteFunc(slices.Clone(c.local.Findings), func(f compare.Finding) bool {
+	return slice.Filter(c.local.Findings, func(f compare.Finding) bool {
 		isUnverifiedRemoval := c.result == nil && !f.Desired.OK && !f.Applied.OK && compare.Holds(ours, f.Path)
-		return f.Guessed && !isUnverifiedRemoval && !server.Overlaps(f)
+		return !f.Guessed || isUnverifiedRemoval || server.Overlaps(f)
 	})
 }

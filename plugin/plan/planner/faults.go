@@ -2,7 +2,6 @@ package planner
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // findFaults checks the object against the schema of its kind. If some faults are certain, it
@@ -25,7 +25,7 @@ func findFaults(t *target) []check.Fault {
 		return nil
 	}
 	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), kinds.IsBuiltIn(t.Ref.Group))
-	certain := slices.DeleteFunc(slices.Clone(all), func(f check.Fault) bool { return !f.Certain })
+	certain := slice.Filter(all, func(f check.Fault) bool { return f.Certain })
 	if len(certain) > 0 {
 		return certain
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // keepInjected keeps the values that a platform injected at the paths of injectionRules: more items
@@ -61,7 +62,7 @@ func keepInjectedItems(t *target, f compare.Finding, isShared bool) {
 	}
 	c.accepted.Add(f.Path, true)
 	notInFiles := findExtraItems(live, desired, c.custom)
-	stillInjected := slices.DeleteFunc(slices.Clone(injected), func(i int) bool { return !slices.Contains(notInFiles, i) })
+	stillInjected := slice.Filter(injected, func(i int) bool { return slices.Contains(notInFiles, i) })
 	t.edit(
 		[]fields.Edit{{Path: f.Path, To: fields.Some(insertItems(desired, live, stillInjected))}},
 		[]fields.Edit{{Path: f.Path, To: fields.Some(insertItems(applied, live, injected))}},

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // AddedField is the masked form of a field that was added by hand.
@@ -176,5 +177,5 @@ func selectAdded(list []AddedField, objects []Object) []AddedField {
 	for _, o := range objects {
 		selected[[4]string{o.APIVersion, o.Kind, o.Namespace, o.Name}] = true
 	}
-	return slices.DeleteFunc(slices.Clone(list), func(f AddedField) bool { return !selected[[4]string{f.APIVersion, f.Kind, f.Namespace, f.Name}] })
+	return slice.Filter(list, func(f AddedField) bool { return selected[[4]string{f.APIVersion, f.Kind, f.Namespace, f.Name}] })
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // effects masks the messages with the rules and the secret values of their sources.
@@ -65,5 +66,5 @@ func hideShortWords(text string, masker mask.Masker) string {
 
 // CountWarnings returns the number of effects that are warnings.
 func (r *Plan) CountWarnings() int {
-	return len(slices.DeleteFunc(slices.Clone(r.Effects), func(e plan.Effect) bool { return e.Severity != plan.SeverityWarning }))
+	return len(slice.Filter(r.Effects, func(e plan.Effect) bool { return e.Severity == plan.SeverityWarning }))
 }

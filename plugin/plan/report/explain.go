@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Explanation gives the reason for the verdict of each path of an object.
@@ -53,7 +54,7 @@ func explain(o *plan.Object, shown Object, masker mask.Masker) Explanation {
 
 // Under narrows an explanation to a path and the paths below it.
 func (e Explanation) Under(path string) Explanation {
-	e.Paths = slices.DeleteFunc(slices.Clone(e.Paths), func(p plan.ExplainedPath) bool { return !p.Difference.Under(path) })
+	e.Paths = slice.Filter(e.Paths, func(p plan.ExplainedPath) bool { return p.Difference.Under(path) })
 	if len(e.Paths) == 0 && e.Basis != "" {
 		e.Notes = append(slices.Clip(e.Notes), "neither the files nor the last apply contain "+path+": the live value is neither compared nor changed")
 	}

@@ -1,16 +1,15 @@
 package report
 
 import (
-	"slices"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // CheckFailOn returns an error if the report has a finding of a type in FailOn. An added field that
 // the plan removes doesn't count.
 func (r *Plan) CheckFailOn() error {
-	kept := len(slices.DeleteFunc(slices.Clone(r.Added), func(f AddedField) bool { return f.Removed }))
+	kept := len(slice.Filter(r.Added, func(f AddedField) bool { return !f.Removed }))
 	var drifted []object.Ref
 	for _, o := range r.Objects {
 		if plan.OverwritesDrift(o.Op, o.Missing, o.Differences) {

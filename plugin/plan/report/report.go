@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Kind is the kind of a serialised Plan. Its API version is plan.APIVersion.
@@ -143,12 +144,12 @@ func (r *Plan) Failed() []error {
 // Compared returns the report without the Secrets that the user can't read, and their number.
 func (r *Plan) Compared() (rest *Plan, unread int) {
 	out := *r
-	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o Object) bool {
+	out.Objects = slice.Filter(r.Objects, func(o Object) bool {
 		// Many users can't read Secrets. Any other unreadable kind remains an error.
-		return o.Op == plan.OpError && o.Unverified != "" && o.Kind == "Secret" && o.APIVersion == "v1"
+		return o.Op != plan.OpError || o.Unverified == "" || o.Kind != "Secret" || o.APIVersion != "v1"
 	})
-	out.Leftover = slices.DeleteFunc(slices.Clone(r.Leftover), func(l plan.Leftover) bool {
-		return l.Unchecked && !l.IsHeld && l.Kind == "Secret" && l.APIVersion == "v1"
+	out.Leftover = slice.Filter(r.Leftover, func(l plan.Leftover) bool {
+		return !l.Unchecked || l.IsHeld || l.Kind != "Secret" || l.APIVersion != "v1"
 	})
 	unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover)
 	if unread == 0 {

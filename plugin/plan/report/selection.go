@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Selection narrows a report to some of its objects. The zero value selects all. The summary and
@@ -38,7 +39,7 @@ func (r *Plan) Select(s Selection) *Plan {
 		return r
 	}
 	out := *r
-	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o Object) bool { return !s.selects(o) })
+	out.Objects = slice.Filter(r.Objects, func(o Object) bool { return s.selects(o) })
 	out.Hooks = nil
 	out.Leftover = nil
 	out.RecordOnly = nil

@@ -1,10 +1,9 @@
 package takeover
 
 import (
-	"slices"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // overlay merges a desired value into a live value, like a server-side apply. It merges maps and
@@ -76,7 +75,7 @@ func mergeOrder(live, want []string) []string {
 	inLive := newSet(live)
 	inWant := newSet(want)
 	done := map[string]bool{}
-	shared := slices.DeleteFunc(slices.Clone(want), func(id string) bool { return !inLive[id] })
+	shared := slice.Filter(want, func(id string) bool { return inLive[id] })
 	out := make([]string, 0, len(live)+len(want))
 	for len(live) > 0 || len(want) > 0 {
 		for len(shared) > 0 && done[shared[0]] {

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -106,11 +107,11 @@ func (s Set) listDestroyed(current *plan.Plan, manifest string) []build.Release 
 		}
 	}
 	built, _ := s.findResult(manifest)
-	return slices.DeleteFunc(slices.Clone(built.Releases), func(r build.Release) bool {
+	return slice.Filter(built.Releases, func(r build.Release) bool {
 		if len(r.Objects) == len(r.Definitions) && isInstalled(s.Records[manifest], r) {
-			return false // a chart of only hooks and crds/
+			return true // a chart of only hooks and crds/
 		}
-		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r, built.Releases) })
+		return slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r, built.Releases) })
 	})
 }
 

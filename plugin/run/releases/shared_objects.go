@@ -2,11 +2,11 @@ package releases
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // A chart can have an object both as a hook and as an ordinary object, such as a ServiceAccount that
@@ -18,8 +18,8 @@ func (h EventHooks) FindSharedObjects(current *plan.Plan, manifest string) []*pl
 	for _, hook := range helm.HooksAt(h.Hooks, h.Event) {
 		hooks.Objects = append(hooks.Objects, hookRef(hook, ""))
 	}
-	return slices.DeleteFunc(slices.Clone(current.Objects), func(o *plan.Object) bool {
-		return o.Manifest != manifest || o.IsRemovedFromFiles() || (o.Op != plan.OpNone && !o.Op.Writes()) || !contains(hooks, o.Ref)
+	return slice.Filter(current.Objects, func(o *plan.Object) bool {
+		return o.Manifest == manifest && !o.IsRemovedFromFiles() && (o.Op == plan.OpNone || o.Op.Writes()) && contains(hooks, o.Ref)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // CheckGeneratedSecrets refuses to replace values of Secrets that a chart generates again only
@@ -71,7 +72,7 @@ func explainUnstable(ctx context.Context, r build.Release, ref object.Ref, live,
 	var keys []string
 	for _, secret := range unstable {
 		if contains(build.Release{Objects: []object.Ref{secret.Ref}}, ref) {
-			keys = append(keys, slices.DeleteFunc(slices.Clone(secret.Keys), func(key string) bool { return !replaced[key] })...)
+			keys = append(keys, slice.Filter(secret.Keys, func(key string) bool { return replaced[key] })...)
 		}
 	}
 	if len(keys) == 0 {

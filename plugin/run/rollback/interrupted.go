@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -27,7 +28,7 @@ type Interrupted struct {
 
 // FindInterrupted returns the interrupted applies that directly precede a revision, or nil.
 func FindInterrupted(past *history.History, number int, isApply func(history.Revision) bool) (*Interrupted, error) {
-	earlier := slices.DeleteFunc(slices.Clone(past.Revisions), func(r history.Revision) bool { return r.Number >= number })
+	earlier := slice.Filter(past.Revisions, func(r history.Revision) bool { return r.Number < number })
 	first := len(earlier)
 	for first > 0 && earlier[first-1].Result == history.Interrupted && earlier[first-1].Imported == "" && isApply(earlier[first-1]) {
 		first--
@@ -63,9 +64,9 @@ func (i *Interrupted) add(r history.Revision, entries []state.Entry) {
 	}
 	i.Revision = r
 	i.Created.Insert(r.Settings.Unfinished.Created...)
-	i.Last = slices.DeleteFunc(slices.Clone(entries), func(e state.Entry) bool {
+	i.Last = slice.Filter(entries, func(e state.Entry) bool {
 		old, _ := i.Before.Find(e.Key.Ref())
-		return old.ContentHash == e.ContentHash
+		return old.ContentHash != e.ContentHash
 	})
 	for _, e := range i.Last {
 		i.Changed.Insert(e.Key.Ref())
@@ -74,8 +75,8 @@ func (i *Interrupted) add(r history.Revision, entries []state.Entry) {
 
 // ToRead returns the entries of the objects for Live.
 func (i *Interrupted) ToRead() []state.Entry {
-	earlier := slices.DeleteFunc(slices.Clone(i.Before.Entries), func(e state.Entry) bool { return !i.Changed.Has(e.Key.Ref()) })
-	added := slices.DeleteFunc(slices.Clone(i.Last), func(e state.Entry) bool { _, isKnown := i.Before.Find(e.Key.Ref()); return isKnown })
+	earlier := slice.Filter(i.Before.Entries, func(e state.Entry) bool { return i.Changed.Has(e.Key.Ref()) })
+	added := slice.Filter(i.Last, func(e state.Entry) bool { _, isKnown := i.Before.Find(e.Key.Ref()); return !isKnown })
 	return slices.Concat(earlier, added)
 }
 

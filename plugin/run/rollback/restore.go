@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -89,7 +90,7 @@ func (t Target) ToRead() []state.Entry {
 
 // sortEntries returns the entries in the order of their apply.
 func (t Target) sortEntries() []state.Entry {
-	inside := slices.DeleteFunc(slices.Clone(t.Entries), t.isOutside)
+	inside := slice.Reject(t.Entries, t.isOutside)
 	return slices.SortedStableFunc(slices.Values(inside), func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
 }
 
@@ -176,8 +177,8 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 			r.leave(o.Ref, "its caBundle doesn't match the restored certificate, but it also differs from the record in other fields")
 		}
 	}
-	r.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o object.Object) bool {
-		return slices.ContainsFunc(r.left[before:], func(l Lost) bool { return l.Ref == o.Ref() })
+	r.Objects = slice.Filter(r.Objects, func(o object.Object) bool {
+		return !slices.ContainsFunc(r.left[before:], func(l Lost) bool { return l.Ref == o.Ref() })
 	})
 	return len(r.left) > before
 }
@@ -212,7 +213,7 @@ func (r *Restoration) Hasher(byRules func(map[string]any) []mask.Rule) mask.Hash
 		paths := r.hidden[o.Ref()]
 		if len(paths) > 0 {
 			keyed, _ := plain.Keyed(o.Body) // without a key, all paths stay
-			more[o.Ref()] = slices.DeleteFunc(slices.Clone(paths), func(p object.Path) bool { return mask.IsKeyed(p.In(keyed)) })
+			more[o.Ref()] = slice.Filter(paths, func(p object.Path) bool { return !mask.IsKeyed(p.In(keyed)) })
 		}
 	}
 	return mask.Hasher{Key: plain.Key, Hide: func(body map[string]any) []mask.Rule {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -95,8 +96,8 @@ func appendOnce(lines []string, line string) []string {
 
 // findChangedSecrets returns the objects with other secret values, except those that aren't selected.
 func (r *Restoration) findChangedSecrets(p *plan.Plan) []Lost {
-	return slices.DeleteFunc(slices.Clone(r.secrets), func(s Lost) bool {
-		return slices.ContainsFunc(p.Omitted, func(o *plan.Object) bool { return o.Ref == s.Ref })
+	return slice.Filter(r.secrets, func(s Lost) bool {
+		return !slices.ContainsFunc(p.Omitted, func(o *plan.Object) bool { return o.Ref == s.Ref })
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -74,7 +75,7 @@ func (d document) extract(rec *state.Record, names ...string) document {
 			part.Revisions = append(part.Revisions, r)
 		}
 	}
-	part.Bodies = slices.DeleteFunc(slices.Clone(d.Bodies), func(b storedBody) bool { return !keys[b.Key] })
+	part.Bodies = slice.Filter(d.Bodies, func(b storedBody) bool { return keys[b.Key] })
 	return part
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -60,11 +61,11 @@ func (h *History) ListNamespacesWithOldValues() sets.Set[string] {
 // listHashed returns the entries of the selected versions that are in a namespace and may have hashes.
 func (h *History) listHashed(selects func(version) bool) []state.Entry {
 	hider := h.newHider()
-	return h.toEntries(slices.DeleteFunc(slices.Clone(h.versions), func(v version) bool {
+	return h.toEntries(slice.Filter(h.versions, func(v version) bool {
 		if !selects(v) {
-			return true
+			return false
 		}
 		ref := v.ref()
-		return ref.Namespace == "" || (ref.Kind != "Secret" && len(hider.places[findFamily(ref)]) == 0)
+		return ref.Namespace != "" && (ref.Kind == "Secret" || len(hider.places[findFamily(ref)]) > 0)
 	}), hider)
 }

@@ -2,9 +2,9 @@ package history
 
 import (
 	"math"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -57,7 +57,7 @@ type timeline []version
 
 // at returns the versions that the record had at a moment.
 func (t timeline) at(at moment) []version {
-	return slices.DeleteFunc(slices.Clone(t), func(v version) bool { return !v.existsAt(at) })
+	return slice.Filter(t, func(v version) bool { return v.existsAt(at) })
 }
 
 // convert returns the versions for the entries of a record. An entry without a hash has an unknown

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -84,9 +85,9 @@ func (w *Writer) Number() int { return w.number }
 // same source, Import does nothing.
 func (w *Writer) Import(r Revision, entries []state.Entry) {
 	rec := w.record.Record()
-	entries = slices.DeleteFunc(slices.Clone(entries), func(e state.Entry) bool {
+	entries = slice.Filter(entries, func(e state.Entry) bool {
 		recorded, _ := rec.Find(e.Key.Ref())
-		return recorded.ContentHash != ""
+		return recorded.ContentHash == ""
 	})
 	if len(entries) == 0 || slices.ContainsFunc(w.history.Revisions, func(old Revision) bool { return old.Imported == r.Imported }) {
 		return
@@ -108,7 +109,7 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 		w.number = h.Revisions[len(h.Revisions)-1].Number
 	}
 	kept := collectContents(planned)
-	return w.save(ctx, slices.DeleteFunc(slices.Clone(w.record.Record().Entries), func(e state.Entry) bool { return !kept[identify(e)] }))
+	return w.save(ctx, slice.Filter(w.record.Record().Entries, func(e state.Entry) bool { return kept[identify(e)] }))
 }
 
 // hasOtherCharts reports whether a chart or its values have changed, which can run hooks.
@@ -173,7 +174,7 @@ func (w *Writer) save(ctx context.Context, recorded []state.Entry) error {
 	if len(w.history.Revisions) == 0 && w.secret.first == nil {
 		return nil
 	}
-	recorded = slices.DeleteFunc(slices.Clone(recorded), func(e state.Entry) bool { return !e.HasBody() })
+	recorded = slice.Filter(recorded, state.Entry.HasBody)
 	for s := w.secret; ; {
 		own, packed, err := w.history.pack(collectContents(recorded), s.partBytes/(1+len(s.others)))
 		if err == nil && len(s.record.Neighbours()) > 0 {

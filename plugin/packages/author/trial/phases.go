@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -58,7 +59,7 @@ func Select(set *hook.Set, ids []string, name string) ([]Phase, error) {
 	if len(ids) > 0 {
 		some = &hook.Set{}
 		for _, id := range ids {
-			matching := slices.DeleteFunc(slices.Clone(set.Hooks), func(h *hook.Hook) bool { return h.ID != id && h.File != id })
+			matching := slice.Filter(set.Hooks, func(h *hook.Hook) bool { return h.ID == id || h.File == id })
 			if len(matching) == 0 {
 				return nil, fmt.Errorf("hook %q not found; the hooks are %s", id, wording.ListOrNone(IDs(set)))
 			}

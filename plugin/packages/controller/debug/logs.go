@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Parameters of packages/logs.
@@ -97,11 +97,11 @@ func hookLine(l report.LogLine) report.LogLine {
 		return l
 	}
 	take := func(key string) (value string) {
-		l.Fields = slices.DeleteFunc(slices.Clone(l.Fields), func(f report.LogField) bool {
+		l.Fields = slice.Filter(l.Fields, func(f report.LogField) bool {
 			if f.Key == key {
 				value = f.Value
 			}
-			return f.Key == key
+			return f.Key != key
 		})
 		return value
 	}

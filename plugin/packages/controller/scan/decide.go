@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Known is what the cluster knows about a repository.
@@ -204,7 +205,7 @@ func (r *Result) Refuse(versions map[Version]string) {
 			d.fail(v.Package, api.VersionError{Version: v.Version, Message: why})
 		}
 	}
-	d.New = slices.DeleteFunc(slices.Clone(r.New), func(v Version) bool { _, ok := versions[v]; return ok })
+	d.New = slice.Filter(r.New, func(v Version) bool { _, ok := versions[v]; return !ok })
 	d.Report.NewVersionsOverall = len(d.New)
 	for i := range d.Report.Processed {
 		p := &d.Report.Processed[i]

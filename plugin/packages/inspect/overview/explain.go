@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // States of a step.
@@ -84,7 +85,7 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 	if o.IsDev {
 		e.Next = adaptAdviceToDev(e.Next)
 	}
-	e.Running = slices.DeleteFunc(slices.Clone(o.Running), func(text string) bool { return strings.Contains(e.Why, text) })
+	e.Running = slice.Filter(o.Running, func(text string) bool { return !strings.Contains(e.Why, text) })
 	e.Next = strings.NewReplacer("NAME", e.Name, "PROGRAM", program, "REPOSITORY", o.Repository,
 		"OBJECT", "applications.deckhouse.io "+o.Name+" -n "+o.Namespace).Replace(e.Next)
 	return e

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // Cluster is the client that the package needs. *cluster.Client implements it.
@@ -164,5 +165,5 @@ func missingFrom(refs []object.Ref, list []*unstructured.Unstructured) []object.
 	for _, u := range list {
 		there[[2]string{u.GetNamespace(), u.GetName()}] = true
 	}
-	return slices.DeleteFunc(slices.Clone(refs), func(ref object.Ref) bool { return there[[2]string{ref.Namespace, ref.Name}] })
+	return slice.Filter(refs, func(ref object.Ref) bool { return !there[[2]string{ref.Namespace, ref.Name}] })
 }
