@@ -121,7 +121,7 @@ func (r *run) indexPlan() {
 			r.uids[o.UID] = o.Ref
 		}
 		switch {
-		case o.Ref.GroupKind() == schema.GroupKind{Kind: "Namespace"}:
+		case o.Ref.GroupKind() == kinds.Namespace:
 			r.namespaces[o.Ref.Name] = true
 		case kinds.IsDefinition(o.Ref):
 			gk := kinds.ReadDefinition(o.Desired.Body).GroupKind

@@ -25,7 +25,7 @@ const classGrace = time.Minute
 func (r *run) watchCreation(n *node) {
 	o := n.planned
 	isNew := o.Op == plan.OpCreate || (o.Awaited && !o.Op.Writes())
-	if r.exec.Policy.Stuck == FailIfStuck && isNew && (o.Ref.GroupKind() == kinds.Claim || kinds.FindWorkload(o.Ref.GroupKind()).RollsOut) {
+	if r.exec.Policy.Stuck == FailIfStuck && isNew && (o.Ref.GroupKind() == kinds.PersistentVolumeClaim || kinds.FindWorkload(o.Ref.GroupKind()).RollsOut) {
 		r.schedule(podsAfter, func() { r.lookAtCreation(n, time.Time{}) })
 	}
 }
@@ -59,7 +59,7 @@ func (r *run) lookAtCreation(n *node, since time.Time) {
 // findCreationFault returns no fault if it can't read something. The run then waits as usual.
 func (r *run) findCreationFault(live *unstructured.Unstructured) readiness.Fault {
 	ref := object.RefOf(live.Object)
-	if ref.GroupKind() == kinds.Claim {
+	if ref.GroupKind() == kinds.PersistentVolumeClaim {
 		return r.findMissingClass(live)
 	}
 	for _, use := range kinds.ListClaimUses(ref, live.Object) {
@@ -81,7 +81,7 @@ func (r *run) findCreationFault(live *unstructured.Unstructured) readiness.Fault
 }
 
 func (r *run) findMissingClassByName(namespace, name string) readiness.Fault {
-	m, err := r.exec.Client.Mapping(r.work, kinds.Claim, "v1")
+	m, err := r.exec.Client.Mapping(r.work, kinds.PersistentVolumeClaim, "v1")
 	if err != nil {
 		return readiness.Fault{}
 	}
@@ -110,7 +110,7 @@ func (r *run) findMissingClass(claim *unstructured.Unstructured) readiness.Fault
 }
 
 func writesVolume(o *plan.Object) bool {
-	return o.Ref.Kind == "PersistentVolume" && o.Op.Writes() && !o.IsRemovedFromFiles()
+	return o.Ref.Kind == kinds.PersistentVolume.Kind && o.Op.Writes() && !o.IsRemovedFromFiles()
 }
 
 func mayCreateClasses(o *plan.Object) bool {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -48,7 +49,7 @@ func (c *volumeClaims) add(n *node) {
 
 func storageClassName(n *node) string {
 	ref := n.planned.Ref
-	if ref.Group != "" || ref.Kind != "PersistentVolumeClaim" || n.latest == nil {
+	if ref.GroupKind() != kinds.PersistentVolumeClaim || n.latest == nil {
 		return ""
 	}
 	class, _, _ := unstructured.NestedString(n.latest.Object, "spec", "storageClassName")

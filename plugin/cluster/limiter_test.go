@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 func TestLimiterHalvesAndRestores(t *testing.T) {
@@ -139,7 +141,7 @@ func TestMaxRequestsLimitsEverythingButLeases(t *testing.T) {
 		return len(c.limiter.waiting) == 2
 	}, 30*time.Second, time.Millisecond)
 	leases := configMaps
-	leases.GVK = leaseKind.WithVersion("v1")
+	leases.GVK = kinds.Lease.WithVersion("v1")
 	get(leases, "lock")
 	assert.Equal(t, "lock", <-arrived)
 }

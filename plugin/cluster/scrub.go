@@ -8,6 +8,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // withheld replaces a text that can't be scrubbed.
@@ -17,7 +19,7 @@ const withheld = "(the server's message is hidden: it may contain values of the 
 // the object that is sent. If it is nil, texts about a Secret are withheld.
 func (c *Client) scrubFor(m Mapping, body map[string]any) func(string) string {
 	if body == nil {
-		if m.GVK.Group == "" && m.GVK.Kind == "Secret" {
+		if m.GVK.GroupKind() == kinds.Secret {
 			return func(string) string { return withheld }
 		}
 		return nil

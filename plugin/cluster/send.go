@@ -15,6 +15,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 const (
@@ -26,8 +28,6 @@ const (
 	// Status, in bytes.
 	maxErrorText = 2048
 )
-
-var leaseKind = schema.GroupKind{Group: "coordination.k8s.io", Kind: "Lease"}
 
 // errRequestTimeout is the cause when an attempt exceeds --request-timeout.
 var errRequestTimeout = errors.New("no response within the request timeout")
@@ -49,7 +49,7 @@ func (c *Client) send(ctx context.Context, r *request) ([]byte, error) {
 		return nil, context.Cause(ctx)
 	}
 	// A lock must be renewed in time, even while slow requests hold all slots.
-	if c.limited && r.gk != leaseKind {
+	if c.limited && r.gk != kinds.Lease {
 		if c.limiter.Acquire(ctx) != nil {
 			return nil, context.Cause(ctx)
 		}

@@ -28,9 +28,9 @@ func (o *Object) RestartsPods() bool {
 // --recreate doesn't cover these kinds. They need an annotation on the object.
 func HoldsData(gk schema.GroupKind) bool {
 	switch gk {
-	case kinds.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
+	case kinds.CustomResourceDefinition, kinds.StatefulSet:
 		return true
-	case schema.GroupKind{Kind: "PersistentVolumeClaim"}, schema.GroupKind{Kind: "PersistentVolume"}, schema.GroupKind{Kind: "Namespace"}:
+	case kinds.PersistentVolumeClaim, kinds.PersistentVolume, kinds.Namespace:
 		return true
 	default:
 		return false

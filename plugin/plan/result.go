@@ -52,11 +52,11 @@ func (o *Object) ListLostClaims() (claims []object.Ref) {
 	if !o.Op.Writes() {
 		return nil
 	}
-	if o.Ref.GroupKind() == kinds.Claim && (o.Op == OpDelete || o.Op == OpReplace) {
+	if o.Ref.GroupKind() == kinds.PersistentVolumeClaim && (o.Op == OpDelete || o.Op == OpReplace) {
 		claims = append(claims, o.Ref)
 	}
 	for _, d := range o.Dependents {
-		if d.Ref().GroupKind() == kinds.Claim {
+		if d.Ref().GroupKind() == kinds.PersistentVolumeClaim {
 			claims = append(claims, d.Ref())
 		}
 	}
@@ -83,7 +83,7 @@ func listScaledClaims(o *Object) (claims []object.Ref) {
 	dropped := sets.List(sets.New(kinds.ListOrdinals(o.Live)...).Delete(kinds.ListOrdinals(after)...))
 	for _, prefix := range prefixes {
 		for _, ordinal := range dropped {
-			claims = append(claims, object.Ref{Kind: kinds.Claim.Kind, Namespace: o.Ref.Namespace, Name: prefix + strconv.Itoa(ordinal)})
+			claims = append(claims, object.Ref{Kind: kinds.PersistentVolumeClaim.Kind, Namespace: o.Ref.Namespace, Name: prefix + strconv.Itoa(ordinal)})
 		}
 	}
 	return claims

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // UnwantedDeletion describes the deletion of an object that the user wants to keep, and
@@ -32,7 +34,7 @@ func DeletionHolders(body map[string]any) string {
 	u := unstructured.Unstructured{Object: body}
 	holders := u.GetFinalizers()
 	var contents []string
-	if u.GetKind() == "Namespace" {
+	if u.GetKind() == kinds.Namespace.Kind {
 		inner, _, _ := unstructured.NestedStringSlice(body, "spec", "finalizers")
 		holders = append(holders, inner...)
 		contents = namespaceContents(body)

@@ -72,7 +72,7 @@ func (e Event) Output() string {
 // FindRefusalOfPods returns the server's answer if a workload can't create its next Pod, or "". listEvents returns the
 // events of the workload, the newest first. A workload with ReplicaSets needs none.
 func FindRefusalOfPods(live *unstructured.Unstructured, listEvents func() []Event) string {
-	if kinds.FindWorkload(live.GroupVersionKind().GroupKind()).Child.Kind == "ReplicaSet" {
+	if kinds.FindWorkload(live.GroupVersionKind().GroupKind()).Child.Kind == kinds.ReplicaSet.Kind {
 		c := FindCondition(live.Object, "ReplicaFailure")
 		if c.Status == "True" {
 			return c.Message

@@ -1,6 +1,10 @@
 package readiness
 
-import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+)
 
 // IsHalfway reports whether the rollout of a workload has a ready new Pod, and at least as many of them as old
 // Pods. A status doesn't say which Pods are ready, so all old ones count as ready.
@@ -9,7 +13,7 @@ func IsHalfway(live *unstructured.Unstructured) bool {
 	all := count("replicas")
 	updated := count("updatedReplicas")
 	ready := count("readyReplicas")
-	if live.GetKind() == "DaemonSet" {
+	if live.GetKind() == kinds.DaemonSet.Kind {
 		all = count("currentNumberScheduled")
 		updated = count("updatedNumberScheduled")
 		ready = count("numberReady")

@@ -35,7 +35,7 @@ func isComplete(job *unstructured.Unstructured) bool {
 // has finished.
 func CleansUp(u *unstructured.Unstructured) bool {
 	_, found, _ := unstructured.NestedFieldNoCopy(u.Object, "spec", "ttlSecondsAfterFinished")
-	return found && u.GetKind() == "Job"
+	return found && u.GetKind() == kinds.Job.Kind
 }
 
 // IsUnfinishedJob reports whether an object runs to completion, and may still have running Pods.

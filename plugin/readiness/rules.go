@@ -10,7 +10,7 @@ import (
 // builtInRule returns the rule of a kind; nil for a kind that kstatus judges correctly.
 func builtInRule(kind schema.GroupKind) func(*unstructured.Unstructured) Verdict {
 	switch kind {
-	case schema.GroupKind{Kind: "PersistentVolumeClaim"}:
+	case kinds.PersistentVolumeClaim:
 		return claimRule
 	case kinds.Application:
 		return applicationRule
@@ -18,17 +18,17 @@ func builtInRule(kind schema.GroupKind) func(*unstructured.Unstructured) Verdict
 		return podRule
 	case kinds.CustomResourceDefinition:
 		return byKstatus
-	case schema.GroupKind{Group: "apiregistration.k8s.io", Kind: "APIService"}:
+	case kinds.APIService:
 		return apiServiceRule
-	case schema.GroupKind{Group: "apps", Kind: "DaemonSet"}:
+	case kinds.DaemonSet:
 		return daemonSetRule
 	case deploymentKind():
 		return deploymentRule
-	case schema.GroupKind{Group: "apps", Kind: "ReplicaSet"}:
+	case kinds.ReplicaSet:
 		return observedFirst
-	case schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
+	case kinds.StatefulSet:
 		return statefulSetRule
-	case schema.GroupKind{Group: "batch", Kind: "Job"}:
+	case kinds.Job:
 		return jobRule
 	case schema.GroupKind{Group: "kappctrl.k14s.io", Kind: "App"},
 		schema.GroupKind{Group: "packaging.carvel.dev", Kind: "PackageInstall"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 )
 
@@ -67,19 +68,19 @@ func injectedPlaces(gk schema.GroupKind) []RulePath {
 	selector := at("spec", "selector", "matchLabels")
 	template := at("spec", "template", "metadata", "labels")
 	switch gk {
-	case schema.GroupKind{Kind: "Service"}:
+	case kinds.Service:
 		return []RulePath{at("spec", "selector")}
-	case schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
+	case kinds.StatefulSet:
 		return []RulePath{selector, template, at("spec", "volumeClaimTemplates", all, "metadata", "labels")}
-	case schema.GroupKind{Group: "apps", Kind: "Deployment"},
-		schema.GroupKind{Group: "apps", Kind: "ReplicaSet"},
-		schema.GroupKind{Group: "apps", Kind: "DaemonSet"}:
+	case kinds.Deployment,
+		kinds.ReplicaSet,
+		kinds.DaemonSet:
 		return []RulePath{selector, template}
-	case schema.GroupKind{Group: "batch", Kind: "Job"}:
+	case kinds.Job:
 		return []RulePath{template}
-	case schema.GroupKind{Group: "batch", Kind: "CronJob"}:
+	case kinds.CronJob:
 		return []RulePath{at("spec", "jobTemplate", "spec", "template", "metadata", "labels")}
-	case schema.GroupKind{Group: "policy", Kind: "PodDisruptionBudget"}:
+	case kinds.PodDisruptionBudget:
 		return []RulePath{selector}
 	default:
 		return nil

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -71,7 +72,7 @@ func (r *Run) keepsPreview(manifest string, leftover []plan.Leftover) bool {
 	t := r.planned.targets[manifest]
 	file := r.planned.loaded.File
 	mayBePreview := t.Environment != "" && !t.IsInstallation && (file.IsPreview(t.Environment) || !file.DescribesProject)
-	return mayBePreview && slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == "Namespace" })
+	return mayBePreview && slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
 }
 
 // forgetOutliving empties a record that only has objects that outlive its releases. It reports whether the record

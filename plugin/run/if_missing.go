@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -70,7 +71,7 @@ func listNamespacesToRecord(in planner.Input, policy planner.Policy) []state.Cre
 		if o.IfMissing {
 			all = append(all, state.CreatedNamespace{Name: o.Name()})
 		}
-		if o.Ref().Kind == "Namespace" && !policy.Restores { // a revision doesn't tell why it has a Namespace
+		if o.Ref().Kind == kinds.Namespace.Kind && !policy.Restores { // a revision doesn't tell why it has a Namespace
 			inFiles.Insert(o.Ref())
 		}
 	}

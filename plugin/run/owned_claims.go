@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -25,7 +24,7 @@ import (
 func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]planner.Former, error) {
 	var sets []state.Entry
 	for _, e := range rec.Entries {
-		if e.Key.Group == "apps" && e.Key.Kind == "StatefulSet" {
+		if e.Key.Ref().GroupKind() == kinds.StatefulSet {
 			sets = append(sets, e)
 		}
 	}
@@ -70,7 +69,7 @@ func (p *Prepared) listClaims(ctx context.Context, set *unstructured.Unstructure
 	if len(names) == 0 || selector == nil {
 		return nil, nil
 	}
-	m, err := p.client.Mapping(ctx, schema.GroupKind{Kind: "PersistentVolumeClaim"}, "v1")
+	m, err := p.client.Mapping(ctx, kinds.PersistentVolumeClaim, "v1")
 	if err != nil {
 		return nil, err
 	}

@@ -133,7 +133,7 @@ func (p *Prepared) hasHashedValues() bool {
 	for _, r := range p.results {
 		if slices.ContainsFunc(r.Objects, func(o object.Object) bool {
 			ref := o.Ref()
-			return (ref.Group == "" && ref.Kind == "Secret") || len(p.hasher.Hidden(o.Body)) > 0
+			return ref.GroupKind() == kinds.Secret || len(p.hasher.Hidden(o.Body)) > 0
 		}) {
 			return true
 		}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -52,9 +53,9 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Rig
 // clusters make the creator of a Namespace its administrator.
 func (r *Run) mayGrantRights(ctx context.Context) bool {
 	granting := slice.Filter(r.planned.Plan.Objects, func(o *plan.Object) bool {
-		return o.Op.Writes() && !o.IsRemovedFromFiles() && (o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == "Namespace")
+		return o.Op.Writes() && !o.IsRemovedFromFiles() && (o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
 	})
-	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" })
+	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == kinds.Namespace.Kind })
 	if i >= 0 {
 		granting = granting[i : i+1]
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 const (
@@ -60,7 +61,7 @@ func SecretHistoryName(manifest string) string { return derivedName(secretHistor
 
 // IsSecretHistory reports whether an object has such a name.
 func IsSecretHistory(ref object.Ref) bool {
-	return ref.Group == "" && ref.Kind == "Secret" && strings.HasPrefix(ref.Name, secretHistoryPrefix)
+	return ref.GroupKind() == kinds.Secret && strings.HasPrefix(ref.Name, secretHistoryPrefix)
 }
 
 // LockName returns the name of the Lease.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // Answers records the objects that templates read from the cluster, because a template can put
@@ -86,7 +87,7 @@ func (a *Answers) FoundSecrets() (found []object.Ref) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for question, answer := range a.given {
-		if question.Kind == "Secret" && question.Name != "" && len(answer) > 0 {
+		if question.Kind == kinds.Secret.Kind && question.Name != "" && len(answer) > 0 {
 			found = append(found, object.Ref{Kind: question.Kind, Namespace: question.Namespace, Name: question.Name})
 		}
 	}

@@ -176,7 +176,7 @@ func (e *SecretError) Unwrap() error { return e.Err }
 // returns the readable ones.
 func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured) (secrets []*unstructured.Unstructured, unread error) {
 	for _, reference := range links.FindInPod(pod.Object) {
-		if reference.Target.Kind != "Secret" || !reference.IsContent() {
+		if reference.Target.Kind != kinds.Secret.Kind || !reference.IsContent() {
 			continue
 		}
 		u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Target.Name)

@@ -29,7 +29,7 @@ type optionalMapper interface {
 // ListKind returns the objects of any kind, and none if the cluster doesn't serve it. An empty namespace means all.
 func (r *Reader) ListKind(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
 	options := cluster.ListOptions{Namespace: namespace}
-	if kind == (schema.GroupKind{Kind: "Secret"}) {
+	if kind == kinds.Secret {
 		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and nothing points to them
 	}
 	return r.listServed(ctx, options, func() (cluster.Mapping, error) { return r.findMapping(ctx, kind) })

@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -100,7 +99,7 @@ func readController(u *unstructured.Unstructured) types.UID {
 
 // ListApplicationWorkloads returns the workloads of an Application. With an error, it returns the readable ones.
 func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (all []*unstructured.Unstructured, unread error) {
-	for _, kind := range append(kinds.ListLastingWorkloads(), schema.GroupKind{Group: "batch", Kind: "Job"}) {
+	for _, kind := range append(kinds.ListLastingWorkloads(), kinds.Job) {
 		if !kinds.IsBuiltIn(kind.Group) { // the health of an Application doesn't depend on them
 			continue
 		}

@@ -14,12 +14,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -91,7 +91,7 @@ func (o Options) secrets(ctx context.Context, client *cluster.Client) ([]*unstru
 	if o.AllNamespaces {
 		namespace = ""
 	}
-	m, err := client.Mapping(ctx, schema.GroupKind{Kind: "Secret"}, "v1")
+	m, err := client.Mapping(ctx, kinds.Secret, "v1")
 	if err != nil {
 		return nil, err
 	}

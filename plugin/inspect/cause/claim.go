@@ -15,7 +15,7 @@ import (
 // findPendingClaim returns the first claim that keeps a Pod from getting a node.
 func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstructured) Root {
 	for _, l := range links.FindInPod(pod.Object) {
-		if l.Target.GroupKind() != kinds.Claim {
+		if l.Target.GroupKind() != kinds.PersistentVolumeClaim {
 			continue
 		}
 		claim, err := f.Pods.Get(ctx, l.Target)

@@ -63,7 +63,7 @@ func (f Finder) findRoot(ctx context.Context, live *unstructured.Unstructured, t
 	switch {
 	case len(troubles) > 0:
 		return f.findBehindPod(ctx, troubles[0], all)
-	case live.GroupVersionKind().GroupKind() == kinds.Claim:
+	case live.GroupVersionKind().GroupKind() == kinds.PersistentVolumeClaim:
 		return f.explainClaim(ctx, live)
 	case !pods.HasPods(live):
 		return Root{}

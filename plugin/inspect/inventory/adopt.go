@@ -11,10 +11,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -28,7 +28,7 @@ const (
 // name themselves in kapp's identity annotation. Copies of the label on other objects
 // don't match.
 func KappApp(ctx context.Context, c Client, namespace, app string) (Search, error) {
-	m, err := c.Mapping(ctx, schema.GroupKind{Kind: "ConfigMap"}, "v1")
+	m, err := c.Mapping(ctx, kinds.ConfigMap, "v1")
 	if err != nil {
 		return Search{}, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -94,7 +95,7 @@ func entriesToRead(rec *state.Record) []state.Entry {
 // HasHashedValues reports whether the record only has hashes for some values of an
 // entry.
 func HasHashedValues(e state.Entry) bool {
-	return (e.Key.Group == "" && e.Key.Kind == "Secret") || len(e.Hidden) > 0 || e.Secrecy == state.HiddenUnread
+	return e.Key.Ref().GroupKind() == kinds.Secret || len(e.Hidden) > 0 || e.Secrecy == state.HiddenUnread
 }
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if

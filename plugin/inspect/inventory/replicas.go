@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -20,7 +19,7 @@ import (
 )
 
 func isScalable(k state.Key) bool {
-	return (k.Group == "apps" && (k.Kind == "Deployment" || k.Kind == "StatefulSet")) || k.Ref().GroupKind() == kinds.Rollout
+	return (k.Group == "apps" && (k.Kind == kinds.Deployment.Kind || k.Kind == kinds.StatefulSet.Kind)) || k.Ref().GroupKind() == kinds.Rollout
 }
 
 // describeIdle returns "0 replicas" for a workload without Pods, or "".
@@ -83,7 +82,7 @@ func (c Comparison) isCountedByProgram(live *unstructured.Unstructured) bool {
 }
 
 func (c Comparison) listAutoscalers(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
-	m, err := c.Client.Mapping(ctx, schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}, "")
+	m, err := c.Client.Mapping(ctx, kinds.HorizontalPodAutoscaler, "")
 	if err != nil {
 		return nil, err
 	}

@@ -73,7 +73,7 @@ func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstru
 	}
 	all := listWrites(workload, func(a compare.Author) bool { return a.Manager == own || r.Rules.IsByHand(a.Manager, a.Operation) })
 	isConfiguration := func(link links.Link) bool {
-		return link.IsContent() && link.Target.GroupKind() != kinds.Claim && !kinds.IsInjected(link.Target)
+		return link.IsContent() && link.Target.GroupKind() != kinds.PersistentVolumeClaim && !kinds.IsInjected(link.Target)
 	}
 	for _, ref := range links.ListTargets(object.RefOf(live.Object), live.Object, isConfiguration) {
 		if body, err := l.pods.Get(ctx, ref); err == nil {

@@ -7,17 +7,17 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // checkAutoscaler reads the conditions of a HorizontalPodAutoscaler. KEDA's objects aren't ready if they can't scale.
 func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
-	if ref.GroupKind() != (schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}) {
+	if ref.GroupKind() != kinds.HorizontalPodAutoscaler {
 		return nil
 	}
 	spec := fields.MapAt(live.Object, "spec")

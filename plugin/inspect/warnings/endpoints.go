@@ -87,7 +87,7 @@ func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[
 	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), cure: cure}
 	for _, kind := range kinds.ListLastingWorkloads() {
 		all, err := s.Pods.ListKind(ctx, kind, ref.Namespace)
-		if s.hasFailed(kind.Kind, err) && (kind.Kind == "Deployment" || cluster.IsFailedRead(err)) { // roles often lack the rarer kinds
+		if s.hasFailed(kind.Kind, err) && (kind.Kind == kinds.Deployment.Kind || cluster.IsFailedRead(err)) { // roles often lack the rarer kinds
 			return nil
 		}
 		i := slices.IndexFunc(all, isSelected)

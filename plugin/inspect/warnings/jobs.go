@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -17,18 +16,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-var (
-	cronJobKind = schema.GroupKind{Group: "batch", Kind: "CronJob"}
-	jobKind     = schema.GroupKind{Group: "batch", Kind: "Job"}
-)
-
 // checkJobs reports the newest trouble of a CronJob: a Job that can't start, or the failure of the last one.
 func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
-	if ref.GroupKind() != cronJobKind || kinds.IsIdle(live.Object) {
+	if ref.GroupKind() != kinds.CronJob || kinds.IsIdle(live.Object) {
 		return nil
 	}
-	all, err := s.Pods.ListKind(ctx, jobKind, ref.Namespace)
-	if s.hasFailed(jobKind.Kind, err) {
+	all, err := s.Pods.ListKind(ctx, kinds.Job, ref.Namespace)
+	if s.hasFailed(kinds.Job.Kind, err) {
 		return nil
 	}
 	jobs := slice.Filter(all, func(job *unstructured.Unstructured) bool {

@@ -14,18 +14,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
-var serviceKind = schema.GroupKind{Kind: "Service"}
-
 // listNeeded returns the links to named objects without which an object stops working, now or with its next Pod.
 func listNeeded(ref object.Ref, live *unstructured.Unstructured) []links.Link {
-	startsNoPod := ref.GroupKind() == kinds.Pod || ref.GroupKind() == jobKind || kinds.IsIdle(live.Object)
+	startsNoPod := ref.GroupKind() == kinds.Pod || ref.GroupKind() == kinds.Job || kinds.IsIdle(live.Object)
 	return slices.DeleteFunc(links.Find(ref, live.Object), func(l links.Link) bool {
 		return l.NameAt == "" || l.IsOptional || l.MayDangle || (l.IsOfPod() && startsNoPod) || kinds.IsInjected(l.Target)
 	})
 }
 
 func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind] {
-	found := sets.New(serviceKind).Insert(kinds.ListLastingWorkloads()...) // see checkEndpoints
+	found := sets.New(kinds.Service).Insert(kinds.ListLastingWorkloads()...) // see checkEndpoints
 	for ref, subject := range subjects {
 		for _, l := range listNeeded(ref, subject.Live) {
 			if subjects[l.Target].Live == nil && (len(l.Keys) > 0 || l.Port != "") {
@@ -38,7 +36,7 @@ func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind
 
 // checkLinks reports each target once. The object's own links come before the trouble behind them.
 func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
-	if ref.GroupKind() == serviceKind {
+	if ref.GroupKind() == kinds.Service {
 		return s.checkEndpoints(ctx, ref, live.Object)
 	}
 	var own, behind []finding
@@ -69,7 +67,7 @@ func reportLack(l links.Link, target map[string]any) finding {
 
 // checkBackend follows a link to a Service that is no subject itself.
 func (s *search) checkBackend(ctx context.Context, ref object.Ref, target map[string]any) []finding {
-	if ref.GroupKind() != serviceKind || s.subjects[ref].Live != nil {
+	if ref.GroupKind() != kinds.Service || s.subjects[ref].Live != nil {
 		return nil
 	}
 	found := s.checkEndpoints(ctx, ref, target)

@@ -5,14 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
-
-// Claim is the kind PersistentVolumeClaim.
-var Claim = schema.GroupKind{Kind: "PersistentVolumeClaim"}
 
 // MaxOrdinals limits the work for a StatefulSet with an absurd number of replicas.
 const MaxOrdinals = 1000

@@ -7,9 +7,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-// CustomResourceDefinition is the kind whose objects define other kinds.
-var CustomResourceDefinition = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
-
 // IsDefinition reports whether an object is a CustomResourceDefinition.
 func IsDefinition(ref object.Ref) bool { return ref.GroupKind() == CustomResourceDefinition }
 

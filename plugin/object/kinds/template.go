@@ -7,14 +7,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
-
-// Pod is the kind of Pods.
-var Pod = schema.GroupKind{Kind: "Pod"}
 
 // TemplatePath returns the keys of an object's Pod template. They are empty for a Pod. Unknown kinds
 // get the usual place, spec.template.
@@ -22,7 +18,7 @@ func TemplatePath(ref object.Ref) []string {
 	if w, found := workloads[ref.GroupKind()]; found {
 		return w.Template
 	}
-	if ref.GroupKind() == (schema.GroupKind{Kind: "PodTemplate"}) {
+	if ref.GroupKind() == PodTemplate {
 		return []string{"template"}
 	}
 	return specTemplate

@@ -38,11 +38,7 @@ type Workload struct {
 	Revision, ChildRevision []string
 }
 
-var (
-	specTemplate = []string{"spec", "template"}
-	replicaSet   = schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "ReplicaSet"}
-	job          = schema.GroupVersionKind{Group: "batch", Version: "v1", Kind: "Job"}
-)
+var specTemplate = []string{"spec", "template"}
 
 // Rollout is the workload of Argo Rollouts. With spec.workloadRef, it has no template of its own.
 var Rollout = schema.GroupKind{Group: "argoproj.io", Kind: "Rollout"}
@@ -50,25 +46,25 @@ var Rollout = schema.GroupKind{Group: "argoproj.io", Kind: "Rollout"}
 var workloads = map[schema.GroupKind]Workload{
 	Pod:                             {},
 	{Kind: "ReplicationController"}: {Template: specTemplate},
-	replicaSet.GroupKind():          {Template: specTemplate, HasSelector: true},
-	job.GroupKind():                 {Template: specTemplate, HasSelector: true, Ends: true},
-	{Group: "batch", Kind: "CronJob"}: {
-		Template: []string{"spec", "jobTemplate", "spec", "template"}, Ends: true, Child: job,
+	ReplicaSet:                      {Template: specTemplate, HasSelector: true},
+	Job:                             {Template: specTemplate, HasSelector: true, Ends: true},
+	CronJob: {
+		Template: []string{"spec", "jobTemplate", "spec", "template"}, Ends: true, Child: Job.WithVersion("v1"),
 	},
-	{Group: "apps", Kind: "Deployment"}: {
-		Template: specTemplate, HasSelector: true, RollsOut: true, Child: replicaSet, HashLabel: "pod-template-hash",
+	Deployment: {
+		Template: specTemplate, HasSelector: true, RollsOut: true, Child: ReplicaSet.WithVersion("v1"), HashLabel: "pod-template-hash",
 		Revision: annotation("deployment.kubernetes.io/revision"), ChildRevision: annotation("deployment.kubernetes.io/revision"),
 	},
-	{Group: "apps", Kind: "StatefulSet"}: {
+	StatefulSet: {
 		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true, KeepsBrokenPods: true,
 		Revision: []string{"status", "updateRevision"}, ChildRevision: label("controller-revision-hash"),
 	},
-	{Group: "apps", Kind: "DaemonSet"}: {
+	DaemonSet: {
 		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true,
 		Revision: annotation("deprecated.daemonset.template.generation"), ChildRevision: label("pod-template-generation"),
 	},
 	Rollout: {
-		Template: specTemplate, HasSelector: true, RollsOut: true, IsPromoted: true, Child: replicaSet, HashLabel: "rollouts-pod-template-hash",
+		Template: specTemplate, HasSelector: true, RollsOut: true, IsPromoted: true, Child: ReplicaSet.WithVersion("v1"), HashLabel: "rollouts-pod-template-hash",
 		Revision: []string{"status", "currentPodHash"}, ChildRevision: label("rollouts-pod-template-hash"),
 	},
 }

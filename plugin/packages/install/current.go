@@ -17,13 +17,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 )
 
 // ReadCurrent returns the options of the installation in a namespace, as far as its objects show them.
 // It returns nil if the controller isn't installed.
 func ReadCurrent(ctx context.Context, c *cluster.Client, namespace string) (*Options, error) {
-	live, err := get(ctx, c, schema.GroupKind{Group: "apps", Kind: "Deployment"}, namespace, name)
+	live, err := get(ctx, c, kinds.Deployment, namespace, name)
 	if live == nil {
 		return nil, err
 	}
@@ -38,7 +39,7 @@ func ReadCurrent(ctx context.Context, c *cluster.Client, namespace string) (*Opt
 		kind            schema.GroupKind
 		namespace, name string
 	}{
-		{&o.CreateNamespace, schema.GroupKind{Kind: "Namespace"}, "", namespace},
+		{&o.CreateNamespace, kinds.Namespace, "", namespace},
 		{&o.Rules, monitoring(KindRule), namespace, name},
 		{&o.Monitor, monitoring(KindMonitor), namespace, name},
 	} {
@@ -48,7 +49,7 @@ func ReadCurrent(ctx context.Context, c *cluster.Client, namespace string) (*Opt
 		}
 		*part.installed = found != nil && found.GetLabels()["app.kubernetes.io/name"] == name
 	}
-	policy, err := get(ctx, c, schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "ValidatingAdmissionPolicy"}, "", admission.PolicyHeritage)
+	policy, err := get(ctx, c, kinds.ValidatingAdmissionPolicy, "", admission.PolicyHeritage)
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
@@ -124,7 +125,7 @@ func removeFinalizers(ctx context.Context, c *cluster.Client, m cluster.Mapping,
 // NamespaceOf returns the namespace of the controller's Deployment in a record.
 func NamespaceOf(objects []object.Ref) string {
 	for _, ref := range objects {
-		if ref.Kind == "Deployment" && ref.Name == name {
+		if ref.Kind == kinds.Deployment.Kind && ref.Name == name {
 			return ref.Namespace
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
@@ -87,7 +88,7 @@ func findReason(app *api.Application, versions []api.ApplicationPackageVersion, 
 
 // findDeletedClaims returns the claims of a release that its uninstall deletes.
 func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releaseName string) ([]string, error) {
-	m, err := c.Mapping(ctx, schema.GroupKind{Kind: "PersistentVolumeClaim"}, "v1")
+	m, err := c.Mapping(ctx, kinds.PersistentVolumeClaim, "v1")
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +111,7 @@ func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releas
 // can't be read counts as one.
 func isOwnedByStatefulSet(ctx context.Context, c *cluster.Client, claim *unstructured.Unstructured, releaseName string) bool {
 	for _, owner := range claim.GetOwnerReferences() {
-		if owner.Kind != "StatefulSet" {
+		if owner.Kind != kinds.StatefulSet.Kind {
 			continue
 		}
 		set, err := get(ctx, c, schema.GroupKind{Group: "apps", Kind: owner.Kind}, claim.GetNamespace(), owner.Name)

@@ -91,7 +91,7 @@ func (u *upgrade) findRecorded(ref object.Ref) (newest object.Object) {
 
 // listLostData names the claims that an operation deletes. A claim of the release only counts if it is bound.
 func listLostData(o *plan.Object) []string {
-	if o.Ref.GroupKind() == kinds.Claim && object.Field(o.Live, "spec", "volumeName") == nil {
+	if o.Ref.GroupKind() == kinds.PersistentVolumeClaim && object.Field(o.Live, "spec", "volumeName") == nil {
 		return nil
 	}
 	return o.NameLostClaims()

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 )
@@ -19,7 +20,7 @@ type keptObject struct {
 }
 
 func isClaimOrSecret(ref object.Ref) bool {
-	return ref.Group == "" && (ref.Kind == "PersistentVolumeClaim" || ref.Kind == "Secret")
+	return ref.GroupKind() == kinds.PersistentVolumeClaim || ref.GroupKind() == kinds.Secret
 }
 
 // keepInstallOnly keeps the claims and Secrets that an upgrade would delete only because the

@@ -50,7 +50,7 @@ func (r *Result) scale(workload object.Object, request api.ResourceRequest, igno
 	most := cmp.Or(request.Replicas, request.MaxReplicas)
 	i := slices.IndexFunc(r.Objects, func(o object.Object) bool {
 		target, _ := object.Path{"spec", "scaleTargetRef"}.In(o.Body).(map[string]any)
-		return o.GVK().Kind == "HorizontalPodAutoscaler" && target["kind"] == request.Kind && target["name"] == request.Name
+		return o.GVK().Kind == kinds.HorizontalPodAutoscaler.Kind && target["kind"] == request.Kind && target["name"] == request.Name
 	})
 	switch {
 	case least == nil && most == nil:

@@ -29,7 +29,7 @@ func (w *walker) isDefault(n node) bool {
 	parent := nameFromEnd(n.path, 1)
 	switch {
 	case name == "kubernetes.io/metadata.name":
-		return w.ref.Kind == "Namespace"
+		return w.ref.Kind == kinds.Namespace.Kind
 	case parent == "labels" || parent == "annotations" || parent == "data":
 		return false
 	}

@@ -36,7 +36,7 @@ func checkApplications(ctx context.Context, c *check) {
 }
 
 func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired map[string]any) {
-	claims, unlisted := c.list(ctx, kinds.Claim, o.Ref.Namespace)
+	claims, unlisted := c.list(ctx, kinds.PersistentVolumeClaim, o.Ref.Namespace)
 	if unlisted == nil && !slices.ContainsFunc(claims, func(m member) bool { return isPartOfApplication(m, o.Ref.Name) }) {
 		return
 	}
@@ -71,17 +71,17 @@ func isPartOfApplication(m member, name string) bool {
 	if app, hasLabel := kinds.FindApplication(m); hasLabel {
 		return app.Name == name
 	}
-	if m.ref.GroupKind() == secretKind {
+	if m.ref.GroupKind() == kinds.Secret {
 		return kinds.TrimOrdinal(m.ref.Name) == helm.SecretPrefix+m.ref.Namespace+"."+name+".v"
 	}
 	hasOrdinal := strings.HasSuffix(kinds.TrimOrdinal(m.ref.Name), "-")
-	return m.ref.GroupKind() == kinds.Claim && hasOrdinal && strings.Contains(m.ref.Name, "-d8a-"+name+"-")
+	return m.ref.GroupKind() == kinds.PersistentVolumeClaim && hasOrdinal && strings.Contains(m.ref.Name, "-d8a-"+name+"-")
 }
 
 // selectClaims returns a claim for each name, also if the user can't list it.
 func selectClaims(all []member, namespace string, names []string) (selected []member) {
 	for _, name := range names {
-		m := member{Unstructured: &unstructured.Unstructured{}, ref: object.Ref{Kind: kinds.Claim.Kind, Namespace: namespace, Name: name}}
+		m := member{Unstructured: &unstructured.Unstructured{}, ref: object.Ref{Kind: kinds.PersistentVolumeClaim.Kind, Namespace: namespace, Name: name}}
 		m.SetName(name)
 		i := slices.IndexFunc(all, func(other member) bool { return other.ref == m.ref })
 		if i >= 0 {

@@ -113,7 +113,7 @@ func (c *check) describeContents(o *plan.Object, found *census) string {
 		return ""
 	case isCreated:
 		return describeUntracked(0, !taken.isPartial) // checkCreatedNamespaces has found none of others
-	case o.Ref.GroupKind() == namespaceKind:
+	case o.Ref.GroupKind() == kinds.Namespace:
 		return describeUntracked(found.untracked, !taken.isPartial)
 	case kinds.IsDefinition(o.Ref) && taken.isPartial:
 		return "deleting it also deletes all objects of its kind, which can't be listed"
@@ -121,7 +121,7 @@ func (c *check) describeContents(o *plan.Object, found *census) string {
 		return "deleting it also deletes " + wording.Count(found.contained, "object") + " of its kind"
 	}
 	owned := slice.Filter(found.owned, func(ref object.Ref) bool {
-		return ref.GroupKind() != kinds.Claim && ref.GroupKind() != namespaceKind
+		return ref.GroupKind() != kinds.PersistentVolumeClaim && ref.GroupKind() != kinds.Namespace
 	})
 	if len(owned) == 0 || kinds.IsApplication(o.Ref) || found.describeProtected(false) != "" {
 		return ""
@@ -202,7 +202,7 @@ func indexStaying(p *plan.Plan, desired []object.Object) stayingIndex {
 // listInside returns the objects of a Namespace or a definition.
 func (index stayingIndex) listInside(o *plan.Object) []object.Ref {
 	switch {
-	case o.Ref.GroupKind() == namespaceKind:
+	case o.Ref.GroupKind() == kinds.Namespace:
 		return slices.Clone(index.byNamespace[o.Ref.Name])
 	case kinds.IsDefinition(o.Ref):
 		return slices.Clone(index.byKind[kinds.ReadDefinition(o.Live).GroupKind])
@@ -213,7 +213,7 @@ func (index stayingIndex) listInside(o *plan.Object) []object.Ref {
 // Contains reports whether home is the Namespace or the definition of an object.
 func Contains(home object.Ref, body map[string]any, ref object.Ref) bool {
 	switch home.GroupKind() {
-	case schema.GroupKind{Kind: "Namespace"}:
+	case kinds.Namespace:
 		return ref.Namespace == home.Name
 	case kinds.CustomResourceDefinition:
 		return ref.GroupKind() == kinds.ReadDefinition(body).GroupKind

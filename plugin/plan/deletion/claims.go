@@ -23,7 +23,7 @@ func checkClaims(_ context.Context, c *check) {
 			case m.isOwned && deleted[m.GetUID()] != nil: // it has its own line
 			case isLastingClaim(m):
 				claims = append(claims, m)
-			case m.ref.GroupKind() == namespaceKind:
+			case m.ref.GroupKind() == kinds.Namespace:
 				refuseOrNote(o, "deleting it also deletes "+m.ref.String(), c.Policy.PruneProtected, plan.PruneProtected)
 			}
 		}
@@ -32,7 +32,7 @@ func checkClaims(_ context.Context, c *check) {
 }
 
 func (c *check) judgeClaims(o *plan.Object, claims []member) {
-	deletesItsClaims := o.Ref.GroupKind() == statefulSetKind && kinds.DeletesClaims(o.Live, "whenDeleted")
+	deletesItsClaims := o.Ref.GroupKind() == kinds.StatefulSet && kinds.DeletesClaims(o.Live, "whenDeleted")
 	isAllowed := c.Policy.PruneProtected || (c.Policy.Destroys && deletesItsClaims)
 	groupSize := max(len(claims), 1)
 	if _, isCreated := c.findCreated(o); isCreated { // no file shows these claims, so the plan names each
@@ -46,12 +46,14 @@ func (c *check) judgeClaims(o *plan.Object, claims []member) {
 	}
 }
 
-func isLastingClaim(m member) bool { return m.ref.GroupKind() == kinds.Claim && !isEphemeralClaim(m) }
+func isLastingClaim(m member) bool {
+	return m.ref.GroupKind() == kinds.PersistentVolumeClaim && !isEphemeralClaim(m)
+}
 
 // isEphemeralClaim reports whether a claim only lives as long as its Pod, so that every rollout deletes it.
 func isEphemeralClaim(m member) bool {
 	owner := metav1.GetControllerOf(m)
-	return m.ref.GroupKind() == kinds.Claim && owner != nil && owner.Kind == "Pod"
+	return m.ref.GroupKind() == kinds.PersistentVolumeClaim && owner != nil && owner.Kind == kinds.Pod.Kind
 }
 
 // describeClaims returns a text such as "2 claims: data-0 (1Gi), data-1 (1Gi)".

@@ -33,10 +33,10 @@ func WithRemnants(namespace state.CreatedNamespace, rec *state.Record) state.Cre
 		switch {
 		case e.Key.Namespace != namespace.Name:
 		case kind == schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}:
-			add(state.Remnant{Kind: secretKind.Kind, Name: fields.TextAt(e.LastApplied(), "spec", "secretName")})
-		case kind == statefulSetKind && kinds.PodSelector(e.LastApplied()) != nil:
+			add(state.Remnant{Kind: kinds.Secret.Kind, Name: fields.TextAt(e.LastApplied(), "spec", "secretName")})
+		case kind == kinds.StatefulSet && kinds.PodSelector(e.LastApplied()) != nil:
 			for _, prefix := range kinds.ListClaimPrefixes(e.LastApplied()) {
-				add(state.Remnant{Kind: kinds.Claim.Kind, Name: prefix, Selector: kinds.PodSelector(e.LastApplied()).String()})
+				add(state.Remnant{Kind: kinds.PersistentVolumeClaim.Kind, Name: prefix, Selector: kinds.PodSelector(e.LastApplied()).String()})
 			}
 		case kind == kinds.Application:
 			add(state.Remnant{Kind: kinds.Application.Kind, Name: e.Key.Name})
@@ -49,9 +49,9 @@ func matchesRemnant(r state.Remnant, m member) bool {
 	switch r.Kind {
 	case kinds.Application.Kind:
 		return isPartOfApplication(m, r.Name)
-	case kinds.Claim.Kind:
+	case kinds.PersistentVolumeClaim.Kind:
 		selector, err := labels.Parse(r.Selector)
-		isNamed := m.ref.GroupKind() == kinds.Claim && kinds.TrimOrdinal(m.ref.Name) == r.Name
+		isNamed := m.ref.GroupKind() == kinds.PersistentVolumeClaim && kinds.TrimOrdinal(m.ref.Name) == r.Name
 		return err == nil && isNamed && selector.Matches(labels.Set(m.GetLabels()))
 	}
 	return m.ref.GroupKind() == schema.GroupKind{Kind: r.Kind} && m.ref.Name == r.Name
@@ -59,7 +59,7 @@ func matchesRemnant(r state.Remnant, m member) bool {
 
 // findCreated returns the Namespace that an operation deletes, if the plugin has created it.
 func (c *check) findCreated(o *plan.Object) (namespace state.CreatedNamespace, found bool) {
-	if o.Ref.GroupKind() != namespaceKind || !o.IsRemovedFromFiles() {
+	if o.Ref.GroupKind() != kinds.Namespace || !o.IsRemovedFromFiles() {
 		return namespace, false
 	}
 	i := slices.IndexFunc(c.Created, func(n state.CreatedNamespace) bool { return n.Name == o.Ref.Name })
@@ -139,7 +139,7 @@ func newGarbageTest(inside cascade) func(member) bool {
 		exists.Insert(m.GetUID())
 	}
 	mayExist := func(owner metav1.OwnerReference) bool {
-		isNamespaced := owner.APIVersion == "apps/v1" || owner.APIVersion == "batch/v1" || owner.Kind == "Service"
+		isNamespaced := owner.APIVersion == "apps/v1" || owner.APIVersion == "batch/v1" || owner.Kind == kinds.Service.Kind
 		return exists.Has(owner.UID) || inside.isPartial || !isNamespaced
 	}
 	return func(m member) bool {

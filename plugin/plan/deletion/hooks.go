@@ -15,7 +15,7 @@ import (
 
 // MayHoldData reports whether the deletion of a hook must pass CheckHook. Other hooks are deleted as in Helm.
 func MayHoldData(ref object.Ref) bool {
-	return prune.IsProtected(ref) || ref.GroupKind() == statefulSetKind || isCustom(ref)
+	return prune.IsProtected(ref) || ref.GroupKind() == kinds.StatefulSet || isCustom(ref)
 }
 
 // LosesData reports whether a deletion that has passed CheckHook removes a claim, a volume or a Namespace.
@@ -32,7 +32,7 @@ func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (re
 		return "it has a keep mark", nil
 	case !g.Policy.PruneProtected:
 		return "deleting it needs --prune-protected", nil
-	case o.Ref.Kind == "PersistentVolume" && fields.TextAt(o.Live, "status", "phase") == "Bound":
+	case o.Ref.Kind == kinds.PersistentVolume.Kind && fields.TextAt(o.Live, "status", "phase") == "Bound":
 		return "a claim is bound to it", nil
 	}
 	// The hook may run before any other change, so all other objects count as they are.
@@ -60,7 +60,7 @@ func (c *check) explainUsedNamespace(o *plan.Object) string {
 		return "not all kinds of objects in it can be listed"
 	}
 	ofHooks := c.spreadToOwned(inside, func(m member) bool {
-		return m.ref.Kind == "Job" && m.GetAnnotations()[helm.HookAnnotation] != ""
+		return m.ref.Kind == kinds.Job.Kind && m.GetAnnotations()[helm.HookAnnotation] != ""
 	})
 	for _, m := range inside.members {
 		if c.isRecorded(m.ref) || (kinds.IsWorkload(m.ref) && !ofHooks.Has(m.GetUID())) {

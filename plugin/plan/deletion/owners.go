@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -15,12 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
-)
-
-var (
-	secretKind      = schema.GroupKind{Kind: "Secret"}
-	namespaceKind   = schema.GroupKind{Kind: "Namespace"}
-	statefulSetKind = schema.GroupKind{Group: "apps", Kind: "StatefulSet"}
 )
 
 // ancestry follows the owners of objects upward to the objects of a plan.

@@ -23,7 +23,7 @@ import (
 // StatefulSet adopts the Pods if it can use them. Otherwise they are deleted after the orphaning.
 func orphanStatefulSets(ctx context.Context, c *check) {
 	for _, o := range c.plan.Objects {
-		if o.Op != plan.OpReplace || o.Ref.GroupKind() != statefulSetKind || o.Strategy.Propagation != "" {
+		if o.Op != plan.OpReplace || o.Ref.GroupKind() != kinds.StatefulSet || o.Strategy.Propagation != "" {
 			continue
 		}
 		if canAdoptPods(o) {

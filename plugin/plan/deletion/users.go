@@ -122,7 +122,7 @@ func listKeepingRows(kind schema.GroupKind) []*links.Row {
 func findDeletedNamespaces(p *plan.Plan) map[string]bool {
 	isDeleted := map[string]bool{}
 	for _, o := range p.Objects {
-		if o.Op == plan.OpDelete && o.Ref.GroupKind() == namespaceKind {
+		if o.Op == plan.OpDelete && o.Ref.GroupKind() == kinds.Namespace {
 			isDeleted[o.Ref.Name] = true
 		}
 	}

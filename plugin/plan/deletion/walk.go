@@ -62,7 +62,7 @@ func walk(ctx context.Context, c *check) {
 			kind := kinds.ReadDefinition(o.Live).GroupKind
 			found, err := c.list(ctx, kind, "")
 			c.addContents(o, found, err)
-		case o.Ref.GroupKind() == namespaceKind:
+		case o.Ref.GroupKind() == kinds.Namespace:
 			c.walkNamespace(ctx, o, o.Ref.Name)
 		}
 	}
@@ -146,16 +146,16 @@ func (c *check) groupOwners() map[string]scope {
 
 // listCandidates returns the objects whose owners matter: those of the plan, and those of the kinds that a guard protects.
 func (c *check) listCandidates(ctx context.Context, namespace string, s scope) (candidates []member) {
-	guarded := []schema.GroupKind{kinds.Claim}
+	guarded := []schema.GroupKind{kinds.PersistentVolumeClaim}
 	if c.Policy.KeepUsed {
-		guarded = append(guarded, secretKind, schema.GroupKind{Kind: "ConfigMap"}, schema.GroupKind{Kind: "ServiceAccount"})
+		guarded = append(guarded, kinds.Secret, kinds.ConfigMap, kinds.ServiceAccount)
 	}
 	if c.Policy.KeepUsed && len(s.custom) > 0 {
-		guarded = append(guarded, schema.GroupKind{Kind: "Service"})
+		guarded = append(guarded, kinds.Service)
 	}
 	if namespace == "" {
 		s.all = s.custom
-		guarded = append(guarded, namespaceKind)
+		guarded = append(guarded, kinds.Namespace)
 	}
 	for _, kind := range guarded {
 		if len(s.all) == 0 {
@@ -172,12 +172,12 @@ func (c *check) listCandidates(ctx context.Context, namespace string, s scope) (
 
 func (c *check) reportUnlisted(kind schema.GroupKind, namespace string, s scope, err error) {
 	name := kind.Kind + "s"
-	if kind == kinds.Claim {
+	if kind == kinds.PersistentVolumeClaim {
 		name = "claims"
 	}
 	for _, o := range s.all {
 		taken := c.cascades[o]
-		taken.lacksClaims = taken.lacksClaims || kind == kinds.Claim
+		taken.lacksClaims = taken.lacksClaims || kind == kinds.PersistentVolumeClaim
 		c.cascades[o] = taken
 		c.reportUnknown(o, "", err)
 	}
@@ -203,7 +203,7 @@ func indexOwned(p *plan.Plan) map[string][]member {
 func (c *check) addOwned(ctx context.Context, owners ancestry, m member, scopes map[string]scope) {
 	suspects := scopes[m.ref.Namespace].custom
 	question := ""
-	if m.ref.GroupKind() == kinds.Claim {
+	if m.ref.GroupKind() == kinds.PersistentVolumeClaim {
 		suspects = scopes[m.ref.Namespace].all
 		question = "the owners of claims" + describePlace(m.ref.Namespace)
 	}
@@ -220,7 +220,7 @@ func (c *check) addOwned(ctx context.Context, owners ancestry, m member, scopes 
 	m.isOwned = true
 	for _, o := range slices.Compact(roots) {
 		c.addContents(o, []member{m}, nil)
-		if m.ref.GroupKind() == namespaceKind {
+		if m.ref.GroupKind() == kinds.Namespace {
 			c.walkNamespace(ctx, o, m.ref.Name)
 		}
 	}
@@ -235,7 +235,7 @@ func describePlace(namespace string) string {
 
 func (c *check) list(ctx context.Context, kind schema.GroupKind, namespace string) ([]member, error) {
 	read := c.Pods.ListMetadata
-	if kind == kinds.Claim {
+	if kind == kinds.PersistentVolumeClaim {
 		read = c.Pods.ListKind
 	}
 	objects, err := read(ctx, kind, namespace)

@@ -87,7 +87,7 @@ func TestAHeldResourceWithAFinalizerHoldsItsOperator(t *testing.T) {
 }
 
 func TestAFailedReadStopsAReplacementAndARecheck(t *testing.T) {
-	w := &world{t: t, failing: kinds.Claim.Kind}
+	w := &world{t: t, failing: kinds.PersistentVolumeClaim.Kind}
 	replaced := write(w.add("Database/top", ""), plan.OpReplace)
 	w.check(Policy{}, &plan.Plan{Objects: []*plan.Object{replaced}})
 	assert.Equal(t, plan.OpError, replaced.Op)

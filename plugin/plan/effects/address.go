@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -16,7 +17,7 @@ import (
 func findLostAddresses(_ context.Context, w *world) (out []finding) {
 	isBalancer := func(body map[string]any) bool { return fields.TextAt(body, "spec", "type") == "LoadBalancer" }
 	for _, c := range w.changes {
-		if !c.is(serviceKind) || !isBalancer(c.before) || (c.Op == plan.OpUpdate && isBalancer(c.after)) {
+		if !c.is(kinds.Service) || !isBalancer(c.before) || (c.Op == plan.OpUpdate && isBalancer(c.after)) {
 			continue
 		}
 		for _, entry := range fields.MapsAt(fields.MapAt(c.before, "status", "loadBalancer"), "ingress") {

@@ -59,7 +59,7 @@ func findReflected(ref object.Ref, body map[string]any) object.Ref {
 	copied := object.Ref{Kind: ref.Kind, Name: ref.Name}
 	meta := fields.MapAt(body, "metadata")
 	if ref.Kind == "Certificate" {
-		copied = newRef(secretKind, "", fields.TextAt(body, "spec", "secretName"))
+		copied = newRef(kinds.Secret, "", fields.TextAt(body, "spec", "secretName"))
 		meta = fields.MapAt(body, "spec", "secretTemplate")
 	}
 	for key := range fields.MapAt(meta, "annotations") {

@@ -76,7 +76,7 @@ func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 // isDeclared reports whether the files ask a controller to create an object with exactly this name.
 func (c *creators) isDeclared(wanted object.Ref) bool {
 	return slices.ContainsFunc(c.index().findByName(wanted), func(ref object.Ref) bool {
-		isActive := c.creates(ref) || wanted.GroupKind() == secretKind
+		isActive := c.creates(ref) || wanted.GroupKind() == kinds.Secret
 		return isActive && declares(ref, c.all()[ref], wanted, false)
 	})
 }
@@ -84,7 +84,7 @@ func (c *creators) isDeclared(wanted object.Ref) bool {
 // maySync reports whether the Secrets Store CSI driver may create a Secret when it mounts a volume of
 // a workload. If the files have the class of the volume, declares decides.
 func (c *creators) maySync(user *change, wanted object.Ref) bool {
-	return wanted.GroupKind() == secretKind && slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(user.Ref, user.after), "volumes"), func(volume map[string]any) bool {
+	return wanted.GroupKind() == kinds.Secret && slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(user.Ref, user.after), "volumes"), func(volume map[string]any) bool {
 		name := fields.TextAt(volume, "csi", "volumeAttributes", "secretProviderClass")
 		return name != "" && c.all()[object.Ref{Group: "secrets-store.csi.x-k8s.io", Kind: "SecretProviderClass", Namespace: wanted.Namespace, Name: name}] == nil
 	})
@@ -120,10 +120,10 @@ func (c *creators) listGranted(wanted object.Ref) []object.Ref {
 func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName bool) bool {
 	spec := fields.MapAt(body, "spec")
 	annotations := fields.MapAt(body, "metadata", "annotations")
-	isSecret := wanted.GroupKind() == secretKind
+	isSecret := wanted.GroupKind() == kinds.Secret
 	switch ref.GroupKind().String() {
 	case "StatefulSet.apps":
-		return wanted.GroupKind() == claimKind && slices.ContainsFunc(listStorage(ref, body), func(s storage) bool {
+		return wanted.GroupKind() == kinds.PersistentVolumeClaim && slices.ContainsFunc(listStorage(ref, body), func(s storage) bool {
 			return s.template != nil && slices.Contains(s.claims, wanted.Name)
 		})
 	case "Service":
@@ -171,7 +171,7 @@ func (c *creators) isProgramFor(ref object.Ref, body map[string]any, wanted obje
 }
 
 func readAccount(user object.Ref, pod map[string]any) object.Ref {
-	return newRef(accountKind, user.Namespace, cmp.Or(fields.TextAt(pod, "serviceAccountName"), "default"))
+	return newRef(kinds.ServiceAccount, user.Namespace, cmp.Or(fields.TextAt(pod, "serviceAccountName"), "default"))
 }
 
 // isGranted reports whether the files allow a ServiceAccount a verb on a core kind in a namespace.

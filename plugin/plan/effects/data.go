@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -16,8 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
-
-var volumeKind = schema.GroupKind{Kind: "PersistentVolume"}
 
 // findDataLoss reports workloads that leave their data behind, and volumes that are destroyed.
 func findDataLoss(ctx context.Context, w *world) []finding {
@@ -156,20 +152,20 @@ func overlap(a, b []string) bool {
 
 // inspectClaims describes the bound claims of old, and reports whether next starts without data.
 func (w *world) inspectClaims(ctx context.Context, namespace string, old, next storage) (filled []string, isEmpty bool, err error) {
-	live, err := w.listBefore(ctx, claimKind, namespace)
+	live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, namespace)
 	if err != nil && !w.comparesFiles {
 		return nil, false, err
 	}
 	// A claim of the older files counts as bound.
 	isFilled := func(claim map[string]any) bool { return isBound(claim) || (w.comparesFiles && claim != nil) }
 	for _, name := range old.claims {
-		claim := live[newRef(claimKind, namespace, name)]
+		claim := live[newRef(kinds.PersistentVolumeClaim, namespace, name)]
 		if isFilled(claim) {
 			filled = append(filled, name+" ("+readSize(claim)+")")
 		}
 	}
 	return filled, !slices.ContainsFunc(next.claims, func(name string) bool {
-		ref := newRef(claimKind, namespace, name)
+		ref := newRef(kinds.PersistentVolumeClaim, namespace, name)
 		claim := next.template
 		if live[ref] != nil {
 			claim = live[ref]
@@ -210,7 +206,7 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 	claim, err := w.findBefore(ctx, ref)
 	var volume map[string]any
 	if isBound(claim) {
-		volume, err = w.findAfter(ctx, newRef(volumeKind, "", fields.TextAt(claim, "spec", "volumeName")))
+		volume, err = w.findAfter(ctx, newRef(kinds.PersistentVolume, "", fields.TextAt(claim, "spec", "volumeName")))
 	}
 	policy := fields.TextAt(volume, "spec", "persistentVolumeReclaimPolicy")
 	switch {
@@ -239,7 +235,7 @@ func (w *world) checkApplication(ctx context.Context, c *change) (out []finding)
 
 // checkDowngrade names the bound claims that the lower version of an Application may lack.
 func (w *world) checkDowngrade(ctx context.Context, c *change) []finding {
-	live, err := w.listBefore(ctx, claimKind, c.Ref.Namespace)
+	live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, c.Ref.Namespace)
 	if err != nil {
 		return []finding{notChecked(c.Ref, "a destroyed volume", err)}
 	}

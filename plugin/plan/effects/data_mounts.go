@@ -57,12 +57,12 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 			if isReplaced || len(old.claims) == 0 {
 				continue
 			}
-			ref := newRef(claimKind, c.Ref.Namespace, old.claims[0])
+			ref := newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, old.claims[0])
 			text := describeLostMount(describeClaims("", old.claims), oldMounts[ref.Name], mounts[ref.Name])
 			if text == "" || w.deletes(ref) {
 				continue
 			}
-			live, err := w.listBefore(ctx, claimKind, ref.Namespace)
+			live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
 			if err != nil || isBound(live[ref]) {
 				out = append(out, warn(c.Ref, "%s", text).noteIf(mounts[ref.Name] == nil && released().Has(ref)))
 			}
@@ -81,7 +81,7 @@ func (w *world) listReleasedClaims() sets.Set[object.Ref] {
 		before := indexClaimMounts(c.Ref, c.before)
 		for name := range indexClaimMounts(c.Ref, c.after) {
 			if before[name] == nil && runsContinuously(c.Ref) {
-				released.Insert(newRef(claimKind, c.Ref.Namespace, name))
+				released.Insert(newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, name))
 			}
 		}
 	}

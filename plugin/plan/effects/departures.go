@@ -123,7 +123,7 @@ func (w *world) indexServices() map[moment]map[object.Ref][]string {
 			}
 			workloads.Add(readTargetOfSelector(c.Ref, body).labels, c.Ref)
 		}
-		for _, service := range w.knownByList()[listKey{kind: serviceKind, namespace: namespace}] {
+		for _, service := range w.knownByList()[listKey{kind: kinds.Service, namespace: namespace}] {
 			states := map[moment]map[string]any{beforePlan: w.known[service], afterPlan: w.known[service]}
 			c := w.changed[service]
 			if c != nil {

@@ -43,7 +43,7 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 	var out []finding
 	namespaces, suspects := w.groupByNamespace(func(c *change) bool { return mayLoseEndpoints(c) || movesPorts(c) })
 	for _, namespace := range namespaces {
-		services, err := w.listBefore(ctx, serviceKind, namespace)
+		services, err := w.listBefore(ctx, kinds.Service, namespace)
 		var pods []pod
 		if len(services) > 0 {
 			var podsErr error
@@ -67,7 +67,7 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 }
 
 func mayLoseEndpoints(c *change) bool {
-	if c.is(serviceKind) {
+	if c.is(kinds.Service) {
 		return c.isEdit() && (c.differsAt("spec", "selector") || !listTargetNames(c.before).IsSuperset(listTargetNames(c.after)))
 	}
 	if !runsContinuously(c.Ref) || c.countPodsBefore() == 0 {
@@ -140,7 +140,7 @@ func listNewBackends(c *change) []backend {
 	b.ready = true
 	b.running = true
 	b.source = c
-	if !c.is(statefulSetKind) {
+	if !c.is(kinds.StatefulSet) {
 		return slices.Repeat([]backend{b}, min(c.countPodsAfter(), 1))
 	}
 	var out []backend
@@ -155,7 +155,7 @@ func listNewBackends(c *change) []backend {
 
 // readSelector is empty for a Service whose endpoints don't come from Pods.
 func readSelector(service map[string]any) labels.Set {
-	return listExactLabels(links.FindSelector(newRef(serviceKind, "", ""), service))
+	return listExactLabels(links.FindSelector(newRef(kinds.Service, "", ""), service))
 }
 
 // listExactLabels returns the labels for which a selector, which may be nil, allows one value.

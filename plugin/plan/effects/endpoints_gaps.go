@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -53,7 +54,7 @@ func explainEarlyMove(c *change) string {
 type movedPort struct{ port, from, to string }
 
 func movesPorts(c *change) bool {
-	return c.is(serviceKind) && len(listMovedPorts(c.before, c.after)) > 0
+	return c.is(kinds.Service) && len(listMovedPorts(c.before, c.after)) > 0
 }
 
 func listMovedPorts(before, after map[string]any) (moved []movedPort) {

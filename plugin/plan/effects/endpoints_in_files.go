@@ -19,7 +19,7 @@ func (w *world) findUnmatchedServices() []finding {
 		o := w.planned[ref]
 		switch {
 		case o.Desired.Body == nil:
-		case ref.GroupKind() == serviceKind && !isMoved(o):
+		case ref.GroupKind() == kinds.Service && !isMoved(o):
 			services = append(services, ref)
 		case runsContinuously(ref):
 			after[ref.Namespace] = append(after[ref.Namespace], newBackend(kinds.Template(ref, o.Desired.Body)))

@@ -99,7 +99,7 @@ func parse(t *testing.T, text string) []object.Object {
 		"Deployment": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "Job": "batch", "CronJob": "batch",
 		"Certificate": "cert-manager.io", "Database": "example.com", "ServiceMonitor": "monitoring.coreos.com",
 		"CustomResourceDefinition": "apiextensions.k8s.io", "ValidatingAdmissionPolicy": "admissionregistration.k8s.io",
-		"Role": roleKind.Group, "ClusterRole": roleKind.Group, "RoleBinding": roleKind.Group, "ClusterRoleBinding": roleKind.Group,
+		"Role": kinds.Role.Group, "ClusterRole": kinds.Role.Group, "RoleBinding": kinds.Role.Group, "ClusterRoleBinding": kinds.Role.Group,
 	}
 	for _, row := range links.Rows() {
 		for _, kind := range slices.Concat(row.From, row.To) {

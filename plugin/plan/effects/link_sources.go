@@ -59,7 +59,7 @@ func (s *linkSearch) findRisks() sets.Set[links.Scope] {
 		}
 	}
 	maps.DeleteFunc(scopes, func(scope links.Scope, _ sets.Empty) bool {
-		return !scope.IsWider && s.deletes(newRef(namespaceKind, "", scope.Namespace))
+		return !scope.IsWider && s.deletes(newRef(kinds.Namespace, "", scope.Namespace))
 	})
 	return scopes
 }
@@ -96,7 +96,7 @@ func (s *linkSearch) listSources(ctx context.Context) bodies {
 	}
 	maps.DeleteFunc(sources, func(ref object.Ref, body map[string]any) bool {
 		hasLinks := links.IsSource(asTarget(ref).GroupKind()) && (!startsOnce(ref) || s.changed[ref] != nil)
-		return body == nil || !hasLinks || s.deletes(ref) || (!s.comparesFiles && s.deletes(newRef(namespaceKind, "", ref.Namespace)))
+		return body == nil || !hasLinks || s.deletes(ref) || (!s.comparesFiles && s.deletes(newRef(kinds.Namespace, "", ref.Namespace)))
 	})
 	return sources
 }

@@ -76,7 +76,7 @@ func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
 			continue
 		}
 		for _, subject := range b.subjects {
-			if subject.GroupKind() == accountKind && !s.deletes(subject) {
+			if subject.GroupKind() == kinds.ServiceAccount && !s.deletes(subject) {
 				accounts[subject] = append(accounts[subject], c)
 			}
 		}
@@ -93,7 +93,7 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 	}
 	_, inFiles := s.indexGrants(s.known)
 	for _, account := range sortRefs(accounts) {
-		if !s.hasRights(ctx, inFiles, account) && !s.deletes(newRef(namespaceKind, "", account.Namespace)) {
+		if !s.hasRights(ctx, inFiles, account) && !s.deletes(newRef(kinds.Namespace, "", account.Namespace)) {
 			s.suspect = cmp.Or(s.suspect, accounts[account][0])
 			namespaces.Insert(account.Namespace)
 		}
@@ -101,8 +101,8 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 	if len(namespaces) == 0 {
 		return nil
 	}
-	wide, wideErr := s.listBefore(ctx, clusterRoleBindingKind, "")
-	narrow, narrowErr := s.listBefore(ctx, roleBindingKind, "")
+	wide, wideErr := s.listBefore(ctx, kinds.ClusterRoleBinding, "")
+	narrow, narrowErr := s.listBefore(ctx, kinds.RoleBinding, "")
 	if s.hasFailed(cmp.Or(wideErr, narrowErr)) {
 		return nil
 	}

@@ -52,7 +52,7 @@ func findMissingReferences(ctx context.Context, w *world) []finding {
 		switch {
 		case c.startsPods():
 			out = append(out, w.checkNeeds(ctx, c)...)
-		case c.is(configMapKind, secretKind) && c.isEdit():
+		case c.is(kinds.ConfigMap, kinds.Secret) && c.isEdit():
 			out = append(out, w.checkRemovedKeys(ctx, c)...)
 		}
 	}
@@ -166,7 +166,7 @@ func (w *world) indexUsers(ctx context.Context, namespace string) (map[object.Re
 	index := map[object.Ref]map[object.Ref][]need{}
 	for user, needs := range users {
 		c := w.changed[user]
-		if user.Kind == "Job" || (c != nil && (c.after == nil || c.startsPods())) {
+		if user.Kind == kinds.Job.Kind || (c != nil && (c.after == nil || c.startsPods())) {
 			continue
 		}
 		seen := sets.New[need]()

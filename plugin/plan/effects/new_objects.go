@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -16,8 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
-
-var storageClassKind = schema.GroupKind{Group: "storage.k8s.io", Kind: "StorageClass"}
 
 // findUnmetNeeds reports the new objects that won't work. These are only notes, since an installation often
 // comes before the things that it needs. All requests without an answer share one finding.
@@ -30,7 +27,7 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 	var running errgroup.Group
 	running.SetLimit(maxParallelDryRuns)
 	for i, c := range w.changes {
-		if c.Op == plan.OpCreate && (runsContinuously(c.Ref) || c.is(claimKind) || links.HasBackends(c.Ref.GroupKind())) {
+		if c.Op == plan.OpCreate && (runsContinuously(c.Ref) || c.is(kinds.PersistentVolumeClaim) || links.HasBackends(c.Ref.GroupKind())) {
 			running.Go(func() error {
 				texts[i], failures[i] = w.describeUnmetNeeds(ctx, c)
 				return nil
@@ -102,7 +99,7 @@ func (b budget) isUnspecifiedIn(spec map[string]any) bool {
 // describeMissingClass names a storage class that neither exists nor has volumes, or returns "".
 func (w *world) describeMissingClass(ctx context.Context, c *change) (string, error) {
 	isClass := func(l links.Link) bool {
-		return l.Target.GroupKind() == storageClassKind && l.Mapping["volumeName"] == nil
+		return l.Target.GroupKind() == kinds.StorageClass && l.Mapping["volumeName"] == nil
 	}
 	for _, ref := range links.ListTargets(c.Ref, c.after, isClass) {
 		class, err := w.findAfter(ctx, ref)
@@ -112,7 +109,7 @@ func (w *world) describeMissingClass(ctx context.Context, c *change) (string, er
 		if class != nil || w.hooks[ref] != nil {
 			continue
 		}
-		volumes, err := w.listAfter(ctx, volumeKind, "")
+		volumes, err := w.listAfter(ctx, kinds.PersistentVolume, "")
 		hasClass := func(volume map[string]any) bool { return fields.TextAt(volume, "spec", "storageClassName") == ref.Name }
 		if !slices.ContainsFunc(slices.Collect(maps.Values(volumes)), hasClass) {
 			return "gets no volume: neither the cluster nor the plan has StorageClass " + ref.Name, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -13,13 +12,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
-var disruptionBudgetKind = schema.GroupKind{Group: "policy", Kind: "PodDisruptionBudget"}
-
 // findBlockedEvictions reports the disruption budgets that newly allow no eviction of Pods that run now.
 func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 	namespaces, suspects := w.groupByNamespace(func(c *change) bool {
 		scalesDown := runsContinuously(c.Ref) && c.countPodsAfter() > 0 && c.differsAt("spec", "replicas") && c.countPodsAfter() < c.countPodsBefore()
-		return scalesDown || (c.is(disruptionBudgetKind) && c.after != nil && c.differsAt("spec"))
+		return scalesDown || (c.is(kinds.PodDisruptionBudget) && c.after != nil && c.differsAt("spec"))
 	})
 	for _, namespace := range namespaces {
 		found, err := w.checkBudgets(ctx, namespace)
@@ -40,9 +37,9 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 		return nil, nil
 	}
 	now, later := w.predictBackends(namespace, pods)
-	before, unread := w.listBefore(ctx, disruptionBudgetKind, namespace)
-	after, _ := w.listAfter(ctx, disruptionBudgetKind, namespace) // it has the same error
-	blocked := sets.New[string]()                                 // names and selectors, since either may change
+	before, unread := w.listBefore(ctx, kinds.PodDisruptionBudget, namespace)
+	after, _ := w.listAfter(ctx, kinds.PodDisruptionBudget, namespace) // it has the same error
+	blocked := sets.New[string]()                                      // names and selectors, since either may change
 	for ref, body := range before {
 		selector := links.FindSelector(ref, body)
 		if selector != nil && explainNoEviction(body, len(now.index.Find(selector))) != "" {

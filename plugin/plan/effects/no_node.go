@@ -16,13 +16,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-var nodeKind = schema.GroupKind{Kind: "Node"}
-
 // findUnplacedPods reports the workloads whose Pods fit a node now, and none after the plan. It only
 // compares labels and taints.
 func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
 	listNodes := sync.OnceValues(func() (nodes []*corev1.Node, _ error) {
-		live, err := w.listAfter(ctx, nodeKind, "")
+		live, err := w.listAfter(ctx, kinds.Node, "")
 		for _, body := range live {
 			nodes = append(nodes, placement.ReadNode(body))
 		}
@@ -78,7 +76,7 @@ func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
 
 // hasNodeAutoscaler looks for the traces of Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
 func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
-	nodes, _ := w.listBefore(ctx, nodeKind, "") // the caller has read them
+	nodes, _ := w.listBefore(ctx, kinds.Node, "") // the caller has read them
 	for _, node := range nodes {
 		for _, key := range append(fields.Keys(fields.MapAt(node, "metadata", "labels")), fields.Keys(fields.MapAt(node, "metadata", "annotations"))...) {
 			if strings.HasPrefix(key, "karpenter.sh/") || strings.HasPrefix(key, "cluster-autoscaler.kubernetes.io/") {
@@ -90,6 +88,6 @@ func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
 	if err == nil && len(pools) > 0 {
 		return true
 	}
-	status, err := w.findBefore(ctx, newRef(configMapKind, metav1.NamespaceSystem, "cluster-autoscaler-status"))
+	status, err := w.findBefore(ctx, newRef(kinds.ConfigMap, metav1.NamespaceSystem, "cluster-autoscaler-status"))
 	return err == nil && status != nil
 }

@@ -57,7 +57,7 @@ func (c *change) countPodsBefore() int {
 		return readInt(c.before, 1, "spec", "replicas")
 	case c.is(kinds.Pod) && !kinds.HasEnded(c.before):
 		return 1
-	case c.is(daemonSetKind):
+	case c.is(kinds.DaemonSet):
 		return readInt(c.before, 0, "status", "currentNumberScheduled")
 	}
 	return readInt(c.before, 0, "status", "replicas")
@@ -68,7 +68,7 @@ func (c *change) countPodsAfter() int {
 	switch {
 	case c.after == nil:
 		return 0
-	case c.is(daemonSetKind):
+	case c.is(kinds.DaemonSet):
 		return readInt(c.before, 1, "status", "desiredNumberScheduled")
 	}
 	return readInt(c.after, 1, "spec", "replicas")
@@ -77,7 +77,7 @@ func (c *change) countPodsAfter() int {
 // isRollingOut reports whether a live workload still has Pods of an earlier template.
 func (c *change) isRollingOut() bool {
 	field := "updatedReplicas"
-	if c.is(daemonSetKind) {
+	if c.is(kinds.DaemonSet) {
 		field = "updatedNumberScheduled"
 	}
 	return c.UID != "" && kinds.FindWorkload(c.Ref.GroupKind()).RollsOut && readInt(c.before, 0, "status", field) < c.countPodsBefore()
@@ -144,10 +144,10 @@ func (c *change) readRollout() (surge, unavailable int) {
 		return 0, total
 	case c.keepsAllOldPods():
 		return total, 0
-	case c.is(deploymentKind, kinds.Rollout):
+	case c.is(kinds.Deployment, kinds.Rollout):
 		surge = read("strategy", "maxSurge", quarter, true)
 		unavailable = read("strategy", "maxUnavailable", quarter, false)
-	case c.is(daemonSetKind):
+	case c.is(kinds.DaemonSet):
 		surge = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true)
 		unavailable = read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
 	}
@@ -204,5 +204,5 @@ func (w *world) listResidents(ctx context.Context, namespace string) (map[object
 }
 
 func startsOnce(ref object.Ref) bool {
-	return ref.GroupKind() == kinds.Pod || (ref.Group == "batch" && ref.Kind == "Job")
+	return ref.GroupKind() == kinds.Pod || ref.GroupKind() == kinds.Job
 }

@@ -86,9 +86,9 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
 		return nil
-	case strings.Contains(text, "error looking up service account") && w.creates(newRef(accountKind, c.Ref.Namespace, account)):
+	case strings.Contains(text, "error looking up service account") && w.creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
 		err = errors.New("its ServiceAccount doesn't exist yet")
-	case strings.Contains(text, "error looking up service account") && w.hooks[newRef(accountKind, c.Ref.Namespace, account)] == nil:
+	case strings.Contains(text, "error looking up service account") && w.hooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
 		return nil // a missing reference
 	case !apierrors.IsBadRequest(err) && !apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err):
 		return []finding{notChecked(c.Ref, refusedPods, err)}
@@ -106,7 +106,7 @@ func (w *world) findJudge(c *change, answer string) (judge string, isStale bool)
 	changes := func(kind schema.GroupKind) bool {
 		return len(w.changesByList[listKey{kind: kind, namespace: namespace}]) > 0
 	}
-	home := w.changed[newRef(namespaceKind, "", namespace)]
+	home := w.changed[newRef(kinds.Namespace, "", namespace)]
 	mayRelax := home != nil && podsecurity.CompareLevels(readLevel(home.after).Level, readLevel(home.before).Level) <= 0 &&
 		home.differsAt("metadata", "labels", enforceLabel)
 	switch {
@@ -119,7 +119,7 @@ func (w *world) findJudge(c *change, answer string) (judge string, isStale bool)
 			return l.Use == links.AsClass && (w.creates(l.Target) || w.hooks[l.Target] != nil)
 		})
 	case has(" per Container is ", " per Pod is ", "must specify"):
-		return "a LimitRange or ResourceQuota", changes(limitRangeKind) || changes(quotaKind)
+		return "a LimitRange or ResourceQuota", changes(kinds.LimitRange) || changes(kinds.ResourceQuota)
 	}
 	return "", false
 }

@@ -9,16 +9,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	podresource "k8s.io/component-helpers/resource"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-)
-
-var (
-	quotaKind      = schema.GroupKind{Kind: "ResourceQuota"}
-	limitRangeKind = schema.GroupKind{Kind: "LimitRange"}
 )
 
 // decode returns the typed form of a body. An invalid body gives an empty value, and so no finding.
@@ -77,7 +71,7 @@ func (w *world) findBudgets(ctx context.Context, namespace string) ([]budget, er
 }
 
 func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
-	quotas, err := w.listAfter(ctx, quotaKind, namespace)
+	quotas, err := w.listAfter(ctx, kinds.ResourceQuota, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +79,7 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 		return nil, nil
 	}
 	defaults, err := w.listDefaults(ctx, namespace)
-	live, _ := w.listBefore(ctx, quotaKind, namespace) // listAfter has read it
+	live, _ := w.listBefore(ctx, kinds.ResourceQuota, namespace) // listAfter has read it
 	var out []budget
 	for _, ref := range sortRefs(quotas) {
 		quota := decode[corev1.ResourceQuota](quotas[ref])
@@ -177,7 +171,7 @@ func (b budget) completePod(spec map[string]any) (pod *corev1.Pod, isCounted boo
 }
 
 func (w *world) listDefaults(ctx context.Context, namespace string) (defaults []corev1.LimitRangeItem, _ error) {
-	ranges, err := w.listAfter(ctx, limitRangeKind, namespace)
+	ranges, err := w.listAfter(ctx, kinds.LimitRange, namespace)
 	for _, ref := range sortRefs(ranges) {
 		defaults = append(defaults, decode[corev1.LimitRange](ranges[ref]).Spec.Limits...)
 	}

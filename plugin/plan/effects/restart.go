@@ -42,7 +42,7 @@ func findRestarts(ctx context.Context, w *world) []finding {
 			out = append(out, inform(c.Ref, "restarts its Pods").asPlainRestart(0))
 		case c.isRecreated():
 			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all).noteIf(!c.differsAt("spec", "strategy", "type")))
-		case c.is(statefulSetKind) && running == 1 && c.countPodsAfter() == 1:
+		case c.is(kinds.StatefulSet) && running == 1 && c.countPodsAfter() == 1:
 			out = append(out, inform(c.Ref, "stops %s before a new one starts", all))
 		case running == 1 && c.stopsAllPodsFirst():
 			out = append(out, warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(c.withOldStrategy().stopsAllPodsFirst()))
@@ -93,7 +93,7 @@ func (w *world) isRelieved(ctx context.Context, c *change, cache *cluster.Cache[
 
 func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, error) {
 	served := &servedPods{sets.New[*change](), sets.New[string]()}
-	services, err := w.listBefore(ctx, serviceKind, namespace)
+	services, err := w.listBefore(ctx, kinds.Service, namespace)
 	if err != nil {
 		return served, err
 	}

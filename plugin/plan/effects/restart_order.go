@@ -48,7 +48,7 @@ func (c *change) withOldStrategy() *change {
 // findWaitsForClaims reports the Deployments whose new Pod starts while an old one has a claim for one node.
 func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
 	for _, c := range w.changes {
-		if !c.is(deploymentKind) || !c.isEdit() || !c.RestartsPods() || c.countPodsBefore() == 0 || c.stopsAllPodsFirst() {
+		if !c.is(kinds.Deployment) || !c.isEdit() || !c.RestartsPods() || c.countPodsBefore() == 0 || c.stopsAllPodsFirst() {
 			continue
 		}
 		name, mode := w.findKeptClaim(ctx, c)
@@ -68,7 +68,7 @@ func (w *world) findKeptClaim(ctx context.Context, c *change) (name, mode string
 		if !slices.ContainsFunc(before, func(old kinds.ClaimUse) bool { return old.Name == use.Name }) {
 			continue
 		}
-		claim, err := w.findAfter(ctx, newRef(claimKind, c.Ref.Namespace, use.Name))
+		claim, err := w.findAfter(ctx, newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, use.Name))
 		mode := kinds.FindExclusiveMode(claim)
 		if err == nil && mode != "" {
 			return use.Name, mode

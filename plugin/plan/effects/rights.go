@@ -65,7 +65,7 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 			bindings[c.Ref] = c.after
 		}
 	}
-	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(clusterRoleKind) })
+	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(kinds.ClusterRole) })
 	for _, ref := range sortRefs(bindings) {
 		b := readBinding(ref, bindings[ref])
 		if len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == "")) {
@@ -82,22 +82,22 @@ func mayGrant(c *change) bool {
 		return false
 	case isBinding(c.Ref):
 		return c.differsAt("subjects") || c.differsAt("roleRef")
-	case !c.is(roleKind, clusterRoleKind):
+	case !c.is(kinds.Role, kinds.ClusterRole):
 		return false
 	}
-	return c.widensRole() || (c.is(clusterRoleKind) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels")))
+	return c.widensRole() || (c.is(kinds.ClusterRole) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels")))
 }
 
 // listBindings returns the live bindings that may refer to a changed role, or already grant a right.
 func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, suspects map[string][]*change) bodies {
-	clusterWide, clusterErr := r.listBefore(ctx, clusterRoleBindingKind, "")
+	clusterWide, clusterErr := r.listBefore(ctx, kinds.ClusterRoleBinding, "")
 	all := maps.Clone(clusterWide)
 	for _, namespace := range namespaces {
 		roles := slice.Filter(suspects[namespace], func(c *change) bool { return !isBinding(c.Ref) })
 		if namespace == "" && len(roles) == 0 {
 			continue
 		}
-		found, err := r.listBefore(ctx, roleBindingKind, namespace)
+		found, err := r.listBefore(ctx, kinds.RoleBinding, namespace)
 		maps.Copy(all, found)
 		if namespace == "" && err == nil && clusterErr == nil {
 			break // the list covers all namespaces
@@ -252,7 +252,7 @@ func (r *rightsCheck) describeSubjects(subjects []object.Ref) (out []finding) {
 
 // isNewlyInstalled reports whether a ServiceAccount is created by the first installation of a manifest.
 func (r *rightsCheck) isNewlyInstalled(subject object.Ref, applied sets.Set[string]) bool {
-	creation := cmp.Or(r.changed[subject], r.changed[newRef(namespaceKind, "", subject.Namespace)])
+	creation := cmp.Or(r.changed[subject], r.changed[newRef(kinds.Namespace, "", subject.Namespace)])
 	return creation != nil && creation.before == nil && !applied.Has(creation.Manifest)
 }
 
@@ -261,7 +261,7 @@ func (r *rightsCheck) listAppliedManifests() sets.Set[string] {
 	applied := sets.New[string]()
 	for _, o := range slices.Concat(r.plan.Objects, r.plan.Omitted) {
 		kind := o.Ref.GroupKind()
-		if (o.Live != nil || o.Missing) && kind != namespaceKind && kind != kinds.CustomResourceDefinition {
+		if (o.Live != nil || o.Missing) && kind != kinds.Namespace && kind != kinds.CustomResourceDefinition {
 			applied.Insert(o.Manifest)
 		}
 	}

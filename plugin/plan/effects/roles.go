@@ -14,13 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
-var (
-	roleKind               = schema.GroupKind{Group: rbacv1.GroupName, Kind: "Role"}
-	clusterRoleKind        = schema.GroupKind{Group: rbacv1.GroupName, Kind: "ClusterRole"}
-	roleBindingKind        = schema.GroupKind{Group: rbacv1.GroupName, Kind: "RoleBinding"}
-	clusterRoleBindingKind = schema.GroupKind{Group: rbacv1.GroupName, Kind: "ClusterRoleBinding"}
-	groupKind              = schema.GroupKind{Group: rbacv1.GroupName, Kind: rbacv1.GroupKind}
-)
+var groupKind = schema.GroupKind{Group: rbacv1.GroupName, Kind: rbacv1.GroupKind}
 
 // binding is a RoleBinding or ClusterRoleBinding.
 type binding struct {
@@ -29,11 +23,11 @@ type binding struct {
 }
 
 func isBinding(ref object.Ref) bool {
-	return ref.GroupKind() == roleBindingKind || ref.GroupKind() == clusterRoleBindingKind
+	return ref.GroupKind() == kinds.RoleBinding || ref.GroupKind() == kinds.ClusterRoleBinding
 }
 
 func readBinding(ref object.Ref, body map[string]any) binding {
-	b := binding{ref: ref, role: newRef(clusterRoleKind, "", "")}
+	b := binding{ref: ref, role: newRef(kinds.ClusterRole, "", "")}
 	for _, l := range links.Find(ref, body) {
 		if l.Use != links.AsSubject {
 			b.role = l.Target
@@ -41,8 +35,8 @@ func readBinding(ref object.Ref, body map[string]any) binding {
 	}
 	for _, s := range fields.MapsAt(body, "subjects") {
 		subject := object.Ref{Group: rbacv1.GroupName, Kind: fields.TextAt(s, "kind"), Name: fields.TextAt(s, "name")}
-		if subject.Kind == accountKind.Kind {
-			subject = newRef(accountKind, cmp.Or(fields.TextAt(s, "namespace"), ref.Namespace), subject.Name)
+		if subject.Kind == kinds.ServiceAccount.Kind {
+			subject = newRef(kinds.ServiceAccount, cmp.Or(fields.TextAt(s, "namespace"), ref.Namespace), subject.Name)
 		}
 		b.subjects = append(b.subjects, subject)
 	}
@@ -70,10 +64,10 @@ func indexBindings(all bodies) map[string]map[object.Ref][]binding {
 // withGroups returns a subject, and the groups that it always belongs to.
 func withGroups(subject object.Ref) []object.Ref {
 	all := []object.Ref{subject}
-	if subject.GroupKind() == accountKind {
+	if subject.GroupKind() == kinds.ServiceAccount {
 		all = append(all, newRef(groupKind, "", "system:serviceaccounts"), newRef(groupKind, "", "system:serviceaccounts:"+subject.Namespace))
 	}
-	if subject.GroupKind() == accountKind || !strings.HasPrefix(subject.Name, "system:") {
+	if subject.GroupKind() == kinds.ServiceAccount || !strings.HasPrefix(subject.Name, "system:") {
 		all = append(all, newRef(groupKind, "", "system:authenticated"))
 	}
 	return all
@@ -112,7 +106,7 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 			role.rules = append(role.rules, readRules(body)...)
 			continue
 		}
-		all, err := s.list(ctx, clusterRoleKind, "")
+		all, err := s.list(ctx, kinds.ClusterRole, "")
 		role.err = cmp.Or(role.err, err)
 		for _, part := range selectRoles(all, selectors) {
 			if !isPart[part] {

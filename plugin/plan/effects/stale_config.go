@@ -22,7 +22,7 @@ import (
 func findStaleConfig(ctx context.Context, w *world) []finding {
 	var out []finding
 	for _, c := range w.changes {
-		if !c.is(configMapKind, secretKind) || !c.isEdit() {
+		if !c.is(kinds.ConfigMap, kinds.Secret) || !c.isEdit() {
 			continue
 		}
 		changed := findChangedKeys(c)

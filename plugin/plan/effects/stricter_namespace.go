@@ -22,9 +22,9 @@ func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
 	for _, c := range w.changes {
 		switch {
 		case w.cluster == nil || c.after == nil:
-		case c.is(namespaceKind) && c.isEdit() && readLevel(c.before) != readLevel(c.after) && readLevel(c.after).Level != podsecurity.LevelPrivileged:
+		case c.is(kinds.Namespace) && c.isEdit() && readLevel(c.before) != readLevel(c.after) && readLevel(c.after).Level != podsecurity.LevelPrivileged:
 			out = append(out, w.checkLevel(ctx, c)...)
-		case c.is(quotaKind) && c.differsAt("spec"):
+		case c.is(kinds.ResourceQuota) && c.differsAt("spec"):
 			out = append(out, w.checkNewQuota(ctx, c)...)
 		}
 	}

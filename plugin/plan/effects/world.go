@@ -19,18 +19,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-var (
-	serviceKind     = schema.GroupKind{Kind: "Service"}
-	secretKind      = schema.GroupKind{Kind: "Secret"}
-	configMapKind   = schema.GroupKind{Kind: "ConfigMap"}
-	accountKind     = schema.GroupKind{Kind: "ServiceAccount"}
-	claimKind       = kinds.Claim
-	namespaceKind   = schema.GroupKind{Kind: "Namespace"}
-	deploymentKind  = schema.GroupKind{Group: "apps", Kind: "Deployment"}
-	statefulSetKind = schema.GroupKind{Group: "apps", Kind: "StatefulSet"}
-	daemonSetKind   = schema.GroupKind{Group: "apps", Kind: "DaemonSet"}
-)
-
 func newRef(kind schema.GroupKind, namespace, name string) object.Ref {
 	return object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: namespace, Name: name}
 }
@@ -171,8 +159,8 @@ func (w *world) buildIndexes() {
 	}
 	for _, c := range w.changes {
 		reserved := fields.MapAt(c.after, "spec", "claimRef")
-		if c.is(volumeKind) {
-			w.reservedClaims[newRef(claimKind, fields.TextAt(reserved, "namespace"), fields.TextAt(reserved, "name"))] = true
+		if c.is(kinds.PersistentVolume) {
+			w.reservedClaims[newRef(kinds.PersistentVolumeClaim, fields.TextAt(reserved, "namespace"), fields.TextAt(reserved, "name"))] = true
 		}
 		w.changesPolicy = w.changesPolicy || isPolicy(c.Ref)
 	}
@@ -219,7 +207,7 @@ func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
 		return nil, errNoCluster
 	}
 	found := bodies{}
-	if w.creates(newRef(namespaceKind, "", key.namespace)) {
+	if w.creates(newRef(kinds.Namespace, "", key.namespace)) {
 		return found, nil
 	}
 	items, err := w.listItems(ctx, key)

@@ -9,7 +9,7 @@ import (
 )
 
 func newClaimRef(workload object.Ref, use kinds.ClaimUse) object.Ref {
-	return object.Ref{Kind: kinds.Claim.Kind, Namespace: workload.Namespace, Name: use.Name}
+	return object.Ref{Kind: kinds.PersistentVolumeClaim.Kind, Namespace: workload.Namespace, Name: use.Name}
 }
 
 // describeSharedClaim names a claim that two workloads must not use at the same time, or returns "".

@@ -16,11 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-var (
-	serviceKind   = schema.GroupKind{Kind: "Service"}
-	daemonSetKind = schema.GroupKind{Group: "apps", Kind: "DaemonSet"}
-)
-
 // Planner adds handovers to plans.
 type Planner struct {
 	Pods *pods.Reader

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -66,9 +65,9 @@ func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Ob
 	after := o.PredictResult()
 	before := kinds.PodSpec(old.Ref, old.Live)
 	spec := kinds.PodSpec(o.Ref, after)
-	takesAllNodes := o.Ref.GroupKind() == daemonSetKind
+	takesAllNodes := o.Ref.GroupKind() == kinds.DaemonSet
 	differs := func(key string) bool { return !object.Equal(before[key], spec[key]) }
-	if (takesAllNodes || old.Ref.GroupKind() == daemonSetKind) && !slices.ContainsFunc([]string{"nodeSelector", "affinity", "tolerations"}, differs) {
+	if (takesAllNodes || old.Ref.GroupKind() == kinds.DaemonSet) && !slices.ContainsFunc([]string{"nodeSelector", "affinity", "tolerations"}, differs) {
 		return true, nil // this needs no right to read nodes
 	}
 	running, err := s.listUnfinishedPods(ctx, old)
@@ -79,7 +78,7 @@ func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Ob
 	for _, pod := range running {
 		taken.Insert(fields.TextAt(pod.Object, "spec", "nodeName"))
 	}
-	nodes, err := s.Pods.ListKind(ctx, schema.GroupKind{Kind: "Node"}, "")
+	nodes, err := s.Pods.ListKind(ctx, kinds.Node, "")
 	demands := placement.ReadDemands(spec)
 	var free, blocked int64
 	for _, node := range nodes {

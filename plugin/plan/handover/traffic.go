@@ -34,7 +34,7 @@ func (s *search) planTraffic(ctx context.Context) {
 		kind := o.Ref.GroupKind()
 		switch {
 		case !o.Op.Writes() || o.IsRemovedFromFiles():
-		case kind == serviceKind:
+		case kind == kinds.Service:
 			moves, err = s.findSelectorMove(ctx, o)
 		case links.HasBackends(kind):
 			moves, err = s.findBackendMoves(ctx, o)

@@ -46,7 +46,7 @@ func isSteeredBy(mover, workload object.Ref, body map[string]any) bool {
 	if workload.GroupKind() != kinds.Rollout {
 		return false
 	}
-	if mover.GroupKind() != serviceKind {
+	if mover.GroupKind() != kinds.Service {
 		return object.Field(body, "spec", "strategy", "canary", "trafficRouting") != nil
 	}
 	return slices.ContainsFunc(links.Find(workload, body), func(l links.Link) bool { return l.Target == mover })
@@ -54,7 +54,7 @@ func isSteeredBy(mover, workload object.Ref, body map[string]any) bool {
 
 // mountsNewCertificate reports whether Pods read a Secret that an Ingress newly names. cert-manager creates it for the Ingress.
 func mountsNewCertificate(workload object.Ref, body map[string]any, ingress *plan.Object) bool {
-	isSecret := func(l links.Link) bool { return l.Target.Kind == "Secret" }
+	isSecret := func(l links.Link) bool { return l.Target.Kind == kinds.Secret.Kind }
 	old := links.ListTargets(ingress.Ref, ingress.Live, isSecret)
 	read := links.ListTargets(workload, body, isSecret)
 	return slices.ContainsFunc(links.ListTargets(ingress.Ref, ingress.PredictResult(), isSecret), func(secret object.Ref) bool {
@@ -83,7 +83,7 @@ func (s *search) listSettings(workload object.Ref, body map[string]any) (texts [
 	}
 	for _, l := range links.Find(workload, body) {
 		source := s.desired[l.Target]
-		if source == nil || l.Target.Kind != "ConfigMap" || (l.Use != links.AsVariable && l.Use != links.AsEnvFrom) {
+		if source == nil || l.Target.Kind != kinds.ConfigMap.Kind || (l.Use != links.AsVariable && l.Use != links.AsEnvFrom) {
 			continue
 		}
 		for key, value := range fields.MapAt(source.Desired.Body, "data") {

@@ -83,7 +83,7 @@ func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, servic
 			} else if _, group, ok := strings.Cut(ref.Name, "."); ok {
 				groups[group] = i
 			}
-		case ref.Group == groupRegistration && ref.Kind == "APIService":
+		case ref.Group == groupRegistration && ref.Kind == kinds.APIService.Kind:
 			// The name is version.group. An APIService without a service is for a group
 			// that the API server serves itself.
 			_, group, ok := strings.Cut(ref.Name, ".")
@@ -110,9 +110,9 @@ func afterStorage(s *orderSide) {
 	for _, i := range s.members {
 		ref := s.objects[i].Ref
 		switch {
-		case ref.Group == "storage.k8s.io", ref.Group == "" && ref.Kind == "PersistentVolume":
+		case ref.Group == "storage.k8s.io", ref.GroupKind() == kinds.PersistentVolume:
 			s.link(s.group(name), Edge{On: i})
-		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", kinds.IsWorkload(ref):
+		case ref.GroupKind() == kinds.PersistentVolumeClaim, kinds.IsWorkload(ref):
 			s.link(i, Edge{On: s.group(name), Why: "storage comes before claims and workloads"})
 		}
 	}

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
@@ -218,7 +216,7 @@ func (s *stager) linkObject(i int, o *Object) {
 
 // PrecedesHooks reports whether an object comes before the hooks of a chart.
 func PrecedesHooks(ref object.Ref) bool {
-	return ref.GroupKind() == schema.GroupKind{Kind: "Namespace"} || kinds.IsDefinition(ref)
+	return ref.GroupKind() == kinds.Namespace || kinds.IsDefinition(ref)
 }
 
 // depend makes a manifest wait for its dependencies.

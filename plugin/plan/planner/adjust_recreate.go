@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -58,5 +59,5 @@ func mayReplace(o *plan.Object, p Policy) bool {
 // runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
 // run its new version.
 func runsOnce(gk schema.GroupKind) bool {
-	return gk == schema.GroupKind{Group: "batch", Kind: "Job"} || gk == schema.GroupKind{Kind: "Pod"}
+	return gk == kinds.Job || gk == kinds.Pod
 }

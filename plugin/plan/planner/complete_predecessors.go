@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -108,7 +109,7 @@ func findRenamedReferences(desired []*plan.Object, configs map[object.Ref]*plan.
 }
 
 func isConfig(ref object.Ref) bool {
-	return ref.Group == "" && (ref.Kind == "ConfigMap" || ref.Kind == "Secret")
+	return ref.GroupKind() == kinds.ConfigMap || ref.GroupKind() == kinds.Secret
 }
 
 // hashSuffix matches the hash of kustomize, or a hexadecimal one.

@@ -60,7 +60,7 @@ func newSelectable(d *draft, e *removedEntry) *plan.Object {
 // refuseWithoutParent refuses new objects whose new Namespace or definition is omitted.
 func refuseWithoutParent(p *plan.Plan) {
 	for _, home := range p.Omitted {
-		if home.Op != plan.OpCreate || (home.Ref.Kind != "Namespace" && !kinds.IsDefinition(home.Ref)) {
+		if home.Op != plan.OpCreate || (home.Ref.Kind != kinds.Namespace.Kind && !kinds.IsDefinition(home.Ref)) {
 			continue
 		}
 		for _, o := range p.Objects {

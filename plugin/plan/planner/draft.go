@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -234,7 +235,7 @@ func findNamespaces(inputs []Input) map[string]bool {
 			continue
 		}
 		for _, o := range in.Objects {
-			if o.Ref().GroupKind() == (schema.GroupKind{Kind: "Namespace"}) {
+			if o.Ref().GroupKind() == kinds.Namespace {
 				out[o.Name()] = true
 			}
 		}

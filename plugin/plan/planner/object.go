@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -141,7 +142,7 @@ func hasFinished(t *target) bool {
 func describeTerminating(live *unstructured.Unstructured) string {
 	held := ""
 	f := live.GetFinalizers()
-	if live.GetKind() == "Namespace" { // a Namespace also has spec.finalizers
+	if live.GetKind() == kinds.Namespace.Kind { // a Namespace also has spec.finalizers
 		own, _, _ := unstructured.NestedStringSlice(live.Object, "spec", "finalizers")
 		f = append(f, own...)
 	}

@@ -4,17 +4,17 @@ import (
 	"context"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
 // leaveExpandedSize leaves the size of a claim to the cluster, if another user expanded it beyond the
 // size in the files. A claim can't shrink, so the server would refuse every update of it.
 func leaveExpandedSize(_ context.Context, t *target) error {
-	if t.Ref.GroupKind() != (schema.GroupKind{Kind: "PersistentVolumeClaim"}) {
+	if t.Ref.GroupKind() != kinds.PersistentVolumeClaim {
 		return nil
 	}
 	c := t.comparison

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -16,7 +15,7 @@ import (
 )
 
 func isSelector(t *target, m grownMap) bool {
-	return t.Ref.GroupKind() == schema.GroupKind{Kind: "Service"} && m.path.Equals(fieldpath.MakePathOrDie("spec", "selector"))
+	return t.Ref.GroupKind() == kinds.Service && m.path.Equals(fieldpath.MakePathOrDie("spec", "selector"))
 }
 
 // pinsToNoPod reports whether a Service would select no Pod after the run with the added keys, and some

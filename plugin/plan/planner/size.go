@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // maxValueBytes is the API server's fixed limit for the values of a ConfigMap or Secret, in bytes.
@@ -16,14 +17,14 @@ const maxValueBytes = 1 << 20
 // avoids the cost of processing and sending its values.
 func checkSize(body map[string]any) error {
 	ref := object.RefOf(body)
-	if ref.Group != "" || (ref.Kind != "ConfigMap" && ref.Kind != "Secret") {
+	if ref.Group != "" || (ref.Kind != kinds.ConfigMap.Kind && ref.Kind != kinds.Secret.Kind) {
 		return nil
 	}
 	texts, _ := body["stringData"].(map[string]any)
 	size := 0
 	for _, part := range []string{"data", "stringData", "binaryData"} {
 		values, _ := body[part].(map[string]any)
-		encoded := part == "binaryData" || (part == "data" && ref.Kind == "Secret")
+		encoded := part == "binaryData" || (part == "data" && ref.Kind == kinds.Secret.Kind)
 		for key, value := range values {
 			text, _ := value.(string)
 			switch {

@@ -16,9 +16,9 @@ type ProtectedKinds struct{ Kinds []schema.GroupKind }
 // DefaultProtectedKinds returns the kinds that need --prune-protected.
 func DefaultProtectedKinds() []schema.GroupKind {
 	return []schema.GroupKind{
-		{Kind: "Namespace"},
-		{Kind: "PersistentVolume"},
-		{Kind: "PersistentVolumeClaim"},
+		kinds.Namespace,
+		kinds.PersistentVolume,
+		kinds.PersistentVolumeClaim,
 		kinds.CustomResourceDefinition,
 	}
 }

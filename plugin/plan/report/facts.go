@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -111,11 +112,11 @@ const (
 // LossByReplacement returns what replacing the object deletes with it.
 func (o Object) LossByReplacement() Loss {
 	switch {
-	case o.Kind == "Namespace" || o.Kind == definitionKind:
+	case o.Kind == kinds.Namespace.Kind || o.Kind == definitionKind:
 		return LossOfContents
-	case o.Kind == "PersistentVolumeClaim":
+	case o.Kind == kinds.PersistentVolumeClaim.Kind:
 		return LossOfData
-	case o.Kind != "Pod" && !o.orphans && findContainers(o.After) != nil:
+	case o.Kind != kinds.Pod.Kind && !o.orphans && findContainers(o.After) != nil:
 		return LossOfPods
 	}
 	return NoLoss
@@ -128,7 +129,7 @@ func (o Object) NeedsRecreateAnnotation() bool {
 
 // IsChartSecretChanged reports whether a chart changes a value of a Secret.
 func (o Object) IsChartSecretChanged() bool {
-	return o.Kind == "Secret" && strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
+	return o.Kind == kinds.Secret.Kind && strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
 		return d.Verdict == plan.VerdictChange && mask.IsMark(d.Live) && mask.IsMark(d.Desired)
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -146,10 +147,10 @@ func (r *Plan) Compared() (rest *Plan, unread int) {
 	out := *r
 	out.Objects = slice.Filter(r.Objects, func(o Object) bool {
 		// Many users can't read Secrets. Any other unreadable kind remains an error.
-		return o.Op != plan.OpError || o.Unverified == "" || o.Kind != "Secret" || o.APIVersion != "v1"
+		return o.Op != plan.OpError || o.Unverified == "" || o.Kind != kinds.Secret.Kind || o.APIVersion != "v1"
 	})
 	out.Leftover = slice.Filter(r.Leftover, func(l plan.Leftover) bool {
-		return !l.Unchecked || l.IsHeld || l.Kind != "Secret" || l.APIVersion != "v1"
+		return !l.Unchecked || l.IsHeld || l.Kind != kinds.Secret.Kind || l.APIVersion != "v1"
 	})
 	unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover)
 	if unread == 0 {

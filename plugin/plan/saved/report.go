@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -51,7 +52,7 @@ func (f *File) reportsItsObjects() bool {
 // findAdded returns a dependent that the saved plan doesn't have. Pods are replaced all the time.
 func findAdded(was, now []plan.Dependent) *plan.Dependent {
 	for _, d := range now {
-		if d.Kind != "Pod" && !slices.Contains(was, d) {
+		if d.Kind != kinds.Pod.Kind && !slices.Contains(was, d) {
 			return &d
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
@@ -52,7 +51,7 @@ func readStrategy(body map[string]any) (rules.Strategy, error) {
 	s, err := rules.StrategyOf(body)
 	s.RunsOnce = true
 	switch (object.Object{Body: body}).Ref().GroupKind() {
-	case schema.GroupKind{Group: "batch", Kind: "Job"}, schema.GroupKind{Kind: "Pod"}, kinds.CustomResourceDefinition:
+	case kinds.Job, kinds.Pod, kinds.CustomResourceDefinition:
 	default:
 		s.NoWait = true
 	}
@@ -73,7 +72,7 @@ func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report, Masker: h.Masker,
 		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Lock}},
 	}
-	if h.ref().GroupKind() == kinds.Claim { // a Pod may have started since the plan
+	if h.ref().GroupKind() == kinds.PersistentVolumeClaim { // a Pod may have started since the plan
 		executor.FindUsers = deletion.Recheck(h.Cluster, p, deletion.Policy{}, h.Clock.Now)
 	}
 	result, err := executor.Run(ctx, p, graph)

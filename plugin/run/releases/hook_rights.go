@@ -44,7 +44,7 @@ func listBoundRoles(all []object.Object, accounts []string) (roles []object.Ref)
 
 // allowsDeletion reports whether a built-in role, or one among the objects, allows the deletion of an object's kind.
 func allowsDeletion(all []object.Object, role object.Ref, o *plan.Object) bool {
-	if role.Kind == "ClusterRole" && slices.Contains([]string{"cluster-admin", "admin", "edit"}, role.Name) {
+	if role.Kind == kinds.ClusterRole.Kind && slices.Contains([]string{"cluster-admin", "admin", "edit"}, role.Name) {
 		return true
 	}
 	has := func(list []string, word string) bool {

@@ -103,7 +103,7 @@ func judges(o *plan.Object, ref object.Ref) bool {
 	switch {
 	case kinds.IsDefinition(o.Ref):
 		return kinds.ReadDefinition(o.Desired.Body).GroupKind == ref.GroupKind()
-	case o.Ref.Kind == "LimitRange":
+	case o.Ref.Kind == kinds.LimitRange.Kind:
 		return o.Ref.Namespace == ref.Namespace
 	}
 	return o.Ref.Group == "admissionregistration.k8s.io"

@@ -25,7 +25,7 @@ func (h history) Owns(release helm.Key, live map[string]any) bool {
 	switch {
 	case kinds.IsDefinition(ref) && (!isListed || slices.Contains(rec.ChartDefinitions, ref.Name)):
 		return false
-	case ref.Kind == "Namespace" && (!isListed || rec.HasCreated(ref.Name)):
+	case ref.Kind == kinds.Namespace.Kind && (!isListed || rec.HasCreated(ref.Name)):
 		return false
 	case isOfOtherRelease(rec, release, u):
 		return false

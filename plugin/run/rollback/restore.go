@@ -235,6 +235,6 @@ func (r *Restoration) MaskRules() map[object.Ref][]mask.Rule {
 	return out
 }
 
-func isClaim(ref object.Ref) bool { return ref.Group == "" && ref.Kind == "PersistentVolumeClaim" }
+func isClaim(ref object.Ref) bool { return ref.GroupKind() == kinds.PersistentVolumeClaim }
 
-func isSecret(ref object.Ref) bool { return ref.Group == "" && ref.Kind == "Secret" }
+func isSecret(ref object.Ref) bool { return ref.GroupKind() == kinds.Secret }

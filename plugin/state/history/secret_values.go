@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -66,6 +67,6 @@ func (h *History) listHashed(selects func(version) bool) []state.Entry {
 			return false
 		}
 		ref := v.ref()
-		return ref.Namespace != "" && (ref.Kind == "Secret" || len(hider.places[findFamily(ref)]) > 0)
+		return ref.Namespace != "" && (ref.Kind == kinds.Secret.Kind || len(hider.places[findFamily(ref)]) > 0)
 	}), hider)
 }

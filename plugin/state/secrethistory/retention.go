@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -79,7 +80,7 @@ func ListNamespaces(rec *state.Record, past *history.History) sets.Set[string] {
 		namespaces = past.ListNamespacesWithOldValues()
 	}
 	for _, e := range rec.Entries {
-		if e.Key.Kind == "Secret" || len(e.Hidden) > 0 {
+		if e.Key.Kind == kinds.Secret.Kind || len(e.Hidden) > 0 {
 			namespaces.Insert(e.Key.Namespace)
 		}
 	}

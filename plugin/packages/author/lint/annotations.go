@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -42,7 +43,7 @@ func staysBehind(o object.Object) bool {
 
 func keepData(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
-		if o.GVK().Kind == "PersistentVolumeClaim" && !isKept(o) && !staysBehind(o) {
+		if o.GVK().Kind == kinds.PersistentVolumeClaim.Kind && !isKept(o) && !staysBehind(o) {
 			found(report.Warning, templateOf(o), nameObject(o)+
 				": its data is deleted when the application is suspended: to keep it, add the annotation helm.sh/resource-policy: keep")
 		}

@@ -10,13 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // isWorkload reports whether an object counts for the readiness of an application.
 func isWorkload(o object.Object) bool {
 	gvk := o.GVK()
-	return gvk.Group == "apps" && (gvk.Kind == "Deployment" || gvk.Kind == "StatefulSet")
+	return gvk.GroupKind() == kinds.Deployment || gvk.GroupKind() == kinds.StatefulSet
 }
 
 func checkWorkload(p *Package, found func(report.Severity, string, string)) {
@@ -36,7 +37,7 @@ func disruptionBudget(p *Package, found func(report.Severity, string, string)) {
 		pod, _, _ := unstructured.NestedStringMap(o.Body, "spec", "template", "metadata", "labels")
 		covers := func(b object.Object) bool {
 			selector, _, _ := unstructured.NestedStringMap(b.Body, "spec", "selector", "matchLabels")
-			return b.GVK().Kind == "PodDisruptionBudget" && len(selector) > 0 && labels.SelectorFromSet(selector).Matches(labels.Set(pod))
+			return b.GVK().Kind == kinds.PodDisruptionBudget.Kind && len(selector) > 0 && labels.SelectorFromSet(selector).Matches(labels.Set(pod))
 		}
 		if !slices.ContainsFunc(p.Objects, covers) {
 			found(report.Warning, templateOf(o), nameObject(o)+": wanted a PodDisruptionBudget that selects its Pods, found none")
@@ -46,7 +47,7 @@ func disruptionBudget(p *Package, found func(report.Severity, string, string)) {
 
 func servicePort(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
-		if o.GVK().Kind != "Service" || o.GVK().Group != "" {
+		if o.GVK().Kind != kinds.Service.Kind || o.GVK().Group != "" {
 			continue
 		}
 		for _, entry := range listAt(o, "spec", "ports") {

@@ -5,14 +5,13 @@ import (
 	"errors"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
 // CheckPolicies returns an error that names the way out if the cluster can't store Policies.
 func CheckPolicies(ctx context.Context, client *cluster.Client) error {
-	_, err := client.Mapping(ctx, schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "ValidatingAdmissionPolicy"}, "v1")
+	_, err := client.Mapping(ctx, kinds.ValidatingAdmissionPolicy, "v1")
 	if _, missing := errors.AsType[*cluster.ErrNoKind](err); missing {
 		return errors.New("the cluster has no ValidatingAdmissionPolicy v1, which needs Kubernetes 1.30: use --protect=false. " +
 			"Other users can then change the objects of applications")

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/follow"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
@@ -108,7 +108,7 @@ func (m *Monitor) findNamespaces(ctx context.Context) error {
 	if !slices.ContainsFunc(m.listHooks(), func(h *hook.Hook) bool { return slices.ContainsFunc(h.Config.Kubernetes, byLabels) }) {
 		return nil
 	}
-	found, err := m.Kinds.Discovery.Mapping(ctx, schema.GroupKind{Kind: "Namespace"}, "v1")
+	found, err := m.Kinds.Discovery.Mapping(ctx, kinds.Namespace, "v1")
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -64,7 +65,7 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 
 // CheckNamespace returns an error if the namespace is missing. A user who may not read it passes.
 func CheckNamespace(ctx context.Context, client *cluster.Client, name string) error {
-	m, err := client.Mapping(ctx, schema.GroupKind{Kind: "Namespace"}, "v1")
+	m, err := client.Mapping(ctx, kinds.Namespace, "v1")
 	if err == nil {
 		_, err = client.Get(ctx, m, "", name)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -118,7 +119,7 @@ func applicationOf(u *unstructured.Unstructured) (*api.Application, error) {
 // Events returns the events about an application and its objects, with the latest event
 // at the end.
 func (a *Applications) Events(ctx context.Context, app *api.Application, masker mask.Masker) ([]report.EventLine, error) {
-	m, err := a.Client.Mapping(ctx, schema.GroupKind{Kind: "Event"}, "v1")
+	m, err := a.Client.Mapping(ctx, kinds.Event, "v1")
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 )
@@ -21,7 +22,7 @@ import (
 // the settings that the package's schemas mark as secret. If the user may not read some of them, it
 // returns the others with a forbidden error. After any other error, the secrets are unknown.
 func (a *Applications) secrets(ctx context.Context, app *api.Application) (all []map[string]any, err error) {
-	found, err := a.of(ctx, schema.GroupKind{Kind: "Secret"}, app.Namespace, api.LabelInstance+"="+app.Name)
+	found, err := a.of(ctx, kinds.Secret, app.Namespace, api.LabelInstance+"="+app.Name)
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ func listLostClaims(preview *planreport.Plan) ([]string, error) {
 		names.Insert(o.LostClaims...)
 	}
 	for _, e := range preview.Effects { // an older controller only has these
-		if e.Type == "data" && e.Object.Kind == kinds.Claim.Kind {
+		if e.Type == "data" && e.Object.Kind == kinds.PersistentVolumeClaim.Kind {
 			names.Insert(e.Object.Name)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -66,7 +67,7 @@ func (m *Modules) Check(ctx context.Context, name string) (cluster.Mapping, erro
 	if len(reasons) > 0 {
 		return cluster.Mapping{}, fmt.Errorf("module name %q: %s", name, strings.Join(reasons, "; "))
 	}
-	deployments, err := m.Cluster.Mapping(ctx, schema.GroupKind{Group: "apps", Kind: "Deployment"}, "v1")
+	deployments, err := m.Cluster.Mapping(ctx, kinds.Deployment, "v1")
 	if err != nil {
 		return cluster.Mapping{}, fmt.Errorf("module %s: %w", name, err)
 	}

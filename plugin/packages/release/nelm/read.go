@@ -9,12 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -101,7 +100,7 @@ func toMoment(e helm.Event) (Moment, bool) {
 }
 
 func isJob(o object.Object) bool {
-	return o.Ref().GroupKind() == schema.GroupKind{Group: "batch", Kind: "Job"}
+	return o.Ref().GroupKind() == kinds.Job
 }
 
 // annotations holds the annotations of an object and their faults.
