@@ -25,8 +25,8 @@ func (a attempt) create(o *plan.Object, options cluster.ApplyOptions) (*unstruct
 	case err == nil, isFieldConflict(err), isQuotaConflict(err):
 		return answer, err
 	case apierrors.IsConflict(err):
-		live, unread := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
-		if unread != nil || hasOtherOwner(live.Object, o.Send) {
+		live, readErr := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
+		if readErr != nil || hasOtherOwner(live.Object, o.Send) {
 			return nil, err
 		}
 	case !strings.Contains(strings.ToLower(serverStatus(err).Message), "resourceversion"):

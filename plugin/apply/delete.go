@@ -274,7 +274,7 @@ func (r *run) handleKept(n *node, kept *prune.Kept) {
 	}
 	outcome := OutcomeKept
 	switch {
-	case kept.Unread != nil:
+	case kept.ReadErr != nil:
 		outcome = OutcomeFailed
 	case kept.Refused:
 		outcome = OutcomeRefused

@@ -71,12 +71,12 @@ func (n *node) startTime() time.Time {
 }
 
 // newEndEvent is the last event of a run.
-func (r *run) newEndEvent(out Result, failed error) Event {
+func (r *run) newEndEvent(out Result, runErr error) Event {
 	e := Event{Type: EventEnded, Elapsed: out.Elapsed, Counts: &out.Counts, Verdict: out.Verdict}
-	if failed != nil {
-		e.Reason = failed.Error()
+	if runErr != nil {
+		e.Reason = runErr.Error()
 	}
-	if failed != nil && !out.Interrupted {
+	if runErr != nil && !out.Interrupted {
 		e.Verdict = VerdictFailed
 	}
 	return e

@@ -64,11 +64,11 @@ func (r *run) watchIdle(n *node) {
 	r.schedule(limit, check)
 }
 
-// failIdle fails an object without activity. unread is the error of listing its events.
-func (r *run) failIdle(n *node, unread error) {
+// failIdle fails an object without activity. readErr is the error of listing its events.
+func (r *run) failIdle(n *node, readErr error) {
 	reason := fmt.Sprintf("no activity for %s: %s", n.planned.Strategy.Idle, r.scrub(n.planned, n.reason()))
-	if unread != nil {
-		reason += "; its events can't be read: " + r.describeError(n.planned, unread)
+	if readErr != nil {
+		reason += "; its events can't be read: " + r.describeError(n.planned, readErr)
 	}
 	r.failWithCause(n, explanation{reason: reason})
 }

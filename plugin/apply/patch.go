@@ -18,16 +18,16 @@ import (
 func (a attempt) patch(o *plan.Object) (*unstructured.Unstructured, error) {
 	written, err := a.sendPatch(o, o.Patch.Data)
 	for again := 0; err == nil; again++ {
-		ownership, failed := takeover.OwnershipPatch(o.Patch, written)
-		if failed != nil || ownership == nil {
-			return written, failed
+		ownership, patchErr := takeover.OwnershipPatch(o.Patch, written)
+		if patchErr != nil || ownership == nil {
+			return written, patchErr
 		}
-		answer, refused := a.sendPatch(o, ownership)
+		answer, refusalErr := a.sendPatch(o, ownership)
 		switch {
-		case refused == nil:
+		case refusalErr == nil:
 			return answer, nil
-		case !apierrors.IsConflict(refused) || again == maxReplans:
-			return nil, &ownershipError{refused}
+		case !apierrors.IsConflict(refusalErr) || again == maxReplans:
+			return nil, &ownershipError{refusalErr}
 		}
 		// A controller changed the object between the two requests.
 		written, err = a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)

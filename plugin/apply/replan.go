@@ -38,15 +38,15 @@ func isObjectMissing(err error, o *plan.Object) bool {
 
 // replan plans an object again that another user or a controller has changed. It returns true,
 // with rep filled in, if the attempt is over.
-func (a attempt) replan(rep *attemptReport, conflict error) bool {
+func (a attempt) replan(rep *attemptReport, conflictErr error) bool {
 	if a.stopping.Load() {
 		rep.done = doneStopped
 		return true
 	}
 	if a.exec.Replan == nil || a.step == stepCreate {
 		rep.done = doneFailed
-		rep.err = conflict
-		rep.reason = "changed since the diff: " + a.describeError(rep.planned, conflict)
+		rep.err = conflictErr
+		rep.reason = "changed since the diff: " + a.describeError(rep.planned, conflictErr)
 		return true
 	}
 	next, err := a.exec.Replan(a.requests, rep.planned)

@@ -74,7 +74,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		return content{}, ctx.Err()
 	}
 	if err != nil {
-		return content{}, markUnavailable(read.explain(cmp.Or(disk.failed, err)), fetched || IsUnavailable(disk.failed))
+		return content{}, markUnavailable(read.explain(cmp.Or(disk.readErr, err)), fetched || IsUnavailable(disk.readErr))
 	}
 	set, err := read.loadOutput(built)
 	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted)

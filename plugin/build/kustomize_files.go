@@ -19,8 +19,8 @@ type overlayFS struct {
 	listeners map[string]func()
 	// convert changes a file of the disk. It may be nil.
 	convert func(path string, data []byte) ([]byte, error)
-	// failed is the error of convert. kustomize reports an unreadable kustomization as missing.
-	failed error
+	// readErr is the error of convert. kustomize reports an unreadable kustomization as missing.
+	readErr error
 }
 
 func newOverlay(tree *gitref.Tree) *overlayFS {
@@ -65,7 +65,7 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 	}
 	data, err = o.convert(path, data)
 	if err != nil {
-		o.failed = err
+		o.readErr = err
 	}
 	return data, err
 }

@@ -63,9 +63,9 @@ func (m modes) render(ctx context.Context) (content, error) {
 		if err == nil {
 			of = install.releases[0]
 		}
-		exists, unknown := m.History.Exists(ctx, of)
-		if unknown != nil {
-			return content{}, unknown
+		exists, readErr := m.History.Exists(ctx, of)
+		if readErr != nil {
+			return content{}, readErr
 		}
 		if !exists {
 			return install, err

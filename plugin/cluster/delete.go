@@ -101,9 +101,9 @@ func (o DeleteOptions) body() map[string]any {
 // settleDelete returns a settler that checks whether the first request has succeeded although its
 // repetition failed.
 func (c *Client) settleDelete(m Mapping, r *request, o DeleteOptions) settler {
-	return func(ctx context.Context, refusal error) ([]byte, bool) {
-		if apierrors.IsNotFound(refusal) {
-			return nil, !isNotServed(refusal)
+	return func(ctx context.Context, refusalErr error) ([]byte, bool) {
+		if apierrors.IsNotFound(refusalErr) {
+			return nil, !isNotServed(refusalErr)
 		}
 		obj, err := c.getMetadata(ctx, m, r.namespace, r.name)
 		switch {

@@ -11,7 +11,7 @@ import (
 
 // settler checks whether the server performed a write whose response was lost and whose repetition
 // was refused. If it did, the settler returns the missing response.
-type settler = func(ctx context.Context, refusal error) ([]byte, bool)
+type settler = func(ctx context.Context, refusalErr error) ([]byte, bool)
 
 // settleBody returns a settler that checks whether the write would still change the
 // object. It reads the object and sends the same write as a dry-run, without the

@@ -213,12 +213,12 @@ func (k *discoveryCache) findOtherSpelling(gvk schema.GroupVersionKind) string {
 func (c *Client) firstServed(ctx context.Context, gk schema.GroupKind, group metav1.APIGroup) ([]string, Mapping, error) {
 	var served []string
 	var first Mapping
-	var failed error
+	var discoveryErr error
 	for _, v := range group.Versions {
 		m, err := c.lookUpVersion(ctx, gk.WithVersion(v.Version), group)
 		if err != nil {
-			if failed == nil && !isMiss(err) {
-				failed = err
+			if discoveryErr == nil && !isMiss(err) {
+				discoveryErr = err
 			}
 			continue
 		}
@@ -230,8 +230,8 @@ func (c *Client) firstServed(ctx context.Context, gk schema.GroupKind, group met
 	switch {
 	case len(served) > 0:
 		return served, first, nil
-	case failed != nil:
-		return nil, Mapping{}, failed
+	case discoveryErr != nil:
+		return nil, Mapping{}, discoveryErr
 	case group.Name == gk.Group && group.Name != "" && len(group.Versions) == 0:
 		// Aggregated discovery lists the group of a broken APIService without versions.
 		return nil, Mapping{}, &ErrUnavailable{GroupVersion: schema.GroupVersion{Group: gk.Group}}

@@ -326,9 +326,9 @@ func (t *attempts) giveUp(err error, asked time.Duration) error {
 
 // interruptionError returns an error that contains the context's cause and the last failure.
 func interruptionError(ctx context.Context, err error) error {
-	cause := context.Cause(ctx)
-	if errors.Is(err, cause) {
+	causeErr := context.Cause(ctx)
+	if errors.Is(err, causeErr) {
 		return err
 	}
-	return fmt.Errorf("%w (last error: %w)", cause, err)
+	return fmt.Errorf("%w (last error: %w)", causeErr, err)
 }

@@ -132,12 +132,12 @@ func (c *Client) attemptContext(ctx context.Context, r *request) (context.Contex
 func outlive(ctx context.Context) (context.Context, context.CancelFunc) {
 	child, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	unhook := context.AfterFunc(ctx, func() {
-		cause := context.Cause(ctx)
+		causeErr := context.Cause(ctx)
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			cancel(cause)
+			cancel(causeErr)
 			return
 		}
-		time.AfterFunc(grace, func() { cancel(cause) })
+		time.AfterFunc(grace, func() { cancel(causeErr) })
 	})
 	return child, func() { unhook(); cancel(nil) }
 }

@@ -110,7 +110,7 @@ func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outc
 		if !o.run.DryRun && o.view.output.Value != outputEvents {
 			env.Note("== Environment %s (%d of %d)", own.name, i+1, len(all))
 		}
-		own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.LostEvents)
+		own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.EventsErr)
 		if own.err == nil {
 			continue
 		}

@@ -114,8 +114,8 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if doubt == "" && len(found) > 0 {
-		if failure := env.Loader().CheckTogether(ctx, input.Source{Files: []string{o.file}}); failure != nil {
-			doubt = failure.Error()
+		if checkErr := env.Loader().CheckTogether(ctx, input.Source{Files: []string{o.file}}); checkErr != nil {
+			doubt = checkErr.Error()
 			err = writeNewFile(o.file, head+listManifests(found, false), true)
 		}
 	}

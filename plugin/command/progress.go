@@ -123,8 +123,8 @@ func (w *progressWriter) write(e progress.Event) {
 		e.Inspect = func() []string { return w.scrubLines(inspect()) }
 	}
 	err := printers.IgnoreClosed(w.print(e))
-	if err != nil && w.stream && w.env.LostEvents == nil {
-		w.env.LostEvents = fmt.Errorf("some events could not be written: %w", err)
+	if err != nil && w.stream && w.env.EventsErr == nil {
+		w.env.EventsErr = fmt.Errorf("some events could not be written: %w", err)
 	}
 }
 

@@ -69,7 +69,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	result, failed := o.compare(ctx, env, set)
+	result, compareErr := o.compare(ctx, env, set)
 	if len(result.Manifests) == 0 {
 		noteNoRecords(env, set)
 	}
@@ -79,7 +79,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	if showsChanges {
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
 	}
-	if err := errors.Join(failed, env.PrintResult(o.output, result, printText)); err != nil {
+	if err := errors.Join(compareErr, env.PrintResult(o.output, result, printText)); err != nil {
 		return err
 	}
 	if err := (&report.Plan{Added: result.Added, FailOn: set.FailOn(o.failOn)}).CheckFailOn(); err != nil {

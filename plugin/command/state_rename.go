@@ -53,9 +53,9 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if err := config.CheckName(manifest); err != nil {
 		return err
 	}
-	same := fmt.Errorf("wanted two different names, found %s twice. To change the environment, use %s/ENVIRONMENT", from, manifest)
+	sameNameErr := fmt.Errorf("wanted two different names, found %s twice. To change the environment, use %s/ENVIRONMENT", from, manifest)
 	if from == to {
-		return o.move(ctx, env, from, yes, same)
+		return o.move(ctx, env, from, yes, sameNameErr)
 	}
 	k, old, err := o.findExisting(ctx, env, target.Edit, from)
 	if err != nil {
@@ -69,7 +69,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 		return err
 	}
 	if next.Address() == old.Address() {
-		return same
+		return sameNameErr
 	}
 	if err := cmp.Or(records.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
 		return err
@@ -96,8 +96,8 @@ func refuseOtherRecord(old, next *state.Record) error {
 	return nil
 }
 
-// move moves a record from the other namespace. It returns notFound if that namespace lacks it.
-func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes bool, notFound error) error {
+// move moves a record from the other namespace. It returns notFoundErr if that namespace lacks it.
+func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes bool, notFoundErr error) error {
 	k, err := o.connect(ctx, env, name)
 	if err != nil {
 		return err
@@ -105,7 +105,7 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 	manifest, environment, _ := strings.Cut(name, "/")
 	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Environment: cmp.Or(environment, o.source.Environment)}, "")
 	if old == nil {
-		return cmp.Or(err, notFound)
+		return cmp.Or(err, notFoundErr)
 	}
 	next, err := k.FindDestination(ctx, manifest, old.Environment)
 	if err != nil {

@@ -21,9 +21,9 @@ func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *recor
 	wasLost := false
 	set.Drift = false
 	if err == nil && !o.isOver(last) {
-		err = set.FollowStatus(ctx, o.timeout, func(found []facts.ManifestStatus, lost error) (bool, error) {
-			noteConnection(env, wasLost, lost)
-			wasLost = lost != nil
+		err = set.FollowStatus(ctx, o.timeout, func(found []facts.ManifestStatus, connectionErr error) (bool, error) {
+			noteConnection(env, wasLost, connectionErr)
+			wasLost = connectionErr != nil
 			if wasLost {
 				return false, nil
 			}
@@ -42,11 +42,11 @@ func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *recor
 	return last, printers.IgnoreClosed(err)
 }
 
-func noteConnection(env *cli.Env, wasLost bool, lost error) {
+func noteConnection(env *cli.Env, wasLost bool, connectionErr error) {
 	switch {
-	case lost != nil && !wasLost:
-		env.Warn("the status is out of date, reconnecting: " + lost.Error())
-	case lost == nil && wasLost:
+	case connectionErr != nil && !wasLost:
+		env.Warn("the status is out of date, reconnecting: " + connectionErr.Error())
+	case connectionErr == nil && wasLost:
 		env.Note("Connected again.")
 	}
 }
@@ -63,23 +63,23 @@ func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *reco
 	watch := &record.Watch{}
 	watch.Show(o.newOverview(env, set, last))
 	err := screen.Show(watch)
-	var lastLost error
+	var lastErr error
 	if err == nil {
-		err = set.FollowStatus(watching, o.timeout, func(found []facts.ManifestStatus, lost error) (bool, error) {
-			lastLost = lost
-			if lost == nil {
+		err = set.FollowStatus(watching, o.timeout, func(found []facts.ManifestStatus, connectionErr error) (bool, error) {
+			lastErr = connectionErr
+			if connectionErr == nil {
 				last = newStatusResult(set, found)
 			}
 			view := o.newOverview(env, set, last)
-			if lost != nil {
-				view.Lost = env.Masker(false).Scrub(lost.Error())
+			if connectionErr != nil {
+				view.Lost = env.Masker(false).Scrub(connectionErr.Error())
 			}
 			watch.Show(view)
 			return o.isOver(last), screen.Show(watch)
 		})
 	}
 	if watching.Err() != nil { // ctx has no error after q
-		err = cmp.Or(ctx.Err(), lastLost)
+		err = cmp.Or(ctx.Err(), lastErr)
 	}
 	closeErr := screen.Close()
 	printErr := o.print(env, set, last)

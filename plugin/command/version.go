@@ -88,9 +88,9 @@ func (o *versionOptions) run(ctx context.Context, env *cli.Env) error {
 		Version: env.Version, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Kubernetes: cluster.ReleaseOfLibrary(o.linked("k8s.io/client-go")),
 	})
-	var unanswered error
+	var serverErr error
 	if !o.client {
-		unanswered = addServerVersions(ctx, env, result)
+		serverErr = addServerVersions(ctx, env, result)
 	}
 	if err := printResult(env, o.output, result); err != nil {
 		return err
@@ -98,7 +98,7 @@ func (o *versionOptions) run(ctx context.Context, env *cli.Env) error {
 	if result.Skew != "" {
 		env.Warn(result.Skew)
 	}
-	return unanswered
+	return serverErr
 }
 
 // moduleVersion returns the version of a linked module, or "".

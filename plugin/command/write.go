@@ -170,7 +170,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 	if err == nil {
 		err = d.execute(ctx, r)
 	}
-	return errors.Join(err, env.LostEvents)
+	return errors.Join(err, env.EventsErr)
 }
 
 // review shows a run and asks for confirmation. It returns the run that the user has confirmed,

@@ -174,9 +174,9 @@ const maxSharedNames = 10
 
 // checkRevision returns the error that ends a comparison. A mistake in the files of a revision is only a
 // warning, because the branch may repair it.
-func (b *baseline) checkRevision(ctx context.Context, old side, failure error) error {
+func (b *baseline) checkRevision(ctx context.Context, old side, buildErr error) error {
 	if b.revision == nil {
-		return failure
+		return buildErr
 	}
 	err := cmp.Or(ctx.Err(), b.revision.Err())
 	if err != nil && !old.lacksUnselected {
@@ -190,10 +190,10 @@ func (b *baseline) checkRevision(ctx context.Context, old side, failure error) e
 	if len(b.shared) > 0 {
 		b.notes = append(b.notes, "the same on both sides, because git doesn't track them: "+wording.List(b.shared, maxSharedNames))
 	}
-	if failure == nil || build.IsUnavailable(failure) {
-		return failure
+	if buildErr == nil || build.IsUnavailable(buildErr) {
+		return buildErr
 	}
-	b.warnings = append(b.warnings, fmt.Sprintf("%s doesn't build, so all objects are shown as new: %v", b.name, failure))
+	b.warnings = append(b.warnings, fmt.Sprintf("%s doesn't build, so all objects are shown as new: %v", b.name, buildErr))
 	return nil
 }
 

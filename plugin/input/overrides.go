@@ -22,9 +22,9 @@ const maxImageNames = 10
 func (h *Loader) loadOverrides(l *Loaded) (err error) {
 	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) { return h.readValuesFile(l.Source, path) })
 	for _, item := range l.Overrides.Vars.Items() {
-		mistake := l.File.CheckVar(item.Key)
-		if mistake != nil && !l.Source.isBaseline {
-			err = errors.Join(err, fmt.Errorf("%s: %w", item, mistake))
+		varErr := l.File.CheckVar(item.Key)
+		if varErr != nil && !l.Source.isBaseline {
+			err = errors.Join(err, fmt.Errorf("%s: %w", item, varErr))
 		}
 	}
 	return err
@@ -33,11 +33,11 @@ func (h *Loader) loadOverrides(l *Loaded) (err error) {
 // readValuesFile reads a file of --values or --set-file. It refuses a large one before that fills the memory.
 func (h *Loader) readValuesFile(s Source, path string) ([]byte, error) {
 	const maxBytes = yamlio.MaxDocumentBytes
-	tooLarge := fmt.Errorf("%s is too large: the limit is %d MiB", streamName(path), maxBytes>>20)
+	tooLargeErr := fmt.Errorf("%s is too large: the limit is %d MiB", streamName(path), maxBytes>>20)
 	if IsStream(path) {
 		data, err := h.readStream(path, maxBytes+1)
 		if len(data) > maxBytes {
-			return nil, tooLarge
+			return nil, tooLargeErr
 		}
 		return data, err
 	}
@@ -46,7 +46,7 @@ func (h *Loader) readValuesFile(s Source, path string) ([]byte, error) {
 	}
 	info, err := os.Stat(path)
 	if err == nil && info.Size() > maxBytes {
-		return nil, tooLarge
+		return nil, tooLargeErr
 	}
 	return s.readOldOrNew(path)
 }

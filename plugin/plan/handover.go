@@ -17,8 +17,8 @@ type Handover struct {
 	Unserved []object.Ref
 	// WhyUnawaited is the reason why the traffic doesn't wait for new Pods. It may be empty.
 	WhyUnawaited string
-	// Unread is the failed read that keeps the plan from knowing whether the write moves traffic.
-	Unread error
+	// ReadErr is the failed read that keeps the plan from knowing whether the write moves traffic.
+	ReadErr error
 	// Lags is set if controllers get some seconds to follow, before and after the write.
 	Lags bool
 	// Successors are set for a workload that is deleted before they start. Shared says why, such as "both write to claim data".

@@ -20,21 +20,21 @@ import (
 )
 
 // undo rolls back a failed atomic run. It returns the failure with the result of the rollback.
-func (r *Run) undo(ctx context.Context, held locks, failure error) error {
+func (r *Run) undo(ctx context.Context, held locks, runErr error) error {
 	written := findWrittenObjects(r.outcome)
 	switch {
 	case r.outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
-		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
+		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", runErr)
 	case len(written)+len(r.interrupted) == 0 && len(r.planned.releases().ListHookObjects(r.planned.Plan)) > 0:
-		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", failure)
+		return fmt.Errorf("%w\nonly hooks may have run, and --atomic can't undo their work", runErr)
 	case len(written)+len(r.interrupted) == 0:
-		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
+		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", runErr)
 	}
 	back := r.describeFailedRun(ctx, written).Rollback()
 	r.announceUndo(back)
 	err := r.applyRollback(ctx, held, &back)
 	if ctx.Err() != nil {
-		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", failure)}
+		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", runErr)}
 	}
 	for _, l := range back.Lost {
 		r.result.AddWarning("not rolled back: %s", l)
@@ -42,11 +42,11 @@ func (r *Run) undo(ctx context.Context, held locks, failure error) error {
 	r.noteOutliving(back.Outliving)
 	switch {
 	case err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, r.keepsInterruptedRollback):
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", failure)}
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", runErr)}
 	case err == nil && len(back.Lost) == 0 && len(back.LeftAlone) > 0:
-		return fmt.Errorf("%w\nthe other changes of the run were rolled back", failure)
+		return fmt.Errorf("%w\nthe other changes of the run were rolled back", runErr)
 	}
-	return describeRollback(failure, err, len(back.Lost) == 0)
+	return describeRollback(runErr, err, len(back.Lost) == 0)
 }
 
 func (r *Run) describeFailedRun(ctx context.Context, written map[object.Ref]bool) rollback.Run {
@@ -88,17 +88,17 @@ func (r *Run) announceUndo(back rollback.Rollback) {
 }
 
 // describeRollback adds the result of a rollback to the failure of the run.
-func describeRollback(failure, err error, complete bool) error {
+func describeRollback(runErr, err error, complete bool) error {
 	var unready *unreadyError
 	switch {
 	case errors.As(err, &unready) && complete:
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nall changes of the run were rolled back: %w", failure, err)}
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nall changes of the run were rolled back: %w", runErr, err)}
 	case err != nil:
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: %w", failure, err)}
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: %w", runErr, err)}
 	case !complete:
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: see above", failure)}
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: see above", runErr)}
 	}
-	return fmt.Errorf("%w\nall changes of the run were rolled back", failure)
+	return fmt.Errorf("%w\nall changes of the run were rolled back", runErr)
 }
 
 // applyRollback plans and applies a rollback, and deletes the records that the run has created.
@@ -138,11 +138,11 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Roll
 	if err = errors.Join(err, r.saveRollbackResult(ctx, held, result, err == nil && len(remaining) == 0)); err != nil {
 		return err
 	}
-	failure := judgeOutcome(result)
-	if refused := refusalError(planned.Plan); refused != nil {
-		return errors.Join(failure, errors.New(refused.Error())) // the user hasn't seen this plan
+	runErr := judgeOutcome(result)
+	if refusalErr := refusalError(planned.Plan); refusalErr != nil {
+		return errors.Join(runErr, errors.New(refusalErr.Error())) // the user hasn't seen this plan
 	}
-	if err := ignoreUnready(result, failure); err != nil {
+	if err := ignoreUnready(result, runErr); err != nil {
 		return err
 	}
 	return r.deleteNewRecords(ctx, held, back.Outliving)
@@ -248,9 +248,9 @@ func (e *unreadyError) Error() string {
 
 // ignoreUnready replaces the failure of a rollback by an *unreadyError if everything was written,
 // but some objects aren't ready.
-func ignoreUnready(result apply.Result, failure error) error {
+func ignoreUnready(result apply.Result, runErr error) error {
 	if result.Verdict != apply.VerdictFailed {
-		return failure
+		return runErr
 	}
 	unready := &unreadyError{}
 	for _, o := range result.Objects {
@@ -258,11 +258,11 @@ func ignoreUnready(result apply.Result, failure error) error {
 		case o.Unready:
 			unready.refs = append(unready.refs, o.Ref.String())
 		case o.Outcome != apply.OutcomeApplied && o.Outcome != apply.OutcomeUnchanged && o.Outcome != apply.OutcomeDeleted:
-			return failure
+			return runErr
 		}
 	}
 	if len(unready.refs) == 0 {
-		return failure
+		return runErr
 	}
 	return unready
 }

@@ -29,8 +29,8 @@ func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
 		}
 		gvk := o.Desired.GVK()
 		body, err := r.planned.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
-		found, unread := live.Find(ctx, &unstructured.Unstructured{Object: body})
-		err = cmp.Or(err, unread)
+		found, readErr := live.Find(ctx, &unstructured.Unstructured{Object: body})
+		err = cmp.Or(err, readErr)
 		if err != nil && len(found) == 0 {
 			r.result.AddWarning("the logs of %s aren't shown: %v", o.Ref, err)
 		}

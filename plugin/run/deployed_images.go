@@ -107,7 +107,7 @@ func readInstallations(ctx context.Context, p *Prepared, k *records.Lookup, find
 			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])
 		}
 		if failed[i] != nil {
-			found[i].Unknown = failed[i]
+			found[i].ReadErr = failed[i]
 		}
 		byManifest[name] = found[i]
 	}

@@ -16,10 +16,10 @@ import (
 )
 
 // finishDestroy deletes the records of a destroy that has succeeded. It ends the releases of the records that
-// stay. failure is that of the objects, or nil.
-func (r *Run) finishDestroy(ctx context.Context, held locks, failure error) error {
-	if failure == nil {
-		failure = r.deleteRecords(ctx, held)
+// stay. runErr is that of the objects, or nil.
+func (r *Run) finishDestroy(ctx context.Context, held locks, runErr error) error {
+	if runErr == nil {
+		runErr = r.deleteRecords(ctx, held)
 	}
 	ctx, cancel := host.NewCleanupContext(ctx)
 	defer cancel()
@@ -27,10 +27,10 @@ func (r *Run) finishDestroy(ctx context.Context, held locks, failure error) erro
 		session := held[m.Name]
 		if r.hasEndedReleases(m, session) {
 			session.EndReleases(judgeDestroy(r.outcome, m.Name))
-			failure = errors.Join(failure, session.Save(ctx, false, state.Metadata{}))
+			runErr = errors.Join(runErr, session.Save(ctx, false, state.Metadata{}))
 		}
 	}
-	return failure
+	return runErr
 }
 
 func judgeDestroy(outcome apply.Result, manifest string) string {

@@ -137,16 +137,16 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 		return err
 	}
 	r.planned = next
-	obstacle := r.findObstacle() // ApplyHolds would hide the held writes
+	obstacleErr := r.findObstacle() // ApplyHolds would hide the held writes
 	next.releases().ApplyHolds(next.Plan)
-	reason := cmp.Or(next.unrestorable, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan))
+	reasonErr := cmp.Or(next.restoreErr, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan))
 	switch {
-	case reason != nil:
-		return reason
+	case reasonErr != nil:
+		return reasonErr
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
-		return obstacle
+		return obstacleErr
 	case r.target != nil && shown.CoversWrites(next.Plan): // an interrupted run has recorded the writes that the plan showed
-		return obstacle
+		return obstacleErr
 	case r.options.Saved != nil:
 		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
 	case !r.options.Agreed:
@@ -155,7 +155,7 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 	if err := r.observer.Replanned(ctx, next.Plan); err != nil {
 		return err
 	}
-	return obstacle
+	return obstacleErr
 }
 
 // describeRecords adds the known facts about the run to the locked records.

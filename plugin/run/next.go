@@ -16,10 +16,10 @@ import (
 )
 
 // findNextCommands returns the commands that show more about a failed run, and that roll it back.
-func (r *Run) findNextCommands(ctx context.Context, failure error) (next NextCommands) {
-	isRefused := host.IsRefused(ctx, failure)
+func (r *Run) findNextCommands(ctx context.Context, runErr error) (next NextCommands) {
+	isRefused := host.IsRefused(ctx, runErr)
 	switch {
-	case failure == nil || ctx.Err() != nil || r.planned.loaded.File.IsBuiltIn:
+	case runErr == nil || ctx.Err() != nil || r.planned.loaded.File.IsBuiltIn:
 		return next
 	case r.target != nil && (isRefused || len(r.planned.Plan.Failed()) > 0):
 		next.Rollbacks = []string{r.rollbackCommand(r.planned.recordOnly[0], r.findRetryFlags())}

@@ -19,27 +19,27 @@ import (
 // findObstacle returns the reason why a run must end after the plan was shown, or nil.
 func (r *Run) findObstacle() error {
 	p := r.planned.Plan
-	refused := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover))
-	unwritable := unwritableError(p)
-	moves := r.planned.refuseMoves()
-	findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings())
+	refusalErr := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover))
+	unwritableErr := unwritableError(p)
+	movesErr := r.planned.refuseMoves()
+	findingsErr := cmp.Or(r.planned.restoreErr, r.planned.refuseFindings())
 	switch {
-	case findings != nil:
-		return findings
-	case moves != nil:
-		return moves
+	case findingsErr != nil:
+		return findingsErr
+	case movesErr != nil:
+		return movesErr
 	case r.isStoppedByHolds():
 		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(p.Leftover))
-	case r.options.Atomic && refused != nil:
-		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
+	case r.options.Atomic && refusalErr != nil:
+		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", refusalErr)
 	case r.options.DryRun:
-		return refused
-	case unwritable != nil:
-		return unwritable
+		return refusalErr
+	case unwritableErr != nil:
+		return unwritableErr
 	case r.planned.areAllWritesHeld():
-		return fmt.Errorf("%w\nnothing was written", refused)
+		return fmt.Errorf("%w\nnothing was written", refusalErr)
 	case isUncheckable(p):
-		return fmt.Errorf("%w\n--fail-on can't check such a plan: nothing was written", refused)
+		return fmt.Errorf("%w\n--fail-on can't check such a plan: nothing was written", refusalErr)
 	case p.OrderErr != nil && r.hasWork():
 		return p.OrderErr
 	}
@@ -121,8 +121,8 @@ func unwritableError(p *plan.Plan) error {
 	}
 	var all []error
 	for _, o := range p.Objects {
-		if o.Handover.Unread != nil { // its traffic might move before the new Pods are ready
-			return fmt.Errorf("%w\nnothing was written: run the command again", o.Handover.Unread)
+		if o.Handover.ReadErr != nil { // its traffic might move before the new Pods are ready
+			return fmt.Errorf("%w\nnothing was written: run the command again", o.Handover.ReadErr)
 		}
 		var invalid *plan.InvalidError
 		if plan.IsUnserved(o.Err) || errors.As(o.Err, &invalid) {

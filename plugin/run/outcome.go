@@ -114,22 +114,22 @@ func findWrittenObjects(r apply.Result) map[object.Ref]bool {
 	return out
 }
 
-// listLastEvents returns the last events with the verdict of the whole run. reason may be nil.
-func (r *Run) listLastEvents(ctx context.Context, reason error) []apply.Event {
+// listLastEvents returns the last events with the verdict of the whole run. reasonErr may be nil.
+func (r *Run) listLastEvents(ctx context.Context, reasonErr error) []apply.Event {
 	events := apply.EventsWithoutWrites(r.planned.Plan, r.host.Clock.Now())
 	if r.ended != nil {
 		events = []apply.Event{*r.ended}
 	}
 	last := &events[len(events)-1]
-	if reason != nil {
+	if reasonErr != nil {
 		var ended *host.Error
 		last.Time = r.host.Clock.Now()
-		last.Reason = reason.Error()
+		last.Reason = reasonErr.Error()
 		last.Verdict = apply.VerdictFailed
 		switch {
-		case ctx.Err() != nil || (errors.As(reason, &ended) && ended.Ending == host.Interrupted):
+		case ctx.Err() != nil || (errors.As(reasonErr, &ended) && ended.Ending == host.Interrupted):
 			last.Verdict = apply.VerdictInterrupted
-		case host.IsRefused(ctx, reason):
+		case host.IsRefused(ctx, reasonErr):
 			last.Verdict = apply.VerdictRefused
 		}
 	}

@@ -29,8 +29,8 @@ type Planned struct {
 	Plan *plan.Plan
 	// result plans single objects of Plan again.
 	result planner.Result
-	// unrestorable is the reason why a rollback must not start, or nil.
-	unrestorable error
+	// restoreErr is the reason why a rollback must not start, or nil.
+	restoreErr error
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
@@ -149,8 +149,8 @@ func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy p
 		settings.Verdicts = cache
 	}
 	result, err := settings.Plan(ctx, inputs)
-	if failed := cache.Close(); failed != nil {
-		klog.V(2).InfoS("unchanged objects are not cached", "error", failed)
+	if closeErr := cache.Close(); closeErr != nil {
+		klog.V(2).InfoS("unchanged objects are not cached", "error", closeErr)
 	}
 	return result, err
 }

@@ -246,8 +246,8 @@ func (p *Prepared) build(ctx context.Context) error {
 		p.results[i].DefaultNamespace = cmp.Or(r.DefaultNamespace, namespace)
 	}
 	results, err := build.Finish(ctx, p.results, kinds, "")
-	if kinds.failed != nil { // one error for the connection, not one for each object
-		return fmt.Errorf("discover the kinds that %s serves: %w", p.client.Context().Server, kinds.failed)
+	if kinds.err != nil { // one error for the connection, not one for each object
+		return fmt.Errorf("discover the kinds that %s serves: %w", p.client.Context().Server, kinds.err)
 	}
 	if err != nil {
 		return err

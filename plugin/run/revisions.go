@@ -82,7 +82,9 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 }
 
 // isMissingRight tells a write that RBAC forbids from one that a quota or a policy forbids.
-func isMissingRight(forbidden error) bool { return strings.Contains(forbidden.Error(), " cannot ") }
+func isMissingRight(forbiddenErr error) bool {
+	return strings.Contains(forbiddenErr.Error(), " cannot ")
+}
 
 // beginRevision returns the writer even with an error, if it could read the history.
 func (r *Run) beginRevision(ctx context.Context, manifest string, session *state.Session) (*history.Writer, error) {

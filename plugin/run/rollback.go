@@ -72,7 +72,7 @@ func PlanRollback(ctx context.Context, h *input.Loader, o Options, back Rollback
 // user has chosen already, or if none can be restored.
 func (r *Run) SecretsQuestion() string {
 	p := r.planned
-	if p.unrestorable == nil || r.back.KeepSecrets || r.options.DryRun || r.forbidden != nil {
+	if p.restoreErr == nil || r.back.KeepSecrets || r.options.DryRun || r.forbiddenErr != nil {
 		return ""
 	}
 	restorable := p.restoration.AdviseOnSecrets(p.Plan).Restorable
@@ -247,7 +247,7 @@ func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, 
 	}
 	back.Announce(planned.Plan, current)
 	if err := back.Check(planned.Plan, keepsSecrets); err != nil {
-		planned.unrestorable = host.Refuse("%w\nnothing was written", err)
+		planned.restoreErr = host.Refuse("%w\nnothing was written", err)
 	}
 	return planned, nil
 }

@@ -71,8 +71,8 @@ type Run struct {
 	planned *Planned
 	// started is the time of the first plan, so that a second plan renews the same objects.
 	started time.Time
-	// forbidden lists the rights that the user lacks. obstacle is any other reason not to write.
-	forbidden, obstacle error
+	// forbiddenErr lists the rights that the user lacks. obstacleErr is any other reason not to write.
+	forbiddenErr, obstacleErr error
 	// target is nil unless the run is a rollback.
 	target          *history.Revision
 	currentRevision int
@@ -141,9 +141,9 @@ func (r Run) start(ctx context.Context) (*Run, error) {
 	if err := r.planned.FindEffects(ctx, report.Selection{}); err != nil {
 		return nil, err
 	}
-	r.forbidden = r.checkRights(ctx, awaitRights)
-	if r.forbidden == nil {
-		r.obstacle = cmp.Or(r.checkSavedPlan(ctx), r.findObstacle())
+	r.forbiddenErr = r.checkRights(ctx, awaitRights)
+	if r.forbiddenErr == nil {
+		r.obstacleErr = cmp.Or(r.checkSavedPlan(ctx), r.findObstacle())
 	}
 	return &r, nil
 }
@@ -159,19 +159,19 @@ func (r *Run) Without(ctx context.Context, except map[object.Ref]bool) (*Run, er
 func (r *Run) Plan() *plan.Plan { return r.planned.Plan }
 
 // IsForbidden reports whether the user lacks rights for the plan. The Obstacle lists them.
-func (r *Run) IsForbidden() bool { return r.forbidden != nil }
+func (r *Run) IsForbidden() bool { return r.forbiddenErr != nil }
 
 // Unrecorded returns the records that a destroy has found missing.
 func (r *Run) Unrecorded() []*state.Record { return r.planned.unrecorded }
 
 // Obstacle returns the reason why Execute would refuse to start, or nil.
-func (r *Run) Obstacle() error { return cmp.Or(r.forbidden, r.obstacle) }
+func (r *Run) Obstacle() error { return cmp.Or(r.forbiddenErr, r.obstacleErr) }
 
 // Question returns the question that the user must confirm before Execute. It is empty if Execute
 // writes nothing.
 func (r *Run) Question() string {
 	switch {
-	case r.forbidden != nil || r.obstacle != nil || r.options.DryRun || !r.hasWork():
+	case r.forbiddenErr != nil || r.obstacleErr != nil || r.options.DryRun || !r.hasWork():
 		return ""
 	case r.options.Plan.Destroys:
 		return "Destroy these objects"

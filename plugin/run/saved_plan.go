@@ -51,9 +51,9 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 // DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
 // complete plan can be applied.
 func (p *Planned) DescribeObstacle() string {
-	whole := cmp.Or(p.Plan.CheckFailOn(), p.Plan.OrderErr, p.checkMoves())
-	if whole != nil {
-		return "it: " + whole.Error()
+	planErr := cmp.Or(p.Plan.CheckFailOn(), p.Plan.OrderErr, p.checkMoves())
+	if planErr != nil {
+		return "it: " + planErr.Error()
 	}
 	var refused []object.Ref
 	for _, o := range p.Plan.Objects {

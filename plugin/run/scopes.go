@@ -13,15 +13,15 @@ import (
 type scopes struct {
 	ctx    context.Context
 	client *cluster.Client
-	// failed is the first connection error. Later requests would only repeat it.
-	failed error
+	// err is the first connection error. Later requests would only repeat it.
+	err error
 }
 
 // Namespaced implements build.Scoper. known is false for kinds that the cluster doesn't serve or
 // can't look up. The plan decides whether that is an error.
 func (s *scopes) Namespaced(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
-	if s.failed != nil {
-		return false, false, s.failed
+	if s.err != nil {
+		return false, false, s.err
 	}
 	m, err := s.client.Mapping(s.ctx, gk, version)
 	var none *cluster.ErrNoKind
@@ -33,7 +33,7 @@ func (s *scopes) Namespaced(gk schema.GroupKind, version string) (namespaced, kn
 	case errors.As(err, &none), errors.As(err, &away):
 		return false, false, nil
 	case err != nil:
-		s.failed = err
+		s.err = err
 		return false, false, err
 	}
 	return m.Namespaced, true, nil

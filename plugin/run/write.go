@@ -61,16 +61,16 @@ func (r *Run) write(ctx context.Context) error {
 	r.markEnd()
 
 	// Judge the outcome.
-	failure := judgeOutcome(r.outcome)
+	runErr := judgeOutcome(r.outcome)
 	switch {
 	case err != nil:
 		err = explainUnsaved(r.outcome, err)
-	case failure != nil && r.options.Atomic:
-		err = r.undo(ctx, held, failure)
+	case runErr != nil && r.options.Atomic:
+		err = r.undo(ctx, held, runErr)
 	case r.options.Plan.Destroys:
-		err = r.finishDestroy(ctx, held, failure)
-	case failure != nil:
-		err = failure
+		err = r.finishDestroy(ctx, held, runErr)
+	case runErr != nil:
+		err = runErr
 	case r.target != nil:
 		err = r.proveRollback(ctx, held)
 	default:

@@ -29,9 +29,9 @@ type lease struct {
 	live *unstructured.Unstructured
 	// renewed is the time at which the last successful renewal was sent.
 	renewed time.Time
-	// failed is the error of the last renewal, if it failed. takenBy is the new holder.
-	failed  error
-	takenBy string
+	// renewErr is the error of the last renewal, if it failed. takenBy is the new holder.
+	renewErr error
+	takenBy  string
 	// took is the duration of the last successful write.
 	took time.Duration
 	// denials counts the renewals in a row whose credentials the server refused.
@@ -76,7 +76,7 @@ func (l *lease) accept(u *unstructured.Unstructured, sentAt time.Time) {
 	l.live = u
 	l.renewed = sentAt
 	l.took = l.clock.Since(sentAt)
-	l.failed = nil
+	l.renewErr = nil
 	l.denials = 0
 }
 
@@ -109,7 +109,7 @@ func (l *lease) alive() error {
 	now := l.clock.Now()
 	since := max(now.Sub(l.renewed), now.Round(0).Sub(l.renewed.Round(0)))
 	if since > leaseTTL(l.live)*2/3 || l.denials >= maxDenials {
-		return &LostError{Manifest: l.manifest, Since: since, Err: l.failed}
+		return &LostError{Manifest: l.manifest, Since: since, Err: l.renewErr}
 	}
 	return nil
 }
@@ -237,7 +237,7 @@ func (l *lease) state() (live *unstructured.Unstructured, lost bool) {
 func (l *lease) fail(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.failed = err
+	l.renewErr = err
 	if apierrors.IsUnauthorized(err) {
 		l.denials++
 	}

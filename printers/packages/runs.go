@@ -44,8 +44,8 @@ func Replay(r *report.Replay, o printers.Options) error {
 		p.Note(printers.CleanCell("from --values: " + strings.Join(r.Given, ", ")))
 	}
 	recorded, err := object.DecodeJSON([]byte(report.ValueText(run.Result)))
-	replayed, failed := object.DecodeJSON([]byte(report.ValueText(r.Replayed)))
-	if err = cmp.Or(err, failed); err != nil {
+	replayed, decodeErr := object.DecodeJSON([]byte(report.ValueText(r.Replayed)))
+	if err = cmp.Or(err, decodeErr); err != nil {
 		return err
 	}
 	if object.Equal(recorded, replayed) {

@@ -19,11 +19,11 @@ type TemplateError struct {
 	// FILE:LINE:COLUMN.
 	Callers []string
 
-	cause error
+	causeErr error
 }
 
 // Unwrap returns the engine's error, which wraps an error of Request.Lookup.
-func (e *TemplateError) Unwrap() error { return e.cause }
+func (e *TemplateError) Unwrap() error { return e.causeErr }
 
 func (e *TemplateError) Error() string {
 	text := e.Text
@@ -69,7 +69,7 @@ func templateError(err error, files map[string][]byte) error {
 	text := withoutGuards(tplText.ReplaceAllString(err.Error(), "$1 a text"), files)
 	m := inParentheses.FindStringSubmatch(text)
 	if m != nil {
-		e := &TemplateError{Text: strings.TrimSpace(m[2]), cause: err}
+		e := &TemplateError{Text: strings.TrimSpace(m[2]), causeErr: err}
 		e.File, e.Line, e.Column = splitPlace(m[1])
 		return e
 	}
@@ -85,7 +85,7 @@ type frame struct{ place, expression, text string }
 
 // fromFrames uses the innermost position that is in a file. Deeper positions are in
 // text that was passed to tpl.
-func fromFrames(frames []frame, text string, files map[string][]byte, cause error) error {
+func fromFrames(frames []frame, text string, files map[string][]byte, causeErr error) error {
 	innermost := len(frames) - 1
 	for innermost > 0 {
 		file, _, _ := splitPlace(frames[innermost].place)
@@ -95,10 +95,10 @@ func fromFrames(frames []frame, text string, files map[string][]byte, cause erro
 		innermost--
 	}
 	if innermost < 0 {
-		return &TemplateError{Text: text, cause: cause}
+		return &TemplateError{Text: text, causeErr: causeErr}
 	}
 	last := frames[len(frames)-1]
-	e := &TemplateError{Text: strings.TrimSpace(last.text), cause: cause}
+	e := &TemplateError{Text: strings.TrimSpace(last.text), causeErr: causeErr}
 	if last.expression != "" {
 		e.Text += ", in " + last.expression
 	}

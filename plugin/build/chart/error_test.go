@@ -50,7 +50,7 @@ func TestTemplateErrors(t *testing.T) {
 			_, err := c.Render(t.Context(), r)
 			var found *TemplateError
 			require.ErrorAs(t, err, &found)
-			test.want.cause = found.cause
+			test.want.causeErr = found.causeErr
 			assert.Equal(t, test.want, *found, "%s", err)
 			assert.NotContains(t, err.Error(), secret)
 		})

@@ -138,8 +138,8 @@ func (v *verified) Read(p []byte) (int, error) {
 	case err == nil:
 		return n, nil
 	case errors.Is(err, io.EOF):
-		if bad := v.reader.Verify(); bad != nil {
-			return n, corruptError(v.want, bad)
+		if verifyErr := v.reader.Verify(); verifyErr != nil {
+			return n, corruptError(v.want, verifyErr)
 		}
 		return n, io.EOF
 	case errors.Is(err, io.ErrUnexpectedEOF):

@@ -178,7 +178,7 @@ func replaceFile(from, to string) error {
 // writes. freed is in bytes.
 func (c *cache) prune(since time.Time) (freed int64, err error) {
 	for _, dir := range []string{"blobs", "refs", "ingest"} {
-		walked := filepath.WalkDir(filepath.Join(c.dir, dir), func(path string, entry fs.DirEntry, err error) error {
+		walkErr := filepath.WalkDir(filepath.Join(c.dir, dir), func(path string, entry fs.DirEntry, err error) error {
 			if err != nil {
 				return ignoreMissing(err)
 			}
@@ -195,7 +195,7 @@ func (c *cache) prune(since time.Time) (freed int64, err error) {
 			freed += info.Size()
 			return nil
 		})
-		err = errors.Join(err, walked)
+		err = errors.Join(err, walkErr)
 	}
 	return freed, err
 }

@@ -86,10 +86,10 @@ func (c *Client) findCredential(ctx context.Context, host string, position int) 
 	if err != nil {
 		return auth.EmptyCredential, err
 	}
-	var unread error
+	var readErr error
 	for _, s := range stores {
 		found, err := s.find(ctx, host)
-		unread = cmp.Or(unread, err)
+		readErr = cmp.Or(readErr, err)
 		if found != auth.EmptyCredential && !slices.Contains(all, found) {
 			all = append(all, found)
 		}
@@ -97,7 +97,7 @@ func (c *Client) findCredential(ctx context.Context, host string, position int) 
 			return found, nil
 		}
 	}
-	return auth.EmptyCredential, unread
+	return auth.EmptyCredential, readErr
 }
 
 // serverAddress returns the key of a host in credential files.

@@ -37,8 +37,8 @@ type Error struct {
 	Reference Reference
 	// Text describes the fault without secrets.
 	Text string
-	// kind is one of the kinds above, the error of a context, or nil.
-	kind error
+	// kindErr is one of the kinds above, the error of a context, or nil.
+	kindErr error
 }
 
 // Error returns a text such as "pull ghcr.io/org/app:v1: …".
@@ -47,7 +47,7 @@ func (e *Error) Error() string {
 }
 
 // Unwrap returns the kind. It hides the original error, whose text may contain secrets.
-func (e *Error) Unwrap() error { return e.kind }
+func (e *Error) Unwrap() error { return e.kindErr }
 
 // fail converts an error of the library or the network to an *Error.
 func (c *Client) fail(ctx context.Context, doing string, ref Reference, err error) error {
@@ -58,20 +58,20 @@ func (c *Client) fail(ctx context.Context, doing string, ref Reference, err erro
 	if errors.As(err, &ours) {
 		return ours
 	}
-	if cause := context.Cause(ctx); cause != nil {
-		return &Error{Doing: doing, Reference: ref, Text: cause.Error(), kind: cause}
+	if causeErr := context.Cause(ctx); causeErr != nil {
+		return &Error{Doing: doing, Reference: ref, Text: causeErr.Error(), kindErr: causeErr}
 	}
-	kind := kindOf(err)
-	return &Error{Doing: doing, Reference: ref, Text: c.scrub(err.Error()) + c.hint(err, kind), kind: kind}
+	kindErr := kindOf(err)
+	return &Error{Doing: doing, Reference: ref, Text: c.scrub(err.Error()) + c.hint(err, kindErr), kindErr: kindErr}
 }
 
 // kindOf returns the kind of an error, or nil.
 func kindOf(err error) error {
-	for _, kind := range []error{
+	for _, kindErr := range []error{
 		ErrNotFound, ErrDenied, ErrOffline, ErrTooLarge, ErrCorrupt, ErrExists, context.Canceled, context.DeadlineExceeded,
 	} {
-		if errors.Is(err, kind) {
-			return kind
+		if errors.Is(err, kindErr) {
+			return kindErr
 		}
 	}
 	var response *errcode.ErrorResponse
@@ -102,14 +102,14 @@ func kindOfStatus(code int) error {
 }
 
 // hint returns advice for errors that don't explain what to do.
-func (c *Client) hint(err error, kind error) string {
+func (c *Client) hint(err error, kindErr error) string {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "server gave HTTP response to HTTPS client"):
 		return "; for a registry without TLS, set " + cmp.Or(c.options.PlainHTTPSetting, "plainHTTP: true")
 	case strings.Contains(text, "certificate signed by unknown authority"):
 		return "; set a CA file with the authority's certificate"
-	case errors.Is(kind, ErrDenied) && !c.hasCredentials():
+	case errors.Is(kindErr, ErrDenied) && !c.hasCredentials():
 		return "; no credentials were given"
 	}
 	return ""

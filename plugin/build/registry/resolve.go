@@ -111,9 +111,9 @@ func (c *Client) noteSeen(ref Reference, manifest ocispec.Descriptor) error {
 	}
 	now := c.options.Now()
 	c.pruneOnce()
-	byDigest := cache.storeManifest(ref.WithDigest(manifest.Digest.String()), manifest, now)
+	digestErr := cache.storeManifest(ref.WithDigest(manifest.Digest.String()), manifest, now)
 	if ref.Digest != "" {
-		return byDigest
+		return digestErr
 	}
-	return errors.Join(byDigest, cache.storeManifest(ref.WithTag(ref.selector()), manifest, now))
+	return errors.Join(digestErr, cache.storeManifest(ref.WithTag(ref.selector()), manifest, now))
 }

@@ -174,17 +174,17 @@ func (e *SecretError) Unwrap() error { return e.Err }
 
 // ReadSecrets returns the existing Secrets that the containers of a Pod can read. With a *SecretError, it
 // returns the readable ones.
-func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured) (secrets []*unstructured.Unstructured, unread error) {
+func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured) (secrets []*unstructured.Unstructured, readErr error) {
 	for _, reference := range links.FindInPod(pod.Object) {
 		if reference.Target.Kind != kinds.Secret.Kind || !reference.IsContent() {
 			continue
 		}
 		u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Target.Name)
 		if err != nil {
-			unread = &SecretError{reference.Target.Name, err}
+			readErr = &SecretError{reference.Target.Name, err}
 		} else if u != nil {
 			secrets = append(secrets, u)
 		}
 	}
-	return secrets, unread
+	return secrets, readErr
 }

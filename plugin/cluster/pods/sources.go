@@ -105,7 +105,7 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 			}
 		}
 	}
-	slices.SortFunc(failures, func(a, b error) int { return cmp.Compare(a.Error(), b.Error()) })
+	slices.SortFunc(failures, func(firstErr, secondErr error) int { return cmp.Compare(firstErr.Error(), secondErr.Error()) })
 	return sources, failures
 }
 

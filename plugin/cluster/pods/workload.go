@@ -98,14 +98,14 @@ func readController(u *unstructured.Unstructured) types.UID {
 }
 
 // ListApplicationWorkloads returns the workloads of an Application. With an error, it returns the readable ones.
-func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (all []*unstructured.Unstructured, unread error) {
+func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (all []*unstructured.Unstructured, readErr error) {
 	for _, kind := range append(kinds.ListLastingWorkloads(), kinds.Job) {
 		if !kinds.IsBuiltIn(kind.Group) { // the health of an Application doesn't depend on them
 			continue
 		}
 		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{Namespace: app.Namespace, LabelSelector: kinds.InstanceLabel + "=" + app.Name})
 		all = append(all, found.items...)
-		unread = cmp.Or(unread, err)
+		readErr = cmp.Or(readErr, err)
 	}
-	return all, unread
+	return all, readErr
 }

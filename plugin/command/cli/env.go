@@ -61,8 +61,8 @@ type Env struct {
 	names atomic.Pointer[printers.Names]
 	// unconfigured is set if no kubeconfig or flag names a server.
 	unconfigured atomic.Bool
-	// LostEvents is the first error from writing events to stdout.
-	LostEvents error
+	// EventsErr is the first error from writing events to stdout.
+	EventsErr error
 	// Environment, Result and parent are only set by For.
 	Environment string
 	Result      Result

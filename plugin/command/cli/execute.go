@@ -37,16 +37,16 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 	})
 	root.SetArgs(joinDryRun(addSecondDash(args)))
 	err := root.ExecuteContext(ctx)
-	if failed := e.profile.finish(); failed != nil {
-		e.Warn(failed.Error())
+	if finishErr := e.profile.finish(); finishErr != nil {
+		e.Warn(finishErr.Error())
 	}
 	code, message := ExitCode(ctx, err)
 	if e.unconfigured.Load() && cluster.IsDefaultServerDown(message) {
 		message = "no cluster is configured: set KUBECONFIG or use --kubeconfig, and select a context"
 	}
 	message = printers.Message(e.Scrub(message))
-	if failed := e.tracing.finish(e, code, message); failed != nil {
-		e.Warn(failed.Error())
+	if finishErr := e.tracing.finish(e, code, message); finishErr != nil {
+		e.Warn(finishErr.Error())
 	}
 	return code, message
 }

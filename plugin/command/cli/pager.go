@@ -42,12 +42,12 @@ func (e *Env) Page(ctx context.Context, stream io.Writer, command string) (out i
 	if err := cmd.Start(); err != nil {
 		return nil, nil, fmt.Errorf("start the pager %q: %w", command, err)
 	}
-	return in, func(written error) error {
-		closed := in.Close()
+	return in, func(writeErr error) error {
+		closeErr := in.Close()
 		if err := cmd.Wait(); err != nil {
 			return fmt.Errorf("pager %q: %w", command, err)
 		}
-		return printers.IgnoreClosed(errors.Join(written, closed))
+		return printers.IgnoreClosed(errors.Join(writeErr, closeErr))
 	}, nil
 }
 

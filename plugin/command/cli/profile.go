@@ -56,9 +56,9 @@ func (p *profile) start() error {
 	}
 	p.write = func() error {
 		err := write()
-		closed := file.Close()
+		closeErr := file.Close()
 		if err == nil {
-			err = closed
+			err = closeErr
 		}
 		if err != nil {
 			return fmt.Errorf("write the profile to %s: %w", p.output, err)

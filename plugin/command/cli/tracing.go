@@ -69,12 +69,12 @@ func (t *tracing) finish(env *Env, code int, message string) error {
 	if t.recorder == nil {
 		return nil
 	}
-	var failure error
+	var runErr error
 	if message != "" {
-		failure = errors.New(message)
+		runErr = errors.New(message)
 	}
 	t.run.Set(trace.Attribute{Key: "exit.code", Value: code})
-	t.run.End(failure)
+	t.run.End(runErr)
 	return t.recorder.Export(context.Background(), trace.Collector{
 		Endpoint: t.endpoint, Insecure: t.insecure, Version: env.Version,
 		Headers: cmp.Or(env.Getenv("OTEL_EXPORTER_OTLP_TRACES_HEADERS"), env.Getenv("OTEL_EXPORTER_OTLP_HEADERS")),

@@ -44,29 +44,29 @@ func (f *follower) pause(ctx context.Context) bool {
 	}
 }
 
-// awaitController repeats ask with the current leader until it succeeds. failed is the error of the last
+// awaitController repeats ask with the current leader until it succeeds. askErr is the error of the last
 // attempt. It returns an error only if the user lacks a right, and nil if the context ends.
-func (f *follower) awaitController(ctx context.Context, failed error, ask func() error) error {
+func (f *follower) awaitController(ctx context.Context, askErr error, ask func() error) error {
 	since := f.env.Clock.Now()
 	explained := false
-	for attempt := 0; failed != nil; attempt++ {
+	for attempt := 0; askErr != nil; attempt++ {
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case apierrors.IsForbidden(failed), apierrors.IsUnauthorized(failed):
-			return failed
+		case apierrors.IsForbidden(askErr), apierrors.IsUnauthorized(askErr):
+			return askErr
 		case attempt == 0:
 			f.env.Note("The controller is away. Waiting for it.")
 		case !explained && f.env.Clock.Since(since) >= maxQuietAbsence:
 			explained = true
-			f.env.Note("Still waiting: %v", failed)
+			f.env.Note("Still waiting: %v", askErr)
 		}
 		if !f.pause(ctx) {
 			return nil
 		}
-		f.client, failed = f.find(ctx)
-		if failed == nil {
-			failed = ask()
+		f.client, askErr = f.find(ctx)
+		if askErr == nil {
+			askErr = ask()
 		}
 	}
 	f.env.Note("The controller is back.")

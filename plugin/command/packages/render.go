@@ -173,14 +173,14 @@ func (o *renderOptions) print(env *cli.Env, objects []object.Object) error {
 // runningName returns the application that an argument names. It refuses flags for packages.
 func runningName(cmd *cobra.Command, env *cli.Env, text string) (string, error) {
 	asked := []string{"socket", "via", "system-namespace", "show-secrets", "settings-only", "output"}
-	var other error
+	var otherErr error
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains(asked, f.Name) && cmd.InheritedFlags().Lookup(f.Name) == nil {
-			other = fmt.Errorf("--%s only applies to a package, but %q is read as an application name: use --bundle to select a package", f.Name, text)
+			otherErr = fmt.Errorf("--%s only applies to a package, but %q is read as an application name: use --bundle to select a package", f.Name, text)
 		}
 	})
-	if other != nil {
-		return "", other
+	if otherErr != nil {
+		return "", otherErr
 	}
 	name, err := instanceName(env, text)
 	if err != nil && source.IsDirectory(text) {

@@ -118,7 +118,7 @@ func (o *schedulerOptions) offline(ctx context.Context, env *cli.Env, args []str
 	}
 	s := schedule.New()
 	s.SetFacts(schedule.Facts{Kubernetes: o.kube, Deckhouse: o.version, Bootstrapped: true})
-	_, refused := s.SetModules(modules)
+	_, refusalErr := s.SetModules(modules)
 	if o.of.bundle != "" {
 		if err := o.put(ctx, env, s); err != nil {
 			return err
@@ -129,7 +129,7 @@ func (o *schedulerOptions) offline(ctx context.Context, env *cli.Env, args []str
 	if err != nil {
 		return err
 	}
-	return errors.Join(o.print(env, all, all), refused)
+	return errors.Join(o.print(env, all, all), refusalErr)
 }
 
 // put adds the package to the scheduler.

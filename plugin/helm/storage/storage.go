@@ -54,8 +54,8 @@ type Chart struct {
 func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
 	release, err := readFrom(ctx, c, "Secret", key)
 	if len(release.Objects) == 0 {
-		other, failed := readFrom(ctx, c, "ConfigMap", key)
-		if failed == nil && len(other.Objects) > 0 {
+		other, readErr := readFrom(ctx, c, "ConfigMap", key)
+		if readErr == nil && len(other.Objects) > 0 {
 			return other, nil // HELM_DRIVER=configmap
 		}
 	}

@@ -72,8 +72,8 @@ func skipForeign(dir fs.FS, at string, err error) error {
 		return nil
 	}
 	name := path.Base(at)
-	_, notInChart := fs.Stat(dir, path.Join(path.Dir(at), "Chart.yaml"))
-	if notInChart == nil || strings.HasPrefix(name, ".") || name == "node_modules" || name == "vendor" || name == "testdata" {
+	_, statErr := fs.Stat(dir, path.Join(path.Dir(at), "Chart.yaml"))
+	if statErr == nil || strings.HasPrefix(name, ".") || name == "node_modules" || name == "vendor" || name == "testdata" {
 		return fs.SkipDir
 	}
 	return nil

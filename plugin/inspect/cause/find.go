@@ -55,8 +55,8 @@ type Cause struct {
 	HasLogLines bool
 	// Root is masked. Its text leads Brief and Summary.
 	Root Root
-	// Unread is set if the workloads or the Pods can't be read. It isn't masked.
-	Unread error
+	// ReadErr is set if the workloads or the Pods can't be read. It isn't masked.
+	ReadErr error
 
 	// subject is the object that the cause is about.
 	subject *unstructured.Unstructured
@@ -93,7 +93,7 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		c = f.ExplainPod(ctx, live, troubles[0])
 		c.addOtherPods(live, troubles)
 	case err != nil:
-		c.Unread = err
+		c.ReadErr = err
 		c.Brief = []string{"its Pods can't be read: " + err.Error()}
 		own = append(own, c.Brief...)
 	case len(warnings) > 0:
@@ -137,7 +137,7 @@ func (f Finder) findInApplication(ctx context.Context, app object.Ref, reported 
 		}
 	}
 	if err != nil {
-		c.Unread = err
+		c.ReadErr = err
 		c.Details = []string{"its workloads can't be read: " + f.Logs.Scrub(err.Error())}
 	}
 	return c

@@ -62,9 +62,9 @@ func (f Finder) describeTrouble(ctx context.Context, t readiness.Trouble) string
 func (f Finder) ExplainPod(ctx context.Context, live *unstructured.Unstructured, t readiness.Trouble) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	locked := f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured)
-	log, remarks := f.readLog(ctx, t, locked)
-	warnings := f.listWarnings(ctx, t.Pod.Unstructured, t.Reason+": "+t.Output, locked == nil)
+	unlockErr := f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured)
+	log, remarks := f.readLog(ctx, t, unlockErr)
+	warnings := f.listWarnings(ctx, t.Pod.Unstructured, t.Reason+": "+t.Output, unlockErr == nil)
 	f.scrub(warnings, remarks)
 	c := Cause{Trouble: t, Headline: f.Describe(ctx, live, t), HasLogLines: len(log) > 0, subject: live}
 	c.Summary = summarizePod(t, f.describeTrouble(ctx, t), slices.Concat(warnings, remarks), log)
@@ -106,13 +106,13 @@ func (f Finder) ExplainPast(ctx context.Context, live, pod *unstructured.Unstruc
 }
 
 // readLog returns the last lines of the container in trouble, or a remark why they are missing.
-func (f Finder) readLog(ctx context.Context, t readiness.Trouble, locked error) (lines, remarks []string) {
+func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr error) (lines, remarks []string) {
 	if !f.ShowsLogs || !t.HasLog() {
 		return nil, nil
 	}
 	lines, err := f.Logs.Tail(ctx, podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}, t.Previous, logLines)
 	if err != nil {
-		return nil, []string{podlog.DescribeError(cmp.Or(locked, err))}
+		return nil, []string{podlog.DescribeError(cmp.Or(unlockErr, err))}
 	}
 	for i, line := range lines { // they are masked, so they may be cut
 		if len(line) > maxShownBytes {

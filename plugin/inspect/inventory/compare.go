@@ -68,7 +68,7 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.Manifes
 func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (facts.ManifestDrift, error) {
 	desired, hashed := Wanted(rec, live, c.Hasher)
 	var out facts.ManifestDrift
-	failed := c.compareBodies(ctx, rec, desired, live, &out)
+	compareErr := c.compareBodies(ctx, rec, desired, live, &out)
 	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
 		return facts.ManifestDrift{}, err
 	}
@@ -77,7 +77,7 @@ func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[s
 			out.HashOnly++
 		}
 	}
-	return out, failed
+	return out, compareErr
 }
 
 // entriesToRead returns the entries without a complete last applied object. The plan

@@ -18,7 +18,7 @@ const debounceTime = 200 * time.Millisecond
 // FollowStatus calls show with the current status, and again after each change of an object or a
 // record. It ends when show returns done or an error, or after the timeout. A timeout of 0 means no
 // limit. While the cluster can't be read, show gets that error instead of a status.
-func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func(found []facts.ManifestStatus, lost error) (done bool, err error)) error {
+func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func(found []facts.ManifestStatus, connectionErr error) (done bool, err error)) error {
 	timedOut := make(<-chan time.Time)
 	if timeout > 0 {
 		timer := r.host.Clock.NewTimer(timeout)
@@ -28,23 +28,23 @@ func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func
 	followed := &followedRecords{stop: func() {}}
 	defer func() { followed.stop() }()
 	for {
-		var lost error
-		followed, lost = r.follow(ctx, followed)
+		var connectionErr error
+		followed, connectionErr = r.follow(ctx, followed)
 		var changed <-chan struct{}
 		var found []facts.ManifestStatus
 		switch {
-		case lost == nil:
+		case connectionErr == nil:
 			changed = followed.follower.Changed()
 			found = r.judge(ctx, followed.records, followed.follower.Live())
-		case cluster.JudgeRead(lost) == cluster.ReadDenied:
-			return lost
+		case cluster.JudgeRead(connectionErr) == cluster.ReadDenied:
+			return connectionErr
 		default:
 			r.survey = survey{}
 		}
 		if ctx.Err() != nil { // the causes only say that their requests were cancelled
 			return ctx.Err()
 		}
-		done, err := show(found, lost)
+		done, err := show(found, connectionErr)
 		if err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-timedOut:
-			return lost
+			return connectionErr
 		case <-r.host.Clock.After(causeAge):
 		case <-changed:
 			r.pause(ctx)

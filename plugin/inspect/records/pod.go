@@ -53,7 +53,7 @@ func (r *Set) readShown(ctx context.Context) ([]*state.Record, error) {
 }
 
 // findOwnedPod returns the Pod that the Filter names, or nil. It prefers the namespace of the context.
-func (r *Set) findOwnedPod(ctx context.Context, records []*state.Record) (found *ownedPod, unread error) {
+func (r *Set) findOwnedPod(ctx context.Context, records []*state.Record) (found *ownedPod, readErr error) {
 	_, name, _ := strings.Cut(r.Filter.Object, "/")
 	ref := object.Ref{Kind: kinds.Pod.Kind, Name: name}
 	if name == "" || !inventory.IsNamedBy(ctx, r.Client, r.Filter.Object, ref) {
@@ -72,9 +72,9 @@ func (r *Set) findOwnedPod(ctx context.Context, records []*state.Record) (found 
 			key := state.Key{Manifest: owners[owner].Manifest, Version: "v1", Kind: ref.Kind, Namespace: ref.Namespace, Name: name}
 			return &ownedPod{key, owner, owners[owner].Address()}, nil
 		}
-		unread = cmp.Or(unread, err)
+		readErr = cmp.Or(readErr, err)
 	}
-	return nil, unread
+	return nil, readErr
 }
 
 // indexOwners returns the objects that may own Pods, and their namespaces. That of the context comes first.

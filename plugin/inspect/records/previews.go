@@ -13,17 +13,17 @@ import (
 )
 
 // loadAsPreview reads a file that needs -e for its first pattern, since a user can't know the names of
-// the previews. It returns failure if that doesn't help.
-func loadAsPreview(h *input.Loader, s input.Source, failure error) ([]string, *input.Loaded, error) {
-	declared, _ := s.Environments() // failure has the error
+// the previews. It returns loadErr if that doesn't help.
+func loadAsPreview(h *input.Loader, s input.Source, loadErr error) ([]string, *input.Loaded, error) {
+	declared, _ := s.Environments() // loadErr has the error
 	i := slices.IndexFunc(declared, config.Environment.IsPattern)
 	if i < 0 {
-		return nil, nil, failure
+		return nil, nil, loadErr
 	}
 	s.Environment = config.ExampleName(declared[i].Name)
 	names, l, err := h.FindRecorded(s)
 	if err != nil {
-		return nil, nil, failure
+		return nil, nil, loadErr
 	}
 	h.Note("%s needs an environment, so this shows the manifests of %s, in the current context", l.Path, declared[i].Name)
 	l.Source.Environment = ""

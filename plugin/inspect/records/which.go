@@ -29,16 +29,16 @@ func Which(ctx context.Context, k *Lookup, environment, word string) (manifests 
 	namespace, _ := c.Namespace()
 	k.Reader.ReadAhead(ctx, names, environment)
 	var all []state.Address
-	var unread error
+	var readErr error
 	for _, name := range names {
 		found, err := k.Reader.FindAll(ctx, name)
 		all = append(all, found...)
-		unread = errors.Join(unread, err)
+		readErr = errors.Join(readErr, err)
 	}
 	for _, at := range slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Environment != environment }) {
 		rec, err := k.Reader.Read(ctx, at)
 		if err != nil {
-			unread = errors.Join(unread, err)
+			readErr = errors.Join(readErr, err)
 			continue
 		}
 		for _, e := range rec.Entries {
@@ -59,9 +59,9 @@ func Which(ctx context.Context, k *Lookup, environment, word string) (manifests 
 	case len(chain) > 0:
 		return recorded[chain[len(chain)-1]], chain, nil
 	case err != nil:
-		return nil, nil, fmt.Errorf("the manifest of %s is unknown: %w", word, errors.Join(err, unread))
-	case unread != nil:
-		return nil, nil, fmt.Errorf("no manifest records %s or one of its owners, unless an unreadable record does: %w", ref, unread)
+		return nil, nil, fmt.Errorf("the manifest of %s is unknown: %w", word, errors.Join(err, readErr))
+	case readErr != nil:
+		return nil, nil, fmt.Errorf("no manifest records %s or one of its owners, unless an unreadable record does: %w", ref, readErr)
 	}
 	return nil, nil, fmt.Errorf("no manifest records %s or one of its owners", ref)
 }

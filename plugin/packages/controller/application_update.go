@@ -80,7 +80,7 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 }
 
 // skipRefusing removes the versions that an automatic update must not choose, because they refuse
-// the settings. refusal is about the first of them, or "".
+// the settings. refusalErr is about the first of them, or "".
 func (r *applications) skipRefusing(ctx context.Context, app *api.Application, all update.Versions) (_ update.Versions, refusal string, err error) {
 	if r.hasUpdateStarted(app) { // choosing again could be a downgrade
 		return all, "", nil
@@ -92,14 +92,14 @@ func (r *applications) skipRefusing(ctx context.Context, app *api.Application, a
 		}
 		return v
 	}
-	rest, refused := all.SkipRefusing(app, func(version string) error {
+	rest, refusalErr := all.SkipRefusing(app, func(version string) error {
 		return admission.CheckUpdate(ctx, r.masker, app, read(app.InstalledVersion()), read(version))
 	})
 	if err != nil {
 		return nil, "", fmt.Errorf("read the schemas of package %s: %w", app.Spec.PackageName, err)
 	}
-	if refused != nil {
-		refusal = refused.Error()
+	if refusalErr != nil {
+		refusal = refusalErr.Error()
 	}
 	return rest, refusal, nil
 }

@@ -76,28 +76,28 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 	v.Status.UsedByCount = len(users)
 	v.Status.ObservedGeneration = v.Generation
 	_, done := isUsable(v)
-	var fault error
+	var loadErr error
 	if !done {
 		leave, ok := r.gate.tryAcquire(v.Spec.PackageRepositoryName, request)
 		if !ok {
 			return nil // the gate queues the request again
 		}
-		fault = r.fetch(ctx, v)
+		loadErr = r.fetch(ctx, v)
 		leave()
 	}
 	if !equality.Semantic.DeepEqual(base.Status, v.Status) {
 		err := r.client.Status().Patch(ctx, v, client.MergeFrom(base))
 		if isTooLarge(err) {
-			fault = err
+			loadErr = err
 			err = r.reportTooLarge(ctx, v, base)
 		}
 		if client.IgnoreNotFound(err) != nil {
-			return errors.Join(fault, fmt.Errorf("write the status of ApplicationPackageVersion %s: %w", v.Name, err))
+			return errors.Join(loadErr, fmt.Errorf("write the status of ApplicationPackageVersion %s: %w", v.Name, err))
 		}
 	}
 	_, draft := v.Labels[api.LabelDraft]
-	if fault != nil || done || !draft {
-		return fault
+	if loadErr != nil || done || !draft {
+		return loadErr
 	}
 	// The draft label is removed last, so that a version without it has a complete status.
 	base = v.DeepCopy()

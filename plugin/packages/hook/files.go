@@ -163,7 +163,7 @@ func (f *files) remove() error {
 // removeOnReturn removes the directory when a function returns. It joins a failure to the function's
 // error.
 func (f *files) removeOnReturn(err *error) {
-	if failed := f.remove(); failed != nil {
-		*err = errors.Join(*err, failed)
+	if removeErr := f.remove(); removeErr != nil {
+		*err = errors.Join(*err, removeErr)
 	}
 }

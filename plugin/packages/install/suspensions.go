@@ -98,9 +98,9 @@ func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releas
 	}
 	var names []string
 	for _, u := range claims {
-		rules, invalid := nelm.Read(object.Object{Body: u.Object})
+		rules, parseErr := nelm.Read(object.Object{Body: u.Object})
 		isOurs := u.GetAnnotations()[helm.ReleaseNameAnnotation] == releaseName
-		if (isOurs && (invalid != nil || rules.Protected() == "")) || isOwnedByStatefulSet(ctx, c, u, releaseName) {
+		if (isOurs && (parseErr != nil || rules.Protected() == "")) || isOwnedByStatefulSet(ctx, c, u, releaseName) {
 			names = append(names, u.GetName())
 		}
 	}

@@ -50,12 +50,12 @@ func (r *record) confine(ctx context.Context) error {
 func (r *record) dropOutside(ctx context.Context, one *Revision) error {
 	space := confine.Space{Namespace: r.id.namespace, Kinds: confine.Served(ctx, r.cluster)}
 	var outside []object.Ref
-	var failed error
+	var mappingErr error
 	seen := map[object.Ref]bool{}
 	leaves := func(o object.Object) bool {
 		faults, err := space.Faults([]object.Object{o})
 		if err != nil {
-			failed = err
+			mappingErr = err
 		} else if ref := o.Ref(); len(faults) > 0 && !seen[ref] {
 			outside = append(outside, ref)
 			seen[ref] = true
@@ -67,7 +67,7 @@ func (r *record) dropOutside(ctx context.Context, one *Revision) error {
 	if len(outside) > 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("revision %d lists objects outside of namespace %s, which are left alone: %s", one.Number, r.id.namespace, joinRefs(outside, maxIgnoredNames)))
 	}
-	return failed
+	return mappingErr
 }
 
 // onlyMarked keeps only objects that exist and have the release's annotations. Its hooks

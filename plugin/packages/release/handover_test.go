@@ -12,6 +12,6 @@ import (
 
 func TestFailedReadForAHandoverStopsTheStage(t *testing.T) {
 	unread := errors.New("timeout")
-	service := &plan.Object{Ref: object.Ref{Kind: "Service", Name: "web"}, Op: plan.OpUpdate, Handover: plan.Handover{Unread: unread}}
+	service := &plan.Object{Ref: object.Ref{Kind: "Service", Name: "web"}, Op: plan.OpUpdate, Handover: plan.Handover{ReadErr: unread}}
 	require.ErrorIs(t, applyPackageRules(&plan.Plan{Objects: []*plan.Object{service}}, nil, identity{}), unread)
 }

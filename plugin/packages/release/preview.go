@@ -49,11 +49,11 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	if err := u.prepare(ctx, mode); err != nil {
 		return nil, err
 	}
-	stages, faults, err := u.compare(ctx)
+	stages, planErr, err := u.compare(ctx)
 	if err != nil {
 		return nil, err
 	}
-	merged := &plan.Plan{Actor: plan.Controller, Context: u.Cluster.Context(), Warnings: slices.Clone(u.outcome.Warnings), OrderErr: faults}
+	merged := &plan.Plan{Actor: plan.Controller, Context: u.Cluster.Context(), Warnings: slices.Clone(u.outcome.Warnings), OrderErr: planErr}
 	merged.Notes = append(merged.Notes, u.whyPreview(due))
 	for _, st := range stages {
 		u.merge(merged, st, due)
@@ -119,9 +119,9 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 	into.Warnings = append(append(into.Warnings, st.plan.Warnings...), st.order.warnings...)
 }
 
-// compare plans all stages as far as possible. faults are the reasons, other than faults of
+// compare plans all stages as far as possible. planErr has the reasons, other than faults of
 // single objects, why the upgrade would fail before it writes anything.
-func (u *upgrade) compare(ctx context.Context) (stages []*stage, faults, err error) {
+func (u *upgrade) compare(ctx context.Context) (stages []*stage, planErr, err error) {
 	var all []error
 	stages, err = u.eachStage(ctx, func(st *stage, _ error) error {
 		if slices.ContainsFunc(st.plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpError }) {

@@ -41,15 +41,15 @@ var errFailed = errors.New("an object failed")
 // error names every failed object, or the objects that the run waited for when the time was
 // up.
 func (r *runner) runStages(ctx context.Context, stages []*stage) error {
-	var failed error
+	var runErr error
 	for i, st := range stages {
 		r.isPastMain = st.name == nelm.After
-		failed = r.runStage(ctx, i, st)
-		if failed != nil {
+		runErr = r.runStage(ctx, i, st)
+		if runErr != nil {
 			break
 		}
 	}
-	return errors.Join(failed, r.deleteSwept(ctx))
+	return errors.Join(runErr, r.deleteSwept(ctx))
 }
 
 // runStage runs one stage.

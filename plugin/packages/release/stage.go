@@ -48,16 +48,16 @@ func newPolicy(id identity, st *stage) planner.Policy {
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
 // nil, nothing is deleted. It writes nothing.
 func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry) (*stage, error) {
-	st, faults, err := s.compareStage(ctx, id, stage{name: name}, parts, entries)
+	st, planErr, err := s.compareStage(ctx, id, stage{name: name}, parts, entries)
 	if err != nil {
 		return nil, err
 	}
-	return st, st.orderOrRefuse(faults)
+	return st, st.orderOrRefuse(planErr)
 }
 
-// compareStage is planStage without the order. faults name the objects that can't be
+// compareStage is planStage without the order. planErr names the objects that can't be
 // created or changed as desired.
-func (s *Service) compareStage(ctx context.Context, id identity, options stage, parts []part, entries []state.Entry) (st *stage, faults, err error) {
+func (s *Service) compareStage(ctx context.Context, id identity, options stage, parts []part, entries []state.Entry) (st *stage, planErr, err error) {
 	st = &options
 	st.rules = map[object.Ref]nelm.Rules{}
 	input := planner.Input{Manifest: id.name, DefaultNamespace: id.namespace, Marks: id.marks(), Record: state.RecordOf(id.name, entries)}
@@ -75,12 +75,12 @@ func (s *Service) compareStage(ctx context.Context, id identity, options stage, 
 }
 
 // orderOrRefuse orders a stage, or returns the reason why it can't be applied.
-func (st *stage) orderOrRefuse(faults error) (err error) {
+func (st *stage) orderOrRefuse(planErr error) (err error) {
 	for _, l := range st.plan.Leftover { // the next revision wouldn't list it any more
 		return fmt.Errorf("%s %s/%s can't be deleted: %s", l.Kind, l.Namespace, l.Name, l.Reason)
 	}
-	if faults != nil {
-		return faults
+	if planErr != nil {
+		return planErr
 	}
 	st.order, err = orderStage(st.plan, st.rules, st.requireAllReady)
 	return err
@@ -101,8 +101,8 @@ func applyPackageRules(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identit
 		if o.Op == plan.OpCreate && r.Has(nelm.SkipCreate) {
 			continue
 		}
-		if o.Handover.Unread != nil { // its traffic might move before the new Pods are ready
-			faults = append(faults, o.Handover.Unread)
+		if o.Handover.ReadErr != nil { // its traffic might move before the new Pods are ready
+			faults = append(faults, o.Handover.ReadErr)
 		}
 		switch o.Op {
 		case plan.OpError:

@@ -48,12 +48,12 @@ func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
 
 // withCause replaces a plain context error by the cause of the context's end.
 func withCause(ctx context.Context, err error) error {
-	cause := context.Cause(ctx)
-	if cause == nil || (errors.Is(err, cause) && !errors.Is(cause, ctx.Err())) {
+	causeErr := context.Cause(ctx)
+	if causeErr == nil || (errors.Is(err, causeErr) && !errors.Is(causeErr, ctx.Err())) {
 		return err
 	}
 	if errors.Is(err, ctx.Err()) {
-		return cause
+		return causeErr
 	}
 	return err
 }
@@ -223,7 +223,7 @@ func (u *upgrade) plan(ctx context.Context) ([]*stage, error) {
 
 // eachStage compares the objects of each stage with the cluster, and calls conclude with
 // the faults of these objects.
-func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults error) error) ([]*stage, error) {
+func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, planErr error) error) ([]*stage, error) {
 	revisions := possiblyLive(u.record.revisions)
 	all, warnings, err := u.entries(ctx, u.id, revisions)
 	if err != nil {
@@ -257,13 +257,13 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 			continue
 		}
 		options := stage{name: name, requireAllReady: requireAllReady, removesAdded: u.endsMaintenance()}
-		st, faults, err := u.compareStage(ctx, u.id, options, parts, entries)
+		st, planErr, err := u.compareStage(ctx, u.id, options, parts, entries)
 		if err == nil && u.retainScaledClaims(ctx, st, parts) {
-			st, faults, err = u.compareStage(ctx, u.id, options, parts, entries)
+			st, planErr, err = u.compareStage(ctx, u.id, options, parts, entries)
 		}
 		if err == nil {
 			u.spareData(st)
-			err = conclude(st, faults)
+			err = conclude(st, planErr)
 		}
 		if err != nil {
 			return nil, err
@@ -294,15 +294,15 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 		tracking: newTracking(u.Service, u.id, revision.Number, stages, u.Progress),
 	}
 	run.tracking.begin()
-	failed := run.runStages(ctx, stages)
+	runErr := run.runStages(ctx, stages)
 	u.outcome.Warnings = run.warnings
 	after, cancel := context.WithTimeout(context.WithoutCancel(ctx), concludeTimeout)
 	defer cancel()
-	if failed != nil && run.isPastMain {
+	if runErr != nil && run.isPastMain {
 		revision.rendering.Applied = true
 		err = revision.rendering.writeTo(revision.stored) // conclude stores it
 	}
-	err = errors.Join(failed, err, u.conclude(after, revision, failed))
+	err = errors.Join(runErr, err, u.conclude(after, revision, runErr))
 	u.outcome.Tracking = run.tracking.end(err == nil)
 	if run.tracking.panicked != nil {
 		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s", mask.PanicText(run.tracking.panicked)))
@@ -345,9 +345,9 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 
 // conclude marks the revision as deployed or failed, and older ones as superseded. It then
 // deletes revisions beyond the limit.
-func (u *upgrade) conclude(ctx context.Context, revision *Revision, failed error) error {
-	if failed != nil {
-		first, _, _ := strings.Cut(failed.Error(), "\n")
+func (u *upgrade) conclude(ctx context.Context, revision *Revision, runErr error) error {
+	if runErr != nil {
+		first, _, _ := strings.Cut(runErr.Error(), "\n")
 		return errors.Join(
 			u.record.setStatus(ctx, revision, common.StatusFailed, fmt.Sprintf("Release %q failed: %s", u.id.name, first)),
 			u.forget(ctx),

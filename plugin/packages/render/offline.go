@@ -51,12 +51,12 @@ func (p *Prepared) CheckValues(ctx context.Context, check schema.Check) error {
 }
 
 // keepSharedFaults returns the faults of err that the same check also finds without invented values.
-func keepSharedFaults(err, withoutInvented error) error {
+func keepSharedFaults(err, withoutInventedErr error) error {
 	invalid, isInvalid := errors.AsType[*schema.InvalidError](err)
 	if !isInvalid {
 		return err
 	}
-	own, _ := errors.AsType[*schema.InvalidError](withoutInvented)
+	own, _ := errors.AsType[*schema.InvalidError](withoutInventedErr)
 	invalid.Faults = slices.DeleteFunc(invalid.Faults, func(f schema.Fault) bool { return own == nil || !slices.Contains(own.Faults, f) })
 	if len(invalid.Faults) == 0 {
 		return nil
@@ -107,9 +107,9 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	if err != nil && p.Guessed && s != nil {
 		p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{})
 		if err != nil {
-			_, ofDefaults := p.Sources.Settings(ctx, map[string]any{}, values.Change{})
-			noExample := fmt.Errorf("%w: %s", ErrNoExample, err.Error())
-			return cmp.Or(keepSharedFaults(err, ofDefaults), noExample)
+			_, defaultsErr := p.Sources.Settings(ctx, map[string]any{}, values.Change{})
+			noExampleErr := fmt.Errorf("%w: %s", ErrNoExample, err.Error())
+			return cmp.Or(keepSharedFaults(err, defaultsErr), noExampleErr)
 		}
 	}
 	if err != nil {

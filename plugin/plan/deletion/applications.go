@@ -36,8 +36,8 @@ func checkApplications(ctx context.Context, c *check) {
 }
 
 func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired map[string]any) {
-	claims, unlisted := c.list(ctx, kinds.PersistentVolumeClaim, o.Ref.Namespace)
-	if unlisted == nil && !slices.ContainsFunc(claims, func(m member) bool { return isPartOfApplication(m, o.Ref.Name) }) {
+	claims, listErr := c.list(ctx, kinds.PersistentVolumeClaim, o.Ref.Namespace)
+	if listErr == nil && !slices.ContainsFunc(claims, func(m member) bool { return isPartOfApplication(m, o.Ref.Name) }) {
 		return
 	}
 	needsFlag := c.Policy.Restores && !c.Policy.PruneProtected
@@ -55,7 +55,7 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 	case errors.Is(err, ErrNoPreview):
 		c.noteOnce("not checked: whether changed Applications lose claims, because " + err.Error())
 		if c.Policy.Restores && kinds.IsDowngrade(o.Live, desired) {
-			c.judgeDowngrade(o, claims, unlisted)
+			c.judgeDowngrade(o, claims, listErr)
 		}
 	default:
 		o.Preview.Err = err
@@ -99,7 +99,7 @@ func returnsToInstalled(live, desired map[string]any) bool {
 }
 
 // judgeDowngrade assumes that a lower version lacks the claims of an Application.
-func (c *check) judgeDowngrade(o *plan.Object, claims []member, unlisted error) {
+func (c *check) judgeDowngrade(o *plan.Object, claims []member, listErr error) {
 	claims = slices.DeleteFunc(claims, func(m member) bool {
 		app, found := prune.FindDeletingApplication(m.Object)
 		return !found || app != o.Ref
@@ -108,6 +108,6 @@ func (c *check) judgeDowngrade(o *plan.Object, claims []member, unlisted error) 
 		refuseOrNote(o, "its lower version may delete "+describeClaims(claims), c.Policy.PruneProtected, plan.PruneProtected)
 	}
 	if !c.Policy.PruneProtected {
-		c.reportUnknown(o, "", unlisted)
+		c.reportUnknown(o, "", listErr)
 	}
 }

@@ -23,20 +23,20 @@ const maxPodListAge = time.Second
 // findUsingPods returns the Pods that refer to an object. Pending Pods count. Terminating and
 // finished Pods don't, and neither do the Pods of the planned objects. If the owners of a Pod can't
 // be read, it is left out and the error is returned with the other Pods.
-func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, unread error) {
-	index, unread := a.users.Get(used.Namespace, func() (usersByObject, error) { return a.indexUsers(ctx, used.Namespace) })
+func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, readErr error) {
+	index, readErr := a.users.Get(used.Namespace, func() (usersByObject, error) { return a.indexUsers(ctx, used.Namespace) })
 	for _, pod := range slices.Compact(slices.Clone(index[used])) {
 		_, gone, err := a.findRoots(ctx, pod, 0)
 		switch {
 		case err != nil:
-			if !cluster.IsFailedRead(unread) {
-				unread = err
+			if !cluster.IsFailedRead(readErr) {
+				readErr = err
 			}
 		case !gone:
 			users = append(users, object.RefOf(pod.Object))
 		}
 	}
-	return users, unread
+	return users, readErr
 }
 
 type usersByObject map[object.Ref][]*unstructured.Unstructured
@@ -81,7 +81,7 @@ func Recheck(c pods.Client, p *plan.Plan, policy Policy, now func() time.Time) f
 				return &prune.Kept{Filter: "in-use", Reason: found.describeWithRemedy()}
 			case cluster.IsFailedRead(err): // the plan has reported a missing right
 				read = now() // the other deletions needn't wait for the same failure
-				return &prune.Kept{Filter: "in-use", Reason: describeFailure(err) + ". " + plan.HeldAdvice, Unread: err}
+				return &prune.Kept{Filter: "in-use", Reason: describeFailure(err) + ". " + plan.HeldAdvice, ReadErr: err}
 			}
 		}
 		return nil

@@ -36,14 +36,14 @@ func (c *check) noteOnce(text string) {
 }
 
 // hold leaves an operation to a later run. The first failure counts.
-func (c *check) hold(o *plan.Object, failure error) {
+func (c *check) hold(o *plan.Object, readErr error) {
 	if c.failures[o] == nil {
-		c.failures[o] = failure
+		c.failures[o] = readErr
 	}
 }
 
-func describeFailure(failure error) string {
-	return "a check before its deletion failed: " + failure.Error()
+func describeFailure(readErr error) string {
+	return "a check before its deletion failed: " + readErr.Error()
 }
 
 // spreadHolds holds the deletions that would take a held object along, or might remove a controller that the
@@ -53,19 +53,19 @@ func spreadHolds(c *check) {
 		return
 	}
 	held := map[types.UID]error{}
-	var forAll error
+	var commonErr error
 	for _, o := range slices.Concat(c.leftOver, c.plan.Objects) {
-		failure := c.failures[o]
-		if failure != nil && o.Op == plan.OpDelete {
-			held[o.UID] = failure
-			if forAll == nil && needsController(o) {
-				forAll = failure
+		readErr := c.failures[o]
+		if readErr != nil && o.Op == plan.OpDelete {
+			held[o.UID] = readErr
+			if commonErr == nil && needsController(o) {
+				commonErr = readErr
 			}
 		}
 	}
 	for _, o := range c.plan.Objects {
 		if o.Op == plan.OpDelete {
-			c.reportUnknown(o, "", forAll)
+			c.reportUnknown(o, "", commonErr)
 		}
 		for _, m := range c.cascades[o].members {
 			c.reportUnknown(o, "", held[m.GetUID()])
@@ -85,20 +85,20 @@ func needsController(o *plan.Object) bool {
 func settle(c *check, usages map[*plan.Object]*usage) (hasChanged bool) {
 	spreadHolds(c)
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(o *plan.Object) bool {
-		failure := c.failures[o]
-		if !o.Op.Writes() || (failure == nil && usages[o] == nil) {
+		readErr := c.failures[o]
+		if !o.Op.Writes() || (readErr == nil && usages[o] == nil) {
 			return false
 		}
 		hasChanged = true
 		if o.Op != plan.OpDelete {
-			o.Fail(fmt.Errorf("it may delete other objects, and the check for them failed: %w", failure))
+			o.Fail(fmt.Errorf("it may delete other objects, and the check for them failed: %w", readErr))
 			return false
 		}
 		stays := plan.NewLeftover(o.Manifest, o.Key)
 		stays.Reason = usages[o].describeWithRemedy()
 		stays.InUse = usages[o] != nil
 		if !stays.InUse {
-			stays.Reason = describeFailure(failure)
+			stays.Reason = describeFailure(readErr)
 			stays.Unchecked = true
 			stays.IsHeld = true
 		}

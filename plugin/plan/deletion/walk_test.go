@@ -95,7 +95,7 @@ func TestAFailedReadStopsAReplacementAndARecheck(t *testing.T) {
 	w.failing = "Pod"
 	kept := Recheck(w, &plan.Plan{}, Policy{}, time.Now)(t.Context(), w.add("ConfigMap/old", ""))
 	require.NotNil(t, kept)
-	require.Error(t, kept.Unread)
+	require.Error(t, kept.ReadErr)
 }
 
 func TestRollbackOfAnApplication(t *testing.T) {

@@ -74,16 +74,16 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 	if len(d.refs[at]) == 0 {
 		return nil, nil
 	}
-	index, err := d.byTrait.Get(at, func() (index map[trait][]departed, unread error) {
+	index, err := d.byTrait.Get(at, func() (index map[trait][]departed, readErr error) {
 		index = map[trait][]departed{}
 		for _, ref := range slices.SortedStableFunc(slices.Values(d.refs[at]), func(a, b object.Ref) int { return cmp.Compare(a.Name, b.Name) }) {
 			body, err := d.findBefore(ctx, ref)
-			unread = cmp.Or(unread, err)
+			readErr = cmp.Or(readErr, err)
 			for _, t := range d.listTraits(ref, body, beforePlan) {
 				index[t] = append(index[t], departed{ref, body, t.kinship})
 			}
 		}
-		return index, unread
+		return index, readErr
 	})
 	var found []departed
 	for _, t := range d.listTraits(c.Ref, c.after, afterPlan) {

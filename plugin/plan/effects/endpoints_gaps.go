@@ -30,8 +30,8 @@ func (b backend) staysForHandover() bool {
 // findEarlyMoves reports the Ingresses and routes that send requests to a Service before it has a ready Pod.
 func findEarlyMoves(_ context.Context, w *world) (out []finding) {
 	for _, c := range w.changes {
-		if c.Handover.Unread != nil {
-			out = append(out, notChecked(c.Ref, "lost endpoints", c.Handover.Unread))
+		if c.Handover.ReadErr != nil {
+			out = append(out, notChecked(c.Ref, "lost endpoints", c.Handover.ReadErr))
 		}
 		for _, service := range c.Handover.Unserved {
 			if service != c.Ref && !c.Handover.AwaitsPodsOf(service) {

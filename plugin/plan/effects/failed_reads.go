@@ -31,8 +31,8 @@ func (w *world) noteFailure(err error) {
 }
 
 // cannotJudge is like notChecked for a cause that a repeated run would meet again.
-func cannotJudge(ref object.Ref, risk string, cause error) finding {
-	f := notChecked(ref, risk, cause)
+func cannotJudge(ref object.Ref, risk string, causeErr error) finding {
+	f := notChecked(ref, risk, causeErr)
 	f.hasFailed = false
 	return f
 }

@@ -90,12 +90,12 @@ func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) r
 }
 
 func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at moment) (r resolution) {
-	var unread error
+	var readErr error
 	for _, namespace := range l.Namespaces {
 		key := listKey{kind: l.Target.GroupKind(), namespace: namespace}
 		all, err := s.selectable.Get(key, func() (map[moment]*backends, error) { return s.listSelectable(ctx, key) })
 		r.targets = append(r.targets, all[at].index.Find(l.Selector)...)
-		unread = cmp.Or(unread, err)
+		readErr = cmp.Or(readErr, err)
 	}
 	r.works = slices.ContainsFunc(r.targets, func(b backend) bool { return l.Port == "" || b.ports.Has(l.Port) })
 	kind := l.Target.Kind
@@ -103,7 +103,7 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 		kind += " of the files"
 	}
 	switch {
-	case r.works || s.hasFailed(unread):
+	case r.works || s.hasFailed(readErr):
 	case l.Port == "":
 		r.isMissing = true
 		r.lack = fmt.Sprintf("no %s will match %s", kind, l.Selector)

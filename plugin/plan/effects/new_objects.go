@@ -47,17 +47,17 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 	return out
 }
 
-func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []string, unread error) {
+func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []string, readErr error) {
 	for _, describe := range []func(context.Context, *change) (string, error){w.describeFullQuota, w.describeMissingClass, w.describeMissingBackend} {
 		text, err := describe(ctx, c)
 		switch {
 		case err != nil:
-			unread = err
+			readErr = err
 		case text != "":
 			texts = append(texts, text)
 		}
 	}
-	return texts, unread
+	return texts, readErr
 }
 
 // describeFullQuota returns why a quota refuses Pods of a new workload, or "".

@@ -28,7 +28,7 @@ func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 	return out
 }
 
-func (w *world) checkBudgets(ctx context.Context, namespace string) (out []finding, unread error) {
+func (w *world) checkBudgets(ctx context.Context, namespace string) (out []finding, readErr error) {
 	pods, err := w.listPods(ctx, namespace)
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 		return nil, nil
 	}
 	now, later := w.predictBackends(namespace, pods)
-	before, unread := w.listBefore(ctx, kinds.PodDisruptionBudget, namespace)
+	before, readErr := w.listBefore(ctx, kinds.PodDisruptionBudget, namespace)
 	after, _ := w.listAfter(ctx, kinds.PodDisruptionBudget, namespace) // it has the same error
 	blocked := sets.New[string]()                                      // names and selectors, since either may change
 	for ref, body := range before {
@@ -60,7 +60,7 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 			out = append(out, f)
 		}
 	}
-	return out, unread
+	return out, readErr
 }
 
 // countReplicas counts the Pods of unchanged workloads, and the replicas of changed ones.

@@ -67,7 +67,7 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 	if len(residents) == 0 {
 		return nil
 	}
-	defaults, unread := w.listDefaults(ctx, c.Ref.Namespace)
+	defaults, readErr := w.listDefaults(ctx, c.Ref.Namespace)
 	pods, _ := w.listPods(ctx, c.Ref.Namespace)
 	before := decode[corev1.ResourceQuota](c.before).Spec.Hard
 	quota := decode[corev1.ResourceQuota](c.after)
@@ -87,7 +87,7 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 			out = append(out, warn(c.Ref, "refuses new Pods: %s", b.describe("the namespace", b.used)))
 		}
 		for _, ref := range sortRefs(residents) {
-			if !wasLimited && unread == nil && b.isUndeclared(fields.MapAt(residents[ref].after, "spec")) {
+			if !wasLimited && readErr == nil && b.isUndeclared(fields.MapAt(residents[ref].after, "spec")) {
 				out = append(out, cannotStart(ref, fmt.Sprintf("ResourceQuota %s requires %s in each container", quota.Name, name)).causedBy(c))
 			}
 		}

@@ -86,8 +86,8 @@ func describe(o *plan.Object) (lines []string) {
 		lines = append(lines, fmt.Sprintf("%s after %s %s is %s", name, w.For.Kind, w.For.Name, w.Until))
 	}
 	switch {
-	case h.Unread != nil:
-		lines = append(lines, "unread: "+h.Unread.Error())
+	case h.ReadErr != nil:
+		lines = append(lines, "unread: "+h.ReadErr.Error())
 	case o.HasRival:
 		_, wayOn, _ := strings.Cut(o.Reason, "\n")
 		lines = append(lines, name+" is refused. "+wayOn)

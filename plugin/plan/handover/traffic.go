@@ -42,7 +42,7 @@ func (s *search) planTraffic(ctx context.Context) {
 		for i := 0; i < len(moves) && err == nil; i++ {
 			err = s.addMove(ctx, o, moves[i])
 		}
-		o.Handover.Unread = s.tolerate(o.Ref.Brief()+" must wait for new Pods", err)
+		o.Handover.ReadErr = s.tolerate(o.Ref.Brief()+" must wait for new Pods", err)
 	}
 }
 

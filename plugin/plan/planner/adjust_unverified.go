@@ -30,11 +30,11 @@ func markUnverified(_ context.Context, t *target) error {
 }
 
 // needsNewDefinition reports whether the object fits only the definition of its kind that the run
-// applies before it, and not the present one. refusal is the answer to its dry run, which also
+// applies before it, and not the present one. refusalErr is the answer to its dry run, which also
 // shows this if the server hasn't published the present schema yet.
-func needsNewDefinition(t *target, refusal error) bool {
+func needsNewDefinition(t *target, refusalErr error) bool {
 	fits := func(s *openapi.Schema) bool { return len(check.Fields(compare.WithoutStatus(t.Send), s, false)) == 0 }
-	undeclared := strings.Contains(refusal.Error(), "field not declared in schema")
+	undeclared := strings.Contains(refusalErr.Error(), "field not declared in schema")
 	return t.definition != nil && (undeclared || !fits(t.schema)) && fits(t.schemaAtWrite())
 }
 

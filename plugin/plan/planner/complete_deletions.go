@@ -88,8 +88,8 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			stays := plan.NewLeftover(e.manifest, e.entry.Key)
 			stays.Reason = kept.Reason
 			stays.Outlives = kept.Filter == (prune.Outlives{}).Name()
-			stays.Unchecked = kept.Unread != nil && d.planner.Policy.Prune
-			stays.IsHeld = stays.Unchecked && cluster.IsFailedRead(kept.Unread)
+			stays.Unchecked = kept.ReadErr != nil && d.planner.Policy.Prune
+			stays.IsHeld = stays.Unchecked && cluster.IsFailedRead(kept.ReadErr)
 			d.plan.Leftover = append(d.plan.Leftover, stays)
 		}
 	}

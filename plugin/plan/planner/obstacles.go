@@ -47,14 +47,14 @@ const (
 
 // retryWithoutObstacles retries the dry-run without the obstacles. If that fails too, it returns
 // the first refusal, which is the one about the user's change.
-func retryWithoutObstacles(ctx context.Context, t *target, refusal error) (map[string]any, error) {
-	if !apierrors.IsInvalid(refusal) || apierror.IsAdmissionDenied(refusal) {
-		return nil, refusal
+func retryWithoutObstacles(ctx context.Context, t *target, refusalErr error) (map[string]any, error) {
+	if !apierrors.IsInvalid(refusalErr) || apierror.IsAdmissionDenied(refusalErr) {
+		return nil, refusalErr
 	}
 	c := t.comparison
 	before := t.Patch
 	body := newUpdate(t).Merge()
-	at := blame{body: body, causes: apierror.Causes(refusal)}
+	at := blame{body: body, causes: apierror.Causes(refusalErr)}
 	for _, find := range []func() []obstacle{
 		func() []obstacle { return findLeftoverDefaults(c, body, t.Send, previewAsNew(ctx, t), at) },
 		func() []obstacle { return findDisplacedElements(c, body, at) },
@@ -81,7 +81,7 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusal error) (map[s
 	}
 	t.Patch = before
 	c.obstacles = nil
-	return nil, refusal
+	return nil, refusalErr
 }
 
 // previewAsNew returns the result of a dry-run that creates the desired object, or nil on failure.

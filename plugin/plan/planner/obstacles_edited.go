@@ -122,13 +122,13 @@ func removeFewest(ctx context.Context, t *target, body map[string]any, candidate
 		patch := t.Patch
 		obstacles := c.obstacles
 		fewer := slices.Delete(slices.Clone(candidates), i, i+1)
-		answer, refusal := try(fewer)
-		if apierrors.IsInvalid(refusal) {
+		answer, refusalErr := try(fewer)
+		if apierrors.IsInvalid(refusalErr) {
 			t.Patch = patch
 			c.obstacles = obstacles
 		} else {
 			result = answer
-			err = refusal
+			err = refusalErr
 			candidates = fewer
 		}
 	}

@@ -50,7 +50,7 @@ func (r *kindRead) markForbidden(err error) {
 		t.Fail(errors.New(t.Unverified))
 	}
 	for _, e := range r.removed {
-		e.unread = err
+		e.readErr = err
 	}
 }
 
@@ -66,7 +66,7 @@ func (r *kindRead) markUnserved(err, discoveryErr error) {
 	}
 	for _, e := range r.removed {
 		e.mappingKnown = false
-		e.unserved = discoveryErr
+		e.unservedErr = discoveryErr
 	}
 }
 

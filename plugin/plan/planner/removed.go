@@ -24,12 +24,12 @@ type removedEntry struct {
 	mappingKnown bool
 	label        string // the record's ApplySet label
 	marks        map[string]string
-	unread       error  // set if reading the live object is forbidden
+	readErr      error  // set if reading the live object is forbidden
 	movedTo      string // the manifest that now contains the object
 	waits        bool   // that manifest is not part of the run
 	damaged      bool   // the record has entries that can't be read
 	surplus      bool   // a version beyond the number to keep
-	unserved     error
+	unservedErr  error
 	waitTimeout  time.Duration
 	// whyForgotten is set if the object stays, and leaves the record.
 	whyForgotten string
@@ -84,7 +84,7 @@ func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry,
 	}
 	e.mapping = m
 	e.mappingKnown = err == nil
-	e.unserved = err
+	e.unservedErr = err
 	if e.mappingKnown && !m.Namespaced {
 		e.ref.Namespace = "" // the original tool records a namespace for cluster-scoped objects
 	}
@@ -94,17 +94,17 @@ func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry,
 // isDeletedIfMissing reports whether an object that wasn't found counts as deleted. The read must have
 // succeeded, and the object must not have moved to another manifest.
 func (e *removedEntry) isDeletedIfMissing() bool {
-	return e.mappingKnown && e.unread == nil && e.movedTo == ""
+	return e.mappingKnown && e.readErr == nil && e.movedTo == ""
 }
 
 // candidate builds the input of the prune filters.
 func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidate {
 	c := prune.Candidate{Ref: e.ref, Entry: prune.Entry{
 		Manifest: e.manifest, UID: types.UID(e.entry.UID), Confirmed: e.entry.ContentHash != "", FoundByLabel: e.entry.FoundByLabel, Label: e.label, Marks: e.marks,
-		MovedTo: e.movedTo, Elsewhere: e.waits, Unread: e.unread, Damaged: e.damaged, Surplus: e.surplus,
+		MovedTo: e.movedTo, Elsewhere: e.waits, ReadErr: e.readErr, Damaged: e.damaged, Surplus: e.surplus,
 	}}
 	if !e.mappingKnown {
-		c.Entry.Unserved = e.unserved
+		c.Entry.UnservedErr = e.unservedErr
 	}
 	if live != nil {
 		c.UID = live.GetUID()

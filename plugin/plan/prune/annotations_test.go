@@ -32,6 +32,6 @@ func TestAnnotationsDropTheEntryWithAReason(t *testing.T) {
 	require.NotNil(t, got)
 	assert.Equal(t, "keep-annotation", got.Filter)
 	assert.True(t, got.Forget)
-	require.NoError(t, got.Unread)
+	require.NoError(t, got.ReadErr)
 	assert.Equal(t, "it has the annotation helm.sh/resource-policy: keep, so it is kept and dropped from the record", got.Reason)
 }

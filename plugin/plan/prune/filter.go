@@ -36,9 +36,9 @@ type Entry struct {
 	// manifest isn't part of the run.
 	MovedTo   string
 	Elsewhere bool
-	// Unread is the error from reading the live object. Unserved is the error from looking up its
+	// ReadErr is the error from reading the live object. UnservedErr is the error from looking up its
 	// kind.
-	Unread, Unserved error
+	ReadErr, UnservedErr error
 	// Surplus is set for an old version beyond the number of versions to keep.
 	Surplus bool
 	// Damaged is set if the record has unreadable entries.
@@ -56,9 +56,9 @@ type Kept struct {
 	// Refused means that a requested deletion needs the user's permission. The run is then
 	// incomplete.
 	Refused bool
-	// Unread is set if the filter couldn't read what it needs. A run that should delete the
+	// ReadErr is set if the filter couldn't read what it needs. A run that should delete the
 	// object has then failed.
-	Unread error
+	ReadErr error
 	// predicate is Reason without its subject, if the subject is the object.
 	predicate string
 }

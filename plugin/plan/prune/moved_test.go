@@ -16,7 +16,7 @@ func TestMoved(t *testing.T) {
 }
 
 func TestMovedIsNotForgottenWhileItCannotBeRead(t *testing.T) {
-	got := First(EntryFilters(nil, "tazuna", nil, true), Candidate{Entry: Entry{MovedTo: "b", Unread: errors.New("forbidden")}})
+	got := First(EntryFilters(nil, "tazuna", nil, true), Candidate{Entry: Entry{MovedTo: "b", ReadErr: errors.New("forbidden")}})
 	assert.Equal(t, "unread", got.Filter)
 	assert.False(t, got.Forget)
 }

@@ -24,7 +24,7 @@ func (f OtherRecord) Keep(c Candidate) *Kept {
 	manifest, err := f.ClaimedBy(c)
 	switch {
 	case err != nil:
-		return &Kept{Reason: "the check for other records that list it failed: " + err.Error(), Unread: err}
+		return &Kept{Reason: "the check for other records that list it failed: " + err.Error(), ReadErr: err}
 	case manifest != "":
 		return Forget(fmt.Sprintf("is in the record of manifest %s too: it is kept and dropped from the record of %s", manifest, c.Entry.Manifest))
 	default:

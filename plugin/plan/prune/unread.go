@@ -8,8 +8,8 @@ func (Unread) Name() string { return "unread" }
 
 // Keep checks whether the object could be read.
 func (Unread) Keep(c Candidate) *Kept {
-	if c.Entry.Unread == nil {
+	if c.Entry.ReadErr == nil {
 		return nil
 	}
-	return &Kept{Reason: "it can't be compared: " + c.Entry.Unread.Error(), Unread: c.Entry.Unread}
+	return &Kept{Reason: "it can't be compared: " + c.Entry.ReadErr.Error(), ReadErr: c.Entry.ReadErr}
 }

@@ -9,6 +9,6 @@ import (
 
 func TestUnread(t *testing.T) {
 	assert.Nil(t, Unread{}.Keep(Candidate{}))
-	got := First([]Filter{Unread{}}, Candidate{Entry: Entry{Unread: errors.New("secrets is forbidden")}})
-	assert.Equal(t, &Kept{Filter: "unread", Reason: "it can't be compared: secrets is forbidden", Unread: errors.New("secrets is forbidden")}, got, "the entry stays in the record")
+	got := First([]Filter{Unread{}}, Candidate{Entry: Entry{ReadErr: errors.New("secrets is forbidden")}})
+	assert.Equal(t, &Kept{Filter: "unread", Reason: "it can't be compared: secrets is forbidden", ReadErr: errors.New("secrets is forbidden")}, got, "the entry stays in the record")
 }

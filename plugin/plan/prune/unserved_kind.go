@@ -18,11 +18,11 @@ func (UnservedKind) Name() string { return "unserved-kind" }
 func (f UnservedKind) Keep(c Candidate) *Kept {
 	var none *cluster.ErrNoKind
 	switch {
-	case c.Entry.Unserved == nil:
+	case c.Entry.UnservedErr == nil:
 		return nil
-	case f.Asked && errors.As(c.Entry.Unserved, &none) && len(none.Served) == 0:
+	case f.Asked && errors.As(c.Entry.UnservedErr, &none) && len(none.Served) == 0:
 		return &Kept{Reason: "its kind is no longer served, so there is nothing to delete: it is dropped from the record", Forget: true}
 	default:
-		return &Kept{Reason: "its kind can't be looked up: " + c.Entry.Unserved.Error(), Unread: c.Entry.Unserved}
+		return &Kept{Reason: "its kind can't be looked up: " + c.Entry.UnservedErr.Error(), ReadErr: c.Entry.UnservedErr}
 	}
 }

@@ -131,7 +131,7 @@ func (b builder) object(o *plan.Object) Object {
 	}
 	if o.Err != nil {
 		out.Reason = o.Err.Error()
-		out.failure = o.Failure()
+		out.err = o.Failure()
 		out.ScopeUnknown = o.Ref.Namespace == "" && plan.IsUnserved(o.Err)
 	}
 	out.OpStrategy = strategyName(o)

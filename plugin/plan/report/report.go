@@ -93,8 +93,8 @@ type Object struct {
 	allLabels map[string]string
 	// names are the cluster's other names for the kind.
 	names []string
-	// failure is set if the object couldn't be planned. It has the object's name.
-	failure error
+	// err is set if the object couldn't be planned. It has the object's name.
+	err error
 }
 
 // Wait is an object that a write waits for.
@@ -135,8 +135,8 @@ func (r *Plan) Differs() bool {
 func (r *Plan) Failed() []error {
 	var out []error
 	for _, o := range r.Objects {
-		if o.failure != nil {
-			out = append(out, o.failure)
+		if o.err != nil {
+			out = append(out, o.err)
 		}
 	}
 	return out

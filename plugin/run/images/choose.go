@@ -47,14 +47,14 @@ func (c Choice) choose(manifest, name string) (saved.Image, error) {
 	source := c.Source[manifest].ByName[name]
 	last := c.Source[manifest].last
 	switch {
-	case source.Unknown != nil:
-		return saved.Image{}, fmt.Errorf("the image %s of environment %s is unknown: %w", name, c.From, source.Unknown)
+	case source.ReadErr != nil:
+		return saved.Image{}, fmt.Errorf("the image %s of environment %s is unknown: %w", name, c.From, source.ReadErr)
 	case source.Image != "" && last.isComplete() && source.Revision != last.Number:
 		return saved.Image{}, fmt.Errorf("environment %s runs %s, but its last run had no such override", c.From, source.Image)
 	case source.Image != "":
 		return saved.Image{Manifest: manifest, Name: name, Image: source.Image, Environment: c.From, Revision: source.Revision}, nil
-	case own.Unknown != nil:
-		return saved.Image{}, fmt.Errorf("the deployed image %s is unknown: %w", name, own.Unknown)
+	case own.ReadErr != nil:
+		return saved.Image{}, fmt.Errorf("the deployed image %s is unknown: %w", name, own.ReadErr)
 	case own.Image != "" && !c.Keeps:
 		return saved.Image{}, fmt.Errorf("environment %s has no override for %s. Add --keep-images to keep %s", c.From, name, own.Image)
 	}
@@ -95,7 +95,7 @@ func (c Choice) checkName(r build.Result, name string) error {
 	if _, err := c.choose(r.Manifest, name); err != nil {
 		return err
 	}
-	if err := errors.Join(c.Source[r.Manifest].Unknown, c.Own[r.Manifest].Unknown); err != nil {
+	if err := errors.Join(c.Source[r.Manifest].ReadErr, c.Own[r.Manifest].ReadErr); err != nil {
 		return fmt.Errorf("%s may have an override: %w", name, err)
 	}
 	if c.Source[r.Manifest].Result != "" {
@@ -103,7 +103,7 @@ func (c Choice) checkName(r build.Result, name string) error {
 	}
 	for _, other := range sets.List(sets.KeySet(c.Source)) {
 		found := c.Source[other].ByName[name]
-		if found.Image != "" || found.Unknown != nil || c.Source[other].Unknown != nil {
+		if found.Image != "" || found.ReadErr != nil || c.Source[other].ReadErr != nil {
 			return fmt.Errorf("it has no record in environment %s, where manifest %s may have an override for %s", c.From, other, name)
 		}
 	}

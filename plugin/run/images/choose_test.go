@@ -43,7 +43,7 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 		for _, image := range images {
 			d := Deployed{Image: image, Revision: 1}
 			if override.ParseImageName(image) == image {
-				d = Deployed{Unknown: errors.New("edited")}
+				d = Deployed{ReadErr: errors.New("edited")}
 			}
 			found.ByName[override.ParseImageName(image)] = d
 		}
@@ -61,7 +61,7 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 		"unknown":                 {Choice{Keeps: true, Own: shop("web")}, nil},
 		"unknown, but typed":      {Choice{Keeps: true, Own: shop("web"), Typed: sets.New("web")}, []string{"web:typed", "api:1"}},
 		"unknown, but unused":     {Choice{Keeps: true, Own: shop("old")}, []string{"web:1", "api:1"}},
-		"unknown names":           {Choice{Keeps: true, Own: manifests{"shop": {Unknown: errors.New("forbidden")}}}, nil},
+		"unknown names":           {Choice{Keeps: true, Own: manifests{"shop": {ReadErr: errors.New("forbidden")}}}, nil},
 		"promoted over a hotfix":  {Choice{From: "s", Own: shop("web"), Source: shop("web:3")}, []string{"web:3", "api:1"}},
 		"typed over promoted":     {Choice{From: "s", Own: shop(), Source: shop("web:3"), Typed: sets.New("web")}, []string{"web:typed", "api:1"}},
 		"the source lacks one":    {Choice{From: "s", Own: shop("api:2"), Source: shop("web:3")}, nil},
@@ -87,6 +87,6 @@ func TestUnreadSourceMayHaveTheOverrideOfANewManifest(t *testing.T) {
 	shop := buildShop(t, c)[0]
 	require.NoError(t, c.checkManifest(shop))
 
-	c.Source["old"] = Installation{Unknown: errors.New("timeout")}
+	c.Source["old"] = Installation{ReadErr: errors.New("timeout")}
 	require.Error(t, c.checkManifest(shop))
 }

@@ -22,8 +22,8 @@ type Deployed struct {
 	// Image is empty if Revision was applied without the override.
 	Image    string
 	Revision int
-	// Unknown is the reason why the image can't be determined, or nil.
-	Unknown error
+	// ReadErr is the reason why the image can't be determined, or nil.
+	ReadErr error
 }
 
 // place is a container or a volume. field is a key of override.ListImages.
@@ -78,7 +78,7 @@ func (all timeline) findPlaces(name string) (sets.Set[place], error) {
 func (all timeline) findDeployed(name string, live map[place]string) Deployed {
 	places, err := all.findPlaces(name)
 	if err != nil {
-		return Deployed{Unknown: err}
+		return Deployed{ReadErr: err}
 	}
 	witnesses := map[place]string{}
 	lacksWorkload := false
@@ -94,7 +94,7 @@ func (all timeline) findDeployed(name string, live map[place]string) Deployed {
 	}
 	found := all.findLastComplete(name)
 	if found.Image != "" && lacksWorkload {
-		return Deployed{Unknown: errors.New("its workloads are missing")}
+		return Deployed{ReadErr: errors.New("its workloads are missing")}
 	}
 	return found
 }
@@ -118,21 +118,21 @@ func (all timeline) findConfirmed(name string, live map[place]string) Deployed {
 	for at, image := range live {
 		texts.Insert(at.ref.Brief() + " has " + image)
 	}
-	return Deployed{Unknown: fmt.Errorf("no revision matches the live images (%s)", wording.List(sets.List(texts), maxNamedContainers))}
+	return Deployed{ReadErr: fmt.Errorf("no revision matches the live images (%s)", wording.List(sets.List(texts), maxNamedContainers))}
 }
 
 // findLastComplete decides about a name that no live container has.
 func (all timeline) findLastComplete(name string) Deployed {
 	i := all.indexLastComplete()
 	if i < 0 {
-		return Deployed{Unknown: errors.New("the history has no complete run with it")}
+		return Deployed{ReadErr: errors.New("the history has no complete run with it")}
 	}
 	image := all[i].findImage(name)
 	for _, later := range all[i+1:] {
 		hasWritten := later.Result != history.RolledBack && later.Counts.Created+later.Counts.Updated > 0
 		other := later.findImage(name)
 		if hasWritten && other != "" && other != image {
-			return Deployed{Unknown: fmt.Errorf("revision %d was partly applied with %s", later.Number, other)}
+			return Deployed{ReadErr: fmt.Errorf("revision %d was partly applied with %s", later.Number, other)}
 		}
 	}
 	return Deployed{Image: image, Revision: all[i].Number}

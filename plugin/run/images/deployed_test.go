@@ -76,7 +76,7 @@ func TestLiveWorkloadsConfirmAnOverride(t *testing.T) {
 			c.runs[i].Number = i + 1
 		}
 		got := c.runs.findDeployed("web", placeImages(c.live))
-		if got.Unknown != nil {
+		if got.ReadErr != nil {
 			got.Image = unknown
 		}
 		assert.Equal(t, c.want, got.Image, name)

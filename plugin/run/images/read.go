@@ -26,8 +26,8 @@ type Installation struct {
 	ByName map[string]Deployed
 	// Result is that of the last run.
 	Result history.Result
-	// Unknown is set if further names may have an override.
-	Unknown error
+	// ReadErr is set if further names may have an override.
+	ReadErr error
 	// last is the newest revision.
 	last revision
 }
@@ -51,7 +51,7 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Installati
 	}
 	found.last = all[len(all)-1]
 	if found.last.Imported != history.FromRecord {
-		found.Unknown = nil
+		found.ReadErr = nil
 	}
 	if !found.last.IsGood() {
 		found.Result = found.last.Result
@@ -69,15 +69,15 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Installati
 }
 
 // describeRecord returns what is known without a history. A record has only the names of its last run's overrides.
-func describeRecord(rec *state.Record, reason error) Installation {
+func describeRecord(rec *state.Record, reasonErr error) Installation {
 	found := Installation{ByName: map[string]Deployed{}, Result: history.DescribeLastRun(rec).Result}
 	if found.Result != history.Done || rec.LastRun.RecordOnly {
-		found.Unknown = reason
+		found.ReadErr = reasonErr
 	}
 	for _, name := range rec.LastRun.Overrides {
 		item := override.ParseName(name)
 		if item.Flag == override.FlagImage {
-			found.ByName[item.Key] = Deployed{Unknown: reason}
+			found.ByName[item.Key] = Deployed{ReadErr: reasonErr}
 		}
 	}
 	return found

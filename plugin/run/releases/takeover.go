@@ -27,8 +27,8 @@ type Takeover struct {
 	Manifest string
 	// former are the objects that the chart no longer has.
 	former []formerObject
-	// incomplete is the reason why some of these objects are unknown. Helm then keeps the release.
-	incomplete error
+	// incompleteErr is the reason why some of these objects are unknown. Helm then keeps the release.
+	incompleteErr error
 	// stored is Helm's revision, and deployed has its objects with their namespaces.
 	stored   storage.Release
 	deployed []object.Object
@@ -108,7 +108,7 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 		return nil, ctx.Err()
 	case err != nil:
 		s.Remarks.AddWarning("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
-		return &Takeover{Key: key, Manifest: manifest, incomplete: fmt.Errorf("the release can't be read: %w", err)}, nil
+		return &Takeover{Key: key, Manifest: manifest, incompleteErr: fmt.Errorf("the release can't be read: %w", err)}, nil
 	}
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {
@@ -147,7 +147,7 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 		found := live[e.Key]
 		if found.Err != nil {
 			s.Remarks.AddWarning("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), t.Name, found.Err)
-			t.incomplete = fmt.Errorf("%s can't be read", e.Key.Ref())
+			t.incompleteErr = fmt.Errorf("%s can't be read", e.Key.Ref())
 		}
 		if found.Object == nil || helm.FindRelease(found.Object.Object) != t.Key {
 			continue
@@ -290,7 +290,7 @@ func (t Takeover) hasFormer(ref object.Ref) bool {
 func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) (taken []helm.Key, err error) {
 	var failed []error
 	for _, t := range takeovers {
-		err := t.incomplete
+		err := t.incompleteErr
 		if err == nil {
 			err = storage.Unlist(ctx, s.Client, t.Key)
 		}

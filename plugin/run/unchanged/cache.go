@@ -131,9 +131,9 @@ func (m *Cache) write() error {
 		return err
 	}
 	_, err = tmp.Write(data)
-	closed := tmp.Close()
+	closeErr := tmp.Close()
 	if err == nil {
-		err = closed
+		err = closeErr
 	}
 	if err == nil {
 		err = os.Rename(tmp.Name(), m.path)

@@ -148,8 +148,8 @@ var errNotInClone = errors.New("its old content isn't in this clone: fetch it fi
 func (r *repository) readObject(id string) ([]byte, error) {
 	head, err := r.ask(id+"\n", 1, "cat-file", "--batch")
 	var size int
-	_, invalid := fmt.Sscan(strings.Join(head, ""), new(string), new(string), &size)
-	if err != nil || invalid != nil {
+	_, parseErr := fmt.Sscan(strings.Join(head, ""), new(string), new(string), &size)
+	if err != nil || parseErr != nil {
 		return nil, errNotInClone // in a partial clone, git exits instead of answering
 	}
 	data := make([]byte, size+1)

@@ -84,8 +84,8 @@ func noticedLine(text []byte, err error) int {
 		ends[i] = end
 	}
 	n := sort.Search(len(ends), func(i int) bool {
-		_, partial := decodeYAML(text[:ends[i]])
-		return partial != nil && partial.Error() == err.Error()
+		_, prefixErr := decodeYAML(text[:ends[i]])
+		return prefixErr != nil && prefixErr.Error() == err.Error()
 	})
 	return min(n+1, len(ends))
 }

@@ -89,20 +89,20 @@ func Selected(ids []string, name string) func(hook.Pending) bool {
 // must have the binding.
 func byName(set *hook.Set, name string, strict bool) ([]Phase, error) {
 	var phase Phase
-	var missing error
+	var missingErr error
 	for _, h := range set.Hooks {
 		trigger, err := h.Named(name)
 		if err != nil {
-			missing = err
+			missingErr = err
 			continue
 		}
 		phase = append(phase, hook.Pending{Hook: h, Triggers: []hook.Trigger{trigger}})
 	}
 	switch {
-	case missing != nil && strict:
-		return nil, missing
+	case missingErr != nil && strict:
+		return nil, missingErr
 	case len(phase) == 0 && len(set.Hooks) == 1:
-		return nil, missing
+		return nil, missingErr
 	case len(phase) == 0:
 		return nil, fmt.Errorf("no hook has a binding %q; the bindings are %s", name, wording.ListOrNone(bindings(set)))
 	}

@@ -25,13 +25,13 @@ func CheckUpdate(ctx context.Context, masker mask.Masker, app *api.Application, 
 	}
 	sources := values.Sources{Schemas: schemas, Conversions: toConversions(next)}
 	change := values.Change{Applied: applied, NewVersion: true, Format: max(app.Spec.SettingsVersion, 1), AppliedFormat: installed.SettingsVersion()}
-	_, refusal := sources.Settings(ctx, given, change)
-	if refusal == nil {
+	_, refusalErr := sources.Settings(ctx, given, change)
+	if refusalErr == nil {
 		return nil
 	}
 	former, err := ReadSchemas(installed)
 	if err != nil {
 		return err
 	}
-	return masker.With(mask.AsSecret(schemas.Secrets(given), former.Secrets(given), former.Secrets(applied))).ScrubError(refusal)
+	return masker.With(mask.AsSecret(schemas.Secrets(given), former.Secrets(given), former.Secrets(applied))).ScrubError(refusalErr)
 }

@@ -169,9 +169,9 @@ func (i *Instance) accepted() output.ValuesPatch {
 	return i.patches
 }
 
-func joinErrors(first, second error) error {
-	if second == nil {
-		return first // keeps the type of the error
+func joinErrors(firstErr, secondErr error) error {
+	if secondErr == nil {
+		return firstErr // keeps the type of the error
 	}
-	return errors.Join(first, second)
+	return errors.Join(firstErr, secondErr)
 }

@@ -257,7 +257,7 @@ func TestHooksChangeValues(t *testing.T) {
 	assert.Equal(t, "main", Queue(before[0]))
 	ran, err = run(nearly)
 	require.NoError(t, err)
-	require.ErrorContains(t, ran.Allowed, "exit")
+	require.ErrorContains(t, ran.AllowedErr, "exit")
 
 	result, err := i.Render(t.Context(), render.Request{})
 	require.NoError(t, err)

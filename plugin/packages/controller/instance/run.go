@@ -18,9 +18,9 @@ type Ran struct {
 	Result hook.Result
 	// Changed reports whether the hook changed the values.
 	Changed bool
-	// Allowed is an error that the hook's configuration ignores. Only those effects of the
+	// AllowedErr is an error that the hook's configuration ignores. Only those effects of the
 	// run apply that the hook requested even for a failure.
-	Allowed error
+	AllowedErr error
 	// Record is the run without its secrets.
 	Record report.RecordedRun
 }
@@ -38,12 +38,12 @@ func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster, lines 
 	ran := Ran{Result: result}
 	if err == nil {
 		ran.Changed, err = i.applyResult(ctx, result, c)
-	} else if operated := result.Operate(ctx, c); operated != nil {
-		err = errors.Join(err, operated)
+	} else if operateErr := result.Operate(ctx, c); operateErr != nil {
+		err = errors.Join(err, operateErr)
 	}
 	ran.Record = recording.Run{Request: q, Result: result, Err: err, Schemas: i.shared.Schemas}.Record()
 	if err != nil && ctx.Err() == nil && call.Hook.AllowsFailure(call.Triggers) {
-		ran.Allowed = err
+		ran.AllowedErr = err
 		return ran, nil
 	}
 	return ran, err

@@ -27,7 +27,7 @@ type CanceledError struct{ Cause Cause }
 func (e *CanceledError) Error() string { return string(e.Cause) }
 
 // Is matches context.Canceled.
-func (e *CanceledError) Is(target error) bool { return target == context.Canceled }
+func (e *CanceledError) Is(targetErr error) bool { return targetErr == context.Canceled }
 
 // operation is a running operation.
 type operation struct {

@@ -46,7 +46,7 @@ func (q *fifo) runTasks() {
 	for {
 		head, payload, pause, dropped := q.next()
 		for _, d := range dropped {
-			d.entry.finish(d.cause)
+			d.entry.finish(d.causeErr)
 		}
 		switch {
 		case len(dropped) > 0:
@@ -76,8 +76,8 @@ func (q *fifo) stopIfIdle() bool {
 
 // drop is a dropped task with the reason.
 type drop struct {
-	entry *entry
-	cause error
+	entry    *entry
+	causeErr error
 }
 
 // next returns the first task if it is due, together with its merged payload. Otherwise it
@@ -86,14 +86,14 @@ func (q *fifo) next() (head *entry, payload any, pause time.Duration, dropped []
 	q.set.mu.Lock()
 	defer q.set.mu.Unlock()
 	q.entries = slices.DeleteFunc(q.entries, func(e *entry) bool {
-		cause := e.endReason()
-		if cause == nil && q.ctx.Err() != nil {
-			cause = context.Cause(q.ctx)
+		causeErr := e.endReason()
+		if causeErr == nil && q.ctx.Err() != nil {
+			causeErr = context.Cause(q.ctx)
 		}
-		if cause != nil {
-			dropped = append(dropped, drop{e, cause})
+		if causeErr != nil {
+			dropped = append(dropped, drop{e, causeErr})
 		}
-		return cause != nil
+		return causeErr != nil
 	})
 	if len(dropped) > 0 || len(q.entries) == 0 {
 		return nil, nil, 0, dropped
@@ -171,11 +171,11 @@ func (q *fifo) pause(d time.Duration) {
 func (q *fifo) handleResult(head *entry, err error) {
 	q.set.mu.Lock()
 	q.active = false
-	cause := head.endReason()
-	if cause == nil && q.ctx.Err() != nil {
-		cause = context.Cause(q.ctx)
+	causeErr := head.endReason()
+	if causeErr == nil && q.ctx.Err() != nil {
+		causeErr = context.Cause(q.ctx)
 	}
-	if err != nil && cause == nil {
+	if err != nil && causeErr == nil {
 		head.err = err
 		head.failures++
 		delay := q.set.retry.After(head.failures)
@@ -190,7 +190,7 @@ func (q *fifo) handleResult(head *entry, err error) {
 	q.entries = q.entries[1:]
 	q.set.mu.Unlock()
 	if err != nil {
-		err = cause
+		err = causeErr
 	}
 	head.finish(err)
 }

@@ -28,10 +28,10 @@ type Set struct {
 	log   *slog.Logger
 	slots slots
 
-	mu      sync.Mutex
-	queues  map[string]*fifo
-	closed  error
-	workers sync.WaitGroup
+	mu       sync.Mutex
+	queues   map[string]*fifo
+	closeErr error
+	workers  sync.WaitGroup
 }
 
 // New returns a Set without queues.
@@ -53,7 +53,7 @@ func New(o Options) *Set {
 func (s *Set) Open(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed == nil {
+	if s.closeErr == nil {
 		s.queue(name)
 	}
 }
@@ -63,7 +63,7 @@ func (s *Set) Open(name string) {
 func (s *Set) Add(name string, t Task) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed != nil {
+	if s.closeErr != nil {
 		return false
 	}
 	q := s.queue(name)
@@ -105,22 +105,22 @@ func (s *Set) Retry(name string) bool {
 
 // Remove removes a queue and its sub-queues. Waiting tasks are dropped and running ones
 // canceled. It doesn't wait for them, so a task may remove its own queue.
-func (s *Set) Remove(name string, cause error) {
-	s.remove(func(q string) bool { return belongsTo(q, name) }, cause)
+func (s *Set) Remove(name string, causeErr error) {
+	s.remove(func(q string) bool { return belongsTo(q, name) }, causeErr)
 }
 
 // DropBelow removes the sub-queues of a queue. It waits until none of their tasks run or
 // ctx ends.
-func (s *Set) DropBelow(ctx context.Context, name string, cause error) error {
-	return waitForWorkers(ctx, s.remove(func(q string) bool { return q != name && belongsTo(q, name) }, cause))
+func (s *Set) DropBelow(ctx context.Context, name string, causeErr error) error {
+	return waitForWorkers(ctx, s.remove(func(q string) bool { return q != name && belongsTo(q, name) }, causeErr))
 }
 
 // Close removes all queues and refuses new tasks. It waits until no task runs or ctx ends.
-func (s *Set) Close(ctx context.Context, cause error) error {
+func (s *Set) Close(ctx context.Context, causeErr error) error {
 	s.mu.Lock()
-	s.closed = errors.Join(ErrDropped, cause)
+	s.closeErr = errors.Join(ErrDropped, causeErr)
 	s.mu.Unlock()
-	return waitForWorkers(ctx, s.remove(func(string) bool { return true }, cause))
+	return waitForWorkers(ctx, s.remove(func(string) bool { return true }, causeErr))
 }
 
 func waitForWorkers(ctx context.Context, workers []<-chan struct{}) error {
@@ -135,9 +135,9 @@ func waitForWorkers(ctx context.Context, workers []<-chan struct{}) error {
 }
 
 // remove removes queues and returns channels that close when their workers end.
-func (s *Set) remove(which func(name string) bool, cause error) []<-chan struct{} {
-	if cause == nil {
-		cause = ErrDropped
+func (s *Set) remove(which func(name string) bool, causeErr error) []<-chan struct{} {
+	if causeErr == nil {
+		causeErr = ErrDropped
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,7 +147,7 @@ func (s *Set) remove(which func(name string) bool, cause error) []<-chan struct{
 			continue
 		}
 		delete(s.queues, name)
-		q.cancel(cause)
+		q.cancel(causeErr)
 		if q.idle != nil {
 			workers = append(workers, q.idle)
 		}

@@ -33,7 +33,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 	defer func() { err = errors.Join(err, done()) }()
 	var c debug.Comparison
 	var seen *instance.Preview
-	var unrendered error
+	var renderErr error
 	c.Plan, err = r.Releases.Preview(ctx, release.Request{
 		Namespace: v.desired.Namespace, Instance: v.desired.Name, Package: v.desired.Package, Version: w.Version, Maintenance: v.desired.Maintenance,
 		IsChanged:    v.isChanged() || w.Version != v.desired.Version || (w.Settings != nil && !object.Equal(w.Settings, v.desired.Settings)),
@@ -46,7 +46,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 			if err == nil && one.Result == nil {
 				err = render.ErrNoChart
 			}
-			unrendered = err
+			renderErr = err
 			if err != nil {
 				return nil, nil, err
 			}
@@ -56,7 +56,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 		},
 	})
 	if err != nil {
-		return c, cmp.Or(unrendered, err)
+		return c, cmp.Or(renderErr, err)
 	}
 	p := c.Plan
 	for _, warning := range seen.Result.Warnings {

@@ -73,7 +73,7 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 	began := r.Clock.Now()
 	ran, err := r.runObserved(ctx, a, loaded, call, sees)
 	monitor.Ran(call.Hook.ID)
-	r.noteRun(a, call, began, ran.Result.Took, errors.Join(err, ran.Allowed))
+	r.noteRun(a, call, began, ran.Result.Took, errors.Join(err, ran.AllowedErr))
 	for _, out := range []struct{ stream, text string }{{"stdout", ran.Result.Stdout}, {"stderr", ran.Result.Stderr}} {
 		for line := range strings.Lines(out.text) {
 			line = strings.TrimRight(line, "\r\n")
@@ -88,17 +88,17 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 	if len(ran.Result.Metrics) > 0 && r.isFirstMetrics(a, call.Hook.ID) {
 		log.Warn("metrics of application hooks are validated but not exported, as on Deckhouse", "metrics", len(ran.Result.Metrics))
 	}
-	if ran.Allowed != nil {
-		log.Warn("hook failed, but its configuration allows failures", "error", loaded.Scrub(ran.Allowed.Error()))
+	if ran.AllowedErr != nil {
+		log.Warn("hook failed, but its configuration allows failures", "error", loaded.Scrub(ran.AllowedErr.Error()))
 	}
 	return ran.Changed, err
 }
 
 // noteRun records the result of a hook's last run.
-func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.Duration, failed error) {
+func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.Duration, runErr error) {
 	text := ""
-	if failed != nil {
-		text = r.scrub(a, failed.Error())
+	if runErr != nil {
+		text = r.scrub(a, runErr.Error())
 	}
 	r.set(func() {
 		if a.runs == nil {
@@ -110,12 +110,12 @@ func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.
 		run.Why = hook.Doing(call.Triggers)
 		run.Error = text
 		run.Runs++
-		if failed != nil {
+		if runErr != nil {
 			run.Failures++
 		}
 		if slices.ContainsFunc(call.Triggers, func(t hook.Trigger) bool { return t.Binding == binding.OnSchedule }) {
 			run.Failing++
-			if failed == nil {
+			if runErr == nil {
 				run.Failing = 0
 			}
 		}

@@ -135,19 +135,19 @@ func (r *Runtime) Run(ctx context.Context, applications []Desired) error {
 	watching, unwatch := context.WithCancel(ctx)
 	var drifting sync.WaitGroup
 	drifting.Go(func() { r.Drift.Run(watching) })
-	failed := r.cleanUpAtStart(ctx, applications)
-	if failed == nil {
+	cleanupErr := r.cleanUpAtStart(ctx, applications)
+	if cleanupErr == nil {
 		r.mu.Lock()
 		r.dispatch(r.scheduler.Resume())
 		r.mu.Unlock()
 		<-ctx.Done()
 	}
 	if ctx.Err() != nil {
-		failed = nil // the error is caused by the end of the context
+		cleanupErr = nil // the error is caused by the end of the context
 	}
 	unwatch()
 	drifting.Wait()
-	return errors.Join(failed, r.close())
+	return errors.Join(cleanupErr, r.close())
 }
 
 // close stops all work.

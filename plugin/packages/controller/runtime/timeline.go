@@ -53,9 +53,9 @@ func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Inst
 	}
 	ran.Record.Began = doing.Since.UTC().Truncate(time.Second)
 	ran.Record.Version = loaded.Definition().Version
-	number, lost := r.recorded.Add(a.name, ran.Record)
-	if lost != nil {
-		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", lost.Error())
+	number, recordErr := r.recorded.Add(a.name, ran.Record)
+	if recordErr != nil {
+		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", recordErr.Error())
 	}
 	if ran.Changed {
 		for _, change := range shortenList(ran.Record.Result.Values, maxListed) {

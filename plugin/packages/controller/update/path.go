@@ -54,8 +54,8 @@ func (all Versions) Path(start, mode string) []string {
 }
 
 // SkipRefusing returns the versions without those that an automatic update would choose next,
-// although check refuses them. refusal is about the first of them, or nil.
-func (all Versions) SkipRefusing(app *api.Application, check func(version string) error) (_ Versions, refusal error) {
+// although check refuses them. refusalErr is about the first of them, or nil.
+func (all Versions) SkipRefusing(app *api.Application, check func(version string) error) (_ Versions, refusalErr error) {
 	_, known := all[app.InstalledVersion()]
 	if !known || !app.Spec.Update.Automatic() {
 		return all, nil
@@ -64,15 +64,15 @@ func (all Versions) SkipRefusing(app *api.Application, check func(version string
 	for {
 		next := rest.Status(app, true).AutomaticVersion
 		if next == app.InstalledVersion() {
-			return rest, refusal
+			return rest, refusalErr
 		}
 		err := check(next)
 		if err == nil {
-			return rest, refusal
+			return rest, refusalErr
 		}
 		delete(rest, next)
-		if refusal == nil {
-			refusal = fmt.Errorf("the automatic update skips %s: %w", next, err)
+		if refusalErr == nil {
+			refusalErr = fmt.Errorf("the automatic update skips %s: %w", next, err)
 		}
 	}
 }

@@ -105,8 +105,8 @@ type Error struct {
 func (e *Error) Error() string { return fmt.Sprintf("filter %q: %s", e.Filter, e.Text) }
 
 func (f *Filter) failure(ctx context.Context, err error) error {
-	if cause := context.Cause(ctx); cause != nil {
-		return fmt.Errorf("filter %q: %w", f.text, cause)
+	if causeErr := context.Cause(ctx); causeErr != nil {
+		return fmt.Errorf("filter %q: %w", f.text, causeErr)
 	}
 	return &Error{Filter: f.text, Text: withoutValues(err)}
 }

@@ -73,8 +73,8 @@ func (m *Monitor) stateOf(id string, k *binding.Kubernetes) State {
 	taken, err := b.snapshot()
 	if err == nil {
 		for _, t := range b.parts() {
-			if failed := t.following.Err(); failed != nil {
-				err = failed
+			if watchErr := t.following.Err(); watchErr != nil {
+				err = watchErr
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 type unserved struct{ hook, binding string }
 
 // awaitKind starts to look for the kind of a binding, until it is served or the monitor stops.
-func (m *Monitor) awaitKind(b *bound, cause error) error {
+func (m *Monitor) awaitKind(b *bound, causeErr error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.stopped {
@@ -19,7 +19,7 @@ func (m *Monitor) awaitKind(b *bound, cause error) error {
 		m.unserved = map[unserved]error{}
 	}
 	key := unserved{b.hook.ID, b.config.Name}
-	m.unserved[key] = cause
+	m.unserved[key] = causeErr
 	m.timer.Go(func() {
 		for pause := rediscoverGap; ; pause = min(pause+time.Second, time.Minute) {
 			select {

@@ -77,9 +77,9 @@ func (e *ExitError) Error() string {
 
 // StoppedError reports a program that Run stopped.
 type StoppedError struct {
-	// Cause is the cause of the context, a *TimeLimitError, a *MemoryLimitError, or the
+	// Err is the cause of the context, a *TimeLimitError, a *MemoryLimitError, or the
 	// error of Command.Watch.
-	Cause error
+	Err error
 	// After is how long the program had run when Run stopped it.
 	After time.Duration
 	// Killed reports that the program didn't end within the grace period.
@@ -92,10 +92,10 @@ func (e *StoppedError) Error() string {
 	if e.Killed {
 		how = "killed"
 	}
-	return fmt.Sprintf("%s after %s: %v", how, e.After.Round(time.Millisecond), e.Cause)
+	return fmt.Sprintf("%s after %s: %v", how, e.After.Round(time.Millisecond), e.Err)
 }
 
-func (e *StoppedError) Unwrap() error { return e.Cause }
+func (e *StoppedError) Unwrap() error { return e.Err }
 
 // TimeLimitError is the cause if a program exceeds its time limit.
 type TimeLimitError struct{ Limit time.Duration }

@@ -20,7 +20,7 @@ import (
 // because its work may be incomplete.
 func Run(ctx context.Context, c Command) (Result, error) {
 	if ctx.Err() != nil {
-		return Result{}, &StoppedError{Cause: context.Cause(ctx)}
+		return Result{}, &StoppedError{Err: context.Cause(ctx)}
 	}
 	stdout, err := newPipe(c.MaxOutput)
 	if err != nil {
@@ -134,22 +134,22 @@ func follow(ctx context.Context, c Command, p *program) (*os.ProcessState, *Stop
 	defer close(done)
 	memory := c.Memory.watch(c.Owner, p.pid, done)
 	grace := c.Grace
-	var cause error
-	for cause == nil {
+	var causeErr error
+	for causeErr == nil {
 		select {
 		case state := <-p.ended:
 			return state, nil
 		case <-ctx.Done():
-			cause = context.Cause(ctx)
+			causeErr = context.Cause(ctx)
 		case <-limit:
-			cause = &TimeLimitError{Limit: c.TimeLimit}
-		case cause = <-memory:
+			causeErr = &TimeLimitError{Limit: c.TimeLimit}
+		case causeErr = <-memory:
 			grace = 0 // the group would allocate even more
 		case <-watch.C:
-			cause = c.Watch()
+			causeErr = c.Watch()
 		}
 	}
-	stopped := &StoppedError{Cause: cause, After: time.Since(begin)}
+	stopped := &StoppedError{Err: causeErr, After: time.Since(begin)}
 	signalGroup(p.pid, syscall.SIGTERM)
 	patience := time.NewTimer(grace)
 	defer patience.Stop()

@@ -47,8 +47,8 @@ func (a *Applications) AddCause(ctx context.Context, e *report.Explanation, app 
 	}
 	c := finder.Find(ctx, live, "")
 	e.Log = c.Log
-	if cluster.IsFailedRead(c.Unread) {
-		e.Log = []string{"the Pods aren't checked: " + finder.Logs.Scrub(c.Unread.Error())}
+	if cluster.IsFailedRead(c.ReadErr) {
+		e.Log = []string{"the Pods aren't checked: " + finder.Logs.Scrub(c.ReadErr.Error())}
 	}
 	if c.IsKnown() && e.AwaitsWorkloads {
 		e.Why = c.Headline + "\n" + e.Why

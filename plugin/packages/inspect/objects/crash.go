@@ -23,7 +23,7 @@ type crash struct {
 
 // findCrashes returns the workloads of an instance that crash. With an error, it returns the readable ones.
 func findCrashes(ctx context.Context, live *pods.Reader, namespace, instance string) ([]crash, error) {
-	workloads, unread := live.ListApplicationWorkloads(ctx, object.Ref{Namespace: namespace, Name: instance})
+	workloads, readErr := live.ListApplicationWorkloads(ctx, object.Ref{Namespace: namespace, Name: instance})
 	var crashes []crash
 	for _, workload := range workloads {
 		if readiness.Of(workload).State == readiness.Ready {
@@ -38,7 +38,7 @@ func findCrashes(ctx context.Context, live *pods.Reader, namespace, instance str
 			crashes = append(crashes, crash{workload: workload, trouble: troubles[0]})
 		}
 	}
-	return crashes, unread
+	return crashes, readErr
 }
 
 // readLog returns the end of the container's masked log, or the reason why it is missing.

@@ -66,16 +66,16 @@ func (a *Applications) newLogReader(ctx context.Context, app *api.Application, m
 // findPods returns the Pods that the objects of an application own, directly or indirectly.
 func findPods(ctx context.Context, live *pods.Reader, app *api.Application, warn func(string)) (found []*unstructured.Unstructured, err error) {
 	all, err := live.List(ctx, app.Namespace, "")
-	var unread error
+	var readErr error
 	for _, pod := range all {
 		chain, err := live.FindChain(ctx, object.RefOf(pod.Object), pod, func(_ object.Ref, l labels.Set) bool { return l[api.LabelInstance] == app.Name })
-		unread = cmp.Or(unread, err)
+		readErr = cmp.Or(readErr, err)
 		if len(chain) > 0 {
 			found = append(found, pod)
 		}
 	}
-	if unread != nil {
-		warn("Pods with an unreadable owner are omitted: " + unread.Error())
+	if readErr != nil {
+		warn("Pods with an unreadable owner are omitted: " + readErr.Error())
 	}
 	return found, err
 }

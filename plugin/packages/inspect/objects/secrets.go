@@ -29,8 +29,8 @@ func (a *Applications) secrets(ctx context.Context, app *api.Application) (all [
 	for _, u := range found {
 		all = append(all, u.Object)
 	}
-	marked, more := a.secretSettings(ctx, app)
-	return append(all, marked...), errors.Join(more, err) // callers check the type of the first error
+	marked, settingsErr := a.secretSettings(ctx, app)
+	return append(all, marked...), errors.Join(settingsErr, err) // callers check the type of the first error
 }
 
 // secretSettings returns the settings that the schemas mark as secret, both in the

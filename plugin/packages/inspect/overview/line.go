@@ -77,8 +77,8 @@ func heldBack(f Facts) string {
 		return ""
 	}
 	desired, err := object.DecodeJSON(a.Spec.Settings.Raw)
-	applied, failed := object.DecodeJSON(a.Status.LastAppliedConfiguration.Raw)
-	if err == nil && failed == nil && !object.Contains(applied, desired) { // the API server only stores mappings here
+	applied, decodeErr := object.DecodeJSON(a.Status.LastAppliedConfiguration.Raw)
+	if err == nil && decodeErr == nil && !object.Contains(applied, desired) { // the API server only stores mappings here
 		return "maintenance postpones a change of spec.settings"
 	}
 	return ""

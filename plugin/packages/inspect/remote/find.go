@@ -221,10 +221,10 @@ func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
 // silence is how long a Lease may go without a renewal before its holder counts as ended.
 const silence = time.Minute
 
-// Unattended returns the evidence that no controller runs, or "". failed is the error of a
+// Unattended returns the evidence that no controller runs, or "". findErr is the error of a
 // question. A user who merely lacks the permissions to find a controller gets "".
-func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) string {
-	if !IsAbsent(failed) {
+func (f Finder) Unattended(ctx context.Context, findErr error, now time.Time) string {
+	if !IsAbsent(findErr) {
 		return ""
 	}
 	var one *AbsentError

@@ -157,10 +157,10 @@ func (p Platform) convertFailure(ctx context.Context, q question, out Output) (a
 	masker := p.Masker
 	masker.Show = q.show
 	held := &holdings{}
-	var hidden error
+	var listErr error
 	if !q.show {
-		held, hidden = p.listAll(ctx)
-		if hidden != nil {
+		held, listErr = p.listAll(ctx)
+		if listErr != nil {
 			held = &holdings{}
 		}
 	}
@@ -170,7 +170,7 @@ func (p Platform) convertFailure(ctx context.Context, q question, out Output) (a
 		return p.answerNotFound(ctx, q)
 	case noChartWords.MatchString(text):
 		return newRefusal(http.StatusBadRequest, "package has no Helm chart"), nil
-	case hidden != nil:
+	case listErr != nil:
 		return answer{}, fmt.Errorf("the command failed with exit code %d; %s", out.Code, withheld)
 	}
 	found := statusWords.FindStringSubmatch(text)

@@ -75,8 +75,8 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 	if err != nil && !time.Now().Before(deadline) {
 		cancel(errSlow) // the connection has the same deadline, and may notice it first
 	}
-	if cause := context.Cause(ctx); cause != nil {
-		return o, explainInterruption(c, cause, limit, maxBytes)
+	if causeErr := context.Cause(ctx); causeErr != nil {
+		return o, explainInterruption(c, causeErr, limit, maxBytes)
 	}
 	var status apierrors.APIStatus
 	if err != nil && refusal != nil && errors.As(refusal.Cause, &status) {
@@ -112,14 +112,14 @@ func (s Streams) executor(c Container, command []string, input bool, refusal **h
 }
 
 // explainInterruption explains why a command was stopped early.
-func explainInterruption(c Container, cause error, limit time.Duration, maxBytes int) error {
+func explainInterruption(c Container, causeErr error, limit time.Duration, maxBytes int) error {
 	switch {
-	case errors.Is(cause, errSlow):
+	case errors.Is(causeErr, errSlow):
 		return fmt.Errorf("%s: no complete response within %s", c, limit)
-	case errors.Is(cause, errFull):
+	case errors.Is(causeErr, errFull):
 		return fmt.Errorf("%s: the response was truncated because it is larger than %d bytes", c, maxBytes)
 	}
-	return cause
+	return causeErr
 }
 
 // absentProgram matches the messages of container runtimes about a missing program.

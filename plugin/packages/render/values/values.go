@@ -70,12 +70,12 @@ func (s *Sources) Settings(ctx context.Context, given map[string]any, change Cha
 	return effective, nil
 }
 
-func both(a, b error) error {
+func both(firstErr, secondErr error) error {
 	var first, second *schema.InvalidError
-	if errors.As(a, &first) && errors.As(b, &second) {
+	if errors.As(firstErr, &first) && errors.As(secondErr, &second) {
 		return &schema.InvalidError{Kind: first.Kind, Faults: append(slices.Clone(first.Faults), second.Faults...)}
 	}
-	return errors.Join(a, b)
+	return errors.Join(firstErr, secondErr)
 }
 
 // Computed has the values that Sources.Values computes.
