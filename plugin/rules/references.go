@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
-// target is a versioned object that other objects refer to by its plain name.
-type target struct {
+// referent is a versioned object that other objects refer to by its plain name.
+type referent struct {
 	base       object.Ref
 	apiVersion string
 	name       string // the name of its current version
@@ -23,7 +23,7 @@ type target struct {
 
 // referrer replaces the names of versioned objects in all references.
 type referrer struct {
-	targets []target
+	referents []referent
 }
 
 func newReferrer(versioned []*versionedObject, objects []object.Object, rules []TemplateRule) referrer {
@@ -34,13 +34,13 @@ func newReferrer(versioned []*versionedObject, objects []object.Object, rules []
 		}
 		body := objects[o.at].Body
 		apiVersion, _ := body["apiVersion"].(string)
-		t := target{base: o.base, apiVersion: apiVersion, name: o.ref(o.chosen).Name}
+		t := referent{base: o.base, apiVersion: apiVersion, name: o.ref(o.chosen).Name}
 		for _, rule := range rules {
 			if selectsAny(rule.Matchers, body) {
 				t.references = append(t.references, rule.References...)
 			}
 		}
-		r.targets = append(r.targets, t)
+		r.referents = append(r.referents, t)
 	}
 	return r
 }
@@ -52,7 +52,7 @@ func (r referrer) set(o object.Object) (object.Object, error) {
 		return object.Object{}, fmt.Errorf("%s: %s: %w", o.Origin, o.Ref(), err)
 	}
 	namespace := o.Namespace()
-	for _, t := range r.targets {
+	for _, t := range r.referents {
 		for _, ref := range t.references {
 			if !selectsAny(ref.Matchers, body) {
 				continue
@@ -67,9 +67,9 @@ func (r referrer) set(o object.Object) (object.Object, error) {
 	return o, nil
 }
 
-// rewrite sets the current name in a reference to this target. Kind, apiVersion and namespace in
+// rewrite sets the current name in a reference to this referent. Kind, apiVersion and namespace in
 // the reference must match, if they are set. The default namespace is that of the referring object.
-func (t target) rewrite(m map[string]any, namespace, nameKey string) map[string]any {
+func (t referent) rewrite(m map[string]any, namespace, nameKey string) map[string]any {
 	if nameKey == "" {
 		nameKey = "name"
 	}
@@ -162,7 +162,7 @@ func (r referrer) explicitRef(value any, namespace string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, t := range r.targets {
+	for _, t := range r.referents {
 		next := t.rewrite(ref, namespace, "")
 		if next["name"] == ref["name"] {
 			continue
