@@ -24,13 +24,13 @@ import (
 // hostile returns a report with the text in every field that may come from a file or a
 // cluster.
 func hostile(s string) *report.Plan {
-	difference := func(v plan.Verdict) plan.Difference {
+	difference := func(v plan.FieldVerdict) plan.Difference {
 		return plan.Difference{
 			Path: ".data." + s, Verdict: v, Live: s, HasLive: true, Desired: s + "x", HasDesired: true,
 			Authors: []compare.Author{{Manager: s, Operation: s, Subresource: s}},
 		}
 	}
-	object := func(op plan.Op, verdicts ...plan.Verdict) report.Object {
+	object := func(op plan.Op, verdicts ...plan.FieldVerdict) report.Object {
 		o := report.Object{
 			Manifest: s, APIVersion: s, Kind: s, Namespace: s, Name: s, Op: op, OpStrategy: s, WaitTo: s,
 			State: s, Info: s, Reason: s, Unverified: s, Notes: []string{s},

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // Steps prints the steps of an explanation with their states, the cause and the next step.
-func (p *Printer) Steps(steps []report.Step, why, next string) {
+func (p *Printer) Steps(steps []readiness.Step, why, next string) {
 	width := 0
 	for _, s := range steps {
 		if p.Options.Terminal {

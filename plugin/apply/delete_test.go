@@ -78,7 +78,7 @@ func TestPruneIsBlocked(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*harness, []*plan.Object) []*plan.Object
 		reason  string
-		verdict Verdict
+		verdict RunVerdict
 	}{
 		"after a refusal": {func(_ *harness, o []*plan.Object) []*plan.Object {
 			o[0].Op = plan.OpRefuse

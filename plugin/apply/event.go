@@ -73,7 +73,7 @@ type Event struct {
 	Pending []PendingObject
 	// Counts and Verdict are set for EventEnded.
 	Counts  *Counts
-	Verdict Verdict
+	Verdict RunVerdict
 }
 
 // Ref names the object of the event. It is zero for an event about a manifest or the run.

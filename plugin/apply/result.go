@@ -49,15 +49,15 @@ type ObjectResult struct {
 	Err error `json:"-"`
 }
 
-// Verdict is the result of the whole run. It decides the exit code.
-type Verdict string
+// RunVerdict is the result of the whole run. It decides the exit code.
+type RunVerdict string
 
 // Verdicts, the worst first.
 const (
-	VerdictInterrupted Verdict = "interrupted"
-	VerdictFailed      Verdict = "failed"
-	VerdictRefused     Verdict = "refused"
-	VerdictDone        Verdict = "done"
+	VerdictInterrupted RunVerdict = "interrupted"
+	VerdictFailed      RunVerdict = "failed"
+	VerdictRefused     RunVerdict = "refused"
+	VerdictDone        RunVerdict = "done"
 )
 
 // Counts has the number of objects for each outcome.
@@ -81,7 +81,7 @@ type Result struct {
 	// Objects are in the order of the plan.
 	Objects []ObjectResult `json:"objects"`
 	Counts  Counts         `json:"counts"`
-	Verdict Verdict        `json:"verdict"`
+	Verdict RunVerdict     `json:"verdict"`
 	// Gates are the failed gates.
 	Gates []GateError `json:"-"`
 	// Interrupted is set if the context ended the run. Left names the objects that it didn't

@@ -18,7 +18,7 @@ func TestSaveTimesOut(t *testing.T) {
 		interruptAfter time.Duration // 0: before the first object
 		want           time.Duration
 		counts         Counts
-		verdict        Verdict
+		verdict        RunVerdict
 		message        string
 	}{
 		"after an interrupt": {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -24,7 +24,7 @@ type chartPatches struct {
 	file string
 	text []byte
 	// tree has the files that the patches name.
-	tree *gitref.Tree
+	tree *git.Tree
 }
 
 // renderedFile is the name under which kustomize reads the objects of the chart.
@@ -145,7 +145,7 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 }
 
 // withTree returns patches that read their files from the tree. p may be nil.
-func (p *chartPatches) withTree(tree *gitref.Tree) *chartPatches {
+func (p *chartPatches) withTree(tree *git.Tree) *chartPatches {
 	if p == nil {
 		return nil
 	}

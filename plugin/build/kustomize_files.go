@@ -6,13 +6,13 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 )
 
 // overlayFS is the disk as kustomize sees it, with some files in memory.
 type overlayFS struct {
 	filesys.FileSystem
-	tree *gitref.Tree
+	tree *git.Tree
 	// files replace or add files, by their canonical path. nil hides a file.
 	files map[string][]byte
 	// listeners are called when kustomize reads a file.
@@ -23,7 +23,7 @@ type overlayFS struct {
 	readErr error
 }
 
-func newOverlay(tree *gitref.Tree) *overlayFS {
+func newOverlay(tree *git.Tree) *overlayFS {
 	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), tree: tree, files: map[string][]byte{}, listeners: map[string]func(){}}
 }
 
@@ -71,7 +71,7 @@ func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 }
 
 // canonicalPath returns a path as kustomize reads it. kustomize reports a path that doesn't exist.
-func canonicalPath(tree *gitref.Tree, path string) string {
+func canonicalPath(tree *git.Tree, path string) string {
 	if resolved, err := tree.Resolve(path); err == nil {
 		return resolved
 	}

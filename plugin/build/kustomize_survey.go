@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // reading is the information about a kustomization's input files, collected before
 // kustomize runs.
 type reading struct {
-	tree *gitref.Tree
+	tree *git.Tree
 	// file is the kustomization file in the top directory.
 	file string
 	// sources are the objects in all resource files.
@@ -45,7 +45,7 @@ type reading struct {
 
 // survey reads the kustomization in dir and all files that it refers to. It refuses
 // duplicate keys, and remote files unless fetched is set.
-func survey(tree *gitref.Tree, dir string, fetched bool) (*reading, error) {
+func survey(tree *git.Tree, dir string, fetched bool) (*reading, error) {
 	r := &reading{tree: tree, seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
 	if isRemote(dir) {
 		r.file = mask.BareURL(dir)
@@ -88,7 +88,7 @@ func (r *reading) addError(err error) {
 	}
 }
 
-func kustomizationFile(tree *gitref.Tree, dir string) (string, error) {
+func kustomizationFile(tree *git.Tree, dir string) (string, error) {
 	entries, err := tree.ReadDir(dir)
 	if err != nil {
 		return "", err

@@ -12,11 +12,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 )
 
 // Manifest describes one input of a build.
@@ -249,7 +249,7 @@ type Cluster interface {
 // because kustomize keeps its schema in a global variable.
 type Builder struct {
 	// Files has the input files. nil is the disk.
-	Files *gitref.Tree
+	Files *git.Tree
 	// Stdin is the content for the path "-".
 	Stdin io.Reader
 	// Environment is the selected environment. If it is empty, templates of a helmfile

@@ -12,9 +12,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -131,7 +131,7 @@ func (b Builder) listFiles(dir string, recursive bool) ([]string, error) {
 }
 
 type lister struct {
-	tree      *gitref.Tree
+	tree      *git.Tree
 	recursive bool
 	// seen contains the real paths of the directories that were read.
 	seen  map[string]bool

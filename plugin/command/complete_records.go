@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -36,7 +36,7 @@ func (c completer) source(cmd *cobra.Command, args []string) input.Source {
 }
 
 // listRecorded returns the recorded objects that the command line selects. The set is nil after an error.
-func (c completer) listRecorded(cmd *cobra.Command, source input.Source) (*records.Set, []object.Ref) {
+func (c completer) listRecorded(cmd *cobra.Command, source input.Source) (*inspect.Set, []object.Ref) {
 	all, _ := cmd.Flags().GetBool("all-namespaces")
 	// For a command that builds, -n is only the default namespace.
 	o := recordOptions{source: source, allNamespaces: all || cmd.Flag("image") != nil}
@@ -111,7 +111,7 @@ func (c completer) names(cmd *cobra.Command, args []string, _ string) ([]cobra.C
 
 // revisions completes the revisions of the only selected manifest, the newest first.
 func (c completer) revisions(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, err := records.Find(cmd.Context(), c.env.Loader(), c.source(cmd, args), records.Scope{})
+	set, err := inspect.Find(cmd.Context(), c.env.Loader(), c.source(cmd, args), inspect.Scope{})
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

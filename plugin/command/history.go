@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -92,7 +92,7 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	set, err := records.Find(ctx, env.Loader(), o.source, records.Scope{})
+	set, err := inspect.Find(ctx, env.Loader(), o.source, inspect.Scope{})
 	switch {
 	case err != nil:
 		return err
@@ -111,7 +111,7 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // list prints the histories that can be read, and returns the errors of the others.
-func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *records.Set) error {
+func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Set) error {
 	var list []record.Revision
 	var failed []error
 	for _, at := range set.Records {
@@ -140,7 +140,7 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *records.Se
 }
 
 // show prints the facts and the changes of one revision.
-func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Set) error {
+func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Set) error {
 	selection, err := o.selected.selection()
 	if err != nil {
 		return err

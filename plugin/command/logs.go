@@ -13,8 +13,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/logs"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -129,7 +129,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	return err
 }
 
-func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *records.Set) ([]state.Entry, error) {
+func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *inspect.Set) ([]state.Entry, error) {
 	var entries []state.Entry
 	for _, at := range set.Records {
 		rec, err := set.Read(ctx, at)

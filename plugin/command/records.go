@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -22,7 +23,7 @@ type recordOptions struct {
 	allNamespaces bool
 	// findsTeams lets -n and -A find the records in teams' namespaces.
 	findsTeams bool
-	// readsObjects is records.Scope.HasObjects.
+	// readsObjects is inspect.Scope.HasObjects.
 	readsObjects bool
 }
 
@@ -35,36 +36,36 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false, "Show the objects of all namespaces, even with -n. This is the default without -n")
 }
 
-func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, error) {
+func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*inspect.Set, error) {
 	return o.findWith(ctx, env.Loader())
 }
 
-func (o *recordOptions) findWith(ctx context.Context, h *input.Loader) (*records.Set, error) {
-	scope := records.Scope{IgnoresNamespace: o.allNamespaces, HasTeams: o.findsTeams && (o.allNamespaces || h.TypedNamespace != "")}
+func (o *recordOptions) findWith(ctx context.Context, loader *input.Loader) (*inspect.Set, error) {
+	scope := inspect.Scope{IgnoresNamespace: o.allNamespaces, HasTeams: o.findsTeams && (o.allNamespaces || loader.TypedNamespace != "")}
 	scope.HasObjects = o.readsObjects
-	set, err := records.Find(ctx, h, o.source, scope)
+	set, err := inspect.Find(ctx, loader, o.source, scope)
 	if err == nil && !o.allNamespaces {
-		set.Filter.Namespace = h.TypedNamespace
+		set.Filter.Namespace = loader.TypedNamespace
 	}
 	return set, err
 }
 
 // findWithObject is find for a command with the argument A/B. That is KIND/NAME, unless only a manifest
 // has this name. It returns the object, or "" for a manifest.
-func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word string) (*records.Set, string, error) {
-	_, suffix, hasSuffix := strings.Cut(word, "/")
-	if !hasSuffix || len(o.source.Manifests) > 0 {
+func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word string) (*inspect.Set, string, error) {
+	_, qualifier, hasQualifier := strings.Cut(word, "/")
+	if !hasQualifier || len(o.source.Manifests) > 0 {
 		set, err := o.find(ctx, env)
 		return set, word, err
 	}
-	h := env.Loader()
-	notify := h.Notify
+	loader := env.Loader()
+	notify := loader.Notify
 	var notices []host.Notice
-	h.Notify = func(n host.Notice) { notices = append(notices, n) }
-	set, err := o.findWith(ctx, h)
-	h.Notify = notify
+	loader.Notify = func(n host.Notice) { notices = append(notices, n) }
+	set, err := o.findWith(ctx, loader)
+	loader.Notify = notify
 	// Without its environment, a file may not load, or may refuse the context.
-	if (err == nil && set.IsManifestName(ctx, word)) || (err != nil && o.source.Declares(suffix)) {
+	if (err == nil && set.IsManifestName(ctx, word)) || (err != nil && o.source.Declares(qualifier)) {
 		o.source.Manifests = []string{word}
 		set, err = o.find(ctx, env)
 		return set, "", err
@@ -85,7 +86,7 @@ func isChangesView(env *cli.Env, view string) (bool, error) {
 
 // warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether
 // there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
-func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (found bool) {
+func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *inspect.Set) (found bool) {
 	for _, name := range set.Unrecorded {
 		if o.source.Names(name) {
 			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
@@ -96,7 +97,7 @@ func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (fou
 }
 
 // noteNoRecords explains an empty result.
-func noteNoRecords(env *cli.Env, set *records.Set) {
+func noteNoRecords(env *cli.Env, set *inspect.Set) {
 	namespace := set.Filter.Namespace
 	if namespace != "" && set.HasRecords() {
 		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
@@ -115,9 +116,9 @@ func addEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
 // connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
 // MANIFEST/ENVIRONMENT selects the context too. The name may be empty.
 func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*records.Lookup, error) {
-	_, suffix, _ := strings.Cut(name, "/")
-	if o.source.Environment == "" && o.source.Declares(suffix) {
-		o.source.Environment = suffix
+	_, qualifier, _ := strings.Cut(name, "/")
+	if o.source.Environment == "" && o.source.Declares(qualifier) {
+		o.source.Environment = qualifier
 	}
 	loader := env.Loader()
 	l, err := loader.LoadForState(o.source)

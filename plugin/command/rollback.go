@@ -46,7 +46,9 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 			if cmd.Flags().Changed("to") && back.To < 1 {
 				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
 			}
-			return o.start(cmd.Context(), env, func(h *input.Loader) (*run.Run, error) { return run.PlanRollback(cmd.Context(), h, o.run, back) })
+			return o.start(cmd.Context(), env, func(loader *input.Loader) (*run.Run, error) {
+				return run.PlanRollback(cmd.Context(), loader, o.run, back)
+			})
 		},
 	}
 	addRecordFlags(cmd, &o.run.Source)

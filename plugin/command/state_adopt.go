@@ -40,7 +40,9 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 			if err := checkAdoption(from); err != nil {
 				return err
 			}
-			return o.start(cmd.Context(), env, func(h *input.Loader) (*run.Run, error) { return run.PlanAdoption(cmd.Context(), h, o.run, from) })
+			return o.start(cmd.Context(), env, func(loader *input.Loader) (*run.Run, error) {
+				return run.PlanAdoption(cmd.Context(), loader, o.run, from)
+			})
 		},
 	}
 	o.view.addFlags(cmd)

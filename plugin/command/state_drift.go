@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -92,7 +92,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // compare returns the drift of all records, also if some can't be compared.
-func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *records.Set) (*record.StateDrift, error) {
+func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *inspect.Set) (*record.StateDrift, error) {
 	key, keyErr := set.Store.HashKey(ctx, false)
 	if errors.Is(keyErr, state.ErrNoHashKey) {
 		keyErr = nil

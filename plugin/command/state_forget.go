@@ -10,8 +10,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -82,7 +83,7 @@ func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, 
 	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
-	return records.Forget(ctx, k, rec, entries, live, o.heir)
+	return edit.Forget(ctx, k, rec, entries, live, o.heir)
 }
 
 // mayForget prints the entries that will be removed from the record. It refuses if an
@@ -133,7 +134,7 @@ func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *reco
 	if err != nil {
 		return err
 	}
-	return k.Rewrite(ctx, rec, "state forget", func(s *state.Session) error {
+	return edit.Rewrite(ctx, k, rec, "state forget", func(s *state.Session) error {
 		for _, d := range rec.Damaged {
 			if err := s.Forget(d); err != nil {
 				return err

@@ -10,7 +10,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -42,7 +43,7 @@ func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message 
 	}
 	k, rec, err := o.findExisting(ctx, env, target.Edit, manifest)
 	if err == nil {
-		err = k.Freeze(ctx, rec, message)
+		err = edit.Freeze(ctx, k, rec, message)
 	}
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ func removeFreeze(ctx context.Context, env *cli.Env, k *records.Lookup, rec *sta
 	env.Note("Manifest %s is %s", rec.Address(), rec.Freeze)
 	err := env.Confirm(ctx, yes, "Allow deployments again", k.Client.Context().Context)
 	if err == nil {
-		err = k.Freeze(ctx, rec, "")
+		err = edit.Freeze(ctx, k, rec, "")
 	}
 	if err == nil {
 		env.Note("Unlocked manifest %s.", rec.Address())

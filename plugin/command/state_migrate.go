@@ -12,7 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -75,8 +77,8 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 	for _, word := range names {
 		name, environment, _ := strings.Cut(word, "/")
 		environment = cmp.Or(environment, o.source.Environment)
-		all, err := records.ListNewestFirst(ctx, k, name)
-		all = slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Environment != environment })
+		all, err := inspect.ListNewestFirst(ctx, k, name)
+		all = slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Qualifier != environment })
 		if err == nil && len(all) == 0 && isNamed {
 			err = explainMissing(&state.Record{Manifest: name})
 		}
@@ -90,24 +92,24 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 
 // migrate moves one record into objects of its own, or else converts its keys.
 func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.Lookup, at state.Address) error {
-	rec, err := k.Reader.Find(ctx, at.Manifest, at.Environment)
+	rec, err := k.Reader.Find(ctx, at.Manifest, at.Qualifier)
 	if err != nil {
 		return err
 	}
-	moves := rec.OldCopy != nil || (rec.Environment != "" && rec.NeedsMigration())
+	moves := rec.OldCopy != nil || (rec.Qualifier != "" && rec.NeedsMigration())
 	if moves {
-		move := k.Migrate
+		move := edit.Migrate
 		to := rec.AtOwnName().Address()
 		if rec.OldCopy != nil {
-			move = k.FinishMove
+			move = edit.FinishMove
 			to = rec.Address()
 		}
-		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Environment, at.Manifest, at.Home, state.StateName(to.Name()))
+		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Qualifier, at.Manifest, at.Home, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())
 		if err := env.Confirm(ctx, o.yes, "Move the record with "+wording.Count(len(rec.Entries), "object"), k.Client.Context().Context); err != nil {
 			return err
 		}
-		if err := move(ctx, rec); err != nil {
+		if err := move(ctx, k, rec); err != nil {
 			return err
 		}
 		env.Note("Moved the record of manifest %s.", at)
@@ -143,7 +145,7 @@ func (o *migrateOptions) rewrite(ctx context.Context, env *cli.Env, k *records.L
 		return err
 	}
 	defer k.Refresh()
-	return k.Rewrite(ctx, rec, "state migrate", func(s *state.Session) error {
+	return edit.Rewrite(ctx, k, rec, "state migrate", func(s *state.Session) error {
 		s.Migrate()
 		s.Describe(state.RunInfo{Project: o.project})
 		return nil

@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
@@ -65,7 +66,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 	if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return k.Rewrite(ctx, rec, "state rebuild", func(s *state.Session) error {
+	return edit.Rewrite(ctx, k, rec, "state rebuild", func(s *state.Session) error {
 		for _, d := range lost { // the remaining lost entries have no labelled object
 			if err := s.Forget(d); err != nil {
 				return err
@@ -88,7 +89,7 @@ func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *records.Lo
 	}
 	places := []*state.Record{rec}
 	plain := rec.AtPlainName()
-	if !rec.Exists && rec.Environment != "" && plain != nil {
+	if !rec.Exists && rec.Qualifier != "" && plain != nil {
 		places = []*state.Record{rec.AtOwnName(), plain}
 	}
 	for _, place := range places {

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -62,7 +62,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 		return err
 	}
 	if !hasEnvironment {
-		environment = old.Environment
+		environment = old.Qualifier
 	}
 	next, err := k.FindDestination(ctx, manifest, environment)
 	if err != nil {
@@ -71,7 +71,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if next.Address() == old.Address() {
 		return sameNameErr
 	}
-	if err := cmp.Or(records.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
+	if err := cmp.Or(edit.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(old.Renderings, func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }) {
@@ -81,7 +81,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return k.Rename(ctx, old, next)
+	return edit.Rename(ctx, k, old, next)
 }
 
 // refuseOtherRecord refuses a new name that is in use. The record of an interrupted rename has only
@@ -89,7 +89,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 func refuseOtherRecord(old, next *state.Record) error {
 	isOwn := func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }
 	isRest := old.Manifest == next.Manifest && (old.IsUnclear || sets.New(next.Namespaces()...).HasAll(old.Namespaces()...))
-	isInUse := next.Environment == "" && old.Manifest != next.Manifest && len(next.Siblings) > 0
+	isInUse := next.Qualifier == "" && old.Manifest != next.Manifest && len(next.Siblings) > 0
 	if isInUse || (!isRest && slices.ContainsFunc(next.Entries, isOwn)) {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name", next.Address()))
 	}
@@ -103,11 +103,11 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 		return err
 	}
 	manifest, environment, _ := strings.Cut(name, "/")
-	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Environment: cmp.Or(environment, o.source.Environment)}, "")
+	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Qualifier: cmp.Or(environment, o.source.Environment)}, "")
 	if old == nil {
 		return cmp.Or(err, notFoundErr)
 	}
-	next, err := k.FindDestination(ctx, manifest, old.Environment)
+	next, err := k.FindDestination(ctx, manifest, old.Qualifier)
 	if err != nil {
 		return err
 	}
@@ -118,5 +118,5 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return k.MoveHere(ctx, old, next)
+	return edit.MoveHere(ctx, k, old, next)
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
@@ -116,7 +116,7 @@ func authorsOf(entries []metav1.ManagedFieldsEntry) []compare.Author {
 func joinEnvironments(ctx context.Context, k *records.Lookup, several *target.AmbiguousError) (*state.Record, error) {
 	var entries []state.Entry
 	for _, h := range several.Candidates {
-		rec, err := k.Reader.Find(ctx, h.Manifest, h.Environment)
+		rec, err := k.Reader.Find(ctx, h.Manifest, h.Qualifier)
 		if err != nil {
 			return nil, err
 		}

@@ -10,7 +10,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -46,7 +47,7 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	if err != nil {
 		return err
 	}
-	found, chain, err := records.Which(ctx, k, o.source.Environment, word)
+	found, chain, err := inspect.Which(ctx, k, o.source.Environment, word)
 	if err != nil {
 		return err
 	}
@@ -56,8 +57,8 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	var manifests []string
 	for _, at := range found {
 		manifests = append(manifests, at.Manifest)
-		if at.Environment != o.source.Environment {
-			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Environment)
+		if at.Qualifier != o.source.Environment {
+			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Qualifier)
 		}
 	}
 	_, err = fmt.Fprintln(env.Out, printers.Message(strings.Join(slices.Compact(manifests), "\n")))

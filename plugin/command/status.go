@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -110,7 +110,7 @@ func (o *statusOptions) validate() error {
 }
 
 // read returns the records and their first status. set.Drift says that the view is the overview.
-func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*records.Set, []facts.ManifestStatus, error) {
+func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, []facts.ManifestStatus, error) {
 	isOverview, err := isChangesView(env, o.view)
 	if err = cmp.Or(err, o.validate()); err != nil {
 		return nil, nil, err
@@ -153,7 +153,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	result := newStatusResult(set, found)
 	for _, h := range set.ListPreviews(ctx) {
 		if o.object == "" {
-			result.Previews = append(result.Previews, record.Preview{Environment: h.Environment, Created: h.Created})
+			result.Previews = append(result.Previews, record.Preview{Environment: h.Qualifier, Created: h.Created})
 		}
 	}
 	_, height := env.Size()
@@ -184,7 +184,7 @@ func warnAboutUnchecked(env *cli.Env, found []facts.ManifestStatus) {
 	}
 }
 
-func (o *statusOptions) print(env *cli.Env, set *records.Set, s *record.Status) error {
+func (o *statusOptions) print(env *cli.Env, set *inspect.Set, s *record.Status) error {
 	if set.Drift {
 		return env.PrintResult(o.output, s, o.newOverview(env, set, s).Print)
 	}
@@ -194,11 +194,11 @@ func (o *statusOptions) print(env *cli.Env, set *records.Set, s *record.Status) 
 	return printResult(env, o.output, s)
 }
 
-func (o *statusOptions) newOverview(env *cli.Env, set *records.Set, s *record.Status) record.Overview {
+func (o *statusOptions) newOverview(env *cli.Env, set *inspect.Set, s *record.Status) record.Overview {
 	return record.Overview{Status: s, Context: set.Client.Context().Context, Program: env.Name, All: o.all || o.tree}
 }
 
-func newStatusResult(set *records.Set, found []facts.ManifestStatus) *record.Status {
+func newStatusResult(set *inspect.Set, found []facts.ManifestStatus) *record.Status {
 	status := record.NewStatus(found)
 	status.WarningsNotChecked = set.WarningsUnchecked()
 	return status

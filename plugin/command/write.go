@@ -213,11 +213,11 @@ func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run
 }
 
 func (o *writeOptions) applyFiles(ctx context.Context, env *cli.Env) error {
-	return o.start(ctx, env, func(h *input.Loader) (*run.Run, error) { return run.PlanApply(ctx, h, o.run) })
+	return o.start(ctx, env, func(loader *input.Loader) (*run.Run, error) { return run.PlanApply(ctx, loader, o.run) })
 }
 
 // destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
 	o.view.destroys = true
-	return o.start(ctx, env, func(h *input.Loader) (*run.Run, error) { return run.PlanDestroy(ctx, h, o.run, noHooks) })
+	return o.start(ctx, env, func(loader *input.Loader) (*run.Run, error) { return run.PlanDestroy(ctx, loader, o.run, noHooks) })
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -190,7 +190,7 @@ const DefaultProvider = "default-op"
 // Provider is a named source of secret values.
 type Provider struct {
 	// Files has the file of Path.
-	Files *gitref.Tree
+	Files *git.Tree
 	Name  string
 	Type  ProviderType
 	// Path is the path of an envfile, joined with the directory of its tazuna.yaml.
@@ -203,7 +203,7 @@ type Provider struct {
 // LoadOptions are the options of Load.
 type LoadOptions struct {
 	// Files has the input files. nil is the disk.
-	Files *gitref.Tree
+	Files *git.Tree
 	// Version is the version of the running tool. If it is empty or not a semantic
 	// version ("dev"), minimumSupportedTazunaVersion isn't enforced.
 	Version string

@@ -59,15 +59,15 @@ type Built struct {
 var building sync.Mutex
 
 // Build builds all manifests.
-func (h *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
+func (loader *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
 	building.Lock()
-	out, err := h.BuildEach(ctx, l, o)
+	out, err := loader.BuildEach(ctx, l, o)
 	building.Unlock()
 	if err != nil {
 		return nil, err
 	}
-	if h.Hide != nil {
-		h.Hide(build.SecretsOf(out.Results))
+	if loader.Hide != nil {
+		loader.Hide(build.SecretsOf(out.Results))
 	}
 	if err := l.checkOverrides(out.Results); err != nil {
 		return nil, err
@@ -76,18 +76,18 @@ func (h *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, 
 	if err != nil {
 		return nil, err
 	}
-	h.addRules(out, l.File.Tazuna.Spec.Rules)
+	loader.addRules(out, l.File.Tazuna.Spec.Rules)
 	for i := range out.Results {
 		r := &out.Results[i]
-		loader := &rules.Loader{Lenient: l.Source.Lenient}
-		found, objects, err := loader.Extract(r.Objects)
-		for _, w := range loader.Warnings {
-			h.Warn("%s", w)
+		rulesLoader := &rules.Loader{Lenient: l.Source.Lenient}
+		found, objects, err := rulesLoader.Extract(r.Objects)
+		for _, w := range rulesLoader.Warnings {
+			loader.Warn("%s", w)
 		}
 		if err != nil {
 			return nil, err
 		}
-		h.addRules(out, r.Rules.With(found))
+		loader.addRules(out, r.Rules.With(found))
 		r.Objects = objects
 	}
 	for i := range out.Results {
@@ -96,9 +96,9 @@ func (h *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, 
 	return out, nil
 }
 
-func (h *Loader) addRules(b *Built, rules rules.Config) {
+func (loader *Loader) addRules(b *Built, rules rules.Config) {
 	for _, n := range rules.Notes() {
-		h.Note("%s", n)
+		loader.Note("%s", n)
 	}
 	b.Rules = b.Rules.With(rules)
 	b.OwnRules = b.OwnRules.With(rules)
@@ -107,11 +107,11 @@ func (h *Loader) addRules(b *Built, rules rules.Config) {
 // BuildEach builds each manifest and joins its parts. If a manifest isn't selected, only the
 // identities of its objects matter. So the values of its generated Secrets stay unresolved. If it
 // can't be built, the run deletes nothing.
-func (h *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
+func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
 	if err := l.checkChartsBeforeBuild(); err != nil {
 		return nil, err
 	}
-	builder, err := h.newBuilder(l, o)
+	builder, err := loader.newBuilder(l, o)
 	if err != nil {
 		return nil, err
 	}
@@ -129,14 +129,14 @@ func (h *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Bui
 			b.History = o.History(m.Name, b.Namespace)
 		}
 		r, err := buildTraced(ctx, b, m)
-		if err == nil && h.warnFailedLookups(r) {
+		if err == nil && loader.warnFailedLookups(r) {
 			out.Failed = append(out.Failed, m.Name)
 		}
 		last := len(out.Results) - 1
 		switch {
 		case err != nil && !l.Selected[m.Name] && ctx.Err() == nil:
 			out.Failed = append(out.Failed, m.Name)
-			h.Warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
+			loader.Warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
 		case err != nil:
 			failed = append(failed, err)
 		case last >= 0 && out.Results[last].Manifest == m.Name:
@@ -145,20 +145,20 @@ func (h *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Bui
 			r.Manifest = m.Name
 			out.Results = append(out.Results, r)
 		}
-		out.EmptyFiles = append(out.EmptyFiles, h.WarnEmptyFiles(r.EmptyFiles, l.Source.AllowEmptyFiles)...)
+		out.EmptyFiles = append(out.EmptyFiles, loader.WarnEmptyFiles(r.EmptyFiles, l.Source.AllowEmptyFiles)...)
 	}
 	return out, l.File.SuggestEnvironment(errors.Join(failed...))
 }
 
 // WarnEmptyFiles warns about files without content. It returns those that keep the run from
 // deleting objects.
-func (h *Loader) WarnEmptyFiles(files []string, allowed bool) []string {
+func (loader *Loader) WarnEmptyFiles(files []string, allowed bool) []string {
 	for _, file := range files {
 		if allowed {
-			h.Warn("%s is empty", file)
+			loader.Warn("%s is empty", file)
 			continue
 		}
-		h.Warn("%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file)
+		loader.Warn("%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file)
 	}
 	if allowed {
 		return nil
@@ -168,11 +168,11 @@ func (h *Loader) WarnEmptyFiles(files []string, allowed bool) []string {
 
 // warnFailedLookups warns about charts whose cluster lookups have failed, and reports whether there
 // are any.
-func (h *Loader) warnFailedLookups(r build.Result) bool {
+func (loader *Loader) warnFailedLookups(r build.Result) bool {
 	found := false
 	for _, release := range r.Releases {
 		for _, text := range release.Unanswered {
-			h.Warn("manifest %s: release %s: %s: nothing is deleted in this run", r.Manifest, release.Name, text)
+			loader.Warn("manifest %s: release %s: %s: nothing is deleted in this run", r.Manifest, release.Name, text)
 			found = true
 		}
 	}
@@ -193,28 +193,28 @@ func ListUnusedValues(results []build.Result) (warnings []string) {
 const unnamedContext = "(none)"
 
 // newBuilder creates the builder for the manifests.
-func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
-	h.repositories = cmp.Or(h.repositories, &chartsource.Repositories{})
+func (loader *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
+	loader.repositories = cmp.Or(loader.repositories, &chartsource.Repositories{})
 	b := build.Builder{
-		Files: l.Source.revision, Stdin: &standardInput{host: h}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: h.LookupEnv,
+		Files: l.Source.revision, Stdin: &standardInput{loader: loader}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: loader.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.Source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.Source.HelmfileProgram,
-		Repositories:  h.repositories,
+		Repositories:  loader.repositories,
 		SkipCRDs:      l.Source.SkipCRDs,
 		FindGenerated: l.Source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
 	}
 	b.States = l.File.States
 	b.Providers = secretsource.NewProviders(l.File.Tazuna.Spec.Providers, secretsource.RunCommand)
-	b.Providers.Warn = func(text string) { h.Warn("%s", text) }
+	b.Providers.Warn = func(text string) { loader.Warn("%s", text) }
 	var err error
-	b.Registry, err = h.Registries(l.Source.Offline, l.Source.NoCache)
+	b.Registry, err = loader.Registries(l.Source.Offline, l.Source.NoCache)
 	if err != nil {
 		return b, err
 	}
 	if o.Client != nil {
-		b.Cluster = &chartCluster{client: o.Client, host: h}
+		b.Cluster = &chartCluster{client: o.Client, loader: loader}
 		b.Context = cmp.Or(o.Client.Context().Context, unnamedContext)
 	}
-	b.Namespace, err = h.Namespace(l.Defaults())
+	b.Namespace, err = loader.Namespace(l.Defaults())
 	if err != nil {
 		return b, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}

@@ -9,15 +9,15 @@ import (
 
 // Charts returns the charts of the selected manifests without rendering them. The builder can find
 // their latest versions.
-func (h *Loader) Charts(ctx context.Context, s Source) ([]build.ChartUse, build.Builder, error) {
-	l, err := h.Load(s)
+func (loader *Loader) Charts(ctx context.Context, s Source) ([]build.ChartUse, build.Builder, error) {
+	l, err := loader.Load(s)
 	if err != nil {
 		return nil, build.Builder{}, err
 	}
 	if !l.File.DescribesProject {
 		return nil, build.Builder{}, errors.New("plain objects have no charts: -f must name a tazuna.yaml")
 	}
-	builder, err := h.newBuilder(l, BuildOptions{})
+	builder, err := loader.newBuilder(l, BuildOptions{})
 	if err != nil {
 		return nil, builder, err
 	}

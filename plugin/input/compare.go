@@ -28,8 +28,8 @@ const unknownWithoutCluster = "Not checked: drift, conflicts, immutable fields, 
 
 // Compare builds a source and its baseline, and plans the changes between them without a cluster.
 // The effects are those of the selected objects.
-func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.Selection) (_ *plan.Plan, err error) {
-	l, err := h.Load(s)
+func (loader *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.Selection) (_ *plan.Plan, err error) {
+	l, err := loader.Load(s)
 	if err != nil {
 		return nil, err
 	}
@@ -42,8 +42,8 @@ func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.
 	// A pull request often has no keys. Files of --against are the user's own.
 	o := BuildOptions{isComparison: true, allowsUnread: b.Ref != "" || b.Environment != ""}
 	var seen []host.Notice
-	desiredHost := *h
-	desiredHost.Notify = func(n host.Notice) { seen = append(seen, n); h.Notify(n) }
+	desiredHost := *loader
+	desiredHost.Notify = func(n host.Notice) { seen = append(seen, n); loader.Notify(n) }
 	desired, err := desiredHost.buildSide(ctx, l, o)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.
 	baseHost.Notify = func(n host.Notice) {
 		n.Text = base.revision.RestorePaths(n.Text)
 		if !slices.Contains(seen, n) {
-			h.Notify(host.Notice{Severity: n.Severity, Text: base.name + ": " + n.Text})
+			loader.Notify(host.Notice{Severity: n.Severity, Text: base.name + ": " + n.Text})
 		}
 	}
 	old, err := baseHost.buildBaseline(ctx, base, l, o)
@@ -89,16 +89,16 @@ type side struct {
 	environments    []config.Environment
 }
 
-func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side, error) {
-	built, err := h.Build(ctx, l, o)
+func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side, error) {
+	built, err := loader.Build(ctx, l, o)
 	if err != nil {
 		return side{}, err
 	}
-	namespace, err := h.Namespace(l.Defaults())
+	namespace, err := loader.Namespace(l.Defaults())
 	if err != nil {
 		return side{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
-	results, err := h.FinishOffline(ctx, built.Results, namespace)
+	results, err := loader.FinishOffline(ctx, built.Results, namespace)
 	if err != nil {
 		return side{}, err
 	}

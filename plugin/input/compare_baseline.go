@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -51,7 +51,7 @@ type baseline struct {
 	// isEmpty is set if the revision has none of the files, or lacks the environment.
 	isEmpty bool
 	// revision is nil for the work tree.
-	revision        *gitref.Tree
+	revision        *git.Tree
 	notes, warnings []string
 	// shared are the files of --values that git doesn't track.
 	shared []string
@@ -121,7 +121,7 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 		return fmt.Errorf("wanted files of a git repository, found %s", mask.BareURL(streamName(paths[at])))
 	}
 	for _, path := range paths { // some may lie outside of the repository
-		b.revision, err = gitref.Open(ctx, path, ref)
+		b.revision, err = git.Open(ctx, path, ref)
 		if err == nil {
 			break
 		}
@@ -210,11 +210,11 @@ func (b *baseline) lacksEnvironment() bool {
 }
 
 // buildBaseline builds the old side. It may lack manifests and tags that the desired side selects.
-func (h *Loader) buildBaseline(ctx context.Context, b *baseline, desired *Loaded, o BuildOptions) (side, error) {
+func (loader *Loader) buildBaseline(ctx context.Context, b *baseline, desired *Loaded, o BuildOptions) (side, error) {
 	if b.isEmpty {
 		return side{}, nil
 	}
-	l, err := h.Load(b.source)
+	l, err := loader.Load(b.source)
 	if err != nil {
 		return side{}, err
 	}
@@ -225,5 +225,5 @@ func (h *Loader) buildBaseline(ctx context.Context, b *baseline, desired *Loaded
 			l.Selected[m.Name] = desired.Selected[m.Name] || slices.ContainsFunc(m.Tags, func(tag string) bool { return slices.Contains(tags, tag) })
 		}
 	}
-	return h.buildSide(ctx, l, o)
+	return loader.buildSide(ctx, l, o)
 }

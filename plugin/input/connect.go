@@ -31,8 +31,8 @@ func (e *ContextError) Unwrap() error { return e.Err }
 
 // ConnectFor returns a client for the selected environment, unless the tazuna.yaml doesn't allow its
 // cluster: then it returns the client with an error. requests is as for Connect.
-func (h *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*cluster.Client, error) {
-	client, err := h.Connect(l.Defaults(), requests)
+func (loader *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*cluster.Client, error) {
+	client, err := loader.Connect(l.Defaults(), requests)
 	if err != nil && l.Defaults().Context != "" {
 		return nil, &ContextError{Environment: l.File.Environment.Name, Err: err}
 	}
@@ -69,20 +69,20 @@ func (l *Loaded) CheckCluster(ctx context.Context, client *cluster.Client) error
 
 // connectForCharts returns the client for a build that only prints. It is nil if the build is offline,
 // or has no allowed cluster.
-func (h *Loader) connectForCharts(ctx context.Context, l *Loaded) (*cluster.Client, error) {
+func (loader *Loader) connectForCharts(ctx context.Context, l *Loaded) (*cluster.Client, error) {
 	if l.Source.Offline {
 		return nil, nil
 	}
-	has, err := h.HasCluster(l.Defaults())
+	has, err := loader.HasCluster(l.Defaults())
 	if !has {
 		return nil, err
 	}
-	client, err := h.ConnectFor(ctx, l, 0)
+	client, err := loader.ConnectFor(ctx, l, 0)
 	if client == nil || err == nil {
 		return client, err
 	}
 	if slices.ContainsFunc(l.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
-		h.Note("charts are rendered without a cluster: %v", err)
+		loader.Note("charts are rendered without a cluster: %v", err)
 	}
 	return nil, nil
 }

@@ -14,7 +14,7 @@ import (
 // objects of kinds that aren't served, and apply --prune deletes these objects.
 type chartCluster struct {
 	client *cluster.Client
-	host   *Loader
+	loader *Loader
 
 	once         sync.Once
 	capabilities chart.Capabilities
@@ -38,7 +38,7 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 		return chart.Capabilities{}, err
 	}
 	if len(missing) > 0 {
-		c.host.Warn("API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", "))
+		c.loader.Warn("API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", "))
 	}
 	return chart.Capabilities{KubeVersion: version.GitVersion, APIVersions: served, Unread: missing}, nil
 }

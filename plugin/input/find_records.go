@@ -13,7 +13,7 @@ import (
 // FindRecorded returns the manifests for a command that only reads records: those of the file, or
 // those of --manifest, which may be missing in the file. The result is empty if the source has
 // neither. The Loaded is for the guards of the file.
-func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
+func (loader *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
 	s, err := s.SplitNames()
 	if err != nil {
 		return nil, nil, err
@@ -26,7 +26,7 @@ func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
 	if byName {
 		file.Manifests = nil // they may have been removed from the file
 	}
-	l, err := h.Load(file)
+	l, err := loader.Load(file)
 	switch {
 	case err != nil:
 		return nil, nil, err
@@ -73,7 +73,7 @@ func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 
 // LoadForState loads the tazuna.yaml of the directory for a command that only names records. Without -e,
 // the command also works if the file can't be loaded, since its templates may need an environment.
-func (h *Loader) LoadForState(s Source) (*Loaded, error) {
+func (loader *Loader) LoadForState(s Source) (*Loaded, error) {
 	s.Lenient = true
 	s, err := s.SplitNames()
 	if err != nil {
@@ -82,7 +82,7 @@ func (h *Loader) LoadForState(s Source) (*Loaded, error) {
 	if s.IsEmpty() {
 		return s.WithoutFiles(), nil
 	}
-	file, err := config.Load(DefaultFile, h.LoadOptions(s))
+	file, err := config.Load(DefaultFile, loader.LoadOptions(s))
 	if err != nil && s.Environment != "" {
 		return nil, err
 	}

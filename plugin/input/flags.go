@@ -58,12 +58,12 @@ func (s Source) loadGenerated() *Loaded {
 }
 
 // loadPlainFiles joins all files of the command line in one manifest.
-func (h *Loader) loadPlainFiles(s Source) (*Loaded, error) {
+func (loader *Loader) loadPlainFiles(s Source) (*Loaded, error) {
 	var parts []build.Manifest
 	for _, path := range s.Files {
 		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
 		if IsStream(path) {
-			data, err := h.readStream(path, math.MaxInt64)
+			data, err := loader.readStream(path, math.MaxInt64)
 			if err != nil {
 				return nil, err
 			}

@@ -10,29 +10,29 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 )
 
-// SplitNames removes the suffix from manifests that are named as NAME/SUFFIX. An environment that the
-// tazuna.yaml declares acts like -e. Any other suffix is looked up among the records.
+// SplitNames removes the qualifier from manifests that are named as NAME/QUALIFIER. An environment that the
+// tazuna.yaml declares acts like -e. Any other qualifier is looked up among the records.
 func (s Source) SplitNames() (Source, error) {
 	names := make([]string, len(s.Manifests))
-	suffixes := sets.New[string]()
+	qualifiers := sets.New[string]()
 	for i, word := range s.Manifests {
 		names[i], _, _ = strings.Cut(word, "/")
-		suffixes.Insert(word[len(names[i]):])
+		qualifiers.Insert(word[len(names[i]):])
 	}
-	if suffixes.Len() > 1 {
+	if qualifiers.Len() > 1 {
 		return s, fmt.Errorf("%s name different environments: use one command for each", strings.Join(s.Manifests, " and "))
 	}
-	ending, _ := suffixes.PopAny()
-	suffix, hasSuffix := strings.CutPrefix(ending, "/")
+	ending, _ := qualifiers.PopAny()
+	qualifier, hasQualifier := strings.CutPrefix(ending, "/")
 	switch {
-	case !hasSuffix:
+	case !hasQualifier:
 		return s, nil
-	case s.Environment != "" && s.Environment != suffix:
+	case s.Environment != "" && s.Environment != qualifier:
 		return s, fmt.Errorf("%s and -e %s name different environments: omit one of them", s.Manifests[0], s.Environment)
-	case s.Environment != "" || s.Declares(suffix):
-		s.Environment = suffix
+	case s.Environment != "" || s.Declares(qualifier):
+		s.Environment = qualifier
 	default:
-		s.Suffix = &suffix
+		s.Qualifier = &qualifier
 	}
 	s.Manifests = names
 	return s, nil

@@ -22,28 +22,28 @@ type PrintOptions struct {
 }
 
 // Print builds the selected manifests and returns their masked objects.
-func (h *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]map[string]any, error) {
-	l, err := h.Load(s)
+func (loader *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]map[string]any, error) {
+	l, err := loader.Load(s)
 	if err != nil {
 		return nil, err
 	}
 	l.Manifests = slices.DeleteFunc(l.Manifests, func(m build.Manifest) bool { return !l.Selected[m.Name] })
-	client, err := h.connectForCharts(ctx, l)
+	client, err := loader.connectForCharts(ctx, l)
 	if err != nil {
 		return nil, err
 	}
-	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !o.ShowSecrets})
+	built, err := loader.Build(ctx, l, BuildOptions{Client: client, Unresolved: !o.ShowSecrets})
 	if err != nil {
 		return nil, err
 	}
 	namespace := ""
 	if l.Defaults().Namespace != "" {
-		namespace, err = h.Namespace(l.Defaults())
+		namespace, err = loader.Namespace(l.Defaults())
 		if err != nil {
 			return nil, err
 		}
 	}
-	results, err := h.FinishOffline(ctx, built.Results, namespace)
+	results, err := loader.FinishOffline(ctx, built.Results, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -54,9 +54,9 @@ func (h *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]map[str
 	if o.IncludeHooks {
 		results = append(results, hooks...)
 	} else if len(hooks) > 0 {
-		h.Note("the output leaves out %s: use --include-hooks to print the hooks of charts", wording.Count(len(hooks), "hook"))
+		loader.Note("the output leaves out %s: use --include-hooks to print the hooks of charts", wording.Count(len(hooks), "hook"))
 	}
-	masker := h.Masker(o.ShowSecrets)
+	masker := loader.Masker(o.ShowSecrets)
 	var out []map[string]any
 	for _, r := range results {
 		for _, one := range r.Objects {
@@ -85,7 +85,7 @@ func finishHooks(ctx context.Context, results []build.Result) (all []build.Resul
 
 // FinishOffline sets the default namespaces of objects: that of their manifest, or the given one.
 // It only knows the scopes of built-in kinds. An object in two manifests is an error.
-func (h *Loader) FinishOffline(ctx context.Context, results []build.Result, namespace string) ([]build.Result, error) {
+func (loader *Loader) FinishOffline(ctx context.Context, results []build.Result, namespace string) ([]build.Result, error) {
 	results, err := build.Finish(ctx, results, build.Builtin{}, namespace)
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (h *Loader) FinishOffline(ctx context.Context, results []build.Result, name
 	}
 	for _, r := range results {
 		for _, w := range r.Warnings {
-			h.Warn("%s", w)
+			loader.Warn("%s", w)
 		}
 	}
 	return results, nil
@@ -107,12 +107,12 @@ func (h *Loader) FinishOffline(ctx context.Context, results []build.Result, name
 
 // CheckTogether builds the manifests without a cluster. It refuses two manifests with an object of one name, even in
 // two namespaces, since they are probably variants of each other.
-func (h *Loader) CheckTogether(ctx context.Context, s Source) error {
-	l, err := h.Load(s)
+func (loader *Loader) CheckTogether(ctx context.Context, s Source) error {
+	l, err := loader.Load(s)
 	if err != nil {
 		return err
 	}
-	built, err := h.Build(ctx, l, BuildOptions{Unresolved: true})
+	built, err := loader.Build(ctx, l, BuildOptions{Unresolved: true})
 	if err != nil {
 		return err
 	}
@@ -126,6 +126,6 @@ func (h *Loader) CheckTogether(ctx context.Context, s Source) error {
 			}
 		}
 	}
-	_, err = h.FinishOffline(ctx, built.Results, "default")
+	_, err = loader.FinishOffline(ctx, built.Results, "default")
 	return err
 }

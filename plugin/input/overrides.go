@@ -19,8 +19,8 @@ import (
 const maxImageNames = 10
 
 // loadOverrides parses the overrides of the source and reads their files.
-func (h *Loader) loadOverrides(l *Loaded) (err error) {
-	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) { return h.readValuesFile(l.Source, path) })
+func (loader *Loader) loadOverrides(l *Loaded) (err error) {
+	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) { return loader.readValuesFile(l.Source, path) })
 	for _, item := range l.Overrides.Vars.Items() {
 		varErr := l.File.CheckVar(item.Key)
 		if varErr != nil && !l.Source.isBaseline {
@@ -31,11 +31,11 @@ func (h *Loader) loadOverrides(l *Loaded) (err error) {
 }
 
 // readValuesFile reads a file of --values or --set-file. It refuses a large one before that fills the memory.
-func (h *Loader) readValuesFile(s Source, path string) ([]byte, error) {
+func (loader *Loader) readValuesFile(s Source, path string) ([]byte, error) {
 	const maxBytes = yamlio.MaxDocumentBytes
 	tooLargeErr := fmt.Errorf("%s is too large: the limit is %d MiB", streamName(path), maxBytes>>20)
 	if IsStream(path) {
-		data, err := h.readStream(path, maxBytes+1)
+		data, err := loader.readStream(path, maxBytes+1)
 		if len(data) > maxBytes {
 			return nil, tooLargeErr
 		}

@@ -16,11 +16,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -39,10 +39,10 @@ type Loader struct {
 }
 
 // WithoutNotices repeats a step whose messages the user has already seen.
-func (h *Loader) WithoutNotices(step func() error) error {
-	notify := h.Notify
-	h.Notify = func(host.Notice) {}
-	defer func() { h.Notify = notify }()
+func (loader *Loader) WithoutNotices(step func() error) error {
+	notify := loader.Notify
+	loader.Notify = func(host.Notice) {}
+	defer func() { loader.Notify = notify }()
 	return step()
 }
 
@@ -71,9 +71,9 @@ type Source struct {
 	// Environment and Lenient are options for reading a tazuna.yaml.
 	Environment string
 	Lenient     bool
-	// IsEnvironmentEmpty and Suffix are those of a target.Request. SplitNames sets Suffix.
+	// IsEnvironmentEmpty and Qualifier are those of a target.Request. SplitNames sets Qualifier.
 	IsEnvironmentEmpty bool
-	Suffix             *string
+	Qualifier          *string
 	// Offline downloads nothing. NoCache ignores the cache. RemoteBases allows kustomizations to
 	// download bases.
 	Offline, NoCache, RemoteBases bool
@@ -97,7 +97,7 @@ type Source struct {
 	// isBaseline marks the old side of a comparison.
 	isBaseline bool
 	// revision has the files of that side. nil is the disk.
-	revision *gitref.Tree
+	revision *git.Tree
 	// hasNewFile is set if the tazuna.yaml is read from the disk, because the revision lacks it.
 	hasNewFile bool
 }
@@ -131,7 +131,7 @@ type Loaded struct {
 }
 
 // Load finds the manifests of a source. It reads a tazuna.yaml, but builds nothing.
-func (h *Loader) Load(s Source) (*Loaded, error) {
+func (loader *Loader) Load(s Source) (*Loaded, error) {
 	if s.Offline && s.NoCache {
 		return nil, errors.New("--offline and --no-cache can't be used together: --offline reads only from the cache")
 	}
@@ -146,15 +146,15 @@ func (h *Loader) Load(s Source) (*Loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	if h.Hide != nil && len(vars) > 0 { // an error in the file may quote them
-		h.Hide(mask.NewSecrets(vars.Secrets()...))
+	if loader.Hide != nil && len(vars) > 0 { // an error in the file may quote them
+		loader.Hide(mask.NewSecrets(vars.Secrets()...))
 	}
-	l, err := h.find(s)
+	l, err := loader.find(s)
 	if err != nil {
 		return nil, err
 	}
 	l.Source = s
-	if err := h.loadOverrides(l); err != nil {
+	if err := loader.loadOverrides(l); err != nil {
 		return nil, err
 	}
 	return l, nil
@@ -163,12 +163,12 @@ func (h *Loader) Load(s Source) (*Loaded, error) {
 // ErrNoInput means that neither flags nor the directory name any files.
 var ErrNoInput = errors.New("no input files: use -f or -k, or create ./" + DefaultFile)
 
-func (h *Loader) find(s Source) (*Loaded, error) {
+func (loader *Loader) find(s Source) (*Loaded, error) {
 	switch {
 	case s.Generated != nil:
 		return s.loadGenerated(), nil
 	case s.hasNewFile:
-		return h.loadTazunaFile(s, s.Files[0])
+		return loader.loadTazunaFile(s, s.Files[0])
 	case s.Chart != build.ChartFlags{}:
 		return s.loadChart()
 	case len(s.Files) > 0 && s.Kustomize != "":
@@ -179,7 +179,7 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 		if _, err := os.Stat(DefaultFile); err != nil {
 			return nil, ErrNoInput
 		}
-		return h.loadTazunaFile(s, DefaultFile)
+		return loader.loadTazunaFile(s, DefaultFile)
 	}
 	if len(s.Files) == 1 && !IsStream(s.Files[0]) {
 		is, err := s.IsTazunaFile(s.Files[0])
@@ -187,10 +187,10 @@ func (h *Loader) find(s Source) (*Loaded, error) {
 			return nil, err
 		}
 		if is {
-			return h.loadTazunaFile(s, s.Files[0])
+			return loader.loadTazunaFile(s, s.Files[0])
 		}
 	}
-	return h.loadPlainFiles(s)
+	return loader.loadPlainFiles(s)
 }
 
 // IsTazunaFile reports whether a file is a tazuna.yaml. A directory never is, even if it contains
@@ -213,16 +213,16 @@ func (s Source) IsTazunaFile(path string) (bool, error) {
 	return config.IsTazunaFile(data), nil
 }
 
-func (h *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
+func (loader *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 	if s.CreateNamespace {
 		return nil, fmt.Errorf("--create-namespace needs -f, -k or --chart: in %s, set createNamespace for a manifest", path)
 	}
-	file, err := config.Load(path, h.LoadOptions(s))
+	file, err := config.Load(path, loader.LoadOptions(s))
 	if err != nil {
 		return nil, suggestLenient(err)
 	}
 	for _, w := range file.Warnings {
-		h.Warn("%s", w)
+		loader.Warn("%s", w)
 	}
 	picked, err := file.Select(s.Manifests, s.Tags)
 	if err != nil {
@@ -243,8 +243,8 @@ func (h *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 }
 
 // LoadOptions returns the options for reading the tazuna.yaml of a source.
-func (h *Loader) LoadOptions(s Source) config.LoadOptions {
-	options := config.LoadOptions{Files: s.revision, Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+func (loader *Loader) LoadOptions(s Source) config.LoadOptions {
+	options := config.LoadOptions{Files: s.revision, Version: loader.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
 	options.Vars, _ = override.ParseVars(s.Overrides.Vars) // Load reports the error
 	if s.hasNewFile {
 		options.ReadFile = s.readOldOrNew
@@ -277,11 +277,11 @@ func IsStream(path string) bool {
 }
 
 // readStream keeps the content, because a run may plan twice. It stops after maxBytes.
-func (h *Loader) readStream(path string, maxBytes int64) ([]byte, error) {
-	if data, ok := h.streams[path]; ok {
+func (loader *Loader) readStream(path string, maxBytes int64) ([]byte, error) {
+	if data, ok := loader.streams[path]; ok {
 		return data, nil
 	}
-	in := h.In
+	in := loader.In
 	if path != "-" {
 		file, err := os.Open(path)
 		if err != nil {
@@ -294,22 +294,22 @@ func (h *Loader) readStream(path string, maxBytes int64) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", streamName(path), err)
 	}
-	if h.streams == nil {
-		h.streams = map[string][]byte{}
+	if loader.streams == nil {
+		loader.streams = map[string][]byte{}
 	}
-	h.streams[path] = data
+	loader.streams[path] = data
 	return data, nil
 }
 
 // standardInput is a reader for a manifest with the path "-". It reads nothing before it is used.
 type standardInput struct {
-	host *Loader
-	rest io.Reader
+	loader *Loader
+	rest   io.Reader
 }
 
 func (in *standardInput) Read(p []byte) (int, error) {
 	if in.rest == nil {
-		data, err := in.host.readStream("-", math.MaxInt64)
+		data, err := in.loader.readStream("-", math.MaxInt64)
 		if err != nil {
 			return 0, err
 		}

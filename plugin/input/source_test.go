@@ -13,11 +13,11 @@ import (
 )
 
 func TestStandardInputCanBeLoadedTwice(t *testing.T) {
-	h := &Loader{Host: host.Host{In: strings.NewReader("kind: A")}}
+	loader := &Loader{Host: host.Host{In: strings.NewReader("kind: A")}}
 	for range 2 {
-		l, err := h.Load(Source{Files: []string{"-"}})
+		l, err := loader.Load(Source{Files: []string{"-"}})
 		require.NoError(t, err)
-		data, err := io.ReadAll(io.MultiReader(l.Manifests[0].Inline, &standardInput{host: h}))
+		data, err := io.ReadAll(io.MultiReader(l.Manifests[0].Inline, &standardInput{loader: loader}))
 		require.NoError(t, err)
 		assert.Equal(t, "kind: Akind: A", string(data))
 	}

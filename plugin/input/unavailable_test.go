@@ -46,16 +46,16 @@ spec:
 
 func buildDefaultFile(t *testing.T) error {
 	t.Helper()
-	h := &Loader{Host: host.Host{
+	loader := &Loader{Host: host.Host{
 		Getenv:     func(string) string { return "" },
 		Notify:     func(host.Notice) {},
 		Registries: func(_, _ bool) (registry.Options, error) { return registry.Options{}, nil },
 		Namespace:  func(host.Defaults) (string, error) { return "shop", nil },
 	}}
-	l, err := h.Load(Source{})
+	l, err := loader.Load(Source{})
 	if err != nil {
 		return err
 	}
-	_, err = h.Build(t.Context(), l, BuildOptions{})
+	_, err = loader.Build(t.Context(), l, BuildOptions{})
 	return err
 }

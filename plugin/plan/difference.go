@@ -9,21 +9,21 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// Verdict is the result of the three-way comparison for one path (docs/concepts/diff.md).
-type Verdict string
+// FieldVerdict is the result of the three-way comparison for one path (docs/concepts/diff.md).
+type FieldVerdict string
 
 // Verdicts of a path.
 const (
-	VerdictSame        Verdict = "same"
-	VerdictChange      Verdict = "change"      // the files have a new value
-	VerdictDrift       Verdict = "drift"       // the applied value was changed in the cluster
-	VerdictRemove      Verdict = "remove"      // removed from the files, no other owner
-	VerdictRelease     Verdict = "release"     // removed from the files, another manager keeps it
-	VerdictConflict    Verdict = "conflict"    // another manager owns it with another value
-	VerdictServer      Verdict = "server"      // only the server's dry-run changes it
-	VerdictIneffective Verdict = "ineffective" // the server reverts the desired value
-	VerdictLeft        Verdict = "left"        // a rule leaves it to the cluster
-	VerdictImmutable   Verdict = "immutable"   // the server refuses to change it
+	VerdictSame        FieldVerdict = "same"
+	VerdictChange      FieldVerdict = "change"      // the files have a new value
+	VerdictDrift       FieldVerdict = "drift"       // the applied value was changed in the cluster
+	VerdictRemove      FieldVerdict = "remove"      // removed from the files, no other owner
+	VerdictRelease     FieldVerdict = "release"     // removed from the files, another manager keeps it
+	VerdictConflict    FieldVerdict = "conflict"    // another manager owns it with another value
+	VerdictServer      FieldVerdict = "server"      // only the server's dry-run changes it
+	VerdictIneffective FieldVerdict = "ineffective" // the server reverts the desired value
+	VerdictLeft        FieldVerdict = "left"        // a rule leaves it to the cluster
+	VerdictImmutable   FieldVerdict = "immutable"   // the server refuses to change it
 )
 
 // Difference describes one path of one object. HasLive and HasDesired distinguish a missing value
@@ -33,7 +33,7 @@ type Difference struct {
 	At fieldpath.Path `json:"-"`
 	// Path is At as text.
 	Path       string           `json:"path"`
-	Verdict    Verdict          `json:"verdict"`
+	Verdict    FieldVerdict     `json:"verdict"`
 	Live       any              `json:"live,omitempty"`
 	Desired    any              `json:"desired,omitempty"`
 	HasLive    bool             `json:"hasLive"`

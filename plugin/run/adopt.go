@@ -12,11 +12,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
@@ -48,20 +48,20 @@ func (a Adoption) source() string { return strings.TrimSpace(string(a.Tool) + " 
 
 // PlanAdoption plans to record the objects of another tool and to take over their fields. The run
 // changes no values.
-func PlanAdoption(ctx context.Context, h *input.Loader, o Options, a Adoption) (*Run, error) {
+func PlanAdoption(ctx context.Context, loader *input.Loader, o Options, a Adoption) (*Run, error) {
 	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planAdoption(ctx, a) }
-	return Run{options: o, host: h, plan: plan}.start(ctx)
+	return Run{options: o, loader: loader, plan: plan}.start(ctx)
 }
 
 // planAdoption plans a run in which the desired objects equal the live ones.
 func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	source := r.options.Source
 	source.Manifests = []string{a.Manifest}
-	l, err := r.host.LoadForState(source)
+	l, err := r.loader.LoadForState(source)
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPrepared(ctx, r.host, l, r.options)
+	p, err := newPrepared(ctx, r.loader, l, r.options)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 // objectsToAdopt reads the objects of the tool in the form in which they can be applied.
 func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption, namespace string) ([]object.Object, error) {
 	client := p.client
-	keys, err := findAdoptable(ctx, p.host, client, a, namespace)
+	keys, err := findAdoptable(ctx, p.loader, client, a, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +170,7 @@ func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption, namespace str
 }
 
 // findAdoptable finds the objects of the tool.
-func findAdoptable(ctx context.Context, h *input.Loader, client *cluster.Client, a Adoption, namespace string) ([]state.Key, error) {
+func findAdoptable(ctx context.Context, loader *input.Loader, client *cluster.Client, a Adoption, namespace string) ([]state.Key, error) {
 	var s inventory.Search
 	var err error
 	switch a.Tool {
@@ -187,7 +187,7 @@ func findAdoptable(ctx context.Context, h *input.Loader, client *cluster.Client,
 		return nil, err
 	}
 	s.Manifest = a.Manifest
-	return records.Search(ctx, h, client, s)
+	return records.Search(ctx, loader, client, s)
 }
 
 func findHelmObjects(ctx context.Context, client *cluster.Client, namespace string, a Adoption) ([]state.Key, error) {

@@ -21,17 +21,17 @@ import (
 
 // Check loads and builds all manifests without a cluster, compiles their tests, and checks
 // that their objects have an order. It returns the built manifests, and adds its warnings to remarks.
-func Check(ctx context.Context, h *input.Loader, s input.Source, remarks *plan.Remarks) ([]build.Result, error) {
+func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *plan.Remarks) ([]build.Result, error) {
 	s.FindUnusedValues = true
-	l, err := h.Load(s)
+	l, err := loader.Load(s)
 	if err != nil {
 		return nil, err
 	}
-	built, err := h.Build(ctx, l, input.BuildOptions{Unresolved: true})
+	built, err := loader.Build(ctx, l, input.BuildOptions{Unresolved: true})
 	if err := errors.Join(err, checkFile(remarks, l.File)); err != nil {
 		return nil, err
 	}
-	results, err := h.FinishOffline(ctx, built.Results, "")
+	results, err := loader.FinishOffline(ctx, built.Results, "")
 	if err != nil {
 		return nil, err
 	}

@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -59,8 +59,8 @@ func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err err
 	for _, item := range p.loaded.Overrides.Images.Items() {
 		c.Typed.Insert(item.Key)
 	}
-	awaitOwn := cluster.ReadAhead(func() (map[string]images.Installation, error) {
-		return readInstallations(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
+	awaitOwn := cluster.ReadAhead(func() (map[string]images.Overrides, error) {
+		return readDeployedOverrides(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
 	})
 	if c.From != "" {
 		c.Source, err = readSourceImages(ctx, p, c.From)
@@ -72,14 +72,14 @@ func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err err
 	return c, err
 }
 
-func readSourceImages(ctx context.Context, p *Prepared, environment string) (map[string]images.Installation, error) {
+func readSourceImages(ctx context.Context, p *Prepared, environment string) (map[string]images.Overrides, error) {
 	source, err := p.lookup.OpenEnvironment(ctx, environment)
 	if err != nil {
 		return nil, err
 	}
 	source.Client.ReadKindsAhead(ctx)
 	source.ReadAhead(ctx, slices.Collect(maps.Keys(p.records)))
-	return readInstallations(ctx, p, source, func(name string) (*state.Record, error) {
+	return readDeployedOverrides(ctx, p, source, func(name string) (*state.Record, error) {
 		rec, err := source.Reader.Find(ctx, name, environment)
 		if err != nil {
 			return nil, err
@@ -88,11 +88,11 @@ func readSourceImages(ctx context.Context, p *Prepared, environment string) (map
 	})
 }
 
-// readInstallations also reads the manifests that aren't selected, since they may share objects with the others.
+// readDeployedOverrides also reads the manifests that aren't selected, since they may share objects with the others.
 // The run doesn't write them, so an error only makes their overrides unknown.
-func readInstallations(ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error)) (map[string]images.Installation, error) {
+func readDeployedOverrides(ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error)) (map[string]images.Overrides, error) {
 	names := slices.Sorted(maps.Keys(p.records))
-	found := make([]images.Installation, len(names))
+	found := make([]images.Overrides, len(names))
 	failed := forEachHistory(names, func(i int) error {
 		rec, err := find(names[i])
 		if err != nil {
@@ -101,7 +101,7 @@ func readInstallations(ctx context.Context, p *Prepared, k *records.Lookup, find
 		found[i], err = images.Read(ctx, k, rec)
 		return err
 	})
-	byManifest := map[string]images.Installation{}
+	byManifest := map[string]images.Overrides{}
 	for i, name := range names {
 		if failed[i] != nil && p.loaded.Selected[name] {
 			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])

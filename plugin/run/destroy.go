@@ -25,28 +25,28 @@ const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
 
 // PlanDestroy plans to delete the objects in the records of a source, and then the records. With
 // noHooks it renders no charts and skips their deletion hooks.
-func PlanDestroy(ctx context.Context, h *input.Loader, o Options, noHooks bool) (*Run, error) {
+func PlanDestroy(ctx context.Context, loader *input.Loader, o Options, noHooks bool) (*Run, error) {
 	o.Plan.Prune = true
 	o.Plan.Destroys = true
 	o.Plan.Refresh = true
 	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planDeletion(ctx, noHooks) }
-	return Run{options: o, host: h, plan: plan}.start(ctx)
+	return Run{options: o, loader: loader, plan: plan}.start(ctx)
 }
 
 // planDeletion plans the deletion of all recorded objects.
 func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) {
-	names, l, err := recordsToDestroy(r.host, r.options.Source)
+	names, l, err := recordsToDestroy(r.loader, r.options.Source)
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPrepared(ctx, r.host, l, r.options)
+	p, err := newPrepared(ctx, r.loader, l, r.options)
 	if err != nil {
 		return nil, err
 	}
 	if err := p.readRecordsToDestroy(ctx, names, r.options.Plan.ChangeNamespace); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.host, l)); err != nil && !r.options.DryRun {
+	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.loader, l)); err != nil && !r.options.DryRun {
 		return nil, err
 	}
 	var installed installedRevisions
@@ -75,8 +75,8 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 
 // recordsToDestroy returns the manifests to destroy. Without a file the user must name them, since
 // deleting all records of a cluster is never intended.
-func recordsToDestroy(h *input.Loader, s input.Source) ([]string, *input.Loaded, error) {
-	names, l, err := h.FindRecorded(s)
+func recordsToDestroy(loader *input.Loader, s input.Source) ([]string, *input.Loaded, error) {
+	names, l, err := loader.FindRecorded(s)
 	if err == nil && len(names) == 0 && !l.File.DescribesProject {
 		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
 	}
@@ -85,11 +85,11 @@ func recordsToDestroy(h *input.Loader, s input.Source) ([]string, *input.Loaded,
 
 // checkMayDestroy requires DestroyVariable for a tazuna.yaml. It is checked after the allowed
 // contexts.
-func checkMayDestroy(h *input.Loader, l *input.Loaded) error {
+func checkMayDestroy(loader *input.Loader, l *input.Loaded) error {
 	if !l.File.GuardsDestroy {
 		return nil
 	}
-	allowed, err := strconv.ParseBool(h.Getenv(DestroyVariable))
+	allowed, err := strconv.ParseBool(loader.Getenv(DestroyVariable))
 	if err != nil || !allowed {
 		return host.Refuse("nothing was deleted: set %s=true to destroy the objects of %s", DestroyVariable, l.File.Path)
 	}

@@ -53,7 +53,7 @@ func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, 
 		options.Images[m.Name] = slices.Concat(deployed[m.Name], options.Images[m.Name])
 		options.Namespaces[m.Name] = p.findInput(m.Name).DefaultNamespace
 	}
-	built, err := p.host.BuildEach(ctx, &charts, options)
+	built, err := p.loader.BuildEach(ctx, &charts, options)
 	if err != nil {
 		return nil, explainUnknownHooks(err)
 	}

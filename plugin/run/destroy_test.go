@@ -44,8 +44,8 @@ func TestDestroySelectsRecords(t *testing.T) {
 			if c.file != "" {
 				require.NoError(t, os.WriteFile(input.DefaultFile, []byte(c.file), 0o600))
 			}
-			h := &input.Loader{Host: host.Host{Version: "v1.0.0", Notify: func(n host.Notice) { t.Log(n.Text) }}}
-			got, _, err := recordsToDestroy(h, c.from)
+			loader := &input.Loader{Host: host.Host{Version: "v1.0.0", Notify: func(n host.Notice) { t.Log(n.Text) }}}
+			got, _, err := recordsToDestroy(loader, c.from)
 			if c.fails != "" {
 				require.ErrorContains(t, err, c.fails)
 				return
@@ -59,10 +59,10 @@ func TestDestroySelectsRecords(t *testing.T) {
 func TestDestroyWithFileNeedsEnvironmentVariable(t *testing.T) {
 	fromFile := &input.Loaded{File: &config.File{Path: "tazuna.yaml", Traits: config.Traits{GuardsDestroy: true}}}
 	for value, allowed := range map[string]bool{"true": true, "1": true, "T": true, "": false, "false": false, "yes": false, "0": false} {
-		h := &input.Loader{Host: host.Host{Getenv: func(string) string { return value }}}
-		err := checkMayDestroy(h, fromFile)
+		loader := &input.Loader{Host: host.Host{Getenv: func(string) string { return value }}}
+		err := checkMayDestroy(loader, fromFile)
 		assert.Equal(t, allowed, err == nil, value)
 		assert.Equal(t, !allowed, host.IsRefused(t.Context(), err), "a missing variable is a refusal, not a success as in the original tool")
-		assert.NoError(t, checkMayDestroy(h, input.Source{}.WithoutFiles()), "without a file no variable is needed")
+		assert.NoError(t, checkMayDestroy(loader, input.Source{}.WithoutFiles()), "without a file no variable is needed")
 	}
 }

@@ -71,7 +71,7 @@ func listOutliving(leftover []plan.Leftover, manifest string) (refs []object.Ref
 func (r *Run) keepsPreview(manifest string, leftover []plan.Leftover) bool {
 	t := r.planned.targets[manifest]
 	file := r.planned.loaded.File
-	mayBePreview := t.Environment != "" && !t.IsInstallation && (file.IsPreview(t.Environment) || !file.DescribesProject)
+	mayBePreview := t.Qualifier != "" && !t.IsInstallation && (file.IsPreview(t.Qualifier) || !file.DescribesProject)
 	return mayBePreview && slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
 }
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
 
 // announceStrays adds the records that an environment continues to a plan. It warns about the others at
@@ -19,12 +19,12 @@ import (
 func (p *Prepared) announceStrays(current *plan.Plan, prunes bool) {
 	for i, m := range current.Manifests {
 		rec := m.Record
-		if rec == nil || rec.Environment == "" || p.targets[m.Name].IsInstallation {
+		if rec == nil || rec.Qualifier == "" || p.targets[m.Name].IsInstallation {
 			continue
 		}
 		former, _, continues := rec.FormerEnvironment()
 		if continues {
-			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s", rec.Environment, records.DescribeStray(former))
+			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s", rec.Qualifier, records.DescribeStray(former))
 			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", m.Name, current.Manifests[i].Repair))
 		}
 		if continues || prunes || !rec.Exists {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -40,7 +41,7 @@ func (r *Run) removeEntries(ctx context.Context, at state.Address, refs []object
 	if err != nil {
 		return err
 	}
-	return r.planned.lookup.Rewrite(ctx, rec, r.options.Operation, func(s *state.Session) error {
+	return edit.Rewrite(ctx, r.planned.lookup, rec, r.options.Operation, func(s *state.Session) error {
 		for _, ref := range refs {
 			if e, listed := rec.Find(ref); listed {
 				s.Removed(e.Key)

@@ -29,7 +29,7 @@ func (r *Run) followHookLog(ctx context.Context, hook state.Key, run func()) {
 	reader := &logs.Reader{
 		Selection: logs.Selection{Log: cluster.LogOptions{Tail: -1}},
 		Client:    p.client,
-		Clock:     r.host.Clock,
+		Clock:     r.loader.Clock,
 		Masker:    p.masker(r.options.ShowSecrets).With(bodies...),
 		Entries:   func(context.Context) ([]state.Entry, error) { return []state.Entry{{Key: hook}}, nil },
 		Print: func(line logs.Line) error {

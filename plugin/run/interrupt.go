@@ -20,7 +20,7 @@ func (e *stoppedError) Error() string { return "interrupted by " + e.by }
 
 // mayInterrupt decides whether a rollback asks the holder of its lock to stop.
 func (r *Run) mayInterrupt(ctx context.Context) bool {
-	if r.target == nil {
+	if r.destination == nil {
 		return false
 	}
 	return r.options.Interrupts || (!r.options.Agreed && r.observer.ConfirmInterrupt(ctx))
@@ -29,7 +29,7 @@ func (r *Run) mayInterrupt(ctx context.Context) bool {
 // acceptInterrupts lets other runs stop an apply while it only waits for its objects. It returns the channel for
 // apply.Executor.Inquiries, which is nil for other runs.
 func (r *Run) acceptInterrupts(held locks) <-chan func(work string) {
-	if r.target != nil || r.options.Plan.Destroys {
+	if r.destination != nil || r.options.Plan.Destroys {
 		return nil
 	}
 	inquiries := make(chan func(work string))
@@ -44,7 +44,7 @@ func (r *Run) acceptInterrupts(held locks) <-chan func(work string) {
 		select {
 		case inquiries <- inquire:
 			return <-answer
-		case <-r.host.Clock.After(maxInquiryTime):
+		case <-r.loader.Clock.After(maxInquiryTime):
 			return "it records or rolls back its changes"
 		}
 	}

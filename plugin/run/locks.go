@@ -9,8 +9,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -74,10 +74,10 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 func (r *Run) checkStillNew(ctx context.Context, manifests []plan.Manifest) error {
 	reader := r.planned.store.NewReader()
 	for _, m := range manifests {
-		if m.Record.Exists || m.Record.Environment == "" {
+		if m.Record.Exists || m.Record.Qualifier == "" {
 			continue
 		}
-		rec, err := reader.Find(ctx, m.Name, m.Record.Environment)
+		rec, err := reader.Find(ctx, m.Name, m.Record.Qualifier)
 		if err != nil || rec.Exists {
 			return cmp.Or[error](err, &records.ChangedError{Manifest: m.Name})
 		}
@@ -100,7 +100,7 @@ func (r *Run) manifestsToLock() []plan.Manifest {
 // queuesBehindRun reports whether a run without changes still takes its turn. The run that is underway may change
 // the objects that look unchanged now.
 func (r *Run) queuesBehindRun(m plan.Manifest) bool {
-	mayWait := r.target != nil || r.options.LockTimeout > 0
+	mayWait := r.destination != nil || r.options.LockTimeout > 0
 	return mayWait && m.Record != nil && m.Record.LastRun.Result == state.ResultRunning
 }
 
@@ -145,7 +145,7 @@ func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) erro
 		return reasonErr
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
 		return obstacleErr
-	case r.target != nil && shown.CoversWrites(next.Plan): // an interrupted run has recorded the writes that the plan showed
+	case r.destination != nil && shown.CoversWrites(next.Plan): // an interrupted run has recorded the writes that the plan showed
 		return obstacleErr
 	case r.options.Saved != nil:
 		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
@@ -187,13 +187,13 @@ func (r *Run) describeRecord(m plan.Manifest) state.RunInfo {
 	switch {
 	case p.Plan.Partial(m.Name):
 		info.Result = state.ResultPartial
-	case r.target != nil:
-		info.Renderings = r.target.Settings.Renderings
-		info.DeleteHooks = restoreDeleteHooks(*r.target, m.Record, p.Plan)
+	case r.destination != nil:
+		info.Renderings = r.destination.Settings.Renderings
+		info.DeleteHooks = restoreDeleteHooks(*r.destination, m.Record, p.Plan)
 	default:
 		info.Renderings = p.releases().Renderings(m.Name)
 	}
-	if r.target != nil && plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
+	if r.destination != nil && plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
 		info.Result = state.ResultPartial
 	}
 	return info

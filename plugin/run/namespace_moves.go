@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -192,11 +193,11 @@ func warnAboutIgnoredNamespace(inputs []planner.Input, all targets) []string {
 func (r *Run) renameMovedInstallations(ctx context.Context) error {
 	for _, m := range r.planned.Plan.Manifests {
 		t := r.planned.targets[m.Name]
-		hasMoved := t.IsFurtherInstallation() && t.Environment == t.FormerNamespace && r.planned.namespaceToRecord(m) == t.Namespace
-		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, func(at state.Address) bool { return at.Environment == t.Namespace }) {
+		hasMoved := t.IsFurtherInstallation() && t.Qualifier == t.FormerNamespace && r.planned.namespaceToRecord(m) == t.Namespace
+		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, func(at state.Address) bool { return at.Qualifier == t.Namespace }) {
 			continue
 		}
-		if err := r.planned.lookup.RenameTo(ctx, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
+		if err := edit.RenameTo(ctx, r.planned.lookup, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ func (r *Run) findNextCommands(ctx context.Context, runErr error) (next NextComm
 	switch {
 	case runErr == nil || ctx.Err() != nil || r.planned.loaded.File.IsBuiltIn:
 		return next
-	case r.target != nil && (isRefused || len(r.planned.Plan.Failed()) > 0):
+	case r.destination != nil && (isRefused || len(r.planned.Plan.Failed()) > 0):
 		next.Rollbacks = []string{r.rollbackCommand(r.planned.recordOnly[0], r.findRetryFlags())}
 	case !isRefused && !r.options.DryRun:
 		for _, manifest := range r.findManifestsToRollBack(ctx) {
@@ -74,9 +74,9 @@ func (r *Run) rollbackCommand(manifest, flags string) string {
 // connection. Each of the arguments starts with a space.
 func (p *Prepared) command(verb, manifest, arguments string) string {
 	t := p.targets[manifest]
-	command := fmt.Sprintf("%s %s --manifest %s%s", p.host.Program, verb, cmp.Or(t.Name, manifest), arguments)
-	if t.Environment != "" && !t.IsInstallation {
-		command += " -e " + host.QuoteArgument(t.Environment)
+	command := fmt.Sprintf("%s %s --manifest %s%s", p.loader.Program, verb, cmp.Or(t.Name, manifest), arguments)
+	if t.Qualifier != "" && !t.IsInstallation {
+		command += " -e " + host.QuoteArgument(t.Qualifier)
 	}
 	if t.NeedsNamespace && verb != "logs" && verb != "status" { // their -n is that of the object
 		command += " -n " + t.TypedNamespace

@@ -7,10 +7,10 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 )
 
 // shortCommitDigits is the length of a commit in messages.
@@ -18,7 +18,7 @@ const shortCommitDigits = 12
 
 // warnAboutOlderCommit warns if the plan changes a manifest back to the files of an older commit.
 func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
-	known := map[gitref.Commit]string{}
+	known := map[git.Commit]string{}
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
@@ -58,20 +58,20 @@ func (p *Planned) refuseOvertaken(ctx context.Context, first *Planned) error {
 }
 
 // findDeployedCommit returns the commit that the objects of a record come from. Its hash is empty if that is unknown.
-func findDeployedCommit(rec *state.Record) gitref.Commit {
+func findDeployedCommit(rec *state.Record) git.Commit {
 	last := rec.LastRun.Effective()
 	if last.Commit == "" || last.Result == state.ResultUndone {
-		return gitref.Commit{Hash: rec.GitCommitHash}
+		return git.Commit{Hash: rec.GitCommitHash}
 	}
-	return gitref.Commit{Hash: last.Commit, Time: last.CommitTime}
+	return git.Commit{Hash: last.Commit, Time: last.CommitTime}
 }
 
 // describeOlderHead names both commits if the files are older than the deployed one. Otherwise it returns "".
-func (p *Prepared) describeOlderHead(ctx context.Context, deployed gitref.Commit) string {
+func (p *Prepared) describeOlderHead(ctx context.Context, deployed git.Commit) string {
 	if deployed.Hash == "" {
 		return ""
 	}
-	head, isOlder, err := gitref.FindOlderHead(ctx, listInputs(p.loaded.File, p.results), deployed)
+	head, isOlder, err := git.FindOlderHead(ctx, listInputs(p.loaded.File, p.results), deployed)
 	if err != nil {
 		klog.V(2).InfoS("the order of the commits is unknown", "error", err)
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 )
 
 // askForUsername sends the request for the name of the user once, and doesn't wait for the answer.
@@ -32,18 +32,18 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 	if err != nil {
 		klog.V(2).InfoS("the name of the user is unknown", "error", err)
 	}
-	if r.target != nil {
-		o.Commit = r.target.Commit
-		o.Uncommitted = r.target.Uncommitted
-		o.CommitTime = r.target.Settings.CommitTime
+	if r.destination != nil {
+		o.Commit = r.destination.Commit
+		o.Uncommitted = r.destination.Uncommitted
+		o.CommitTime = r.destination.Settings.CommitTime
 		return o
 	}
-	head, uncommitted, err := gitref.FindCommit(ctx, listInputs(r.planned.loaded.File, r.planned.results))
+	head, uncommitted, err := git.FindCommit(ctx, listInputs(r.planned.loaded.File, r.planned.results))
 	o.Commit = head.Hash
 	o.CommitTime = head.Time
 	o.Uncommitted = uncommitted
-	if errors.Is(err, gitref.ErrRefused) {
-		o.Commit = findJobCommit(r.planned.host.Getenv)
+	if errors.Is(err, git.ErrRefused) {
+		o.Commit = findJobCommit(r.planned.loader.Getenv)
 		r.result.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(o.Commit, "none"))
 	}
 	return o
@@ -67,7 +67,7 @@ func listInputs(file *config.File, results []build.Result) []string {
 // findJobCommit returns the commit that the CI system has checked out, or "".
 func findJobCommit(getenv func(string) string) string {
 	for _, name := range []string{"GITHUB_SHA", "CI_COMMIT_SHA", "BUILDKITE_COMMIT", "CIRCLE_SHA1", "GIT_COMMIT"} {
-		if gitref.IsHash(getenv(name)) {
+		if git.IsHash(getenv(name)) {
 			return getenv(name)
 		}
 	}

@@ -116,14 +116,14 @@ func findWrittenObjects(r apply.Result) map[object.Ref]bool {
 
 // listLastEvents returns the last events with the verdict of the whole run. reasonErr may be nil.
 func (r *Run) listLastEvents(ctx context.Context, reasonErr error) []apply.Event {
-	events := apply.EventsWithoutWrites(r.planned.Plan, r.host.Clock.Now())
+	events := apply.EventsWithoutWrites(r.planned.Plan, r.loader.Clock.Now())
 	if r.ended != nil {
 		events = []apply.Event{*r.ended}
 	}
 	last := &events[len(events)-1]
 	if reasonErr != nil {
 		var ended *host.Error
-		last.Time = r.host.Clock.Now()
+		last.Time = r.loader.Clock.Now()
 		last.Reason = reasonErr.Error()
 		last.Verdict = apply.VerdictFailed
 		switch {

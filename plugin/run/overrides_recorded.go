@@ -32,8 +32,8 @@ func (p *Prepared) listOverrides(manifest string) []override.Item {
 
 // describeOverrides returns the overrides for the revision of a manifest.
 func (r *Run) describeOverrides(manifest string) (all []history.Override) {
-	if r.target != nil {
-		return r.target.Overrides
+	if r.destination != nil {
+		return r.destination.Overrides
 	}
 	for _, item := range r.planned.listOverrides(manifest) {
 		o := history.Override{Flag: item.Flag, Key: item.Key}

@@ -34,8 +34,8 @@ type Planned struct {
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
-func Plan(ctx context.Context, h *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
-	p, err := prepare(ctx, h, Options{Source: s, Plan: policy, DryRun: true}, h.Clock.Now(), true)
+func Plan(ctx context.Context, loader *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
+	p, err := prepare(ctx, loader, Options{Source: s, Plan: policy, DryRun: true}, loader.Clock.Now(), true)
 	if err != nil {
 		return nil, err
 	}
@@ -132,14 +132,14 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 // compare runs the planner with the local cache of unchanged objects.
 func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims) (*planner.Result, error) {
 	settings := planner.Planner{
-		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.host.Version, ClusterFingerprint: p.clusterFingerprint(),
+		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.loader.Version, ClusterFingerprint: p.clusterFingerprint(),
 		Claims: claims, Settings: p.settings, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
 		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) (map[*plan.Object]plan.Hold, error) {
 			return effects.Finder{Cluster: p.client, Pods: live}.FindHeldBack(ctx, current)
 		},
 	}
-	if p.host.NewClaimsPreview != nil {
-		settings.PreviewClaims = p.host.NewClaimsPreview(p.loaded.Defaults())
+	if p.loader.NewClaimsPreview != nil {
+		settings.PreviewClaims = p.loader.NewClaimsPreview(p.loaded.Defaults())
 	}
 	if p.restoration != nil {
 		settings.CheckNeededSecrets = p.restoration.CheckNeededSecrets(func(ref object.Ref) rollback.Live { return p.readSecret(ctx, ref) })
@@ -161,7 +161,7 @@ func isRefusedObject(o *plan.Object) bool { return o.Op == plan.OpRefuse }
 func (p *Prepared) isIncomplete() bool {
 	var emptyValues []string
 	if len(p.recordOnly) == 0 {
-		emptyValues = p.host.WarnEmptyFiles(p.releases().FindNewlyEmpty(), p.loaded.Source.AllowEmptyFiles)
+		emptyValues = p.loader.WarnEmptyFiles(p.releases().FindNewlyEmpty(), p.loaded.Source.AllowEmptyFiles)
 	}
 	return p.releases().WarnAboutOtherContexts() || len(p.failed)+len(p.emptyFiles)+len(emptyValues) > 0
 }
@@ -174,7 +174,7 @@ func (p *Prepared) explainNoPruning(policy planner.Policy) string {
 	case p.isIncomplete():
 		return "not pruned, because a file is empty, a manifest failed or a release is left out"
 	case len(unnamed) > 0 && len(p.recordOnly) == 0 && !policy.ChangeNamespace:
-		return "not pruned, because the files of environment " + unnamed[0].Environment + " may have it: use -e"
+		return "not pruned, because the files of environment " + unnamed[0].Qualifier + " may have it: use -e"
 	}
 	return ""
 }
@@ -203,9 +203,9 @@ func (p *Prepared) openCache(circumstances string, refresh bool) *unchanged.Cach
 			records = append(records, rec.UID())
 		}
 	}
-	if refresh || len(records) == 0 || circumstances == "" || p.host.CacheDir == "" {
+	if refresh || len(records) == 0 || circumstances == "" || p.loader.CacheDir == "" {
 		return nil
 	}
 	scope := planner.VerdictScope(records, p.client.Identity(), circumstances)
-	return unchanged.Open(filepath.Join(p.host.CacheDir, "memo"), scope, p.host.Clock.Now())
+	return unchanged.Open(filepath.Join(p.loader.CacheDir, "memo"), scope, p.loader.Clock.Now())
 }

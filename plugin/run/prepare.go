@@ -12,12 +12,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
@@ -28,7 +28,7 @@ import (
 // Prepared has everything that a run needs to plan: the built manifests, their records, and the
 // cluster.
 type Prepared struct {
-	host    *input.Loader
+	loader  *input.Loader
 	loaded  *input.Loaded
 	client  *cluster.Client
 	store   *state.Store
@@ -83,12 +83,12 @@ type Prepared struct {
 
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It
 // writes nothing. started is the time for renewals.
-func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time, willPlan bool) (*Prepared, error) {
-	l, err := h.Load(o.Source)
+func prepare(ctx context.Context, loader *input.Loader, o Options, started time.Time, willPlan bool) (*Prepared, error) {
+	l, err := loader.Load(o.Source)
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPrepared(ctx, h, l, o)
+	p, err := newPrepared(ctx, loader, l, o)
 	if err != nil {
 		return nil, err
 	}
@@ -132,15 +132,15 @@ func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time,
 }
 
 // newPrepared connects to the cluster. The result has the built-in rules, and no records yet.
-func newPrepared(ctx context.Context, h *input.Loader, l *input.Loaded, o Options) (*Prepared, error) {
-	k, err := records.NewLookup(ctx, h, l, o.Requests)
+func newPrepared(ctx context.Context, loader *input.Loader, l *input.Loaded, o Options) (*Prepared, error) {
+	k, err := records.NewLookup(ctx, loader, l, o.Requests)
 	if err != nil {
 		return nil, err
 	}
 	k.Store.Wait = o.LockTimeout
 	defaults, err := rules.Defaults()
 	return &Prepared{
-		host:     h,
+		loader:   loader,
 		loaded:   l,
 		lookup:   k,
 		client:   k.Client,
@@ -177,8 +177,8 @@ func (p *Prepared) releases() releases.Set {
 
 func (p *Prepared) hideLiveSecrets(secrets *mask.Secrets) {
 	p.liveSecrets = p.liveSecrets.With(secrets)
-	if p.host.Hide != nil {
-		p.host.Hide(secrets)
+	if p.loader.Hide != nil {
+		p.loader.Hide(secrets)
 	}
 }
 
@@ -224,7 +224,7 @@ func (p *Prepared) build(ctx context.Context) error {
 		return err
 	}
 	options := input.BuildOptions{Client: p.client, Namespaces: p.targets.listNamespaces(), History: p.releases().History, Images: deployed}
-	built, err := p.host.Build(ctx, p.loaded, options)
+	built, err := p.loader.Build(ctx, p.loaded, options)
 	if err != nil {
 		return err
 	}

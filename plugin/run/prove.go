@@ -34,7 +34,7 @@ func (r *Run) proveRollback(ctx context.Context, held locks) error {
 	if err != nil || len(remaining) == 0 {
 		return errors.Join(err, plan.UncheckedError(r.planned.Plan.Leftover))
 	}
-	failed := []error{fmt.Errorf("the cluster doesn't match revision %d", r.target.Number)}
+	failed := []error{fmt.Errorf("the cluster doesn't match revision %d", r.destination.Number)}
 	for _, l := range remaining {
 		failed = append(failed, fmt.Errorf("not rolled back: %s", l))
 	}

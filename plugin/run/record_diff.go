@@ -25,8 +25,8 @@ type RecordDiff struct {
 
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
 // read live objects.
-func CompareWithRecords(ctx context.Context, h *input.Loader, s input.Source) (*RecordDiff, error) {
-	p, err := prepare(ctx, h, Options{Source: s, DryRun: true}, h.Clock.Now(), false)
+func CompareWithRecords(ctx context.Context, loader *input.Loader, s input.Source) (*RecordDiff, error) {
+	p, err := prepare(ctx, loader, Options{Source: s, DryRun: true}, loader.Clock.Now(), false)
 	if err != nil {
 		return nil, err
 	}

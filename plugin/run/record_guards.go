@@ -19,7 +19,7 @@ func (p *Prepared) checkFrozen(o Options) error {
 		rec := p.records[name]
 		if rec.Freeze != nil && !o.DryRun && (o.Plan.Destroys || p.loaded.Selected[name]) {
 			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s state unlock %s%s",
-				describeFreeze(rec), p.host.Program, host.QuoteArgument(rec.Address().String()), p.store.ClusterFlags)
+				describeFreeze(rec), p.loader.Program, host.QuoteArgument(rec.Address().String()), p.store.ClusterFlags)
 		}
 	}
 	return nil

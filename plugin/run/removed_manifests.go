@@ -9,9 +9,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -27,7 +27,7 @@ type removedManifest struct {
 
 // isRenamed reports whether one manifest builds all its objects.
 func (m removedManifest) isRenamed() bool {
-	return m.objects > 0 && m.inherited == m.objects && records.CheckRenamable(m.record) == nil
+	return m.objects > 0 && m.inherited == m.objects && edit.CheckRenamable(m.record) == nil
 }
 
 // findRemovedManifests looks for removed manifests, once in a run. Without a project, a record may
@@ -39,7 +39,7 @@ func (p *Prepared) findRemovedManifests(ctx context.Context) {
 	p.hasSearched = true
 	found, err := p.lookup.FindRemoved(ctx)
 	for _, at := range found {
-		rec, readErr := p.lookup.Reader.Find(ctx, at.Manifest, at.Environment)
+		rec, readErr := p.lookup.Reader.Find(ctx, at.Manifest, at.Qualifier)
 		err = errors.Join(err, readErr)
 		if readErr == nil && rec.Exists {
 			p.removed = append(p.removed, findHeir(rec, p.results))
@@ -100,7 +100,7 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 
 func (p *Prepared) describeRemoved(m removedManifest) string {
 	name := m.record.Manifest
-	program := p.host.Program
+	program := p.loader.Program
 	cluster := p.store.ClusterFlags
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
 	rec := p.records[m.heir]
@@ -111,7 +111,7 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	flags := ""
 	if m.record.IsInstallation {
 		name = m.record.Address().String()
-	} else if environment := m.record.Environment; environment != "" {
+	} else if environment := m.record.Qualifier; environment != "" {
 		flags = " -e " + environment
 	}
 	if p.loaded.File.Path != input.DefaultFile {
@@ -147,7 +147,7 @@ func (r *Run) finishKilledMoves(ctx context.Context) {
 		if m.Record.OldCopy == nil {
 			continue
 		}
-		if err := r.planned.lookup.FinishMove(ctx, m.Record); err != nil {
+		if err := edit.FinishMove(ctx, r.planned.lookup, m.Record); err != nil {
 			r.result.AddWarning("%v", err)
 		}
 	}
@@ -159,7 +159,7 @@ func (r *Run) finishRenames(ctx context.Context) error {
 	for _, m := range r.planned.removed {
 		old := m.record
 		if m.isRenamed() && r.planned.loaded.Selected[m.heir] {
-			failed = append(failed, r.planned.lookup.RenameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.planned.loaded.Source.Environment)))
+			failed = append(failed, edit.RenameTo(ctx, r.planned.lookup, old.Address(), m.heir, cmp.Or(old.Qualifier, r.planned.loaded.Source.Environment)))
 		}
 	}
 	return errors.Join(failed...)

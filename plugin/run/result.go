@@ -49,8 +49,8 @@ type Result struct {
 	IsUnchanged bool
 	// HasFailedObjects is set if the run has tried to write, and an object or a hook didn't succeed.
 	HasFailedObjects bool
-	// Target is the revision that a rollback returns to, or 0.
-	Target int
+	// Destination is the revision that a rollback returns to, or 0.
+	Destination int
 	// Confirmed has the manifests that got a good revision because their objects have become ready.
 	Confirmed      []string
 	RemovedRecords []string

@@ -33,9 +33,9 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 	masker.Secrets = p.Plan.Secrets
 	m := p.Plan.Manifests[slices.IndexFunc(p.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == manifest })]
 	rev := history.Revision{
-		Time: r.host.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
-		User: cmp.Or(r.origin.Username, history.LocalUser(r.host.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
-		JobURL: r.host.Identity.JobURL, Message: masker.Scrub(r.options.Message),
+		Time: r.loader.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
+		User: cmp.Or(r.origin.Username, history.LocalUser(r.loader.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
+		JobURL: r.loader.Identity.JobURL, Message: masker.Scrub(r.options.Message),
 		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
 		Overrides: r.describeOverrides(manifest),
 		Settings: history.Settings{
@@ -44,7 +44,7 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.RecreateRuns,
 		},
 	}
-	to := r.target
+	to := r.destination
 	if to != nil {
 		rev.RollbackTo = to.Number
 		rev.RollbackFrom = r.currentRevision

@@ -16,12 +16,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -44,8 +44,8 @@ type RollbackOptions struct {
 
 // PlanRollback plans to return the one manifest of o.Source to a revision of its history. It
 // builds no files, and writes nothing.
-func PlanRollback(ctx context.Context, h *input.Loader, o Options, back RollbackOptions) (*Run, error) {
-	names, file, err := h.FindRecorded(o.Source)
+func PlanRollback(ctx context.Context, loader *input.Loader, o Options, back RollbackOptions) (*Run, error) {
+	names, file, err := loader.FindRecorded(o.Source)
 	if err != nil {
 		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s", err, input.DefaultFile)
 	}
@@ -54,8 +54,8 @@ func PlanRollback(ctx context.Context, h *input.Loader, o Options, back Rollback
 	}
 	name := names[0]
 	makePlan := func(ctx context.Context, r *Run) (*Planned, error) {
-		if r.target != nil { // if another run makes this one plan again, the target must not move
-			r.back.To = r.target.Number
+		if r.destination != nil { // if another run makes this one plan again, the target must not move
+			r.back.To = r.destination.Number
 		}
 		planned, err := r.planReturn(ctx, file, name, r.back)
 		if err != nil {
@@ -65,7 +65,7 @@ func PlanRollback(ctx context.Context, h *input.Loader, o Options, back Rollback
 	}
 	o.Plan.Refresh = true
 	o.Plan.Restores = true
-	return Run{options: o, host: h, plan: makePlan, back: back}.start(ctx)
+	return Run{options: o, loader: loader, plan: makePlan, back: back}.start(ctx)
 }
 
 // SecretsQuestion returns the question whether a refused rollback should restore secret values. It is empty if the
@@ -79,7 +79,7 @@ func (r *Run) SecretsQuestion() string {
 	if len(restorable) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Revision %d has other secret values in %s. They may have been revoked since.\nRestore them too", r.target.Number, wording.List(restorable, maxRefusals))
+	return fmt.Sprintf("Revision %d has other secret values in %s. They may have been revoked since.\nRestore them too", r.destination.Number, wording.List(restorable, maxRefusals))
 }
 
 // WithSecrets plans a rollback again, and restores the secret values too.
@@ -102,7 +102,7 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 	timeline := rollback.Timeline(past.Revisions)
 	numbers := []int{back.To}
 	if back.To == 0 {
-		numbers, err = timeline.ListTargets(past.HasRun)
+		numbers, err = timeline.ListDestinations(past.HasRun)
 		if err != nil {
 			return nil, p.suggestHistory(name, host.Refuse("%w", err))
 		}
@@ -115,23 +115,23 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 		}
 	}
 	for _, number := range numbers {
-		target, err := p.readTarget(past, number)
+		destination, err := p.readDestination(past, number)
 		if err != nil {
 			return nil, p.suggestHistory(name, err)
 		}
-		target.OnlyNamespace = onlyNamespace
-		target.RestoresSecrets = back.RestoreSecrets
-		if target.IsOfOtherInstallation() {
+		destination.OnlyNamespace = onlyNamespace
+		destination.RestoresSecrets = back.RestoreSecrets
+		if destination.IsOfOtherInstallation() {
 			continue
 		}
-		planned, err := p.planRestoration(ctx, target, timeline.Current(), r.options.Plan, back.KeepSecrets)
+		planned, err := p.planRestoration(ctx, destination, timeline.Current(), r.options.Plan, back.KeepSecrets)
 		if err != nil {
 			return nil, err
 		}
 		isLive := planned.restoration.IsLive(planned.Plan)
 		if chosen == nil || !isLive {
 			chosen = planned
-			r.target = &target.Revision
+			r.destination = &destination.Revision
 			r.currentRevision = timeline.Current().Number
 		}
 		if !isLive || len(numbers) == 1 {
@@ -153,7 +153,7 @@ func (p *Prepared) suggestHistory(manifest string, err error) error {
 // prepareRollback reads the record and the key for its hashes. A tazuna.yaml only selects and guards
 // the cluster.
 func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name string) (*Prepared, error) {
-	p, err := newPrepared(ctx, r.host, file, r.options)
+	p, err := newPrepared(ctx, r.loader, file, r.options)
 	if err != nil {
 		return nil, err
 	}
@@ -199,42 +199,42 @@ func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
 	return err
 }
 
-// readTarget returns a revision with its objects, and the settings for the record after the rollback.
-func (p *Prepared) readTarget(past *history.History, number int) (target rollback.Target, err error) {
+// readDestination returns a revision with its objects, and the settings for the record after the rollback.
+func (p *Prepared) readDestination(past *history.History, number int) (destination rollback.Destination, err error) {
 	timeline := rollback.Timeline(past.Revisions)
-	target = rollback.Target{Record: p.records[past.Manifest], HashKey: p.hasher.Key, WasRecorded: past.HasHad}
-	target.Revision, err = past.Find(number)
+	destination = rollback.Destination{Record: p.records[past.Manifest], HashKey: p.hasher.Key, WasRecorded: past.HasHad}
+	destination.Revision, err = past.Find(number)
 	if err != nil {
-		return target, err
+		return destination, err
 	}
 	now := timeline.Current().Settings
-	if target.Imported != "" { // it was made without these settings
-		target.Settings.Rules = now.Rules
-		target.Settings.RecreateRuns = now.RecreateRuns
+	if destination.Imported != "" { // it was made without these settings
+		destination.Settings.Rules = now.Rules
+		destination.Settings.RecreateRuns = now.RecreateRuns
 	}
-	target.Settings.Renderings = timeline.RestoreRenderings(target.Revision, target.Record)
-	target.Entries, err = past.Objects(number)
-	return target, err
+	destination.Settings.Renderings = timeline.RestoreRenderings(destination.Revision, destination.Record)
+	destination.Entries, err = past.Objects(number)
+	return destination, err
 }
 
 // planRestoration compares the objects of a revision with the cluster. It works on a copy of p.
-func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, current history.Revision, policy planner.Policy, keepsSecrets bool) (*Planned, error) {
+func (p *Prepared) planRestoration(ctx context.Context, destination rollback.Destination, current history.Revision, policy planner.Policy, keepsSecrets bool) (*Planned, error) {
 	p = new(*p)
-	target.DeletesClaims = policy.PruneProtected
-	policy.RecreateRuns = target.Settings.RecreateRuns
-	back, err := p.restore(ctx, target)
+	destination.DeletesClaims = policy.PruneProtected
+	policy.RecreateRuns = destination.Settings.RecreateRuns
+	back, err := p.restore(ctx, destination)
 	if err != nil {
 		return nil, err
 	}
-	p.rules, err = p.restoreRules(target.Revision, current)
+	p.rules, err = p.restoreRules(destination.Revision, current)
 	if err != nil {
 		return nil, err
 	}
 	p.restoration = back
 	p.hasher = back.Hasher(rules.HiddenBy(p.rules))
-	p.addRecorded(target.Record, planner.Input{
+	p.addRecorded(destination.Record, planner.Input{
 		Objects: back.Objects, Kept: back.Kept, Refused: maps.Clone(back.Refused), Hidden: back.MaskRules(),
-		DefaultNamespace: cmp.Or(target.Settings.DefaultNamespace, target.Record.DefaultNamespace),
+		DefaultNamespace: cmp.Or(destination.Settings.DefaultNamespace, destination.Record.DefaultNamespace),
 	})
 	planned, err := p.plan(ctx, policy)
 	if err == nil && back.LeaveUnwritable(planned.Plan) {
@@ -253,12 +253,12 @@ func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, 
 }
 
 // restore returns the desired objects of a revision. If secret values have changed since, that takes further reads.
-func (p *Prepared) restore(ctx context.Context, target rollback.Target) (*rollback.Restoration, error) {
-	live, err := p.readLive(ctx, target.ToRead())
+func (p *Prepared) restore(ctx context.Context, destination rollback.Destination) (*rollback.Restoration, error) {
+	live, err := p.readLive(ctx, destination.ToRead())
 	if err != nil {
 		return nil, err
 	}
-	back := target.Restore(live)
+	back := destination.Restore(live)
 	namespaces := sets.New[string]()
 	for _, ref := range back.ListOtherValues() {
 		namespaces.Insert(ref.Namespace)
@@ -266,7 +266,7 @@ func (p *Prepared) restore(ctx context.Context, target rollback.Target) (*rollba
 	if len(namespaces) == 0 {
 		return back, nil
 	}
-	followers, err := p.readLive(ctx, target.ListFollowers())
+	followers, err := p.readLive(ctx, destination.ListFollowers())
 	if err != nil {
 		return nil, err
 	}
@@ -274,8 +274,8 @@ func (p *Prepared) restore(ctx context.Context, target rollback.Target) (*rollba
 	if err := findFailedRead(live); err != nil {
 		return nil, err
 	}
-	target.Earlier = p.readEarlierValues(ctx, target.Record.Manifest, namespaces.Delete(""), &p.remarks)
-	return target.Restore(live), nil
+	destination.Earlier = p.readEarlierValues(ctx, destination.Record.Manifest, namespaces.Delete(""), &p.remarks)
+	return destination.Restore(live), nil
 }
 
 // findFailedRead returns an error if the request for a built-in object has failed. Without that object, a caBundle or
@@ -318,7 +318,7 @@ func (p *Prepared) readLive(ctx context.Context, entries []state.Entry) (map[obj
 
 // restoreRules returns the rules that the files of the target had. The values that the current revision
 // masks stay masked.
-func (p *Prepared) restoreRules(target, current history.Revision) (*rules.Config, error) {
+func (p *Prepared) restoreRules(destination, current history.Revision) (*rules.Config, error) {
 	all, err := rules.Defaults()
 	if err != nil {
 		return nil, err
@@ -334,14 +334,14 @@ func (p *Prepared) restoreRules(target, current history.Revision) (*rules.Config
 		}
 		return own
 	}
-	return new(all.With(parse(target)).With(rules.Config{MaskRules: parse(current).MaskRules})), nil
+	return new(all.With(parse(destination)).With(rules.Config{MaskRules: parse(current).MaskRules})), nil
 }
 
 // restoreDeleteHooks returns the deletion hooks for the record after a rollback. The hooks of later
 // releases stay while objects are left over, or if the revision doesn't know its own.
-func restoreDeleteHooks(target history.Revision, rec *state.Record, p *plan.Plan) []state.ReleaseHooks {
-	hooks := append([]state.ReleaseHooks{}, target.Settings.DeleteHooks...)
-	if len(p.Leftover) > 0 || target.Imported != "" {
+func restoreDeleteHooks(destination history.Revision, rec *state.Record, p *plan.Plan) []state.ReleaseHooks {
+	hooks := append([]state.ReleaseHooks{}, destination.Settings.DeleteHooks...)
+	if len(p.Leftover) > 0 || destination.Imported != "" {
 		hooks = append(hooks, state.Missing(rec.DeleteHooks, hooks)...)
 	}
 	return hooks

@@ -68,7 +68,7 @@ func (p *Planned) readHistory(ctx context.Context, rec *state.Record) *history.H
 
 // findManifestsToRollBack returns the manifests of a failed apply that have a good revision to return to.
 func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
-	if r.options.Plan.Destroys || r.target != nil || r.options.Atomic {
+	if r.options.Plan.Destroys || r.destination != nil || r.options.Atomic {
 		return nil
 	}
 	for _, m := range r.planned.Plan.Manifests {
@@ -120,7 +120,7 @@ func (r *Run) findRetryFlags() string {
 		}
 		wanted = append(wanted, name)
 	}
-	text := fmt.Sprintf(" --to %d", r.target.Number)
+	text := fmt.Sprintf(" --to %d", r.destination.Number)
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		if flags[flag] {
 			text += " " + flag

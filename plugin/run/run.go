@@ -63,7 +63,7 @@ type Options struct {
 // destroying and adopting only differ in their plan.
 type Run struct {
 	options Options
-	host    *input.Loader
+	loader  *input.Loader
 	// plan returns a new plan. It is called again if another run has changed a record in the
 	// meantime.
 	plan func(ctx context.Context, r *Run) (*Planned, error)
@@ -73,8 +73,8 @@ type Run struct {
 	started time.Time
 	// forbiddenErr lists the rights that the user lacks. obstacleErr is any other reason not to write.
 	forbiddenErr, obstacleErr error
-	// target is nil unless the run is a rollback.
-	target          *history.Revision
+	// destination is nil unless the run is a rollback.
+	destination     *history.Revision
 	currentRevision int
 	back            RollbackOptions
 
@@ -95,8 +95,8 @@ type Run struct {
 }
 
 // PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
-func PlanApply(ctx context.Context, h *input.Loader, o Options) (*Run, error) {
-	return Run{options: o, host: h, started: h.Clock.Now(), plan: planApply}.start(ctx)
+func PlanApply(ctx context.Context, loader *input.Loader, o Options) (*Run, error) {
+	return Run{options: o, loader: loader, started: loader.Clock.Now(), plan: planApply}.start(ctx)
 }
 
 func planApply(ctx context.Context, r *Run) (*Planned, error) {
@@ -105,7 +105,7 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	if err := o.Saved.checkValueKeys(o.Source.Overrides); err != nil {
 		return nil, err
 	}
-	p, err := prepare(ctx, r.host, o, r.started, true)
+	p, err := prepare(ctx, r.loader, o, r.started, true)
 	if err != nil {
 		return nil, err
 	}
@@ -175,8 +175,8 @@ func (r *Run) Question() string {
 		return ""
 	case r.options.Plan.Destroys:
 		return "Destroy these objects"
-	case r.target != nil && hasWrites(r.planned.Plan):
-		return fmt.Sprintf("Roll back to revision %d", r.target.Number)
+	case r.destination != nil && hasWrites(r.planned.Plan):
+		return fmt.Sprintf("Roll back to revision %d", r.destination.Number)
 	case hasWrites(r.planned.Plan):
 		return "Apply these changes"
 	}
@@ -215,5 +215,5 @@ func hasWrites(p *plan.Plan) bool {
 
 // masker hides secret values in messages, including those that the rules in the files select.
 func (p *Prepared) masker(show bool) mask.Masker {
-	return p.host.Masker(show).WithRules(rules.MaskRules(p.rules))
+	return p.loader.Masker(show).WithRules(rules.MaskRules(p.rules))
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
 
 // A run that writes has a question. Other runs end with a reason, or because nothing has
@@ -33,7 +33,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		destroys bool
 		question string
 		fails    string
-		verdict  apply.Verdict
+		verdict  apply.RunVerdict
 	}{
 		"changes":                       {plan: plan.Plan{Objects: []*plan.Object{update}}, question: "Apply these changes"},
 		"changes and a refused object":  {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, question: "Apply these changes"},
@@ -47,10 +47,10 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, OrderErr: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := &input.Loader{Host: host.Host{Clock: clock.RealClock{}}}
+			loader := &input.Loader{Host: host.Host{Clock: clock.RealClock{}}}
 			c.options.Plan.Destroys = c.destroys
-			r, err := Run{options: c.options, host: h, plan: func(context.Context, *Run) (*Planned, error) {
-				return &Planned{Prepared: &Prepared{host: h, loaded: input.Source{}.WithoutFiles(), lookup: &records.Lookup{}}, Plan: &c.plan}, nil
+			r, err := Run{options: c.options, loader: loader, plan: func(context.Context, *Run) (*Planned, error) {
+				return &Planned{Prepared: &Prepared{loader: loader, loaded: input.Source{}.WithoutFiles(), lookup: &records.Lookup{}}, Plan: &c.plan}, nil
 			}}.start(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, c.question, r.Question())

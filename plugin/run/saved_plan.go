@@ -70,7 +70,7 @@ func (p *Planned) DescribeObstacle() string {
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
 // allows any source.
 func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource) (*saved.File, error) {
-	key, from, err := planKey(p.host, p.hasher, keyFrom)
+	key, from, err := planKey(p.loader, p.hasher, keyFrom)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 		return nil, err
 	}
 	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: p.masker(false)}, saved.About{
-		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HooksToSave(p.Plan), Releases: p.releases().ToSave(),
+		Created: p.loader.Clock.Now(), ToolVersion: p.loader.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HooksToSave(p.Plan), Releases: p.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
 		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply", err, PlanKeyVariable, minPlanKey)
@@ -94,8 +94,8 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 
 // planKey returns the hash key for a saved plan and its source. required is the source to use. If
 // it is nil, the environment is preferred to the cluster.
-func planKey(h *input.Loader, hasher mask.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
-	secret := h.Getenv(PlanKeyVariable)
+func planKey(loader *input.Loader, hasher mask.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
+	secret := loader.Getenv(PlanKeyVariable)
 	from := saved.KeyNone
 	switch {
 	case required != nil:

@@ -31,8 +31,8 @@ func TestPlanKey(t *testing.T) {
 		"saved with the environment's key":      {"0123456789abcdef", nil, &environment, environment, ""},
 		"the environment's key is missing":      {"", []byte("k"), &environment, environment, PlanKeyVariable},
 	} {
-		h := &input.Loader{Host: host.Host{Getenv: func(string) string { return c.variable }}}
-		key, from, err := planKey(h, mask.Hasher{Key: c.hashKey}, c.source)
+		loader := &input.Loader{Host: host.Host{Getenv: func(string) string { return c.variable }}}
+		key, from, err := planKey(loader, mask.Hasher{Key: c.hashKey}, c.source)
 		if c.fails != "" {
 			require.ErrorContains(t, err, c.fails, name)
 			continue

@@ -215,7 +215,7 @@ func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Run
 	namespace := cmp.Or(p.findInput(manifest).DefaultNamespace, p.targets[manifest].Namespace)
 	policy.WaitRules = p.rules.WaitRules
 	return hooks.Runner{
-		Cluster: p.client, Clock: p.host.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,
+		Cluster: p.client, Clock: p.loader.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,
 	}
 }
 

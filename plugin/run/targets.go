@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -52,7 +52,7 @@ func (all targets) checkAssumed(k *records.Lookup, selected map[string]bool) err
 
 // hasSameRecords reports whether two plans of a run mean the same records.
 func (all targets) hasSameRecords(others targets) bool {
-	return maps.EqualFunc(all, others, func(a, b target.Target) bool { return a.Environment == b.Environment })
+	return maps.EqualFunc(all, others, func(a, b target.Target) bool { return a.Qualifier == b.Qualifier })
 }
 
 // findTarget sets the target and the record of a manifest.
@@ -85,7 +85,7 @@ func buildForTargets(ctx context.Context, p *Prepared, o Options) error {
 		return err
 	}
 	if !likely.hasSameRecords(p.targets) {
-		if err := p.host.WithoutNotices(build); err != nil {
+		if err := p.loader.WithoutNotices(build); err != nil {
 			return err
 		}
 	}
@@ -94,7 +94,7 @@ func buildForTargets(ctx context.Context, p *Prepared, o Options) error {
 		return err
 	}
 	if useRenamedRecords(ctx, p) || continues {
-		return p.host.WithoutNotices(build)
+		return p.loader.WithoutNotices(build)
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func findBuildTargets(ctx context.Context, p *Prepared, o Options) error {
 		q.Built = p.built[name]
 		err := p.findTarget(ctx, q)
 		if host.IsRefused(ctx, err) && !p.loaded.Selected[name] { // the run doesn't write it, so any record serves
-			q.Suffix = new("")
+			q.Qualifier = new("")
 			q.Built = nil
 			err = p.findTarget(ctx, q)
 		}
@@ -198,12 +198,12 @@ func findTargetsToDestroy(ctx context.Context, p *Prepared, names []string) erro
 	if withStrays == nil || !p.loaded.File.DescribesProject {
 		return nil
 	}
-	built, err := p.host.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})
+	built, err := p.loader.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})
 	if err == nil {
 		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: p.client}, withStrays.Namespace)
 	}
 	if err != nil {
-		return fmt.Errorf("find the objects of environment %s: %w", withStrays.Environment, err)
+		return fmt.Errorf("find the objects of environment %s: %w", withStrays.Qualifier, err)
 	}
 	_, err = continueRecords(ctx, p, target.Undo, built.Results)
 	return err

@@ -62,7 +62,7 @@ func (r *Run) runTests(ctx context.Context, tests []config.Test) error {
 // runCompiled runs the tests in order until one fails.
 func (r *Run) runCompiled(ctx context.Context, tests []*filetest.Test) error {
 	for _, t := range tests {
-		if err := t.Run(ctx, r.planned.client, r.host.Clock); err != nil {
+		if err := t.Run(ctx, r.planned.client, r.loader.Clock); err != nil {
 			return err
 		}
 		r.observer.TestPassed(t.String())

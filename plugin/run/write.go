@@ -20,8 +20,8 @@ func (r *Run) Execute(ctx context.Context, o Observer) (*Result, error) {
 	if err == nil && !r.options.DryRun {
 		err = r.explainStop(ctx, r.write(ctx))
 	}
-	if r.target != nil {
-		r.result.Target = r.target.Number
+	if r.destination != nil {
+		r.result.Destination = r.destination.Number
 	}
 	r.result.HasFailedObjects = r.ended != nil && r.ended.Verdict != apply.VerdictDone && ctx.Err() == nil
 	r.result.Plan, r.result.LastEvents, r.result.Next = r.planned.Plan, r.listLastEvents(ctx, err), r.findNextCommands(ctx, err)
@@ -71,7 +71,7 @@ func (r *Run) write(ctx context.Context) error {
 		err = r.finishDestroy(ctx, held, runErr)
 	case runErr != nil:
 		err = runErr
-	case r.target != nil:
+	case r.destination != nil:
 		err = r.proveRollback(ctx, held)
 	default:
 		err = r.finishApply(ctx)

@@ -73,10 +73,10 @@ func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 	mask := r.planned.masker(r.options.ShowSecrets)
 	return &apply.Executor{
 		Client: p.client, Sessions: held.sessions(), Policy: policy,
-		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
+		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.loader.Clock,
 		Logs: p.client, Replan: p.replan, Holders: p.listOutsideHolders, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
 		Admitted:  p.result.Admitted,
-		FindUsers: deletion.Recheck(p.client, p.Plan, p.result.Planner.Policy.Policy, r.host.Clock.Now),
+		FindUsers: deletion.Recheck(p.client, p.Plan, p.result.Planner.Policy.Policy, r.loader.Clock.Now),
 		Metadata:  state.Metadata{GitCommitHash: r.origin.Commit},
 	}
 }

@@ -141,7 +141,7 @@ func (s *Store) newLease(at Address, operation string) (*lease, error) {
 		clock:    s.clock(),
 		manifest: at.Name(),
 		address:  at,
-		holder:   s.Identity.holder(operation, at.Environment),
+		holder:   s.Identity.holder(operation, at.Qualifier),
 		session:  hex.EncodeToString(name),
 		renewing: make(chan struct{}, 1),
 	}, nil

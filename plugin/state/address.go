@@ -14,8 +14,9 @@ import (
 // Reader.Find knows that place. A literal means the objects that are named after the manifest.
 type Address struct {
 	Manifest string
-	// Environment is empty for a record without one.
-	Environment string
+	// Qualifier tells the records of a manifest apart. It is the name of an environment, or the namespace of a
+	// further installation. It is empty for the first installation. Stored fields call it "environment".
+	Qualifier string
 
 	// name replaces Manifest in the names of the objects, unless it is empty.
 	name string
@@ -28,28 +29,28 @@ type Address struct {
 // Name returns the suffix of the names of the record's objects. Older versions read it as the manifest.
 func (a Address) Name() string { return cmp.Or(a.name, a.Manifest) }
 
-// String returns MANIFEST or MANIFEST/ENVIRONMENT.
-func (a Address) String() string { return strings.TrimSuffix(a.Manifest+"/"+a.Environment, "/") }
+// String returns MANIFEST or MANIFEST/QUALIFIER.
+func (a Address) String() string { return strings.TrimSuffix(a.Manifest+"/"+a.Qualifier, "/") }
 
 // ApplySetID returns the value of PartOfLabel for the objects of the record.
 func (a Address) ApplySetID() string { return ApplySetID(StateName(a.Name()), a.Home.String()) }
 
-func (h Home) newAddress(manifest, environment, name string) Address {
+func (h Home) newAddress(manifest, qualifier, name string) Address {
 	if name == manifest {
 		name = ""
 	}
-	return Address{Manifest: manifest, Environment: environment, name: name, Home: h}
+	return Address{Manifest: manifest, Qualifier: qualifier, name: name, Home: h}
 }
 
 func compareAddresses(a, b Address) int {
-	return cmp.Or(cmp.Compare(a.Manifest, b.Manifest), cmp.Compare(a.Environment, b.Environment), cmp.Compare(a.name, b.name))
+	return cmp.Or(cmp.Compare(a.Manifest, b.Manifest), cmp.Compare(a.Qualifier, b.Qualifier), cmp.Compare(a.name, b.name))
 }
 
 var invalidInName = regexp.MustCompile(`[^a-z0-9]+`)
 
 // chooseOwnName returns the first free name for a record that can't have its manifest's name.
-func chooseOwnName(manifest, environment string, isTaken func(name string) bool) string {
-	base := strings.TrimSuffix(manifest+invalidInName.ReplaceAllString("-"+strings.ToLower(environment), "-"), "-")
+func chooseOwnName(manifest, qualifier string, isTaken func(name string) bool) string {
+	base := strings.TrimSuffix(manifest+invalidInName.ReplaceAllString("-"+strings.ToLower(qualifier), "-"), "-")
 	name := base
 	for n := 2; name == manifest || isTaken(name); n++ {
 		name = base + "-" + strconv.Itoa(n)

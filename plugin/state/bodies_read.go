@@ -29,9 +29,9 @@ type storedBodies struct {
 }
 
 // selectEntries returns the entries that name an environment as their owner.
-func (b storedBodies) selectEntries(environment string) (own []bodyEntry) {
+func (b storedBodies) selectEntries(qualifier string) (own []bodyEntry) {
 	for _, e := range b.entries {
-		if e.Owner != nil && *e.Owner == environment {
+		if e.Owner != nil && *e.Owner == qualifier {
 			own = append(own, e)
 		}
 	}
@@ -39,12 +39,12 @@ func (b storedBodies) selectEntries(environment string) (own []bodyEntry) {
 }
 
 // selectRenderings returns the renderings of an environment. Without an owner, the namespace decides.
-func (b storedBodies) selectRenderings(environment string, g *group, wroteLast bool) (own []Rendering) {
+func (b storedBodies) selectRenderings(qualifier string, g *group, wroteLast bool) (own []Rendering) {
 	if len(b.parts) == 0 {
 		return nil
 	}
 	for _, r := range renderings(b.parts[0].live) {
-		if (r.Owner == nil && !g.isOfOthers(r.Namespace, environment)) || (r.Owner != nil && *r.Owner == environment) {
+		if (r.Owner == nil && !g.isOfOthers(r.Namespace, qualifier)) || (r.Owner != nil && *r.Owner == qualifier) {
 			r.IsBorrowed = r.IsBorrowed || (r.Owner == nil && !wroteLast)
 			own = append(own, r.Rendering)
 		}

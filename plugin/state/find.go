@@ -23,31 +23,31 @@ func (r *Reader) FindFirst(ctx context.Context, manifest string) *Record {
 
 // Find returns the record of a manifest in an environment, or the one without an environment. A record that
 // doesn't exist has the first free name.
-func (r *Reader) Find(ctx context.Context, manifest, environment string) (*Record, error) {
-	listed, err := r.listManifest(ctx, manifest, environment)
+func (r *Reader) Find(ctx context.Context, manifest, qualifier string) (*Record, error) {
+	listed, err := r.listManifest(ctx, manifest, qualifier)
 	if err != nil {
 		return nil, err
 	}
-	isOwn := func(h Header) bool { return h.Environment == environment && h.name != "" }
+	isOwn := func(h Header) bool { return h.Qualifier == qualifier && h.name != "" }
 	i := slices.IndexFunc(listed, isOwn)
 	if i >= 0 {
 		return r.readWithSiblings(ctx, listed[i].Address, listed)
 	}
 	plain, err := r.readGroup(ctx, manifest)
-	if err != nil && (!apierrors.IsForbidden(err) || (environment == "" && len(listed) == 0)) {
+	if err != nil && (!apierrors.IsForbidden(err) || (qualifier == "" && len(listed) == 0)) {
 		return nil, err
 	}
 	listed = plain.correctHeaders(manifest, listed)
 	for _, h := range slices.Backward(listed) { // an own name sorts after the plain one
-		if h.Environment == environment {
+		if h.Qualifier == qualifier {
 			return r.readWithSiblings(ctx, h.Address, listed)
 		}
 	}
 	_, listErr := r.List(ctx)
-	if plain == nil && (listErr != nil || slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == "" })) {
+	if plain == nil && (listErr != nil || slices.ContainsFunc(listed, func(h Header) bool { return h.Qualifier == "" })) {
 		return nil, err // the unreadable record may be that of the environment
 	}
-	return r.newRecord(ctx, r.store.Home.newAddress(manifest, environment, ""), plain, listed), nil
+	return r.newRecord(ctx, r.store.Home.newAddress(manifest, qualifier, ""), plain, listed), nil
 }
 
 // FindAll returns the addresses of all records of a manifest. Read reports those that can't be read.
@@ -70,7 +70,7 @@ func (r *Reader) FindHeaders(ctx context.Context, manifest, likely string) ([]He
 // compactHeaders returns one header for each environment. An own name wins over the plain one.
 func compactHeaders(sorted []Header) (all []Header) {
 	for i, h := range sorted {
-		if i+1 == len(sorted) || sorted[i+1].Environment != h.Environment {
+		if i+1 == len(sorted) || sorted[i+1].Qualifier != h.Qualifier {
 			all = append(all, h)
 		}
 	}
@@ -86,17 +86,17 @@ func listAddresses(sorted []Header) (all []Address) {
 
 // listManifest returns the headers of a manifest. If the user may not list ConfigMaps, it only looks
 // for the usual name of the environment.
-func (r *Reader) listManifest(ctx context.Context, manifest, environment string) ([]Header, error) {
+func (r *Reader) listManifest(ctx context.Context, manifest, qualifier string) ([]Header, error) {
 	_, err := r.List(ctx)
 	if !apierrors.IsForbidden(err) {
 		return r.byManifest[manifest], err
 	}
-	if environment == "" {
+	if qualifier == "" {
 		return nil, nil
 	}
-	at := r.store.Home.newAddress(manifest, environment, chooseOwnName(manifest, environment, r.wanted.Has))
+	at := r.store.Home.newAddress(manifest, qualifier, chooseOwnName(manifest, qualifier, r.wanted.Has))
 	g, err := r.readGroup(ctx, at.name)
-	if err == nil && g.manifest == manifest && g.records[environment] != nil {
+	if err == nil && g.manifest == manifest && g.records[qualifier] != nil {
 		return []Header{g.open(at).Header()}, nil
 	}
 	exists := false
@@ -138,7 +138,7 @@ func (r *Reader) readWithSiblings(ctx context.Context, at Address, listed []Head
 
 // newRecord returns a record that doesn't exist yet. plain is nil if the user may not read it.
 func (r *Reader) newRecord(ctx context.Context, at Address, plain *group, listed []Header) *Record {
-	if r.store.IsPreview != nil && r.store.IsPreview(at.Environment) {
+	if r.store.IsPreview != nil && r.store.IsPreview(at.Qualifier) {
 		plain = nil // the plain name stays free for an environment that lasts
 	}
 	rec := newEmptyGroup(at).open(at)
@@ -156,17 +156,17 @@ func (r *Reader) newRecord(ctx context.Context, at Address, plain *group, listed
 }
 
 func (r *Reader) addSiblings(ctx context.Context, rec *Record, listed []Header) {
-	rec.Siblings = slices.DeleteFunc(listAddresses(listed), func(at Address) bool { return at.Environment == rec.Environment })
-	if rec.OldCopy == nil && rec.name != "" && slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == rec.Environment && h.name == "" }) {
-		rec.OldCopy = &OldCopy{Manifest: rec.Manifest, Environment: rec.Environment} // an older version has stored it there again
+	rec.Siblings = slices.DeleteFunc(listAddresses(listed), func(at Address) bool { return at.Qualifier == rec.Qualifier })
+	if rec.OldCopy == nil && rec.name != "" && slices.ContainsFunc(listed, func(h Header) bool { return h.Qualifier == rec.Qualifier && h.name == "" }) {
+		rec.OldCopy = &OldCopy{Manifest: rec.Manifest, Environment: rec.Qualifier} // an older version has stored it there again
 	}
 	_, _ = r.List(ctx) // without the list, Begin refuses a name that is taken
-	rec.ownName = chooseOwnName(rec.Manifest, rec.Environment, func(name string) bool { return r.wanted.Has(name) || r.stored.Has(name) })
+	rec.ownName = chooseOwnName(rec.Manifest, rec.Qualifier, func(name string) bool { return r.wanted.Has(name) || r.stored.Has(name) })
 }
 
 // AtOwnName returns an empty record for the same environment under a free name. r is a result of Find.
 func (r *Record) AtOwnName() *Record {
-	at := r.Home.newAddress(r.Manifest, r.Environment, r.ownName)
+	at := r.Home.newAddress(r.Manifest, r.Qualifier, r.ownName)
 	return r.reopen(newEmptyGroup(at), at)
 }
 
@@ -176,7 +176,7 @@ func (r *Record) AtPlainName() *Record {
 	if r.plain == nil {
 		return nil
 	}
-	return r.reopen(r.plain, Address{Manifest: r.Manifest, Environment: r.Environment})
+	return r.reopen(r.plain, Address{Manifest: r.Manifest, Qualifier: r.Qualifier})
 }
 
 // reopen returns another record with the facts that Find has added to r.

@@ -63,12 +63,12 @@ func (all freezes) encode() string {
 }
 
 // readFreeze returns the mark of an environment, or nil. A damaged one still stops deployments.
-func readFreeze(first *shard, environment string) *Freeze {
+func readFreeze(first *shard, qualifier string) *Freeze {
 	all, isDamaged := decodeFreezes(first.annotation(annotationFreezes))
 	if isDamaged {
 		return &Freeze{User: "an unknown user", Message: "the annotation " + annotationFreezes + " is damaged"}
 	}
-	return all[environment]
+	return all[qualifier]
 }
 
 // SetFreeze sets the mark of an existing record, or removes it with nil. It doesn't wait for the lock of a
@@ -95,11 +95,11 @@ func (s *Store) writeFreeze(ctx context.Context, rec *Record, f *Freeze) error {
 	maps.Copy(annotations, u.GetAnnotations())
 	all, isDamaged := decodeFreezes(annotations[annotationFreezes])
 	if isDamaged {
-		for _, environment := range rec.Neighbours() {
-			all[environment] = rec.group.records[environment].Freeze
+		for _, qualifier := range rec.Neighbours() {
+			all[qualifier] = rec.group.records[qualifier].Freeze
 		}
 	}
-	all[rec.Environment] = f
+	all[rec.Qualifier] = f
 	if rec.succession != nil { // the cluster has the record under its earlier environment
 		all[rec.succession.from] = f
 	}
@@ -117,17 +117,17 @@ func (s *Store) writeFreeze(ctx context.Context, rec *Record, f *Freeze) error {
 func (s *Session) encodeFreezes(first *shard) string {
 	all := freezes{}
 	for _, rec := range s.findNeighbours() {
-		all[rec.Environment] = readFreeze(first, rec.Environment)
+		all[rec.Qualifier] = readFreeze(first, rec.Qualifier)
 	}
 	if !s.isDeleted {
-		all[s.record.Environment] = s.findFreeze(first)
+		all[s.record.Qualifier] = s.findFreeze(first)
 	}
 	return all.encode()
 }
 
 // findFreeze returns the mark of the record, which a user may have changed during the run.
 func (s *Session) findFreeze(first *shard) *Freeze {
-	own := readFreeze(first, s.record.Environment)
+	own := readFreeze(first, s.record.Qualifier)
 	next := s.record.succession
 	if next != nil {
 		own = cmp.Or(own, readFreeze(first, next.from))

@@ -72,13 +72,13 @@ func readMembers(shards []*shard) map[string]map[string]string {
 		if json.Unmarshal([]byte(s.annotation(AnnotationMembers)), &lists) != nil {
 			continue // its entries are assigned like those of an older version
 		}
-		for environment, list := range lists {
+		for qualifier, list := range lists {
 			for word := range strings.FieldsSeq(list) {
 				mark, _, _ := strings.Cut(word, "=")
 				if members[mark] == nil {
 					members[mark] = map[string]string{}
 				}
-				members[mark][environment] = word[len(mark):]
+				members[mark][qualifier] = word[len(mark):]
 			}
 		}
 	}
@@ -101,21 +101,21 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 		return g
 	}
 	g.manifest = cmp.Or(d.first().annotation(AnnotationRecordOf), d.manifest)
-	if environment, ok := findSoleEnvironment(d.first().live); ok {
-		g.records[environment] = whole
+	if qualifier, ok := findSoleEnvironment(d.first().live); ok {
+		g.records[qualifier] = whole
 	} else {
 		g.divide(whole, d, s.Namespaces)
 	}
-	for environment, rec := range g.records {
-		own := bodies.selectEntries(environment)
+	for qualifier, rec := range g.records {
+		own := bodies.selectEntries(qualifier)
 		if len(own) > 0 {
 			rec.fill(own, s.LazyBodies)
 		}
-		rec.Renderings = bodies.selectRenderings(environment, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
+		rec.Renderings = bodies.selectRenderings(qualifier, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
 		rec.OldCopy = rec.LastRun.OldCopy
-		rec.Freeze = readFreeze(d.first(), environment)
+		rec.Freeze = readFreeze(d.first(), qualifier)
 		rec.Manifest = g.manifest
-		rec.Environment = environment
+		rec.Qualifier = qualifier
 		rec.name = s.Home.newAddress(g.manifest, "", d.manifest).name
 		for i := range rec.Entries {
 			rec.Entries[i].Key.Manifest = g.manifest
@@ -137,33 +137,33 @@ func (g *group) divide(whole *Record, d *draft, declared map[string]string) {
 		if len(members) > 0 {
 			owners = members[foundMark(e.Key)]
 		}
-		environments := slices.Collect(maps.Keys(owners))
+		qualifiers := slices.Collect(maps.Keys(owners))
 		if len(e.environments) > 0 && (isOld || owners == nil) {
-			environments = e.environments
+			qualifiers = e.environments
 			owners = nil
 		}
-		for _, environment := range environments {
-			entries[environment] = append(entries[environment], e.withOwnHash(owners[environment]))
+		for _, qualifier := range qualifiers {
+			entries[qualifier] = append(entries[qualifier], e.withOwnHash(owners[qualifier]))
 		}
-		if len(environments) == 0 {
+		if len(qualifiers) == 0 {
 			unassigned = append(unassigned, e)
 		}
 	}
 	known := listEnvironments(d.first().live)
 	assign(entries, unassigned, whole, known, declared)
-	for _, environment := range known {
-		_, found := entries[environment]
+	for _, qualifier := range known {
+		_, found := entries[qualifier]
 		if !found && (!isOld || len(whole.Entries) == 0) { // a chart may have only hooks
-			entries[environment] = nil
+			entries[qualifier] = nil
 		}
 	}
-	for environment, list := range entries {
-		g.records[environment] = whole.WithEntries(list)
+	for qualifier, list := range entries {
+		g.records[qualifier] = whole.WithEntries(list)
 	}
-	for environment, rec := range g.records {
-		f, found := stored[environment]
+	for qualifier, rec := range g.records {
+		f, found := stored[qualifier]
 		if !found || isOld {
-			f = g.deriveFacts(environment, whole, f, len(known))
+			f = g.deriveFacts(qualifier, whole, f, len(known))
 		}
 		rec.setFacts(f)
 	}
@@ -184,11 +184,11 @@ func (e Entry) withOwnHash(suffix string) Entry {
 // open returns the record at an address, which may not exist.
 func (g *group) open(at Address) *Record {
 	if at.succession != nil {
-		g = g.withSuccession(at.Environment, at.succession)
+		g = g.withSuccession(at.Qualifier, at.succession)
 	}
-	rec := new(*cmp.Or(g.records[at.Environment], &g.blank))
+	rec := new(*cmp.Or(g.records[at.Qualifier], &g.blank))
 	rec.Manifest = at.Manifest
-	rec.Environment = at.Environment
+	rec.Qualifier = at.Qualifier
 	rec.name = at.name
 	rec.succession = at.succession
 	rec.group = g
@@ -196,19 +196,19 @@ func (g *group) open(at Address) *Record {
 }
 
 // isOfOthers reports whether only other environments have objects in a namespace.
-func (g *group) isOfOthers(namespace, environment string) bool {
+func (g *group) isOfOthers(namespace, qualifier string) bool {
 	users := g.findUsers(namespace)
-	return len(users) > 0 && !slices.Contains(users, environment)
+	return len(users) > 0 && !slices.Contains(users, qualifier)
 }
 
 // findUsers returns the environments with objects in a namespace.
-func (g *group) findUsers(namespace string) (environments []string) {
-	for environment, rec := range g.records {
+func (g *group) findUsers(namespace string) (qualifiers []string) {
+	for qualifier, rec := range g.records {
 		if rec.namespaces.Has(namespace) {
-			environments = append(environments, environment)
+			qualifiers = append(qualifiers, qualifier)
 		}
 	}
-	return environments
+	return qualifiers
 }
 
 // Neighbours returns the other environments that are stored in the objects of this record, sorted.
@@ -216,27 +216,27 @@ func (r *Record) Neighbours() []string {
 	if r.group == nil {
 		return nil
 	}
-	return sets.List(sets.KeySet(r.group.records).Delete(r.Environment))
+	return sets.List(sets.KeySet(r.group.records).Delete(r.Qualifier))
 }
 
 // NeedsMigration reports whether the record shares its objects with that of another known environment.
 func (r *Record) NeedsMigration() bool {
-	return !r.IsUnclear && slices.ContainsFunc(r.Neighbours(), func(environment string) bool { return !r.group.records[environment].IsUnclear })
+	return !r.IsUnclear && slices.ContainsFunc(r.Neighbours(), func(qualifier string) bool { return !r.group.records[qualifier].IsUnclear })
 }
 
 // FindEnvironments returns those of this record and its Neighbours that list an object. For any other
 // object it returns the only environment with objects in its namespace, or else "".
-func (r *Record) FindEnvironments(ref object.Ref) (environments []string) {
+func (r *Record) FindEnvironments(ref object.Ref) (qualifiers []string) {
 	if r.group == nil {
-		return []string{r.Environment}
+		return []string{r.Qualifier}
 	}
-	for environment, rec := range r.group.records {
+	for qualifier, rec := range r.group.records {
 		if _, isListed := rec.Find(ref); isListed {
-			environments = append(environments, environment)
+			qualifiers = append(qualifiers, qualifier)
 		}
 	}
-	if environments != nil {
-		return environments
+	if qualifiers != nil {
+		return qualifiers
 	}
 	users := r.group.findUsers(ref.Namespace)
 	if len(users) == 1 {

@@ -11,8 +11,8 @@ import (
 // findNeighbours returns the other records in the objects of the session, as the next write leaves them.
 // The caller holds s.mu, as for all methods in this file.
 func (s *Session) findNeighbours() (all []*Record) {
-	for _, environment := range s.record.Neighbours() {
-		rec := s.record.group.records[environment]
+	for _, qualifier := range s.record.Neighbours() {
+		rec := s.record.group.records[qualifier]
 		if rec.IsUnclear {
 			rec = rec.withoutClaimed(func(ref object.Ref) bool { return s.own[ref] != "" })
 		}
@@ -28,8 +28,8 @@ func (s *Session) findInNeighbours(ref object.Ref) (Entry, bool) {
 	if s.own == nil {
 		return Entry{}, false
 	}
-	for _, environment := range s.record.Neighbours() {
-		if e, isListed := s.record.group.records[environment].Find(ref); isListed {
+	for _, qualifier := range s.record.Neighbours() {
+		if e, isListed := s.record.group.records[qualifier].Find(ref); isListed {
 			return e, true
 		}
 	}
@@ -49,13 +49,13 @@ func (s *Session) setOwn(ref object.Ref, hash string) {
 func (s *Session) encodeFacts(own facts) string {
 	all := map[string]facts{}
 	for _, rec := range s.findNeighbours() {
-		all[rec.Environment] = rec.facts()
+		all[rec.Qualifier] = rec.facts()
 	}
 	if len(all) == 0 {
 		return ""
 	}
 	if !s.isDeleted {
-		all[s.record.Environment] = own
+		all[s.record.Qualifier] = own
 	}
 	text, _ := json.Marshal(all) // strings, numbers and times always encode
 	return string(text)
@@ -68,30 +68,30 @@ func (s *Session) encodeMembers(sh *shard) string {
 		return ""
 	}
 	words := map[string][]string{}
-	add := func(environment string, p place, hash string) {
+	add := func(qualifier string, p place, hash string) {
 		word := foundMark(p.key)
 		if hash != p.hash {
 			word += "=" + hash
 		}
-		words[environment] = append(words[environment], word)
+		words[qualifier] = append(words[qualifier], word)
 	}
 	for ref, places := range s.draft.places {
 		for _, p := range places {
 			hash, isListed := s.own[ref]
 			if isListed && p.shard == sh.index {
-				add(s.record.Environment, p, hash)
+				add(s.record.Qualifier, p, hash)
 			}
 			for _, rec := range neighbours {
 				e, isListed := rec.Find(ref)
 				if isListed && p.shard == sh.index {
-					add(rec.Environment, p, e.ContentHash)
+					add(rec.Qualifier, p, e.ContentHash)
 				}
 			}
 		}
 	}
 	lists := map[string]string{}
-	for environment, list := range words {
-		lists[environment] = strings.Join(slices.Sorted(slices.Values(list)), " ")
+	for qualifier, list := range words {
+		lists[qualifier] = strings.Join(slices.Sorted(slices.Values(list)), " ")
 	}
 	text, _ := json.Marshal(lists) // strings always encode
 	return string(text)
@@ -101,15 +101,15 @@ func (s *Session) encodeMembers(sh *shard) string {
 // environments of its object, so that an older version doesn't delete it for one of them.
 func (s *Session) listBodies() (all []Entry) {
 	neighbours := s.findNeighbours()
-	environments := map[object.Ref][]string{}
-	add := func(environment string, e Entry) {
+	qualifiers := map[object.Ref][]string{}
+	add := func(qualifier string, e Entry) {
 		e.Key = s.toStoredKey(e.Key)
 		e.owner = nil
 		if len(neighbours) > 0 {
-			e.owner = &environment
+			e.owner = &qualifier
 		}
-		if environment != "" {
-			environments[e.Key.Ref()] = append(environments[e.Key.Ref()], environment)
+		if qualifier != "" {
+			qualifiers[e.Key.Ref()] = append(qualifiers[e.Key.Ref()], qualifier)
 		}
 		if e.ContentHash != "" {
 			all = append(all, e)
@@ -118,15 +118,15 @@ func (s *Session) listBodies() (all []Entry) {
 	for _, rec := range neighbours {
 		for _, e := range rec.Entries {
 			if e.hasDetails() {
-				add(rec.Environment, e)
+				add(rec.Qualifier, e)
 			}
 		}
 	}
 	for _, e := range s.bodies {
-		add(s.record.Environment, e)
+		add(s.record.Qualifier, e)
 	}
 	for i, e := range all {
-		all[i].environments = environments[e.Key.Ref()]
+		all[i].environments = qualifiers[e.Key.Ref()]
 		slices.Sort(all[i].environments)
 	}
 	sortEntries(all)
@@ -137,9 +137,9 @@ func (s *Session) listBodies() (all []Entry) {
 func (s *Session) listRenderings(own []Rendering) (all []storedRendering) {
 	var owner *string
 	for _, rec := range s.findNeighbours() {
-		owner = &s.record.Environment
+		owner = &s.record.Qualifier
 		for _, r := range rec.Renderings {
-			all = append(all, storedRendering{r, &rec.Environment})
+			all = append(all, storedRendering{r, &rec.Qualifier})
 		}
 	}
 	for _, r := range own {

@@ -68,10 +68,10 @@ func describeRecords(t *testing.T, s *Store) string {
 	var words []string
 	for _, at := range all {
 		var names []string
-		for _, e := range find(t, s, "m", at.Environment).Entries {
+		for _, e := range find(t, s, "m", at.Qualifier).Entries {
 			names = append(names, e.Key.Name)
 		}
-		words = append(words, at.Environment+"="+strings.Join(slices.Sorted(slices.Values(names)), ""))
+		words = append(words, at.Qualifier+"="+strings.Join(slices.Sorted(slices.Values(names)), ""))
 	}
 	return strings.Join(words, " ")
 }

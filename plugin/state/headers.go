@@ -78,8 +78,8 @@ func (h Home) readHeaders(list []*unstructured.Unstructured) []Header {
 	for name, parts := range sortByRecord(list) {
 		first := parts[0]
 		manifest := cmp.Or(first.GetAnnotations()[AnnotationRecordOf], name)
-		for _, environment := range listEnvironments(first) {
-			all = append(all, newHeader(h.newAddress(manifest, environment, name), first))
+		for _, qualifier := range listEnvironments(first) {
+			all = append(all, newHeader(h.newAddress(manifest, qualifier, name), first))
 		}
 	}
 	slices.SortFunc(all, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })
@@ -124,8 +124,8 @@ func sortByRecord(list []*unstructured.Unstructured) map[string][]*unstructured.
 
 // listEnvironments returns the environments that the annotations of a first ConfigMap name, or else "".
 func listEnvironments(first *unstructured.Unstructured) []string {
-	if environment, ok := findSoleEnvironment(first); ok {
-		return []string{environment}
+	if qualifier, ok := findSoleEnvironment(first); ok {
+		return []string{qualifier}
 	}
 	names := sets.KeySet(readFacts(first))
 	last := lastRun(first)
@@ -136,14 +136,14 @@ func listEnvironments(first *unstructured.Unstructured) []string {
 			}
 		}
 	}
-	if environment := first.GetAnnotations()[AnnotationEnvironment]; environment != "" || len(names) == 0 {
-		names.Insert(environment)
+	if qualifier := first.GetAnnotations()[AnnotationEnvironment]; qualifier != "" || len(names) == 0 {
+		names.Insert(qualifier)
 	}
 	return sets.List(names)
 }
 
 // findSoleEnvironment returns the environment of a ConfigMap that is known to have only one record.
-func findSoleEnvironment(first *unstructured.Unstructured) (environment string, ok bool) {
+func findSoleEnvironment(first *unstructured.Unstructured) (qualifier string, ok bool) {
 	annotations := first.GetAnnotations()
 	isCurrent := lastRun(first).Format >= currentFormat || annotations[AnnotationRecordOf] != ""
 	return annotations[AnnotationEnvironment], isCurrent && annotations[AnnotationEnvironments] == ""

@@ -27,7 +27,7 @@ func (s *Session) Inherit(old *Record) {
 	s.touched = true
 	s.inheritedFreeze = old.Freeze
 	if old.Home == s.record.Home { // a record must not make a run change one in another namespace
-		s.oldCopy = &OldCopy{old.Manifest, old.Environment, old.name, old.LastRun.Time}
+		s.oldCopy = &OldCopy{old.Manifest, old.Qualifier, old.name, old.LastRun.Time}
 	}
 	s.mu.Unlock()
 	s.Describe(RunInfo{
@@ -48,7 +48,7 @@ type OldCopy struct {
 
 // Address returns the address of the old record.
 func (c *OldCopy) Address() Address {
-	return Address{Manifest: c.Manifest, Environment: c.Environment, name: c.Name}
+	return Address{Manifest: c.Manifest, Qualifier: c.Environment, name: c.Name}
 }
 
 // ForgetOldCopy notes that the old record is deleted. Save writes the change.

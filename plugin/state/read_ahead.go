@@ -76,9 +76,9 @@ func (r *Reader) Read(ctx context.Context, at Address) (*Record, error) {
 	at.Home = r.store.Home
 	g, err := r.readGroup(ctx, at.Name())
 	switch {
-	case apierrors.IsForbidden(err) && at.Environment != "":
+	case apierrors.IsForbidden(err) && at.Qualifier != "":
 		return nil, fmt.Errorf("%w\nfor environment %s of manifest %s, the user's Role in namespace %s needs these rules:\n%s",
-			err, at.Environment, at.Manifest, at.Home, at.FormatRoleRules())
+			err, at.Qualifier, at.Manifest, at.Home, at.FormatRoleRules())
 	case err != nil:
 		return nil, err
 	case g.manifest != at.Manifest:
@@ -97,7 +97,7 @@ func (r *Reader) readGroup(ctx context.Context, name string) (*group, error) {
 
 // ReadAhead prepares Find for many manifests with few requests. If the user may not list their objects,
 // it reads them one by one, several at a time. It must not run at the same time as other methods.
-func (r *Reader) ReadAhead(ctx context.Context, manifests []string, environment string) *Reader {
+func (r *Reader) ReadAhead(ctx context.Context, manifests []string, qualifier string) *Reader {
 	r.wanted = r.wanted.Union(sets.New(manifests...))
 	_, isListed := r.store.Client.(listedClient)
 	if !isListed && r.isWorthListing(ctx) {
@@ -107,11 +107,11 @@ func (r *Reader) ReadAhead(ctx context.Context, manifests []string, environment 
 	reads.SetLimit(maxParallelReads)
 	for name := range sets.New(manifests...) {
 		reads.Go(func() error {
-			if environment == "" { // the common case needs no list
+			if qualifier == "" { // the common case needs no list
 				_, err := r.readGroup(ctx, name)
 				return err
 			}
-			_, err := r.Find(ctx, name, environment)
+			_, err := r.Find(ctx, name, qualifier)
 			return err
 		})
 	}

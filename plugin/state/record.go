@@ -17,10 +17,10 @@ type Record struct {
 	Home     Home
 	// Freeze is nil unless a user has stopped deployments.
 	Freeze *Freeze
-	// Environment is empty for a record without one. IsUnclear is then set if older versions have left its
+	// Qualifier is that of the Address. If it is empty, IsUnclear may be set: older versions have then left the
 	// entries, which may belong to any environment.
-	Environment string
-	IsUnclear   bool
+	Qualifier string
+	IsUnclear bool
 	// IsInstallation and Source are the values of AnnotationInstallation and AnnotationSource.
 	IsInstallation bool
 	Source         string
@@ -84,7 +84,7 @@ type Record struct {
 
 // Address returns the address at which the record is read and written.
 func (r *Record) Address() Address {
-	return Address{r.Manifest, r.Environment, r.name, r.succession, r.Home}
+	return Address{r.Manifest, r.Qualifier, r.name, r.succession, r.Home}
 }
 
 // Namespaces returns the namespaces of the objects, sorted.

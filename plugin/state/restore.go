@@ -80,7 +80,7 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 		s.addNotes(fmt.Sprintf("the last-applied bodies can't be read: %v", err))
 	}
 	known := map[object.Ref]Entry{}
-	environments := sets.New(s.record.Environment).Delete("")
+	environments := sets.New(s.record.Qualifier).Delete("")
 	for _, b := range bodies {
 		k, err := ParseKey(b.Key)
 		if err == nil && b.ContentHash != "" {
@@ -88,7 +88,7 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 			environments.Insert(b.Environments...)
 		}
 	}
-	if len(environments) > 1 && s.record.Environment == "" {
+	if len(environments) > 1 && s.record.Qualifier == "" {
 		return nil, fmt.Errorf("manifest %s has the environments %s: use -e to choose one", s.record.Manifest, strings.Join(sets.List(environments), ", "))
 	}
 	s.mu.Lock()
@@ -97,7 +97,7 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 	for _, o := range objects {
 		e := known[o.Key.Ref()]
 		switch {
-		case len(environments) > 1 && len(e.environments) > 0 && !slices.Contains(e.environments, s.record.Environment):
+		case len(environments) > 1 && len(e.environments) > 0 && !slices.Contains(e.environments, s.record.Qualifier):
 			s.addNotes(fmt.Sprintf("%s is left out, because it belongs to environment %s", o.Key.Ref(), e.environments[0]))
 		case e.UID != "" && e.UID == o.UID:
 			s.Applied(e)

@@ -254,7 +254,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	own := facts{
 		LastRun: s.run(result), Commit: s.metadata.GitCommitHash, SyncedAt: s.metadata.LastSyncedAt, DeleteHooks: rec.DeleteHooks, IsUnclear: rec.IsUnclear,
 		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace), FieldManager: cmp.Or(s.info.FieldManager, rec.FieldManager),
-		Source: cmp.Or(s.info.Source, rec.Source), IsInstallation: rec.Environment != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
+		Source: cmp.Or(s.info.Source, rec.Source), IsInstallation: rec.Qualifier != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
 	}
 	own.CreatedNamespaces = rec.CreatedNamespaces
 	if s.info.CreatedNamespaces != nil {
@@ -269,7 +269,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 	}
 	values := map[string]string{AnnotationMembers: s.encodeMembers(sh), AnnotationEnvironment: ""}
 	if values[AnnotationMembers] == "" {
-		values[AnnotationEnvironment] = rec.Environment
+		values[AnnotationEnvironment] = rec.Qualifier
 	}
 	if rec.name != "" {
 		values[AnnotationRecordOf] = rec.Manifest
@@ -344,7 +344,7 @@ func (s *Session) run(result string) Run {
 	}
 	run.Session = s.lease.session
 	run.ListsHidden = s.listsHidden()
-	run.Environment = s.record.Environment
+	run.Environment = s.record.Qualifier
 	run.Format = currentFormat
 	run.OldCopy = s.oldCopy
 	return run

@@ -20,7 +20,7 @@ type Store struct {
 	Home        Home
 	FindMapping func(ctx context.Context, kind schema.GroupKind, version string) (cluster.Mapping, error)
 	// IsPreview reports whether an environment is declared by a pattern. It may be nil.
-	IsPreview func(environment string) bool
+	IsPreview func(qualifier string) bool
 	// Identity names this process in the Lease and in the record.
 	Identity Identity
 	// Clock is the real one if nil. Its Now must carry the monotonic reading.
@@ -58,10 +58,10 @@ type Identity struct {
 }
 
 // holder is the text in the Lease.
-func (i Identity) holder(operation, environment string) string {
+func (i Identity) holder(operation, qualifier string) string {
 	text := fmt.Sprintf("%s@%s pid %d %s", i.User, i.Host, i.PID, operation)
-	if environment != "" {
-		text += " -e " + environment
+	if qualifier != "" {
+		text += " -e " + qualifier
 	}
 	return text + describeJob(i.JobURL)
 }

@@ -20,7 +20,7 @@ type succession struct {
 
 // FormerEnvironment returns the environment whose entries the next write gives to this record, and
 // whether it gives all of them.
-func (r *Record) FormerEnvironment() (environment string, isWhole, ok bool) {
+func (r *Record) FormerEnvironment() (qualifier string, isWhole, ok bool) {
 	if r.succession == nil {
 		return "", false, false
 	}
@@ -68,34 +68,34 @@ func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record 
 
 // MayMixEnvironments reports whether an older version has stored the entries without their environments.
 func (r *Record) MayMixEnvironments() bool {
-	return r.IsUnclear || (r.Exists && r.Environment == "" && r.LastRun.Format < currentFormat)
+	return r.IsUnclear || (r.Exists && r.Qualifier == "" && r.LastRun.Format < currentFormat)
 }
 
 // WithUnclear returns the record with the entries in its objects whose environment is unclear.
 func (r *Record) WithUnclear() *Record {
-	if r.Exists && r.Environment != "" && r.succession == nil && slices.Contains(r.Neighbours(), "") && r.group.records[""].IsUnclear {
+	if r.Exists && r.Qualifier != "" && r.succession == nil && slices.Contains(r.Neighbours(), "") && r.group.records[""].IsUnclear {
 		return r.TakeOver(r.group.open(Address{Manifest: r.Manifest, name: r.name}))
 	}
 	return r
 }
 
 func (r *Record) succeed(old *Record, objects sets.Set[object.Ref]) *Record {
-	next := r.reopen(old.group, Address{r.Manifest, r.Environment, old.name, &succession{old.Environment, objects}, r.Home})
+	next := r.reopen(old.group, Address{r.Manifest, r.Qualifier, old.name, &succession{old.Qualifier, objects}, r.Home})
 	next.Siblings = slice.Filter(r.Siblings, func(at Address) bool {
-		return at.Environment != old.Environment || next.group.records[old.Environment] != nil
+		return at.Qualifier != old.Qualifier || next.group.records[old.Qualifier] != nil
 	})
 	return next
 }
 
 // withSuccession returns the group after a succession.
-func (g *group) withSuccession(environment string, s *succession) *group {
+func (g *group) withSuccession(qualifier string, s *succession) *group {
 	old := g.records[s.from]
 	if old == nil {
 		return g
 	}
 	next := &group{manifest: g.manifest, blank: g.blank, records: maps.Clone(g.records)}
 	isTaken := func(ref object.Ref) bool { return s.objects == nil || s.objects.Has(ref) }
-	heir := cmp.Or(g.records[environment], old.WithEntries(nil))
+	heir := cmp.Or(g.records[qualifier], old.WithEntries(nil))
 	entries := slices.Clone(heir.Entries)
 	for _, e := range old.Entries {
 		_, isListed := heir.Find(e.Key.Ref())
@@ -105,17 +105,17 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 	}
 	sortEntries(entries)
 	heir = heir.WithEntries(entries)
-	heir.Environment = environment
+	heir.Qualifier = qualifier
 	heir.IsUnclear = false
 	heir.Freeze = cmp.Or(heir.Freeze, old.Freeze)
-	next.records[environment] = heir
+	next.records[qualifier] = heir
 	delete(next.records, s.from)
 	rest := old.withoutClaimed(isTaken)
 	if rest != nil {
 		next.records[s.from] = rest
 		rest.IsUnclear = true
 	}
-	if next.isOfOthers(heir.DefaultNamespace, environment) {
+	if next.isOfOthers(heir.DefaultNamespace, qualifier) {
 		heir.DefaultNamespace = findOnly(heir.namespaces)
 	}
 	return next

@@ -25,7 +25,7 @@ func (e *AmbiguousError) Error() string { return e.text }
 func (q Request) listEnvironments(candidates []state.Header) error {
 	names := sets.New[string]()
 	for _, h := range candidates {
-		names.Insert(h.Environment)
+		names.Insert(h.Qualifier)
 	}
 	rest := ""
 	if names.Has("") {
@@ -40,16 +40,16 @@ func (q Request) listInstallations(candidates []state.Header, advice string) err
 	return &AmbiguousError{Candidates: candidates, text: text}
 }
 
-func (q Request) explainUnknownSuffix(records []state.Header) error {
-	name := q.Manifest + "/" + *q.Suffix
+func (q Request) explainUnknownQualifier(records []state.Header) error {
+	name := q.Manifest + "/" + *q.Qualifier
 	known := sets.New(formatNames(records)...)
 	if known.Has(name) {
-		return fmt.Errorf("%s doesn't declare the environment %s", q.File.Path, *q.Suffix)
+		return fmt.Errorf("%s doesn't declare the environment %s", q.File.Path, *q.Qualifier)
 	}
 	for _, e := range q.File.Declared {
 		known.Insert(q.Manifest + "/" + e.Name)
 	}
-	return fmt.Errorf("manifest %s has no environment or installation %q; known: %s", q.Manifest, *q.Suffix, wording.ListOrNone(wording.Shorten(sets.List(known), maxNames)))
+	return fmt.Errorf("manifest %s has no environment or installation %q; known: %s", q.Manifest, *q.Qualifier, wording.ListOrNone(wording.Shorten(sets.List(known), maxNames)))
 }
 
 func formatNames(records []state.Header) []string {

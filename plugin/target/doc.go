@@ -3,8 +3,8 @@
 //	Request (flags, file, context), headers of records ─ Resolve ─► Targets, or the candidates
 //
 // A record belongs to an environment, which -e selects, or to an installation, which a namespace selects.
-// The first installation of a manifest has no environment. A further one is stored like an environment that
-// is named after its namespace.
+// The first installation of a manifest has no qualifier. The qualifier of a further one is its namespace, and
+// that of an environment is its name.
 //
 // # Invariants
 //

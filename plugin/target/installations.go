@@ -15,7 +15,7 @@ import (
 // then needn't list them. The answer may change when the manifest is built.
 func (q Request) IsSettledBy(first state.Header) bool {
 	switch {
-	case q.Use != Build || q.Environment != "" || q.Suffix != nil || q.Moves:
+	case q.Use != Build || q.Environment != "" || q.Qualifier != nil || q.Moves:
 		return false
 	case q.Built == nil:
 		return q.Namespace == "" || q.Namespace == first.DefaultNamespace || q.Namespace == findNamespace(first)
@@ -51,9 +51,9 @@ func (q Request) chooseInstallation(records, installations []state.Header) (stat
 		return found[0], nil
 	case len(found) > 1:
 		return first, q.listInstallations(found, "name one of them as an argument")
-	case q.Use == Build && q.Namespace != "" && q.mayFollowNamespace() && (!isAlone || first.Environment != "" || len(first.Namespaces) > 0):
+	case q.Use == Build && q.Namespace != "" && q.mayFollowNamespace() && (!isAlone || first.Qualifier != "" || len(first.Namespaces) > 0):
 		return q.newInstallation(records)
-	case isAlone && first.Environment == "": // a further one isn't assumed: the user may mean the one that was just destroyed
+	case isAlone && first.Qualifier == "": // a further one isn't assumed: the user may mean the one that was just destroyed
 		return first, nil
 	case q.Namespace != "":
 		return first, q.listInstallations(installations, "none is in namespace "+q.Namespace)
@@ -111,8 +111,8 @@ func (q Request) findEnvironmentInNamespace(records []state.Header) string {
 		}
 	}
 	for _, h := range records {
-		if !q.isInstallation(h) && (h.Environment == q.Namespace || findNamespace(h) == q.Namespace) {
-			return h.Environment
+		if !q.isInstallation(h) && (h.Qualifier == q.Namespace || findNamespace(h) == q.Namespace) {
+			return h.Qualifier
 		}
 	}
 	return ""

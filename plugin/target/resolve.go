@@ -24,8 +24,8 @@ func Resolve(q Request, records []state.Header) ([]Target, error) {
 	switch {
 	case q.Environment != "":
 		chosen, _ = q.findByEnvironment(local, q.Environment) // the first apply creates it
-	case q.Suffix != nil:
-		chosen, err = q.chooseBySuffix(local, installations)
+	case q.Qualifier != nil:
+		chosen, err = q.chooseByQualifier(local, installations)
 	case q.Use == Show && len(local) > 0:
 		return q.describeAll(q.selectToShow(local, installations), installations), nil
 	case len(installations) > 0:
@@ -46,7 +46,7 @@ func (q Request) describeAll(chosen, installations []state.Header) []Target {
 	var targets []Target
 	for _, h := range chosen {
 		t := q.Describe(h)
-		t.HasOthers = slices.ContainsFunc(installations, func(other state.Header) bool { return other.Environment != h.Environment })
+		t.HasOthers = slices.ContainsFunc(installations, func(other state.Header) bool { return other.Qualifier != h.Qualifier })
 		targets = append(targets, t)
 	}
 	return targets
@@ -54,11 +54,11 @@ func (q Request) describeAll(chosen, installations []state.Header) []Target {
 
 // checkEmptyNames keeps an unset variable from selecting another record for a deletion or a rollback.
 func (q Request) checkEmptyNames(records []state.Header) error {
-	hasEnvironments := len(q.File.Declared) > 0 || slices.ContainsFunc(records, func(h state.Header) bool { return h.Environment != "" })
+	hasEnvironments := len(q.File.Declared) > 0 || slices.ContainsFunc(records, func(h state.Header) bool { return h.Qualifier != "" })
 	switch {
 	case q.Use != Undo:
 		return nil
-	case q.Suffix != nil && *q.Suffix == "":
+	case q.Qualifier != nil && *q.Qualifier == "":
 		return fmt.Errorf("%s/ has an empty environment, which may be an unset variable: name the environment, or omit the slash", q.Manifest)
 	case q.IsEnvironmentEmpty && hasEnvironments:
 		return errors.New("-e is empty, which may be an unset variable: name the environment, or omit the flag")
@@ -68,23 +68,23 @@ func (q Request) checkEmptyNames(records []state.Header) error {
 
 // findByEnvironment returns the record of an environment, or else a new one.
 func (q Request) findByEnvironment(records []state.Header, environment string) (h state.Header, exists bool) {
-	i := slices.IndexFunc(records, func(h state.Header) bool { return h.Environment == environment })
+	i := slices.IndexFunc(records, func(h state.Header) bool { return h.Qualifier == environment })
 	if i >= 0 {
 		return records[i], true
 	}
-	return state.Header{Address: state.Address{Manifest: q.Manifest, Environment: environment, Home: q.Home}}, false
+	return state.Header{Address: state.Address{Manifest: q.Manifest, Qualifier: environment, Home: q.Home}}, false
 }
 
-// chooseBySuffix reads the suffix as an environment, or else as the namespace of an installation.
-func (q Request) chooseBySuffix(records, installations []state.Header) (state.Header, error) {
-	suffix := *q.Suffix
-	h, exists := q.findByEnvironment(records, suffix)
+// chooseByQualifier reads the qualifier as an environment, or else as the namespace of an installation.
+func (q Request) chooseByQualifier(records, installations []state.Header) (state.Header, error) {
+	qualifier := *q.Qualifier
+	h, exists := q.findByEnvironment(records, qualifier)
 	// The templates of a file only know the environments that it declares.
 	acceptsEnvironment := q.Use != Build || !q.File.DescribesProject
-	if suffix == "" || (exists && (acceptsEnvironment || q.isInstallation(h))) {
+	if qualifier == "" || (exists && (acceptsEnvironment || q.isInstallation(h))) {
 		return h, nil
 	}
-	found := findInNamespace(installations, suffix)
+	found := findInNamespace(installations, qualifier)
 	if len(found) == 1 {
 		return found[0], nil
 	}
@@ -93,14 +93,14 @@ func (q Request) chooseBySuffix(records, installations []state.Header) (state.He
 		return found[0], nil
 	}
 	switch {
-	case q.Use == Build && suffix == q.Namespace && !q.Moves:
+	case q.Use == Build && qualifier == q.Namespace && !q.Moves:
 		return q.newInstallation(records)
 	case q.Use == Build && acceptsEnvironment && len(installations) == 0:
 		return h, nil
 	case q.Use == Examine, q.Use == Edit, q.Use != Build && len(records) == 0: // the command reports the missing record
 		return h, nil
 	}
-	return h, q.explainUnknownSuffix(records)
+	return h, q.explainUnknownQualifier(records)
 }
 
 // chooseEnvironment returns the only environment of a manifest, or a new record without one.
@@ -142,7 +142,7 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 
 // meansOtherInstallation reports whether only -n names the installation, and h was applied with another one.
 func (q Request) meansOtherInstallation(h state.Header) bool {
-	return q.Suffix == nil && q.Environment == "" && q.isInstallation(h) && h.DefaultNamespace != q.Namespace
+	return q.Qualifier == nil && q.Environment == "" && q.isInstallation(h) && h.DefaultNamespace != q.Namespace
 }
 
 func filter(all []state.Header, keeps func(state.Header) bool) []state.Header {

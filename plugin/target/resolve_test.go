@@ -15,7 +15,7 @@ import (
 )
 
 func newEnvironment(name string, namespaces ...string) state.Header {
-	h := state.Header{Address: state.Address{Manifest: "api", Environment: name}, Namespaces: namespaces, DefaultNamespace: "default"}
+	h := state.Header{Address: state.Address{Manifest: "api", Qualifier: name}, Namespaces: namespaces, DefaultNamespace: "default"}
 	if len(namespaces) > 0 {
 		h.DefaultNamespace = namespaces[0]
 	}
@@ -32,7 +32,7 @@ func newFurther(name string, namespaces ...string) state.Header {
 func summarize(targets []Target) string {
 	var texts []string
 	for _, t := range targets {
-		text := cmp.Or(t.Environment, "first") + " in " + t.Namespace
+		text := cmp.Or(t.Qualifier, "first") + " in " + t.Namespace
 		if t.FormerNamespace != "" {
 			text += " from " + t.FormerNamespace
 		}
@@ -64,44 +64,44 @@ func TestResolve(t *testing.T) {
 		records     records
 		want, fails string
 	}{
-		"the first apply":            {q: Request{Use: Build, Namespace: "prod", Built: follows}, want: "first in prod"},
-		"-n of the record":           {q: Request{Use: Build, Namespace: "prod", Built: follows}, records: two, want: "first in prod"},
-		"another -n":                 {q: Request{Use: Build, Namespace: "qa", Built: follows}, records: one, want: "qa in qa"},
-		"another context":            {q: Request{Use: Build, ContextNamespace: "qa", Built: follows}, records: one, want: "first in prod"},
-		"-n without an effect":       {q: Request{Use: Build, Namespace: "qa", Built: &Built{Namespaces: []string{"prod"}}}, records: two, want: "first in qa from prod"},
-		"-n for cluster objects":     {q: Request{Use: Build, Namespace: "qa", Built: follows}, records: records{newEnvironment("")}, want: "first in qa from default"},
-		"-n with a taken name":       {q: Request{Use: Build, Namespace: "qa", Built: follows}, records: records{newFurther("qa", "other")}, want: "qa-2 in qa"},
-		"-n of an environment":       {q: Request{Use: Build, Namespace: "shop", Built: follows, File: file}, records: one, fails: "use -e live"},
-		"a move":                     {q: Request{Use: Build, Namespace: "qa", Moves: true, Built: follows}, records: one, want: "first in qa from prod"},
-		"a move among several":       {q: Request{Use: Build, Namespace: "qa", Moves: true, Built: follows}, records: two, fails: "api/prod, api/staging: --change-namespace"},
-		"a named move":               {q: Request{Use: Build, Namespace: "qa", Moves: true, Suffix: new("prod"), Built: follows}, records: two, want: "first in qa from prod"},
-		"a repeated move":            {q: Request{Use: Build, Namespace: "staging", Moves: true, Suffix: new("qa"), Built: follows}, records: two, want: "staging in staging"},
-		"a move onto another":        {q: Request{Use: Build, Namespace: "prod", Moves: true, Suffix: new("staging"), Built: follows}, records: two, fails: "has the installation api/prod"},
-		"a name against -n":          {q: Request{Use: Build, Namespace: "qa", Suffix: new("staging"), Built: follows}, records: two, fails: "isn't in namespace qa"},
-		"-n selects":                 {q: Request{Use: Undo, Namespace: "staging"}, records: two, want: "staging in staging"},
-		"-n selects none":            {q: Request{Use: Undo, Namespace: "qa"}, records: two, fails: "none is in namespace qa"},
-		"-n misses the only one":     {q: Request{Use: Undo, Namespace: "qa"}, records: one, fails: "has no objects in namespace qa"},
-		"-n of a shared namespace":   {q: Request{Use: Undo, Namespace: "monitoring"}, records: two, fails: "api/prod, api/staging"},
-		"the context selects":        {q: Request{Use: Build, ContextNamespace: "staging", Built: follows}, records: two, want: "staging in staging"},
-		"the context selects none":   {q: Request{Use: Undo}, records: two, fails: "api/prod, api/staging: use -n"},
-		"the first one is destroyed": {q: Request{Use: Undo, ContextNamespace: "prod"}, records: records{second}, fails: "api/staging: use -n"},
-		"reading shows all":          {q: Request{ContextNamespace: "prod"}, records: two, want: "first in prod, staging in staging"},
-		"reading with -n":            {q: Request{Namespace: "staging"}, records: two, want: "staging in staging"},
-		"a mistyped suffix":          {q: Request{Use: Undo, Suffix: new("stage")}, records: two, fails: "known: api/prod, api/staging"},
-		"an undeclared suffix":       {q: Request{Use: Build, Suffix: new("old"), File: file}, records: records{newEnvironment("old")}, fails: "doesn't declare"},
-		"-e":                         {q: Request{Use: Build, Environment: "qa"}, records: records{live}, want: "environment qa in default"},
-		"the only environment":       {q: Request{Use: Undo}, records: records{live}, want: "assumed environment live in live"},
-		"no namespace selects -e":    {q: Request{Use: Undo, Namespace: "live", ContextNamespace: "live"}, records: records{live, newEnvironment("qa", "qa")}, fails: "live, qa: use -e"},
-		"a record elsewhere":         {q: Request{Use: Undo, File: file}, records: records{live, team}, fails: "live, team: use -e"},
-		"a declared installation":    {q: Request{Use: Build, Environment: "live", File: file}, records: records{newFurther("live", "live")}, want: "environment live in live"},
-		"an empty -e, recorded":      {q: Request{Use: Undo, IsEnvironmentEmpty: true}, records: records{live}, fails: "-e is empty"},
-		"an empty -e, declared":      {q: Request{Use: Undo, IsEnvironmentEmpty: true, File: file}, records: one, fails: "-e is empty"},
-		"an empty -e, harmless":      {q: Request{Use: Undo, IsEnvironmentEmpty: true}, records: one, want: "first in prod"},
-		"an empty suffix":            {q: Request{Use: Undo, Suffix: new("")}, records: one, fails: "empty environment"},
-		"an edit with another -n":    {q: Request{Use: Edit, Namespace: "staging"}, records: one, fails: "no objects in namespace staging"},
-		"an edit with its name":      {q: Request{Use: Edit, Namespace: "staging", Suffix: new("prod")}, records: one, want: "first in prod"},
-		"a look with another -n":     {q: Request{Use: Examine, Namespace: "staging"}, records: one, want: "first in prod"},
-		"an empty suffix for state":  {q: Request{Use: Edit, Suffix: new("")}, records: two, want: "first in prod"},
+		"the first apply":              {q: Request{Use: Build, Namespace: "prod", Built: follows}, want: "first in prod"},
+		"-n of the record":             {q: Request{Use: Build, Namespace: "prod", Built: follows}, records: two, want: "first in prod"},
+		"another -n":                   {q: Request{Use: Build, Namespace: "qa", Built: follows}, records: one, want: "qa in qa"},
+		"another context":              {q: Request{Use: Build, ContextNamespace: "qa", Built: follows}, records: one, want: "first in prod"},
+		"-n without an effect":         {q: Request{Use: Build, Namespace: "qa", Built: &Built{Namespaces: []string{"prod"}}}, records: two, want: "first in qa from prod"},
+		"-n for cluster objects":       {q: Request{Use: Build, Namespace: "qa", Built: follows}, records: records{newEnvironment("")}, want: "first in qa from default"},
+		"-n with a taken name":         {q: Request{Use: Build, Namespace: "qa", Built: follows}, records: records{newFurther("qa", "other")}, want: "qa-2 in qa"},
+		"-n of an environment":         {q: Request{Use: Build, Namespace: "shop", Built: follows, File: file}, records: one, fails: "use -e live"},
+		"a move":                       {q: Request{Use: Build, Namespace: "qa", Moves: true, Built: follows}, records: one, want: "first in qa from prod"},
+		"a move among several":         {q: Request{Use: Build, Namespace: "qa", Moves: true, Built: follows}, records: two, fails: "api/prod, api/staging: --change-namespace"},
+		"a named move":                 {q: Request{Use: Build, Namespace: "qa", Moves: true, Qualifier: new("prod"), Built: follows}, records: two, want: "first in qa from prod"},
+		"a repeated move":              {q: Request{Use: Build, Namespace: "staging", Moves: true, Qualifier: new("qa"), Built: follows}, records: two, want: "staging in staging"},
+		"a move onto another":          {q: Request{Use: Build, Namespace: "prod", Moves: true, Qualifier: new("staging"), Built: follows}, records: two, fails: "has the installation api/prod"},
+		"a name against -n":            {q: Request{Use: Build, Namespace: "qa", Qualifier: new("staging"), Built: follows}, records: two, fails: "isn't in namespace qa"},
+		"-n selects":                   {q: Request{Use: Undo, Namespace: "staging"}, records: two, want: "staging in staging"},
+		"-n selects none":              {q: Request{Use: Undo, Namespace: "qa"}, records: two, fails: "none is in namespace qa"},
+		"-n misses the only one":       {q: Request{Use: Undo, Namespace: "qa"}, records: one, fails: "has no objects in namespace qa"},
+		"-n of a shared namespace":     {q: Request{Use: Undo, Namespace: "monitoring"}, records: two, fails: "api/prod, api/staging"},
+		"the context selects":          {q: Request{Use: Build, ContextNamespace: "staging", Built: follows}, records: two, want: "staging in staging"},
+		"the context selects none":     {q: Request{Use: Undo}, records: two, fails: "api/prod, api/staging: use -n"},
+		"the first one is destroyed":   {q: Request{Use: Undo, ContextNamespace: "prod"}, records: records{second}, fails: "api/staging: use -n"},
+		"reading shows all":            {q: Request{ContextNamespace: "prod"}, records: two, want: "first in prod, staging in staging"},
+		"reading with -n":              {q: Request{Namespace: "staging"}, records: two, want: "staging in staging"},
+		"a mistyped qualifier":         {q: Request{Use: Undo, Qualifier: new("stage")}, records: two, fails: "known: api/prod, api/staging"},
+		"an undeclared qualifier":      {q: Request{Use: Build, Qualifier: new("old"), File: file}, records: records{newEnvironment("old")}, fails: "doesn't declare"},
+		"-e":                           {q: Request{Use: Build, Environment: "qa"}, records: records{live}, want: "environment qa in default"},
+		"the only environment":         {q: Request{Use: Undo}, records: records{live}, want: "assumed environment live in live"},
+		"no namespace selects -e":      {q: Request{Use: Undo, Namespace: "live", ContextNamespace: "live"}, records: records{live, newEnvironment("qa", "qa")}, fails: "live, qa: use -e"},
+		"a record elsewhere":           {q: Request{Use: Undo, File: file}, records: records{live, team}, fails: "live, team: use -e"},
+		"a declared installation":      {q: Request{Use: Build, Environment: "live", File: file}, records: records{newFurther("live", "live")}, want: "environment live in live"},
+		"an empty -e, recorded":        {q: Request{Use: Undo, IsEnvironmentEmpty: true}, records: records{live}, fails: "-e is empty"},
+		"an empty -e, declared":        {q: Request{Use: Undo, IsEnvironmentEmpty: true, File: file}, records: one, fails: "-e is empty"},
+		"an empty -e, harmless":        {q: Request{Use: Undo, IsEnvironmentEmpty: true}, records: one, want: "first in prod"},
+		"an empty qualifier":           {q: Request{Use: Undo, Qualifier: new("")}, records: one, fails: "empty environment"},
+		"an edit with another -n":      {q: Request{Use: Edit, Namespace: "staging"}, records: one, fails: "no objects in namespace staging"},
+		"an edit with its name":        {q: Request{Use: Edit, Namespace: "staging", Qualifier: new("prod")}, records: one, want: "first in prod"},
+		"a look with another -n":       {q: Request{Use: Examine, Namespace: "staging"}, records: one, want: "first in prod"},
+		"an empty qualifier for state": {q: Request{Use: Edit, Qualifier: new("")}, records: two, want: "first in prod"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.q.Manifest = "api"
@@ -114,8 +114,8 @@ func TestResolve(t *testing.T) {
 			}
 			require.NoError(t, err)
 			assert.Equal(t, c.want, summarize(targets))
-			if len(c.records) > 0 && c.records[0].Environment == "" && c.q.IsSettledBy(c.records[0]) {
-				assert.Empty(t, targets[0].Environment, "the shortcut would choose another record")
+			if len(c.records) > 0 && c.records[0].Qualifier == "" && c.q.IsSettledBy(c.records[0]) {
+				assert.Empty(t, targets[0].Qualifier, "the shortcut would choose another record")
 			}
 		})
 	}

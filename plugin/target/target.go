@@ -31,8 +31,8 @@ type Request struct {
 	// Environment is the value of -e. IsEnvironmentEmpty is set if the user has typed an empty one.
 	Environment        string
 	IsEnvironmentEmpty bool
-	// Suffix is the end of the argument NAME/SUFFIX, unless the file declares it as an environment. It may be nil.
-	Suffix *string
+	// Qualifier is the end of the argument NAME/QUALIFIER, unless the file declares it as an environment. It may be nil.
+	Qualifier *string
 	// Namespace is the value of -n, and Moves that of --change-namespace.
 	Namespace string
 	Moves     bool
@@ -58,8 +58,8 @@ type Target struct {
 	// Context names the cluster.
 	Context  string
 	Manifest string
-	// Environment is that of the record. For a further installation, it is the name of the installation.
-	Environment string
+	// Qualifier is that of the record: see state.Address.
+	Qualifier string
 	// Home is the namespace of the record.
 	Home state.Home
 	// Namespace is the namespace for objects whose manifest has none. FormerNamespace is the recorded one, if
@@ -77,24 +77,24 @@ type Target struct {
 	NeedsNamespace bool
 }
 
-// IsFurtherInstallation reports whether the record is that of an installation, and is stored like an environment.
-func (t Target) IsFurtherInstallation() bool { return t.IsInstallation && t.Environment != "" }
+// IsFurtherInstallation reports whether the record is that of an installation other than the first.
+func (t Target) IsFurtherInstallation() bool { return t.IsInstallation && t.Qualifier != "" }
 
 // Describe returns the target for a record that is already chosen. The record may not exist yet.
 func (q Request) Describe(h state.Header) Target {
 	t := Target{
 		Context:        q.Context,
 		Manifest:       q.Manifest,
-		Environment:    h.Environment,
+		Qualifier:      h.Qualifier,
 		Home:           q.Home,
 		TypedNamespace: q.Namespace,
 		IsInstallation: q.isInstallation(h),
 		Name:           q.Manifest,
 	}
-	t.IsAssumed = h.Environment != "" && !t.IsInstallation && q.Environment == "" && q.Suffix == nil
+	t.IsAssumed = h.Qualifier != "" && !t.IsInstallation && q.Environment == "" && q.Qualifier == nil
 	t.Namespace, t.FormerNamespace = q.chooseNamespace(h.DefaultNamespace)
 	switch {
-	case t.IsFurtherInstallation(), t.IsInstallation && q.Suffix != nil && !q.Moves:
+	case t.IsFurtherInstallation(), t.IsInstallation && q.Qualifier != nil && !q.Moves:
 		h.Manifest = q.Manifest // the run renames the record of a former name
 		t.Name = FormatName(h)
 	case t.IsInstallation:
@@ -120,10 +120,10 @@ func (q Request) chooseNamespace(recorded string) (namespace, former string) {
 // isInstallation reports whether a namespace selects a record. If the file declares the name of an
 // installation, it becomes that environment.
 func (q Request) isInstallation(h state.Header) bool {
-	if h.Environment == "" {
+	if h.Qualifier == "" {
 		return !h.IsUnclear
 	}
-	return h.IsInstallation && !q.isDeclared(h.Environment)
+	return h.IsInstallation && !q.isDeclared(h.Qualifier)
 }
 
 func (q Request) isDeclared(environment string) bool {
@@ -135,7 +135,7 @@ func (q Request) mayFollowNamespace() bool { return q.Built == nil || q.Built.Fo
 
 // FormatName returns the argument that selects a record among several: NAME/ENVIRONMENT or NAME/NAMESPACE.
 func FormatName(h state.Header) string {
-	return h.Manifest + "/" + cmp.Or(h.Environment, findNamespace(h))
+	return h.Manifest + "/" + cmp.Or(h.Qualifier, findNamespace(h))
 }
 
 // findNamespace returns the namespace of an installation, or "".

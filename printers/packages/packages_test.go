@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
@@ -237,7 +238,7 @@ func TestPackageOverview(t *testing.T) {
 }
 
 func TestPackageExplanation(t *testing.T) {
-	e := &report.Explanation{Name: "demo.shop", State: "Pending", Stands: "Scheduling", Why: "dependency 'ingress' not enabled", Next: "Meet the requirement.", Steps: []report.Step{
+	e := &report.Explanation{Name: "demo.shop", State: "Pending", Stands: "Scheduling", Why: "dependency 'ingress' not enabled", Next: "Meet the requirement.", Steps: []readiness.Step{
 		{Name: "Download", State: "done"}, {Name: "Load", State: "underway"}, {Name: "Scheduling", State: "failed"}, {Name: "Configuration", State: "waiting"},
 	}}
 	printertest.GoldenPlainAndColored(t, "package-explanation", func(o printers.Options) error { return Explanation(e, o) })

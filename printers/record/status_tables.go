@@ -41,7 +41,7 @@ func (s *Status) PrintWide(o printers.Options) error {
 		var c counts
 		c.add(m.Objects)
 		t.Add(append([]printers.Cell{
-			listCell(m.Manifest), listCell(m.Record.Environment), listCell(m.Record.Namespaces()...), listCell(charts...), listCell(versions...), p.readyCell(m, c),
+			listCell(m.Manifest), listCell(m.Record.Qualifier), listCell(m.Record.Namespaces()...), listCell(charts...), listCell(versions...), p.readyCell(m, c),
 		}, p.runCells(m)...)...)
 	}
 	if len(t.Rows) > 0 {

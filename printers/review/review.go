@@ -158,7 +158,7 @@ func closing(r *report.Plan) styled {
 			out = append(out, piece{Text: ", "}, piece{fmt.Sprintf("%d %s", n, words), s})
 		}
 	}
-	among := func(op plan.Op, v plan.Verdict, words string, s style) {
+	among := func(op plan.Op, v plan.FieldVerdict, words string, s style) {
 		others := func(o report.Object) bool { return o.Op != op || (o.CountVerdict(v) == 0 && !o.Missing) }
 		n := len(slice.Reject(r.Objects, others))
 		if n > 0 {

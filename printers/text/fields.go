@@ -51,7 +51,7 @@ func (p *printer) fieldLine(d plan.Difference) {
 }
 
 // verdict returns the colour of a verdict, or nil.
-func (p *printer) verdict(v plan.Verdict) *color.Color {
+func (p *printer) verdict(v plan.FieldVerdict) *color.Color {
 	switch v {
 	case plan.VerdictDrift, plan.VerdictServer:
 		return p.Paint.Warn

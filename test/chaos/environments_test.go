@@ -134,7 +134,7 @@ func (s *site) findRecord(environment string) (*state.Store, *state.Record) {
 	headers, err := reader.FindHeaders(s.t.Context(), w.id, "")
 	require.NoError(s.t, err)
 	if i := slices.IndexFunc(headers, func(h state.Header) bool { return h.DefaultNamespace == namespace }); i >= 0 && s.spell != nil {
-		environment = headers[i].Environment
+		environment = headers[i].Qualifier
 	}
 	rec, err := reader.Find(s.t.Context(), w.id, environment)
 	require.NoError(s.t, err)

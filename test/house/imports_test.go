@@ -36,7 +36,7 @@ var mayImport = map[string][]string{
 	"plugin/text/wording":     {},
 	"plugin/text/manual":      {},
 	"plugin/object/openapi":   {},
-	"plugin/text/gitref":      {},
+	"plugin/git":              {},
 	"plugin/input/repository": {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster":             {"plugin/object", "plugin/mask"},
@@ -70,7 +70,7 @@ var mayImport = map[string][]string{
 	"plugin/apply":         {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inspect/inventory": {"plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/inspect/facts":     {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/packages/report"},
+	"plugin/inspect/facts":     {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
 	"plugin/inspect/logs":      {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
 	"plugin/host":              {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
 	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/config/tfstate"},
@@ -78,20 +78,21 @@ var mayImport = map[string][]string{
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/inspect/records", "plugin/inspect/logs",
+		"plugin/plan", "plugin/apply", "plugin/inspect/inventory", "plugin/host/trace", "plugin/readiness", "plugin/object/fields", "plugin/state/history", "plugin/host", "plugin/input", "plugin/records", "plugin/records/edit", "plugin/inspect/logs",
 	},
 	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
-	"plugin/run/images":    {"plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/inspect/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
+	"plugin/run/images":    {"plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/inspect/records":    {"plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/records":            {"plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
+	"plugin/inspect":            {"plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
-	"plugin/packages/report":    {"plugin/packages/api"},
+	"plugin/packages/report":    {"plugin/packages/api", "plugin/readiness"},
 	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/build/registry"},
 	"plugin/packages/hook":      {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/bundle"},
 	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
@@ -113,11 +114,11 @@ var mayImport = map[string][]string{
 		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/packages/report", "plugin/inspect/facts"},
+	"printers":             {"plugin/object/fields", "plugin/text/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/packages/report", "plugin/inspect/facts", "plugin/readiness"},
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/inspect/records", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/records", "plugin/records/edit", "plugin/inspect", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
 		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "plugin/inspect/cause", "plugin/inspect/facts", "printers",
 	},
 	"cmd":                {"plugin/command"},
@@ -135,12 +136,12 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/slice", "plugin/text/gitref", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+var shared = []string{"plugin/slice", "plugin/git", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
 
 // separate lists packages that their folder only groups. The right to import the folder doesn't include them.
 var separate = []string{
 	"plugin/input/repository", "plugin/config/tfstate", "plugin/input/secretexport", "plugin/cluster/pods", "plugin/cluster/podlog",
-	"plugin/object/fields", "plugin/rules/expression", "plugin/state/history", "plugin/host/trace",
+	"plugin/object/fields", "plugin/rules/expression", "plugin/state/history", "plugin/host/trace", "plugin/records/edit",
 }
 
 // goPackage has the output of `go list -json` for one package.

@@ -9,14 +9,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 )
 
 // Fetcher fetches charts. The zero value reads local charts, and reads from servers
 // without credentials or a cache.
 type Fetcher struct {
 	// Files has the input files. nil is the disk.
-	Files *gitref.Tree
+	Files *git.Tree
 	// Registry holds the connection settings for both OCI registries and chart
 	// repositories. Its CacheDir and Offline apply to both.
 	Registry registry.Options

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -35,7 +35,7 @@ type File struct {
 
 	// defaultContext and argsContext are the contexts in helmDefaults.
 	defaultContext, argsContext string
-	files                       *gitref.Tree
+	files                       *git.Tree
 }
 
 // Repository is a chart repository with its name in this helmfile.

@@ -6,15 +6,15 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // Options are the options of Parse.
 type Options struct {
 	// Files has the input files. nil is the disk.
-	Files *gitref.Tree
+	Files *git.Tree
 	// Environment is the name of the environment in templates. The default is
 	// "default".
 	Environment string

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
 // envFile reads KEY=VALUE lines. Each Fetch reads the file again.
 type envFile struct {
-	files *gitref.Tree
+	files *git.Tree
 	path  string
 	run   Command
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -17,7 +17,7 @@ const opaque = "Opaque"
 
 // Load reads a GenesisSecret file. Faults in its content are returned as one
 // *yamlio.Error.
-func Load(files *gitref.Tree, path string, lenient bool) (*Secret, []yamlio.Finding, error) {
+func Load(files *git.Tree, path string, lenient bool) (*Secret, []yamlio.Finding, error) {
 	data, err := files.ReadFile(path)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read GenesisSecret: %w", err)

@@ -112,9 +112,9 @@ func (f *follower) lines(ctx context.Context, name string, last *report.Logs, sh
 // dumps builds a timeline from repeated dumps.
 func (f *follower) dumps(ctx context.Context, name string) error {
 	f.env.Note("Deckhouse keeps no timeline: showing changes of conditions, tasks and values from now on.")
-	var before, now overview.Facts
+	var before, now overview.Input
 	ask := func() error {
-		now = overview.Facts{}
+		now = overview.Input{}
 		return askController(ctx, f.client, name, &now)
 	}
 	err := ask()

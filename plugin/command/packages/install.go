@@ -209,7 +209,7 @@ func (o *installOptions) warn(ctx context.Context, env *cli.Env, client *cluster
 		}
 	}
 	if o.install.PlatformVersion != "" {
-		warnOfSuspensions(ctx, env, client, func(f *controller.Facts) { f.Platform = o.install.PlatformVersion })
+		warnOfSuspensions(ctx, env, client, func(f *controller.ClusterInfo) { f.Platform = o.install.PlatformVersion })
 	}
 }
 

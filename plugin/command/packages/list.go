@@ -60,7 +60,7 @@ func (o *askOptions) list(ctx context.Context, env *cli.Env, all bool) error {
 		}
 	}
 	for _, a := range found {
-		f := overview.Facts{Application: a, Queues: queues, Instance: new(instances[api.InstanceName(a.Namespace, a.Name)])}
+		f := overview.Input{Application: a, Queues: queues, Instance: new(instances[api.InstanceName(a.Namespace, a.Name)])}
 		lines.Items = append(lines.Items, overview.Line(f, env.Clock.Now()))
 	}
 	return env.PrintResult(o.output, lines, func(p printers.Options) error { return packageprinters.Applications(lines, p) })

@@ -43,7 +43,7 @@ module, are uninstalled. The command then names them and asks, as "disable" does
 			if version != "" && !bundle.IsVersion(version) {
 				return fmt.Errorf("--version: wanted a version such as v1.2.3, found %q", version)
 			}
-			change := func(f *controller.Facts) { f.Modules[args[0]] = version }
+			change := func(f *controller.ClusterInfo) { f.Modules[args[0]] = version }
 			return o.run(cmd.Context(), env, args[0], change, func(m *module.Modules) (string, error) {
 				return "enabled", m.Enable(cmd.Context(), args[0], version)
 			})
@@ -64,7 +64,7 @@ Suspended. Their volumes are deleted too, unless helm.sh/resource-policy keeps t
 The command names these applications and claims first, and asks on a terminal.`,
 		Args: oneArg("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			change := func(f *controller.Facts) { delete(f.Modules, args[0]) }
+			change := func(f *controller.ClusterInfo) { delete(f.Modules, args[0]) }
 			return o.run(cmd.Context(), env, args[0], change, func(m *module.Modules) (string, error) {
 				found, err := m.Disable(cmd.Context(), args[0])
 				if !found {
@@ -91,7 +91,7 @@ func (o *moduleOptions) addFlags(cmd *cobra.Command) {
 
 // run shows what a change of a module uninstalls, asks, and writes it. Scripts of released versions
 // have no --yes, so it only asks on a terminal.
-func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, change func(*controller.Facts), write func(*module.Modules) (string, error)) error {
+func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, change func(*controller.ClusterInfo), write func(*module.Modules) (string, error)) error {
 	if o.dryRun != "none" && o.dryRun != "client" {
 		return fmt.Errorf("--dry-run: wanted none or client, found %q", o.dryRun)
 	}
@@ -120,7 +120,7 @@ func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, chan
 
 // warnOfSuspensions names the applications and claims that a change of the facts removes. It reports
 // whether there may be any.
-func warnOfSuspensions(ctx context.Context, env *cli.Env, client *cluster.Client, change func(*controller.Facts)) bool {
+func warnOfSuspensions(ctx context.Context, env *cli.Env, client *cluster.Client, change func(*controller.ClusterInfo)) bool {
 	found, err := install.FindSuspensions(ctx, client, change)
 	if err != nil {
 		env.Warn("not checked: which applications this uninstalls: " + err.Error())

@@ -88,7 +88,7 @@ func (o *queueOptions) warnings(ctx context.Context, env *cli.Env, client debug.
 	}
 	if apps, err := findApplications(ctx, env); err == nil {
 		if app, err := apps.Get(ctx, name); err == nil {
-			return overview.Line(overview.Facts{Application: app, Instance: i}, env.Clock.Now()).Warnings
+			return overview.Line(overview.Input{Application: app, Instance: i}, env.Clock.Now()).Warnings
 		}
 	}
 	return i.Warnings

@@ -10,7 +10,7 @@ import (
 // which are unknown without a cluster.
 func (o *platformOptions) warnUnmetRequirements(env *cli.Env, r bundle.Requirements) {
 	onVersion := bundle.Requirements{Kubernetes: r.Kubernetes}
-	for _, u := range onVersion.Unmet(bundle.Facts{Kubernetes: o.kubeVersion}) {
+	for _, u := range onVersion.Unmet(bundle.ClusterInfo{Kubernetes: o.kubeVersion}) {
 		env.Warn("a cluster would refuse this package: requirement " + u.String())
 	}
 }

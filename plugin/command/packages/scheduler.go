@@ -117,7 +117,7 @@ func (o *schedulerOptions) offline(ctx context.Context, env *cli.Env, args []str
 		return err
 	}
 	s := schedule.New()
-	s.SetFacts(schedule.Facts{Kubernetes: o.kube, Deckhouse: o.version, Bootstrapped: true})
+	s.SetClusterInfo(schedule.ClusterInfo{Kubernetes: o.kube, Deckhouse: o.version, Bootstrapped: true})
 	_, refusalErr := s.SetModules(modules)
 	if o.of.bundle != "" {
 		if err := o.put(ctx, env, s); err != nil {

@@ -108,7 +108,7 @@ func (o *askOptions) overview(ctx context.Context, env *cli.Env, name string) (*
 
 func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *objects.Applications, app *api.Application) *report.Overview {
 	name := api.InstanceName(app.Namespace, app.Name)
-	f := overview.Facts{Application: app, IsDev: apps.IsDev()}
+	f := overview.Input{Application: app, IsDev: apps.IsDev()}
 	var err error
 	f.Events, err = apps.Events(ctx, app, env.Masker(false))
 	if err != nil {
@@ -126,7 +126,7 @@ func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *ob
 }
 
 // askController adds the information that only the controller has.
-func askController(ctx context.Context, client debug.Client, name string, f *overview.Facts) (err error) {
+func askController(ctx context.Context, client debug.Client, name string, f *overview.Input) (err error) {
 	var none *debug.NotHeldError
 	f.Instance, err = client.Instance(ctx, name)
 	if errors.As(err, &none) {

@@ -55,14 +55,14 @@ func (o *webhookOptions) admission() (serve.Admission, error) {
 		if err != nil || u.Scheme != "https" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" {
 			return a, fmt.Errorf("--webhook-url: wanted https://HOST:PORT, found %q", o.url)
 		}
-		a.Target = admission.Target{URL: o.url}
+		a.Endpoint = admission.Endpoint{URL: o.url}
 		return a, nil
 	}
 	namespace, name, ok := strings.Cut(o.service, "/")
 	if !ok || !isLabel(namespace) || !isLabel(name) {
 		return a, fmt.Errorf("--webhook-service: wanted NAMESPACE/NAME, found %q", o.service)
 	}
-	a.Target = admission.Target{Namespace: namespace, Service: name}
+	a.Endpoint = admission.Endpoint{Namespace: namespace, Service: name}
 	return a, nil
 }
 

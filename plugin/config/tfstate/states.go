@@ -9,9 +9,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/gitref"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -26,7 +26,7 @@ type Source struct {
 type States struct {
 	Sources []Source
 	// Files has the input files. nil is the disk.
-	Files *gitref.Tree
+	Files *git.Tree
 	// Run runs a program and returns its output. Without it, states in S3 can't be read.
 	Run func(ctx context.Context, name string, args ...string) ([]byte, error)
 

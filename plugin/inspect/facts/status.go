@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	packages "github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -69,10 +69,10 @@ type ObjectStatus struct {
 	Summary []string    `json:"-"`
 	Drift   ObjectDrift `json:"-"`
 	// The other fields are only set if the user has named the object.
-	Since   time.Time `json:"since,omitzero"`
-	Steps   []Step    `json:"steps,omitempty"`
-	Details []string  `json:"details,omitempty"`
-	Next    string    `json:"next,omitempty"`
+	Since   time.Time        `json:"since,omitzero"`
+	Steps   []readiness.Step `json:"steps,omitempty"`
+	Details []string         `json:"details,omitempty"`
+	Next    string           `json:"next,omitempty"`
 }
 
 // ObjectDrift is the difference between a live object and its last apply. The zero value is no drift.
@@ -134,6 +134,3 @@ type PodFacts struct {
 	Node     string                     `json:"node,omitempty"`
 	Reason   string                     `json:"reason,omitempty"`
 }
-
-// Step is a step on the way to a ready object. Applications have the same.
-type Step = packages.Step

@@ -18,8 +18,8 @@ const (
 	Unknown  = "Error" // the object can't be read
 )
 
-// Verdict is the status of a recorded object.
-type Verdict struct {
+// ObjectStatus is the status of a recorded object.
+type ObjectStatus struct {
 	Status, Reason string
 	// Failed is set if waiting won't make the object ready.
 	Failed bool
@@ -27,28 +27,28 @@ type Verdict struct {
 
 // Judge returns the status of an entry's object. The user's wait rules
 // take precedence over the rules that apply uses.
-func Judge(e state.Entry, f Found, wait []rules.WaitRule) Verdict {
+func Judge(e state.Entry, f Found, wait []rules.WaitRule) ObjectStatus {
 	switch {
 	case f.Err != nil:
-		return Verdict{Status: Unknown, Reason: f.Err.Error()}
+		return ObjectStatus{Status: Unknown, Reason: f.Err.Error()}
 	case (f.Object == nil || f.Object.GetDeletionTimestamp() != nil) && hasRun(e):
-		return Verdict{Status: Ready, Reason: "finished, and deleted after its TTL"}
+		return ObjectStatus{Status: Ready, Reason: "finished, and deleted after its TTL"}
 	case f.Object == nil:
-		return Verdict{Status: Missing}
+		return ObjectStatus{Status: Missing}
 	}
 	strategy, err := rules.StrategyOf(f.Object.Object)
 	if err != nil {
-		return Verdict{Status: Unknown, Reason: err.Error()}
+		return ObjectStatus{Status: Unknown, Reason: err.Error()}
 	}
 	v := readiness.Of(f.Object, rules.ReadinessRules(strategy, wait)...)
 	switch v.State {
 	case readiness.Ready:
-		return Verdict{Status: Ready, Reason: cmp.Or(v.Note, describeIdle(e.Key, f.Object))}
+		return ObjectStatus{Status: Ready, Reason: cmp.Or(v.Note, describeIdle(e.Key, f.Object))}
 	case readiness.Failed:
-		return Verdict{Status: NotReady, Reason: "failed: " + v.Reason, Failed: true}
+		return ObjectStatus{Status: NotReady, Reason: "failed: " + v.Reason, Failed: true}
 	case readiness.Waiting:
 	}
-	return Verdict{Status: NotReady, Reason: v.Describe()}
+	return ObjectStatus{Status: NotReady, Reason: v.Describe()}
 }
 
 // hasRun reports whether a missing object was applied earlier and is of a kind that

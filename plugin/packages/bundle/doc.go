@@ -5,7 +5,7 @@
 //
 //	fs.FS (a directory, an unpacked image) ──Read──► Bundle + Findings
 //	package.yaml ──ParseDefinition──► Definition + Findings
-//	Requirements + Facts of a cluster ──Unmet──► unmet requirements
+//	Requirements + ClusterInfo ──Unmet──► unmet requirements
 //
 // The package reads files only through an fs.FS. It doesn't download, unpack or run anything.
 // Subpackages have the other tasks:

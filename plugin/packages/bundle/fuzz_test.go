@@ -76,7 +76,7 @@ func checkDefinition(t *testing.T, d Definition) {
 			claim(g.Modules, groups.name)
 		}
 	}
-	require.LessOrEqual(t, len(r.Unmet(Facts{})), len(bucket)+len(r.AnyOf)+2)
+	require.LessOrEqual(t, len(r.Unmet(ClusterInfo{})), len(bucket)+len(r.AnyOf)+2)
 }
 
 // FuzzSmallFiles does the same for the other files of a package.

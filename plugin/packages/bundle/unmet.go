@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Facts describes the cluster that requirements are checked against.
-type Facts struct {
+// ClusterInfo describes the cluster that requirements are checked against.
+type ClusterInfo struct {
 	// Kubernetes and Deckhouse are versions. Empty means unknown. An unknown version satisfies
 	// no constraint.
 	Kubernetes, Deckhouse string
@@ -31,7 +31,7 @@ func (u Unmet) String() string {
 
 // Unmet returns the unmet requirements, in the order of their declaration. An invalid version
 // satisfies no constraint.
-func (r Requirements) Unmet(f Facts) []Unmet {
+func (r Requirements) Unmet(f ClusterInfo) []Unmet {
 	var all []Unmet
 	add := func(u *Unmet) {
 		if u != nil {
@@ -71,7 +71,7 @@ func orUnknown(version string) string {
 }
 
 // isSatisfied reports whether a module is enabled and its version satisfies the constraint.
-func (f Facts) isSatisfied(m ModuleRequirement) bool {
+func (f ClusterInfo) isSatisfied(m ModuleRequirement) bool {
 	version, enabled := f.Modules[m.Name]
 	if !enabled {
 		return false
@@ -80,7 +80,7 @@ func (f Facts) isSatisfied(m ModuleRequirement) bool {
 	return err == nil && ok
 }
 
-func (f Facts) findUnmet(m ModuleRequirement, mandatory bool) *Unmet {
+func (f ClusterInfo) findUnmet(m ModuleRequirement, mandatory bool) *Unmet {
 	version, enabled := f.Modules[m.Name]
 	switch {
 	case f.isSatisfied(m) || (!enabled && !mandatory):
@@ -98,7 +98,7 @@ func wantedOf(m ModuleRequirement) string {
 	return m.Constraint.String()
 }
 
-func (f Facts) noneFits(g ModuleGroup) *Unmet {
+func (f ClusterInfo) noneFits(g ModuleGroup) *Unmet {
 	var found []string
 	unchecked := false
 	for _, m := range g.Modules {
@@ -117,7 +117,7 @@ func (f Facts) noneFits(g ModuleGroup) *Unmet {
 	}
 }
 
-func (f Facts) someFits(g ModuleGroup) *Unmet {
+func (f ClusterInfo) someFits(g ModuleGroup) *Unmet {
 	var found []string
 	for _, m := range g.Modules {
 		if f.isSatisfied(m) {

@@ -251,8 +251,8 @@ func TestMaintenanceMetric(t *testing.T) {
 
 func TestFacts(t *testing.T) {
 	w := newWorld(t, func(o *Options) { o.PlatformVersion = "v1.70.0" })
-	last := func() (f Facts) {
-		w.runtime.locked(func() { f = w.runtime.facts[len(w.runtime.facts)-1] })
+	last := func() (f ClusterInfo) {
+		w.runtime.locked(func() { f = w.runtime.clusterInfo[len(w.runtime.clusterInfo)-1] })
 		return f
 	}
 	assert.Equal(t, "v1.70.0", last().Platform)
@@ -299,7 +299,7 @@ func TestFactsArePolled(t *testing.T) {
 	w := prepareWorld(t)
 	var log strings.Builder
 	forgot := 0
-	f := &facts{
+	f := &clusterInfoReconciler{
 		client: w.client, discovery: &upgraded{[]string{"v1.36.1", "v1.37.0"}}, runtime: w.runtime, namespace: w.id,
 		every: 4 * time.Minute, forgetKinds: func(context.Context) { forgot++ }, log: slog.New(slog.NewTextHandler(&log, nil)),
 	}
@@ -309,7 +309,7 @@ func TestFactsArePolled(t *testing.T) {
 		assert.Equal(t, f.every, result.RequeueAfter)
 	}
 	assert.Equal(t, 2, forgot)
-	assert.Equal(t, []string{"v1.36.1", "v1.37.0"}, []string{w.runtime.facts[0].Kubernetes, w.runtime.facts[1].Kubernetes})
+	assert.Equal(t, []string{"v1.36.1", "v1.37.0"}, []string{w.runtime.clusterInfo[0].Kubernetes, w.runtime.clusterInfo[1].Kubernetes})
 	assert.Regexp(t, `version changed.*v1\.36\.1.*v1\.37\.0`, log.String())
 }
 

@@ -33,10 +33,10 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 	if app.Status.CurrentVersion != nil {
 		existing.CurrentVersion = app.Status.CurrentVersion.Version
 	}
-	verdict := status.Judge(known, existing)
-	app.Status.Conditions = verdict.Conditions
-	app.Status.Summary = &verdict.Summary
-	if verdict.Phase == status.PhaseSuspended {
+	presentation := status.Judge(known, existing)
+	app.Status.Conditions = presentation.Conditions
+	app.Status.Summary = &presentation.Summary
+	if presentation.Phase == status.PhaseSuspended {
 		app.Status.URLs = nil // a suspended application serves no URLs
 	}
 	if equality.Semantic.DeepEqual(base.Status, app.Status) {
@@ -46,8 +46,8 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 		return ignoreStale(fmt.Errorf("write the status of Application %s/%s: %w", app.Namespace, app.Name, err))
 	}
 	before := base.Status.Summary
-	if before == nil || before.State != verdict.Summary.State {
-		r.log.Info("status changed", "application", name, "state", verdict.Summary.State, "message", verdict.Summary.Message)
+	if before == nil || before.State != presentation.Summary.State {
+		r.log.Info("status changed", "application", name, "state", presentation.Summary.State, "message", presentation.Summary.Message)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@
 //	PackageRepository ──► PackageRepositoryOperation ──scan──► ApplicationPackage,
 //	                                                           ApplicationPackageVersion
 //	Application ──► Desired ──► Runtime ──► status.Store ──Judge──► Application.status
-//	Modules, versions, ConfigMap platform ──► Facts ──► Runtime
+//	Modules, versions, ConfigMap platform ──► ClusterInfo ──► Runtime
 //
 // Each kind has one reconciler, in its own file:
 //

@@ -42,14 +42,14 @@ const patience = 30 * time.Second
 
 // stub is a Runtime that records its calls and reports what a test sets.
 type stub struct {
-	mu       sync.Mutex
-	started  []Desired
-	updates  map[string][]Desired
-	removals map[string]int
-	removed  map[string]bool
-	facts    []Facts
-	platform Platform
-	running  bool
+	mu          sync.Mutex
+	started     []Desired
+	updates     map[string][]Desired
+	removals    map[string]int
+	removed     map[string]bool
+	clusterInfo []ClusterInfo
+	platform    Platform
+	running     bool
 }
 
 func newStub() *stub {
@@ -75,7 +75,9 @@ func (s *stub) Remove(d Desired) (done bool, err error) {
 
 func (*stub) Keep(Desired) {}
 
-func (s *stub) SetFacts(f Facts) { s.locked(func() { s.facts = append(s.facts, f) }) }
+func (s *stub) SetClusterInfo(f ClusterInfo) {
+	s.locked(func() { s.clusterInfo = append(s.clusterInfo, f) })
+}
 
 func (s *stub) SetPlatform(p Platform) { s.locked(func() { s.platform = p }) }
 

@@ -220,11 +220,11 @@ func indexByVersions(a *api.Application) []string {
 
 // leader runs the Runtime while this process is the leader.
 type leader struct {
-	options Options
-	client  client.Client
-	facts   *facts
-	apps    *applications
-	ready   func()
+	options     Options
+	client      client.Client
+	clusterInfo *clusterInfoReconciler
+	apps        *applications
+	ready       func()
 }
 
 // NeedLeaderElection returns true: only one Runtime may run.
@@ -232,7 +232,7 @@ func (l *leader) NeedLeaderElection() bool { return true }
 
 // Start runs until the context ends.
 func (l *leader) Start(ctx context.Context) error {
-	if err := l.facts.refresh(ctx); err != nil {
+	if err := l.clusterInfo.refresh(ctx); err != nil {
 		return err
 	}
 	list := &api.ApplicationList{}

@@ -22,7 +22,7 @@ const (
 )
 
 // readPlatform reads the ConfigMap. A mistake in it is part of the result.
-func (r *facts) readPlatform(ctx context.Context) (Platform, error) {
+func (r *clusterInfoReconciler) readPlatform(ctx context.Context) (Platform, error) {
 	m := &corev1.ConfigMap{}
 	name := types.NamespacedName{Namespace: r.namespace, Name: PlatformConfigMap}
 	err := r.client.Get(ctx, name, m)

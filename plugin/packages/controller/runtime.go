@@ -11,8 +11,8 @@ import (
 // Desired is the desired state of an Application.
 type Desired = runtime.Desired
 
-// Facts are the properties of the cluster that requirements are checked against.
-type Facts = runtime.Facts
+// ClusterInfo has the properties of the cluster that requirements are checked against.
+type ClusterInfo = runtime.ClusterInfo
 
 // Platform has the values that templates see as .Platform.
 type Platform = runtime.Platform
@@ -32,8 +32,8 @@ type Runtime interface {
 	Remove(d Desired) (done bool, err error)
 	// Requirements checks the requirements of a version against the cluster.
 	Requirements(name string, wanted bundle.Requirements) schedule.Decision
-	// SetFacts sets the properties of the cluster.
-	SetFacts(f Facts)
+	// SetClusterInfo sets the properties of the cluster.
+	SetClusterInfo(f ClusterInfo)
 	// SetPlatform sets the values for templates.
 	SetPlatform(p Platform)
 }

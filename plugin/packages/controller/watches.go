@@ -46,7 +46,7 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 	o.Changes.pause = o.Timing.StatusPause
 	o.Quota.reader = c
 	l.apps = &applications{client: c, uncached: m.GetAPIReader(), runtime: o.Runtime, store: o.Store, gauge: gauge, quota: o.Quota, findInstalled: o.FindInstalled, masker: o.Masker, clock: o.Clock, log: o.Log}
-	l.facts = &facts{
+	l.clusterInfo = &clusterInfoReconciler{
 		client: c, discovery: asked, runtime: o.Runtime, platform: o.PlatformVersion, namespace: o.SystemNamespace,
 		every: o.Timing.Look, forgetKinds: o.ForgetKinds, log: o.Log,
 	}
@@ -58,7 +58,7 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 		watchOperations(m, o, &operations{
 			client: c, reader: m.GetAPIReader(), open: o.Open, gate: newWorkerLimit(1), clock: o.Clock, timing: o.Timing, log: o.Log,
 		}),
-		watchFacts(m, l.facts),
+		watchClusterInfo(m, l.clusterInfo),
 	)
 }
 
@@ -146,8 +146,8 @@ func watchOperations(m manager.Manager, o Options, r *operations) error {
 		WithOptions(o.controllerOptions(workers)).Complete(r)
 }
 
-// watchFacts maps every event to the same request.
-func watchFacts(m manager.Manager, r reconcile.Reconciler) error {
+// watchClusterInfo maps every event to the same request.
+func watchClusterInfo(m manager.Manager, r reconcile.Reconciler) error {
 	same := handler.EnqueueRequestsFromMapFunc(func(context.Context, client.Object) []reconcile.Request {
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Name: "facts"}}}
 	})

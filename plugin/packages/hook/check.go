@@ -16,16 +16,16 @@ import (
 // prints its verdict to standard error. CheckSettings reads that verdict whatever the exit code
 // is, since a program also exits with code 1 for valid settings with warnings. CheckSettings
 // returns an error if the program fails without a verdict.
-func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string]any) (verdict output.Verdict, err error) {
+func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string]any) (validation output.Validation, err error) {
 	const doing = "hook check"
 	limits := r.Limits.orDefault()
 	f, err := newFiles(r.TempDir, limits.File)
 	if err != nil {
-		return verdict, &Error{Hook: c.File, Doing: doing, Err: err}
+		return validation, &Error{Hook: c.File, Doing: doing, Err: err}
 	}
 	defer f.removeOnReturn(&err)
 	if err := f.createJSON(checkFile, settings); err != nil {
-		return verdict, &Error{Hook: c.File, Doing: doing, Err: err}
+		return validation, &Error{Hook: c.File, Doing: doing, Err: err}
 	}
 	ran, err := process.Run(ctx, process.Command{
 		Path: c.Path, Args: []string{"hook", "check"}, Dir: filepath.Dir(c.Path),
@@ -35,15 +35,15 @@ func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string
 	})
 	var exit *process.ExitError
 	if err != nil && !errors.As(err, &exit) {
-		return verdict, &Error{Hook: c.File, Doing: doing, Err: err, Stderr: lastLines(ran)}
+		return validation, &Error{Hook: c.File, Doing: doing, Err: err, Stderr: lastLines(ran)}
 	}
-	if found, ok := output.ParseVerdict(ran.Stderr.Bytes()); ok {
+	if found, ok := output.ParseValidation(ran.Stderr.Bytes()); ok {
 		return found, nil
 	}
 	if err != nil {
-		return verdict, &Error{Hook: c.File, Doing: doing, Err: err, Stderr: lastLines(ran)}
+		return validation, &Error{Hook: c.File, Doing: doing, Err: err, Stderr: lastLines(ran)}
 	}
-	return output.Verdict{Valid: true}, nil
+	return output.Validation{Valid: true}, nil
 }
 
 // sdkMessage returns the message that the SDK writes as JSON in the last line of standard

@@ -22,12 +22,12 @@ func TestCheckSettings(t *testing.T) {
 	require.Len(t, set.Checks, 1)
 	for name, tt := range map[string]struct {
 		settings map[string]any
-		want     output.Verdict
+		want     output.Validation
 	}{
-		"refused":              {map[string]any{"replicas": int64(0)}, output.Verdict{Message: "replicas cannot be 0"}},
-		"valid with a warning": {map[string]any{"replicas": int64(2)}, output.Verdict{Valid: true, Warnings: []string{"an even number of replicas has no majority"}}},
-		"valid":                {map[string]any{"replicas": int64(3)}, output.Verdict{Valid: true}},
-		"no settings":          {nil, output.Verdict{Message: "replicas cannot be 0"}},
+		"refused":              {map[string]any{"replicas": int64(0)}, output.Validation{Message: "replicas cannot be 0"}},
+		"valid with a warning": {map[string]any{"replicas": int64(2)}, output.Validation{Valid: true, Warnings: []string{"an even number of replicas has no majority"}}},
+		"valid":                {map[string]any{"replicas": int64(3)}, output.Validation{Valid: true}},
+		"no settings":          {nil, output.Validation{Message: "replicas cannot be 0"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := runner(t)
@@ -53,7 +53,7 @@ func TestCheckSettings(t *testing.T) {
 		dir := bundle(t, map[string]string{"hooks/c.sh": "#!/bin/sh\necho 'checking' >&2; echo '{\"valid\":false,\"message\":\"m\"}' >&2; exit 0\n"})
 		got, err := runner(t).CheckSettings(t.Context(), Check{Path: dir + "/hooks/c.sh"}, nil)
 		require.NoError(t, err)
-		assert.Equal(t, output.Verdict{Message: "m"}, got, "the verdict is used whatever the exit code is")
+		assert.Equal(t, output.Validation{Message: "m"}, got, "the verdict is used whatever the exit code is")
 	})
 }
 

@@ -31,7 +31,7 @@ type Suspension struct {
 
 // FindSuspensions returns the applications whose requirements are unmet after a change of the facts.
 // change gets the modules of the cluster. Versions that it doesn't set are unknown, and suspend nothing.
-func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*controller.Facts)) ([]Suspension, error) {
+func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*controller.ClusterInfo)) ([]Suspension, error) {
 	apps, err := listTyped[api.Application](ctx, c, api.KindApplication)
 	if err != nil {
 		return nil, err
@@ -47,12 +47,12 @@ func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*contro
 	if err != nil {
 		return nil, err
 	}
-	facts := controller.Facts{Bootstrapped: true}.WithModules(modules)
-	change(&facts)
+	clusterInfo := controller.ClusterInfo{Bootstrapped: true}.WithModules(modules)
+	change(&clusterInfo)
 	var out []Suspension
 	for i := range apps {
 		app := &apps[i]
-		s := Suspension{Application: api.InstanceName(app.Namespace, app.Name), Reason: findReason(app, versions, facts)}
+		s := Suspension{Application: api.InstanceName(app.Namespace, app.Name), Reason: findReason(app, versions, clusterInfo)}
 		if s.Reason == "" {
 			continue
 		}
@@ -67,7 +67,7 @@ func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*contro
 
 // findReason returns the requirement that would suspend an application, or "". During an upgrade the
 // controller checks the new version.
-func findReason(app *api.Application, versions []api.ApplicationPackageVersion, facts controller.Facts) string {
+func findReason(app *api.Application, versions []api.ApplicationPackageVersion, clusterInfo controller.ClusterInfo) string {
 	installed := meta.FindStatusCondition(app.Status.Conditions, status.ExternalInstalled)
 	if installed == nil || installed.Reason == status.ExternalRequirementsUnmet {
 		return "" // it has no objects
@@ -80,7 +80,7 @@ func findReason(app *api.Application, versions []api.ApplicationPackageVersion, 
 	for _, name := range names {
 		i := slices.IndexFunc(versions, func(v api.ApplicationPackageVersion) bool { return v.Name == name })
 		if i >= 0 {
-			return facts.Suspends(admission.ReadRequirements(&versions[i]))
+			return clusterInfo.Suspends(admission.ReadRequirements(&versions[i]))
 		}
 	}
 	return ""

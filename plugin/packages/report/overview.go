@@ -1,5 +1,7 @@
 package report
 
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+
 // Overview describes one application on one screen.
 type Overview struct {
 	ApplicationLine `json:",inline"`
@@ -67,7 +69,7 @@ type Explanation struct {
 	// State is the state in the summary.
 	State string `json:"state"`
 	// Steps lists all steps in their order.
-	Steps []Step `json:"steps"`
+	Steps []readiness.Step `json:"steps"`
 	// Stands names the first step that isn't done, or "" if all steps are done.
 	Stands string `json:"stands,omitempty"`
 	Why    string `json:"why,omitempty"`
@@ -85,12 +87,6 @@ type Explanation struct {
 
 // Names returns the name of the application, for -o name.
 func (e *Explanation) Names() []string { return []string{"application.deckhouse.io/" + e.Name} }
-
-// Step is a step with its state: done, failed, underway or waiting.
-type Step struct {
-	Name  string `json:"name"`
-	State string `json:"state"`
-}
 
 // Events lists events for an application, the newest last.
 type Events struct {

@@ -168,13 +168,13 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 	if service != nil && service != o && service.Op != plan.OpNone {
 		addWait(o, plan.Wait{For: m.to, Until: plan.UntilWritten})
 	}
-	targets := s.selectStarting(m.to.Namespace, selector)
-	why := s.explainTrafficFirst(o, m, targets)
+	backends := s.selectStarting(m.to.Namespace, selector)
+	why := s.explainTrafficFirst(o, m, backends)
 	if why != "" {
 		h.WhyUnawaited = why
 		return nil
 	}
-	for _, workload := range targets {
+	for _, workload := range backends {
 		wait := plan.Wait{For: workload.Ref, Until: plan.UntilReady, Service: m.to}
 		switch {
 		case s.NoWait || workload.Strategy.NoWait:

@@ -14,12 +14,12 @@ import (
 )
 
 // explainTrafficFirst returns why the new Pods may only get ready after the traffic has moved, or "".
-func (s *search) explainTrafficFirst(o *plan.Object, m move, targets []*plan.Object) string {
+func (s *search) explainTrafficFirst(o *plan.Object, m move, backends []*plan.Object) string {
 	hasGates := func(pod map[string]any) bool {
 		return len(fields.MapsAt(fields.MapAt(pod, "spec"), "readinessGates")) > 0
 	}
 	isOwnSelector := o.Ref == m.to
-	for _, workload := range targets {
+	for _, workload := range backends {
 		body := readResult(workload)
 		switch {
 		case slices.ContainsFunc(m.from, hasGates) || hasGates(kinds.Template(workload.Ref, body)):

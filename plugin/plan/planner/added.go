@@ -14,33 +14,33 @@ import (
 )
 
 // findAdded finds the fields that people added to a recorded object.
-func findAdded(_ context.Context, t *target) (err error) {
-	c := t.comparison
-	if !t.recorded || !c.policy.FindAdded {
+func findAdded(_ context.Context, s *subject) (err error) {
+	c := s.comparison
+	if !s.recorded || !c.policy.FindAdded {
 		return nil
 	}
-	t.Added, err = newAddedSearch(t, c.files, t.Live).Find()
-	if err == nil && len(t.Added) > 0 {
-		err = exemptFromTakeover(c, t.Added)
+	s.Added, err = newAddedSearch(s, c.files, s.Live).Find()
+	if err == nil && len(s.Added) > 0 {
+		err = exemptFromTakeover(c, s.Added)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.Ref, err)
+		return fmt.Errorf("%s: %w", s.Ref, err)
 	}
 	return nil
 }
 
-func newAddedSearch(t *target, desired, live map[string]any) added.Search {
-	p := t.planner.Policy
-	return added.Search{Live: live, Desired: desired, Schema: t.schema, Rules: p.Rules, Manager: p.FieldManager, RecordedUID: t.entry.UID}
+func newAddedSearch(s *subject, desired, live map[string]any) added.Search {
+	p := s.planner.Policy
+	return added.Search{Live: live, Desired: desired, Schema: s.schema, Rules: p.Rules, Manager: p.FieldManager, RecordedUID: s.entry.UID}
 }
 
 // mayHaveAdded reports whether a later run may find added fields in this version of the object.
 // Such an object gets no proof, so that every run compares it.
-func mayHaveAdded(t *target, live map[string]any) bool {
-	if !t.planner.Policy.FindAdded || !added.IsTouchedByHand(live, t.planner.Policy.Rules) {
+func mayHaveAdded(s *subject, live map[string]any) bool {
+	if !s.planner.Policy.FindAdded || !added.IsTouchedByHand(live, s.planner.Policy.Rules) {
 		return false
 	}
-	found, err := newAddedSearch(t, compare.Normalize(t.Desired.Body), live).Find()
+	found, err := newAddedSearch(s, compare.Normalize(s.Desired.Body), live).Find()
 	return err != nil || len(found) > 0
 }
 
@@ -75,19 +75,19 @@ func exemptFromTakeover(c *comparison, list []plan.AddedField) error {
 // findOverwrittenAdded finds the added fields that the write removes in any case. They are
 // differences of the object. A port that replaced an applied one, or a field that left the files, is
 // an ordinary difference.
-func findOverwrittenAdded(_ context.Context, t *target) error {
-	c := t.comparison
-	if len(t.Added) == 0 || !c.mayDiffer() {
+func findOverwrittenAdded(_ context.Context, s *subject) error {
+	c := s.comparison
+	if len(s.Added) == 0 || !c.mayDiffer() {
 		return nil
 	}
 	after := c.result
 	if after == nil {
-		after = newUpdate(t).Merge()
+		after = newUpdate(s).Merge()
 	}
-	for i, f := range t.Added {
-		t.Added[i].Overwritten = !c.finder.Lookup(after, f.At).OK
+	for i, f := range s.Added {
+		s.Added[i].Overwritten = !c.finder.Lookup(after, f.At).OK
 	}
-	t.Added = slices.DeleteFunc(t.Added, func(f plan.AddedField) bool {
+	s.Added = slices.DeleteFunc(s.Added, func(f plan.AddedField) bool {
 		return f.Overwritten && (compare.IsItem(f.At) || c.finder.Lookup(c.applied, f.At).OK)
 	})
 	return nil

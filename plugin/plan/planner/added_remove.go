@@ -30,22 +30,22 @@ type removal struct {
 
 // removeAdded makes the update remove the added fields, if the policy asks for that. A field stays
 // if the server refuses or undoes its removal, so a removal never blocks or replaces an object.
-func removeAdded(ctx context.Context, t *target) error {
-	c := t.comparison
+func removeAdded(ctx context.Context, s *subject) error {
+	c := s.comparison
 	if !ptr.Deref(c.policy.RemoveAdded, false) {
 		return nil
 	}
-	candidates := listRemovable(t)
+	candidates := listRemovable(s)
 	if len(candidates) == 0 {
 		return nil
 	}
-	r := dryRunRemoval(ctx, t, candidates)
+	r := dryRunRemoval(ctx, s, candidates)
 	if isRefusedRemoval(r.err) {
-		r = findAcceptedRemoval(ctx, t, candidates)
+		r = findAcceptedRemoval(ctx, s, candidates)
 	}
 	switch {
 	case apierrors.IsConflict(r.err):
-		return fmt.Errorf("%w: %s", errChangedMeanwhile, t.Scrub(r.err.Error()))
+		return fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(r.err.Error()))
 	case isInterrupted(r.err):
 		return r.err
 	}
@@ -62,18 +62,18 @@ func removeAdded(ctx context.Context, t *target) error {
 		}
 	}
 	if slices.ContainsFunc(candidates, func(f *plan.AddedField) bool { return f.Remove }) {
-		planRemoval(t, r)
+		planRemoval(s, r)
 	}
 	return nil
 }
 
-func listRemovable(t *target) []*plan.AddedField {
+func listRemovable(s *subject) []*plan.AddedField {
 	var out []*plan.AddedField
-	for i := range t.Added {
-		f := &t.Added[i]
+	for i := range s.Added {
+		f := &s.Added[i]
 		switch {
 		case f.Protected != "" || f.Overwritten:
-		case t.Strategy.Update == rules.UpdateSkip:
+		case s.Strategy.Update == rules.UpdateSkip:
 			f.Protected = "the object is never updated"
 		default:
 			out = append(out, f)
@@ -88,12 +88,12 @@ func isRefusedRemoval(err error) bool {
 
 // findAcceptedRemoval adds one field after the other to a removal, and leaves out those that the
 // server refuses. It tries each field twice, because a volume can only be removed after its mount.
-func findAcceptedRemoval(ctx context.Context, t *target, candidates []*plan.AddedField) (accepted removal) {
+func findAcceptedRemoval(ctx context.Context, s *subject, candidates []*plan.AddedField) (accepted removal) {
 	for _, f := range slices.Concat(candidates, candidates) {
 		if slices.Contains(accepted.fields, f) {
 			continue
 		}
-		r := dryRunRemoval(ctx, t, append(slices.Clip(accepted.fields), f))
+		r := dryRunRemoval(ctx, s, append(slices.Clip(accepted.fields), f))
 		switch {
 		case r.err == nil:
 			accepted = r
@@ -105,13 +105,13 @@ func findAcceptedRemoval(ctx context.Context, t *target, candidates []*plan.Adde
 }
 
 // dryRunRemoval asks the server about the update without these fields. It leaves t unchanged.
-func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) removal {
+func dryRunRemoval(ctx context.Context, s *subject, list []*plan.AddedField) removal {
 	var paths []fieldpath.Path
 	for _, f := range list {
 		paths = append(paths, f.Paths()...)
 	}
-	c := t.comparison
-	update := newUpdate(t)
+	c := s.comparison
+	update := newUpdate(s)
 	for _, o := range c.obstacles {
 		paths = append(paths, o.path)
 	}
@@ -120,12 +120,12 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 			paths = append(paths, f.Path) // an apply would remove it, although others own a part of it
 		}
 	}
-	trial := *t
-	o := *t.Object
+	trial := *s
+	o := *s.Object
 	trial.Object = &o
 	r := removal{fields: list}
 	body := update.Without(update.Merge(), paths)
-	if t.Mapping.SupportsOnlyPut() {
+	if s.Mapping.SupportsOnlyPut() {
 		trial.Send = body
 		r.result, r.err = dryRunPut(ctx, &trial)
 	} else {
@@ -138,15 +138,15 @@ func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) remo
 
 // planRemoval replaces the planned write by r, and makes each removed field a finding without other
 // owners.
-func planRemoval(t *target, r removal) {
-	c := t.comparison
-	t.Patch = r.patch
-	t.Send = r.send
+func planRemoval(s *subject, r removal) {
+	c := s.comparison
+	s.Patch = r.patch
+	s.Send = r.send
 	c.result = r.result
 	c.dryRunErr = r.err
 	removed := fieldpath.NewSet()
 	known := compare.NewIndex(c.local.Findings)
-	for _, f := range t.Added {
+	for _, f := range s.Added {
 		if !f.Remove {
 			continue
 		}

@@ -24,4 +24,4 @@ func adjustSteps() []step {
 	}
 }
 
-func adjustOp(ctx context.Context, t *target) error { return runSteps(ctx, t, adjustSteps()) }
+func adjustOp(ctx context.Context, s *subject) error { return runSteps(ctx, s, adjustSteps()) }

@@ -20,42 +20,42 @@ import (
 // skipOlderDefinition leaves a CustomResourceDefinition alone that the record doesn't list yet, if the
 // desired one would drop a field or version that stored objects use. Charts often carry an old copy
 // of a definition that others have installed.
-func skipOlderDefinition(ctx context.Context, t *target) error {
-	isTakeover := kinds.IsDefinition(t.Ref) && !t.recorded && t.Op != plan.OpNone && t.Op != plan.OpAdopt
-	if !isTakeover || t.Op == plan.OpError || t.planner.Policy.ForceConflicts {
+func skipOlderDefinition(ctx context.Context, s *subject) error {
+	isTakeover := kinds.IsDefinition(s.Ref) && !s.recorded && s.Op != plan.OpNone && s.Op != plan.OpAdopt
+	if !isTakeover || s.Op == plan.OpError || s.planner.Policy.ForceConflicts {
 		return nil
 	}
-	loss, err := findDefinitionLoss(ctx, t)
+	loss, err := findDefinitionLoss(ctx, s)
 	switch {
 	case cluster.IsFailedRead(err):
 		return fmt.Errorf("check its stored objects: %w", err)
 	case err != nil:
-		t.note("not checked: whether stored objects use fields that this definition drops, because they can't be listed")
+		s.note("not checked: whether stored objects use fields that this definition drops, because they can't be listed")
 	case loss != "":
-		t.SetOp(plan.OpSkip, "")
-		t.note("it is left alone, because it would drop " + loss + ". --force-conflicts overwrites it")
+		s.SetOp(plan.OpSkip, "")
+		s.note("it is left alone, because it would drop " + loss + ". --force-conflicts overwrites it")
 	}
 	return ctx.Err()
 }
 
 // findDefinitionLoss names a field or version that the desired definition lacks, or returns "".
-func findDefinitionLoss(ctx context.Context, t *target) (string, error) {
-	kind := kinds.ReadDefinition(t.Live).GroupKind
-	versions, _ := object.Field(t.Live, "status", "storedVersions").([]any)
+func findDefinitionLoss(ctx context.Context, s *subject) (string, error) {
+	kind := kinds.ReadDefinition(s.Live).GroupKind
+	versions, _ := object.Field(s.Live, "status", "storedVersions").([]any)
 	for _, version := range versions {
 		name, _ := version.(string)
-		m, err := t.planner.Cluster.Mapping(ctx, kind, name)
+		m, err := s.planner.Cluster.Mapping(ctx, kind, name)
 		if plan.IsUnserved(err) {
 			continue
 		}
 		var stored []*unstructured.Unstructured
 		if err == nil {
-			stored, err = t.planner.Cluster.List(ctx, m, cluster.ListOptions{})
+			stored, err = s.planner.Cluster.List(ctx, m, cluster.ListOptions{})
 		}
 		if err != nil {
 			return "", err
 		}
-		loss := findLoss(t.Desired.Body, name, stored)
+		loss := findLoss(s.Desired.Body, name, stored)
 		if loss != "" {
 			return loss, nil
 		}

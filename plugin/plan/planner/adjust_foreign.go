@@ -7,12 +7,12 @@ import (
 )
 
 // refuseForeign refuses an object that has another owner according to the policy.
-func refuseForeign(_ context.Context, t *target) error {
-	foreign := t.planner.Policy.Foreign
-	if foreign != nil && t.Op != plan.OpError {
-		reason := foreign(t.Object)
+func refuseForeign(_ context.Context, s *subject) error {
+	foreign := s.planner.Policy.Foreign
+	if foreign != nil && s.Op != plan.OpError {
+		reason := foreign(s.Object)
 		if reason != "" {
-			t.SetOp(plan.OpRefuse, reason)
+			s.SetOp(plan.OpRefuse, reason)
 		}
 	}
 	return nil

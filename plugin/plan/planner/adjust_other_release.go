@@ -13,33 +13,33 @@ import (
 )
 
 // refuseOtherRelease keeps a chart from changing the values of another Helm release that still exists.
-func refuseOtherRelease(ctx context.Context, t *target) error {
-	key := helm.FindRelease(t.Live)
-	if !t.hasCharts || key == (helm.Key{}) || t.run.ownReleases[key] || t.planner.Policy.AdoptApplied || t.entry.ContentHash != "" || !t.changesValues() {
+func refuseOtherRelease(ctx context.Context, s *subject) error {
+	key := helm.FindRelease(s.Live)
+	if !s.hasCharts || key == (helm.Key{}) || s.run.ownReleases[key] || s.planner.Policy.AdoptApplied || s.entry.ContentHash != "" || !s.changesValues() {
 		return nil
 	}
-	body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live)
+	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)
 	if body != nil || err != nil { // an unreadable release may exist
-		t.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
+		s.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
 	}
 	return nil
 }
 
 // markOverwritten marks an object of others whose values a chart changes. Helm refuses such a run.
-func markOverwritten(_ context.Context, t *target) error {
-	if !t.hasCharts || !t.Untracked || t.planner.AdoptApplied || !t.changesValues() {
+func markOverwritten(_ context.Context, s *subject) error {
+	if !s.hasCharts || !s.Untracked || s.planner.AdoptApplied || !s.changesValues() {
 		return nil
 	}
-	label := applySetLabel(t.Live)
-	hasOutlived := label == t.label || (label != "" && kinds.IsDefinition(t.Ref))
-	wasHook := object.Object{Body: t.Live}.Annotation(helm.HookAnnotation) != ""
-	t.OverwritesForeign = !hasOutlived && !wasHook && !t.run.ownReleases[helm.FindRelease(t.Live)]
+	label := applySetLabel(s.Live)
+	hasOutlived := label == s.label || (label != "" && kinds.IsDefinition(s.Ref))
+	wasHook := object.Object{Body: s.Live}.Annotation(helm.HookAnnotation) != ""
+	s.OverwritesForeign = !hasOutlived && !wasHook && !s.run.ownReleases[helm.FindRelease(s.Live)]
 	return nil
 }
 
 // changesValues reports whether the write changes more than the owners of fields and the marks of tools.
-func (t *target) changesValues() bool {
-	return t.Op.Writes() && slices.ContainsFunc(t.Differences, func(d plan.Difference) bool {
+func (s *subject) changesValues() bool {
+	return s.Op.Writes() && slices.ContainsFunc(s.Differences, func(d plan.Difference) bool {
 		return d.Verdict != plan.VerdictRelease && !strings.HasSuffix(d.Path, helm.ManagedByLabel)
 	})
 }

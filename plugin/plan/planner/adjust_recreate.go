@@ -12,36 +12,36 @@ import (
 )
 
 // recreateBlocked replaces a blocked object if the user allows that.
-func recreateBlocked(ctx context.Context, t *target) error {
-	if t.Op != plan.OpBlocked {
+func recreateBlocked(ctx context.Context, s *subject) error {
+	if s.Op != plan.OpBlocked {
 		return nil
 	}
-	if !mayReplace(t.Object, t.planner.Policy) {
-		if !plan.HoldsData(t.Ref.GroupKind()) {
-			t.Remedy = plan.Recreate
+	if !mayReplace(s.Object, s.planner.Policy) {
+		if !plan.HoldsData(s.Ref.GroupKind()) {
+			s.Remedy = plan.Recreate
 		}
 		return nil
 	}
-	refusal := tryReplace(ctx, t)
+	refusal := tryReplace(ctx, s)
 	if refusal != "" {
-		t.Reason += "; not replaced, because the server also refuses the new object: " + refusal
+		s.Reason += "; not replaced, because the server also refuses the new object: " + refusal
 	}
 	return nil
 }
 
 // tryReplace plans a replacement. A replacement deletes first, so the server must accept the new
 // object. Otherwise tryReplace changes nothing and returns the server's reason.
-func tryReplace(ctx context.Context, t *target) (refusal string) {
-	asNew := t.comparison.sendAsNew
+func tryReplace(ctx context.Context, s *subject) (refusal string) {
+	asNew := s.comparison.sendAsNew
 	if asNew != nil {
-		t.Send = asNew // admission would rewrite its own values again
+		s.Send = asNew // admission would rewrite its own values again
 	}
-	if _, err := dryRunAsNew(ctx, t); err != nil {
-		return cmp.Or(describeRefusal(t, err), "no reason")
+	if _, err := dryRunAsNew(ctx, s); err != nil {
+		return cmp.Or(describeRefusal(s, err), "no reason")
 	}
-	t.SetOp(plan.OpReplace, t.Reason)
-	t.Diff.After = t.comparison.desired
-	t.Status = t.comparison.status
+	s.SetOp(plan.OpReplace, s.Reason)
+	s.Diff.After = s.comparison.desired
+	s.Status = s.comparison.status
 	return ""
 }
 

@@ -26,48 +26,48 @@ const claimTemplateNote = "a new claim template only applies to new claims. A re
 
 // blockRejected handles the server's refusal of an update. The object is blocked if a replacement
 // would help. Otherwise it fails.
-func blockRejected(ctx context.Context, t *target) error {
-	err := t.comparison.dryRunErr
+func blockRejected(ctx context.Context, s *subject) error {
+	err := s.comparison.dryRunErr
 	switch {
 	case err == nil:
-	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, t, err):
-		t.SetOp(plan.OpBlocked, describeRefusal(t, err))
-		if !markImmutable(t.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
-			t.note(updateRefusedNote)
+	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, s, err):
+		s.SetOp(plan.OpBlocked, describeRefusal(s, err))
+		if !markImmutable(s.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
+			s.note(updateRefusedNote)
 		}
-		if slices.ContainsFunc(t.Differences, func(d plan.Difference) bool { return d.Under("spec.volumeClaimTemplates") }) {
-			t.note(claimTemplateNote)
+		if slices.ContainsFunc(s.Differences, func(d plan.Difference) bool { return d.Under("spec.volumeClaimTemplates") }) {
+			s.note(claimTemplateNote)
 		}
 	default:
-		t.Fail(newUpdateError(t, err))
-		t.IsInvalidUpdate = errors.As(t.Err, new(plan.LocatedError)) || (apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))
+		s.Fail(newUpdateError(s, err))
+		s.IsInvalidUpdate = errors.As(s.Err, new(plan.LocatedError)) || (apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))
 	}
 	return nil
 }
 
 // isOnlyRefusedAsUpdate reports whether the server refuses the body only as an update. A CEL rule
 // may return any message. For an unknown message it therefore dry-runs the body under another name.
-func isOnlyRefusedAsUpdate(ctx context.Context, t *target, err error) bool {
+func isOnlyRefusedAsUpdate(ctx context.Context, s *subject, err error) bool {
 	if apierror.IsAdmissionDenied(err) {
 		return false // a replacement would bypass the rule
 	}
 	if apierror.MentionsImmutable(err) {
 		return true
 	}
-	_, err = dryRunAsNew(ctx, t)
+	_, err = dryRunAsNew(ctx, s)
 	return err == nil
 }
 
 // newUpdateError prefers the file lines that don't match the schema to the server's text.
-func newUpdateError(t *target, err error) error {
-	faults := findFaults(t)
+func newUpdateError(s *subject, err error) error {
+	faults := findFaults(s)
 	switch {
 	case len(faults) > 0 && faults[0].Certain:
-		return plan.LocatedError(newSchemaError(t, faults).Error())
+		return plan.LocatedError(newSchemaError(s, faults).Error())
 	case apierrors.IsInvalid(err):
-		return fmt.Errorf("%s: the object is invalid: %s", t.Desired.Origin, describeRefusal(t, err))
+		return fmt.Errorf("%s: the object is invalid: %s", s.Desired.Origin, describeRefusal(s, err))
 	default:
-		return fmt.Errorf("%s: %s%s", t.Desired.Origin, t.Scrub(err.Error()), apierror.SizeSuffix(err, t.Send))
+		return fmt.Errorf("%s: %s%s", s.Desired.Origin, s.Scrub(err.Error()), apierror.SizeSuffix(err, s.Send))
 	}
 }
 

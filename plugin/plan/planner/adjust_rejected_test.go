@@ -18,19 +18,19 @@ func TestMarkImmutable(t *testing.T) {
 	}
 	tests := map[string]struct {
 		causes []metav1.StatusCause
-		want   []plan.Verdict
+		want   []plan.FieldVerdict
 		marked bool
 	}{
-		"the field itself": {cause("spec.size", "a validation rule of the field"), []plan.Verdict{plan.VerdictImmutable, plan.VerdictRelease, plan.VerdictDrift}, true},
+		"the field itself": {cause("spec.size", "a validation rule of the field"), []plan.FieldVerdict{plan.VerdictImmutable, plan.VerdictRelease, plan.VerdictDrift}, true},
 		"its parent, reported as immutable": {
-			cause("spec", "field is immutable"), []plan.Verdict{plan.VerdictImmutable, plan.VerdictRelease, plan.VerdictImmutable}, true,
+			cause("spec", "field is immutable"), []plan.FieldVerdict{plan.VerdictImmutable, plan.VerdictRelease, plan.VerdictImmutable}, true,
 		},
 		"its parent, for another reason": {
-			cause("spec", "size and max cannot be both set"), []plan.Verdict{plan.VerdictChange, plan.VerdictRelease, plan.VerdictDrift}, false,
+			cause("spec", "size and max cannot be both set"), []plan.FieldVerdict{plan.VerdictChange, plan.VerdictRelease, plan.VerdictDrift}, false,
 		},
-		"a field without a difference": {cause("spec.strategy.rollingUpdate", "may not be specified"), []plan.Verdict{plan.VerdictChange, plan.VerdictRelease, plan.VerdictDrift}, false},
-		"a field with a similar name":  {cause("spec.sizes", "a validation rule of the field"), []plan.Verdict{plan.VerdictChange, plan.VerdictRelease, plan.VerdictDrift}, false},
-		"a child of the field":         {cause("spec.size.x", "a validation rule of the field"), []plan.Verdict{plan.VerdictImmutable, plan.VerdictRelease, plan.VerdictDrift}, true},
+		"a field without a difference": {cause("spec.strategy.rollingUpdate", "may not be specified"), []plan.FieldVerdict{plan.VerdictChange, plan.VerdictRelease, plan.VerdictDrift}, false},
+		"a field with a similar name":  {cause("spec.sizes", "a validation rule of the field"), []plan.FieldVerdict{plan.VerdictChange, plan.VerdictRelease, plan.VerdictDrift}, false},
+		"a child of the field":         {cause("spec.size.x", "a validation rule of the field"), []plan.FieldVerdict{plan.VerdictImmutable, plan.VerdictRelease, plan.VerdictDrift}, true},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -39,7 +39,7 @@ func TestMarkImmutable(t *testing.T) {
 			}}
 			err := &apierrors.StatusError{ErrStatus: metav1.Status{Message: tt.causes[0].Message}}
 			require.Equal(t, tt.marked, markImmutable(o.Differences, tt.causes, apierror.MentionsImmutable(err)))
-			var got []plan.Verdict
+			var got []plan.FieldVerdict
 			for _, d := range o.Differences {
 				got = append(got, d.Verdict)
 			}

@@ -13,41 +13,41 @@ import (
 // respectEnvironments guards an object that another environment of the manifest lists. They share it if
 // both have applied the same content once. Then either may change it, but a preview never changes the object
 // of an environment that lasts.
-func respectEnvironments(ctx context.Context, t *target) error {
-	isLasting := func(at state.Address) bool { return t.planner.IsPreview == nil || !t.planner.IsPreview(at.Environment) }
-	matters := func(at state.Address) bool { return isLasting(at) || !isLasting(t.record.Address()) }
-	if t.record == nil || (!slices.ContainsFunc(t.record.Siblings, matters) && !t.isOtherEnvironment(t.claim)) || t.planner.Claims == nil || !t.Op.Writes() || t.Op == plan.OpAdopt {
+func respectEnvironments(ctx context.Context, s *subject) error {
+	isLasting := func(at state.Address) bool { return s.planner.IsPreview == nil || !s.planner.IsPreview(at.Qualifier) }
+	matters := func(at state.Address) bool { return isLasting(at) || !isLasting(s.record.Address()) }
+	if s.record == nil || (!slices.ContainsFunc(s.record.Siblings, matters) && !s.isOtherEnvironment(s.claim)) || s.planner.Claims == nil || !s.Op.Writes() || s.Op == plan.OpAdopt {
 		return nil
 	}
-	claims, err := t.planner.Claims(ctx, t.Ref)
+	claims, err := s.planner.Claims(ctx, s.Ref)
 	if apierrors.IsForbidden(err) {
-		t.unchecked = "not checked: whether other environments list the changed objects. That needs list for ConfigMaps in namespace " + t.record.Home.String()
+		s.unchecked = "not checked: whether other environments list the changed objects. That needs list for ConfigMaps in namespace " + s.record.Home.String()
 		return nil
 	}
 	for _, claim := range claims {
-		other := "environment " + claim.Environment
-		if claim.Environment == "" {
+		other := "environment " + claim.Qualifier
+		if claim.Qualifier == "" {
 			other = "the record without an environment"
 		}
 		switch {
-		case !t.isOtherEnvironment(claim) || claim.ContentHash == "" || claim.ContentHash == t.ContentHash:
-		case isLasting(claim.Address) && !isLasting(t.record.Address()):
-			t.SetOp(plan.OpRefuse, other+" has the object with different content: give it another name in previews, or leave it out")
-		case t.entry.ContentHash != "" || claim.IsUnclear || hasContent(claims, t.ContentHash):
-			t.warn("it is shared with " + other + ", which gets this change too")
-		case t.planner.Policy.ForceConflicts:
-			t.TakenFrom = append(t.TakenFrom, claim.Address)
-			t.warn("it is taken over from " + other)
+		case !s.isOtherEnvironment(claim) || claim.ContentHash == "" || claim.ContentHash == s.ContentHash:
+		case isLasting(claim.Address) && !isLasting(s.record.Address()):
+			s.SetOp(plan.OpRefuse, other+" has the object with different content: give it another name in previews, or leave it out")
+		case s.entry.ContentHash != "" || claim.IsUnclear || hasContent(claims, s.ContentHash):
+			s.warn("it is shared with " + other + ", which gets this change too")
+		case s.planner.Policy.ForceConflicts:
+			s.TakenFrom = append(s.TakenFrom, claim.Address)
+			s.warn("it is taken over from " + other)
 		default:
-			t.RefuseUnless(plan.ForceConflicts, other+" has the object with different content: give it another name in each environment or installation, or take it over with --force-conflicts")
+			s.RefuseUnless(plan.ForceConflicts, other+" has the object with different content: give it another name in each environment or installation, or take it over with --force-conflicts")
 		}
 	}
 	return err
 }
 
 // isOtherEnvironment reports whether a claim is that of the same manifest in another environment.
-func (t *target) isOtherEnvironment(claim Claim) bool {
-	return t.record != nil && claim.Manifest == t.record.Manifest && !claim.IsInRun
+func (s *subject) isOtherEnvironment(claim Claim) bool {
+	return s.record != nil && claim.Manifest == s.record.Manifest && !claim.IsInRun
 }
 
 func hasContent(claims []Claim, hash string) bool {

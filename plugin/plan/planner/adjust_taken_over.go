@@ -5,17 +5,17 @@ import "context"
 // refuseTakenOver refuses to change a recorded object whose label shows that another manifest took
 // it over. The change is allowed if both manifests have the same content, for example to correct
 // drift.
-func refuseTakenOver(ctx context.Context, t *target) error {
-	if !t.recorded || !t.Op.Writes() {
+func refuseTakenOver(ctx context.Context, s *subject) error {
+	if !s.recorded || !s.Op.Writes() {
 		return nil
 	}
-	claim, err := t.planner.Claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
+	claim, err := s.planner.Claims.findByLabel(ctx, s.Ref, s.Live, s.label, s.run.labels)
 	if err != nil {
 		return err
 	}
-	if claim.ContentHash != "" && claim.ContentHash == t.ContentHash {
+	if claim.ContentHash != "" && claim.ContentHash == s.ContentHash {
 		return nil
 	}
-	respectClaim(t, claim)
+	respectClaim(s, claim)
 	return nil
 }

@@ -10,16 +10,16 @@ import (
 
 // checkUnknownRecord guards an object whose label names a record that the run can't see, such as one in
 // another namespace.
-func checkUnknownRecord(_ context.Context, t *target) error {
+func checkUnknownRecord(_ context.Context, s *subject) error {
 	const text = "its label names a record that this run can't find"
-	label := applySetLabel(t.Live)
+	label := applySetLabel(s.Live)
 	switch {
-	case !t.Untracked || !t.Op.Writes() || label == "" || t.label == "" || t.planner.OnlyAdopts || slices.Contains(t.record.ListApplySetIDs(), label):
-	case t.record.Home != "" && !t.planner.AdoptApplied:
-		advice := fmt.Sprintf(`first move that record with "state rename %s %[1]s --record-namespace %s"`, t.record.Address(), t.record.Home)
-		t.RefuseUnless(plan.Adopt, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
+	case !s.Untracked || !s.Op.Writes() || label == "" || s.label == "" || s.planner.OnlyAdopts || slices.Contains(s.record.ListApplySetIDs(), label):
+	case s.record.Home != "" && !s.planner.AdoptApplied:
+		advice := fmt.Sprintf(`first move that record with "state rename %s %[1]s --record-namespace %s"`, s.record.Address(), s.record.Home)
+		s.RefuseUnless(plan.Adopt, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
 	default:
-		t.warn(text + ", so another team may still deploy it")
+		s.warn(text + ", so another team may still deploy it")
 	}
 	return nil
 }

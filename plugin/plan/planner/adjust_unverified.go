@@ -12,17 +12,17 @@ import (
 )
 
 // markUnverified handles a dry-run that says nothing about the object.
-func markUnverified(_ context.Context, t *target) error {
-	c := t.comparison
+func markUnverified(_ context.Context, s *subject) error {
+	c := s.comparison
 	switch {
 	case c.dryRunErr == nil:
-	case needsNewDefinition(t, c.dryRunErr):
-		t.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
-		t.Status = c.changedStatus()
+	case needsNewDefinition(s, c.dryRunErr):
+		s.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
+		s.Status = c.changedStatus()
 		c.dryRunErr = nil
 	default:
-		t.Unverified = whyUnanswered(t, c.dryRunErr)
-		if t.Unverified != "" {
+		s.Unverified = whyUnanswered(s, c.dryRunErr)
+		if s.Unverified != "" {
 			c.dryRunErr = nil
 		}
 	}
@@ -32,21 +32,23 @@ func markUnverified(_ context.Context, t *target) error {
 // needsNewDefinition reports whether the object fits only the definition of its kind that the run
 // applies before it, and not the present one. refusalErr is the answer to its dry run, which also
 // shows this if the server hasn't published the present schema yet.
-func needsNewDefinition(t *target, refusalErr error) bool {
-	fits := func(s *openapi.Schema) bool { return len(check.Fields(compare.WithoutStatus(t.Send), s, false)) == 0 }
+func needsNewDefinition(s *subject, refusalErr error) bool {
+	fits := func(schema *openapi.Schema) bool {
+		return len(check.Fields(compare.WithoutStatus(s.Send), schema, false)) == 0
+	}
 	undeclared := strings.Contains(refusalErr.Error(), "field not declared in schema")
-	return t.definition != nil && (undeclared || !fits(t.schema)) && fits(t.schemaAtWrite())
+	return s.definition != nil && (undeclared || !fits(s.schema)) && fits(s.schemaAtWrite())
 }
 
 // whyUnanswered returns the reason why the server can't judge a dry-run, or "" if it can.
-func whyUnanswered(t *target, err error) string {
+func whyUnanswered(s *subject, err error) string {
 	switch {
 	case errors.Is(err, errDryRunSkipped):
 		return err.Error()
 	case apierror.IsDryRunUnsupported(err):
 		return "a webhook of the kind doesn't support dry-run"
 	case apierror.IsPermissionDenied(err):
-		return "no permission for a dry-run: " + t.Scrub(err.Error())
+		return "no permission for a dry-run: " + s.Scrub(err.Error())
 	default:
 		return ""
 	}

@@ -8,16 +8,16 @@ import (
 )
 
 // applyUpdateStrategy skips or replaces a changed object if its update strategy asks for that.
-func applyUpdateStrategy(ctx context.Context, t *target) error {
-	differs := t.Op == plan.OpUpdate || t.Op == plan.OpReplace || t.Op == plan.OpRefuse || t.Op == plan.OpBlocked
+func applyUpdateStrategy(ctx context.Context, s *subject) error {
+	differs := s.Op == plan.OpUpdate || s.Op == plan.OpReplace || s.Op == plan.OpRefuse || s.Op == plan.OpBlocked
 	switch {
-	case t.Strategy.Update == rules.UpdateSkip && differs:
-		t.SetOp(plan.OpSkip, t.Reason)
-		t.note("it is never updated: kapp.k14s.io/update-strategy is skip")
-	case t.Strategy.Update == rules.AlwaysReplace && t.Op == plan.OpUpdate:
-		refusal := tryReplace(ctx, t)
+	case s.Strategy.Update == rules.UpdateSkip && differs:
+		s.SetOp(plan.OpSkip, s.Reason)
+		s.note("it is never updated: kapp.k14s.io/update-strategy is skip")
+	case s.Strategy.Update == rules.AlwaysReplace && s.Op == plan.OpUpdate:
+		refusal := tryReplace(ctx, s)
 		if refusal != "" {
-			t.SetOp(plan.OpBlocked, "not replaced, because the server refuses the new object: "+refusal)
+			s.SetOp(plan.OpBlocked, "not replaced, because the server refuses the new object: "+refusal)
 		}
 	}
 	return nil

@@ -21,10 +21,10 @@ import (
 
 // keepAdmitted keeps the live values that admission made of values that are unchanged in the files.
 // It then compares the object again.
-func keepAdmitted(ctx context.Context, t *target) error {
-	c := t.comparison
+func keepAdmitted(ctx context.Context, s *subject) error {
+	c := s.comparison
 	var edits []fields.Edit
-	for _, f := range findAdmitted(t) {
+	for _, f := range findAdmitted(s) {
 		edits = append(edits, fields.Edit{Path: f.Unit(), To: c.finder.Lookup(c.live, f.Unit())})
 		if f.Desired.OK {
 			c.leftBecause = append(c.leftBecause, leftField{f.Path, "admission rewrote the value when it was applied"})
@@ -33,35 +33,35 @@ func keepAdmitted(ctx context.Context, t *target) error {
 	if len(edits) == 0 {
 		return nil
 	}
-	c.sendAsNew = t.Send
-	t.edit(edits, edits)
-	t.Patch = nil
+	c.sendAsNew = s.Send
+	s.edit(edits, edits)
+	s.Patch = nil
 	c.result = nil
 	c.dryRunErr = nil
 	c.obstacles = nil
-	return runSteps(ctx, t, []step{compareWithLive, dryRunUpdate})
+	return runSteps(ctx, s, []step{compareWithLive, dryRunUpdate})
 }
 
 // findAdmitted returns the rewritten fields that an update would revert. It also notes which fields
 // of the record are still as admission left them.
-func findAdmitted(t *target) (out []compare.Finding) {
-	c := t.comparison
+func findAdmitted(s *subject) (out []compare.Finding) {
+	c := s.comparison
 	// The template of a Job is immutable. So it needs no record, which packages and older versions lack.
-	isFrozen := runsOnce(t.Ref.GroupKind()) && t.recorded && apierrors.IsInvalid(c.dryRunErr) && (t.entry.UID == "" || t.entry.UID == string(t.UID))
-	if len(t.entry.Admitted) == 0 && !isFrozen {
+	isFrozen := runsOnce(s.Ref.GroupKind()) && s.recorded && apierrors.IsInvalid(c.dryRunErr) && (s.entry.UID == "" || s.entry.UID == string(s.UID))
+	if len(s.entry.Admitted) == 0 && !isFrozen {
 		return nil
 	}
 	if !c.mayDiffer() || (c.basis == plan.BasisUnchanged && object.Equal(c.result, c.live)) {
-		t.Admitted = t.entry.Admitted
+		s.Admitted = s.entry.Admitted
 		return nil
 	}
 	recorded := map[string]state.Admitted{}
-	for _, a := range t.entry.Admitted {
+	for _, a := range s.entry.Admitted {
 		recorded[a.Path] = a
 	}
 	ours := c.ownership.Owned()
 	byUpdate := compare.NewIndex(compare.Bodies(c.desired, c.desired, c.result, c.schema, c.custom, nil).Findings)
-	for _, f := range findRewritten(t, c.desired, c.live) {
+	for _, f := range findRewritten(s, c.desired, c.live) {
 		a, isKnown := recorded[f.Path.String()]
 		if !isKnown && isFrozen && compare.Holds(ours, f.Unit()) {
 			a = newAdmitted(f, true)
@@ -70,7 +70,7 @@ func findAdmitted(t *target) (out []compare.Finding) {
 		if !isKnown || a.Removed == f.Live.OK || len(c.ownership.AllButUs(f)) > 0 || !c.isUnchangedInFiles(f.Unit()) {
 			continue
 		}
-		t.Admitted = append(t.Admitted, a)
+		s.Admitted = append(s.Admitted, a)
 		if mustKeepAdmitted(c, f, a, byUpdate.Overlaps(f)) {
 			out = append(out, f)
 		}
@@ -97,10 +97,10 @@ func mustKeepAdmitted(c *comparison, f compare.Finding, a state.Admitted, isRewr
 
 // findRewritten finds the sent values that the stored object lacks or has in another form, and the
 // additions to atomic values.
-func findRewritten(t *target, sent, stored map[string]any) []compare.Finding {
+func findRewritten(s *subject, sent, stored map[string]any) []compare.Finding {
 	var finder fields.Finder
-	schema := cmp.Or(t.schema, t.schemaAtWrite())
-	custom := !kinds.IsBuiltIn(t.Ref.Group)
+	schema := cmp.Or(s.schema, s.schemaAtWrite())
+	custom := !kinds.IsBuiltIn(s.Ref.Group)
 	local := compare.Bodies(sent, sent, stored, schema, custom, nil)
 	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool { return f.Guessed || fields.Related(f.Path, statusPath()) })
 	if !local.Suspect {
@@ -126,7 +126,7 @@ func newAdmitted(f compare.Finding, onCreate bool) state.Admitted {
 // Admitted returns the fields that admission rewrote in an object, for its record. answer is the
 // server's answer to the write.
 func (r Result) Admitted(o *plan.Object, answer map[string]any, created bool) []state.Admitted {
-	first := r.targets[targetKey{o.Manifest, o.Ref}]
+	first := r.subjects[subjectKey{o.Manifest, o.Ref}]
 	if first == nil {
 		return nil
 	}

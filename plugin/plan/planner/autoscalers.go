@@ -33,26 +33,26 @@ func listScalersToZero() []schema.GroupKind {
 
 // findAutoscaler reports whether the cluster has an autoscaler of these kinds for the object. It lists each kind and namespace
 // once for a plan. If a list fails, the plan reports that.
-func findAutoscaler(ctx context.Context, t *target, scalers []schema.GroupKind) (exists, isKnown bool, err error) {
+func findAutoscaler(ctx context.Context, s *subject, scalers []schema.GroupKind) (exists, isKnown bool, err error) {
 	for _, kind := range scalers {
-		scope := links.Scope{Kind: kind, Namespace: t.Ref.Namespace}
-		scaled, err := t.run.scaled.Get(scope, func() (map[object.Ref]bool, error) { return listScaled(ctx, t, scope) })
+		scope := links.Scope{Kind: kind, Namespace: s.Ref.Namespace}
+		scaled, err := s.run.scaled.Get(scope, func() (map[object.Ref]bool, error) { return listScaled(ctx, s, scope) })
 		switch cluster.JudgeRead(err) {
 		case cluster.ReadFailed:
 			return false, false, fmt.Errorf("find its autoscaler: %w", err)
 		case cluster.ReadDenied:
-			t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because " + t.planner.Actor.DescribeDenial("list them")
+			s.unchecked = "not checked: which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " + s.planner.Actor.DescribeDenial("list them")
 			return false, false, nil
 		}
-		if scaled[t.Ref] {
+		if scaled[s.Ref] {
 			return true, true, nil
 		}
 	}
 	return false, true, nil
 }
 
-func listScaled(ctx context.Context, t *target, scope links.Scope) (map[object.Ref]bool, error) {
-	list, err := t.run.pods.ListKind(ctx, scope.Kind, scope.Namespace)
+func listScaled(ctx context.Context, s *subject, scope links.Scope) (map[object.Ref]bool, error) {
+	list, err := s.run.pods.ListKind(ctx, scope.Kind, scope.Namespace)
 	scaled := map[object.Ref]bool{}
 	for _, u := range list {
 		if target, scales := links.FindScaled(object.RefOf(u.Object), u.Object); scales {

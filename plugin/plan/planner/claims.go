@@ -54,29 +54,29 @@ func (c Claims) findByLabel(ctx context.Context, ref object.Ref, live map[string
 }
 
 // hasLabelOfSibling reports whether the live object has the label of another manifest of the files.
-func (t *target) hasLabelOfSibling() bool {
-	label := applySetLabel(t.Live)
-	return label != t.label && t.run.labels[label]
+func (s *subject) hasLabelOfSibling() bool {
+	label := applySetLabel(s.Live)
+	return label != s.label && s.run.labels[label]
 }
 
 // findClaim finds the claim on an object that the record doesn't list yet. The label isn't enough.
 // It may be missing, or name a record that dropped the object while another record still lists it.
 // If the user can't read all records, only the label is used.
-func findClaim(ctx context.Context, t *target) (Claim, error) {
-	claims := t.planner.Claims
-	claim, err := claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
+func findClaim(ctx context.Context, s *subject) (Claim, error) {
+	claims := s.planner.Claims
+	claim, err := claims.findByLabel(ctx, s.Ref, s.Live, s.label, s.run.labels)
 	if err != nil {
 		return claim, err
 	}
-	if claim.Manifest != "" || claims == nil || t.label == "" || t.hasLabelOfSibling() {
+	if claim.Manifest != "" || claims == nil || s.label == "" || s.hasLabelOfSibling() {
 		return claim, nil
 	}
-	claim, err = claims.FindOutside(ctx, t.Ref)
+	claim, err = claims.FindOutside(ctx, s.Ref)
 	switch {
 	case apierrors.IsForbidden(err):
 		return Claim{}, nil
 	case err != nil:
-		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", t.Ref, err)
+		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", s.Ref, err)
 	}
 	return claim, nil
 }

@@ -72,8 +72,8 @@ type comparison struct {
 }
 
 // compareWithLive finds the fields in which the desired, last-applied and live object differ.
-func compareWithLive(_ context.Context, t *target) error {
-	c := t.comparison
+func compareWithLive(_ context.Context, s *subject) error {
+	c := s.comparison
 	// Without a last-applied object, a desired status is compared with the live one.
 	if c.applied != nil || c.desired["status"] == nil {
 		c.excluded = append(rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live), c.policy.Excluded...)
@@ -83,7 +83,7 @@ func compareWithLive(_ context.Context, t *target) error {
 		c.local.Findings = append(c.local.Findings, findOwnedFields(c.desired, c.live, c.ownership)...)
 	} else {
 		c.local.Findings = append(c.local.Findings, findAppliedByOthers(c.desired, c.live, c.ownership, c.local.Findings)...)
-		c.local.Findings = append(c.local.Findings, findUnrecorded(t)...)
+		c.local.Findings = append(c.local.Findings, findUnrecorded(s)...)
 	}
 	return nil
 }
@@ -118,9 +118,9 @@ func findOwnedFields(desired, live map[string]any, own compare.Ownership) []comp
 
 // findUnrecorded lists the fields that only this tool owns, although neither the files nor the record have
 // them. A killed run has written them, and the next write removes them. The dry-run confirms that.
-func findUnrecorded(t *target) (out []compare.Finding) {
-	c := t.comparison
-	if !t.recorded || !t.record.BodiesKnown || c.ownership.Puts || IsUntouched(t.entry, &unstructured.Unstructured{Object: t.Live}, c.policy.Rules) {
+func findUnrecorded(s *subject) (out []compare.Finding) {
+	c := s.comparison
+	if !s.recorded || !s.record.BodiesKnown || c.ownership.Puts || IsUntouched(s.entry, &unstructured.Unstructured{Object: s.Live}, c.policy.Rules) {
 		return nil
 	}
 	ours := c.ownership

@@ -36,9 +36,9 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 		hooks.Refs = append(hooks.Refs, in.Hooks...)
 	}
 	desired := map[types.UID]object.Ref{}
-	for _, t := range d.targets {
-		if t.UID != "" {
-			desired[t.UID] = t.Ref
+	for _, s := range d.subjects {
+		if s.UID != "" {
+			desired[s.UID] = s.Ref
 		}
 	}
 	guards := append([]prune.Filter{confined, hooks}, prune.EntryFilters(desired, policy.FieldManager, claimed, policy.Prune)...)
@@ -96,9 +96,9 @@ func planDeletions(d *draft, guards []prune.Filter) {
 }
 
 func (d *draft) dropMovesNote(ref object.Ref) {
-	for _, t := range d.targets {
-		if t.Ref == ref {
-			t.Notes = slices.DeleteFunc(t.Notes, func(note string) bool { return note == movesNote })
+	for _, s := range d.subjects {
+		if s.Ref == ref {
+			s.Notes = slices.DeleteFunc(s.Notes, func(note string) bool { return note == movesNote })
 		}
 	}
 }

@@ -49,17 +49,17 @@ func listStaying(d *draft) (all []handover.Departing) {
 // dryRunSuccessors asks the server about the new workloads for which old ones are deleted.
 func dryRunSuccessors(ctx context.Context, d *draft) error {
 	isSuccessor := func(w plan.Wait) bool { return w.Until == plan.UntilDeleted }
-	for _, t := range d.targets {
-		if t.Op != plan.OpCreate || d.planner.DryRunCreates || whyNoDryRun(t) != "" || !slices.ContainsFunc(t.Handover.Waits, isSuccessor) {
+	for _, s := range d.subjects {
+		if s.Op != plan.OpCreate || d.planner.DryRunCreates || whyNoDryRun(s) != "" || !slices.ContainsFunc(s.Handover.Waits, isSuccessor) {
 			continue
 		}
-		_, err := dryRunCreate(ctx, t, t.Send)
+		_, err := dryRunCreate(ctx, s, s.Send)
 		switch {
 		case isInterrupted(err):
 			return err
 		case err != nil:
-			handleRefusedCreate(t, nil, err)
-			t.HasRival = t.Op == plan.OpError
+			handleRefusedCreate(s, nil, err)
+			s.HasRival = s.Op == plan.OpError
 		}
 	}
 	return nil

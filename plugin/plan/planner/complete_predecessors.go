@@ -28,22 +28,22 @@ func pairPredecessors(ctx context.Context, d *draft) {
 		}
 	}
 	refs := findPredecessors(d.plan.Objects, removed)
-	for _, t := range d.targets {
-		ref, found := refs[t.Object]
+	for _, s := range d.subjects {
+		ref, found := refs[s.Object]
 		if !found {
 			continue
 		}
 		live := d.live[ref]
 		if live == nil { // no record lists it, for example without --manifest
 			var err error
-			live, err = getOne(ctx, d.planner.Cluster, t.Mapping, ref)
+			live, err = getOne(ctx, d.planner.Cluster, s.Mapping, ref)
 			if err != nil {
-				t.note(fmt.Sprintf("not compared with %s: %s", ref.Name, t.Scrub(err.Error())))
+				s.note(fmt.Sprintf("not compared with %s: %s", ref.Name, s.Scrub(err.Error())))
 			}
 		}
 		if live != nil {
-			entry, _ := d.inputs[slices.IndexFunc(d.inputs, func(in Input) bool { return in.Manifest == t.Manifest })].findEntry(ref)
-			setPredecessor(t.Object, &plan.Object{Ref: ref, Live: live.Object, Masking: newMasking(d.planner, entry)}, entry.LastApplied())
+			entry, _ := d.inputs[slices.IndexFunc(d.inputs, func(in Input) bool { return in.Manifest == s.Manifest })].findEntry(ref)
+			setPredecessor(s.Object, &plan.Object{Ref: ref, Live: live.Object, Masking: newMasking(d.planner, entry)}, entry.LastApplied())
 		}
 	}
 }

@@ -31,22 +31,22 @@ func confinePreview(d *draft) {
 		return o.Namespace() != "" && (o.Namespace() == bounds.Own || (bounds.Own == "" && bounds.Hosts[o.Namespace()] == ""))
 	}
 	hasOwn := slices.ContainsFunc(d.inputs, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
-	for _, t := range d.targets {
-		namespace := kinds.FindNamespace(t.Ref)
-		if bounds.Hosts[namespace] == "" || (t.recorded && t.Op != plan.OpCreate) || (!t.Op.Writes() && t.Op != plan.OpNone) || t.Strategy.LeftAlone() {
+	for _, s := range d.subjects {
+		namespace := kinds.FindNamespace(s.Ref)
+		if bounds.Hosts[namespace] == "" || (s.recorded && s.Op != plan.OpCreate) || (!s.Op.Writes() && s.Op != plan.OpNone) || s.Strategy.LeftAlone() {
 			continue
 		}
 		place := fmt.Sprintf("namespace %s belongs to environment %s", namespace, bounds.Hosts[namespace])
 		switch {
 		case !hasOwn:
-			t.SetOp(plan.OpRefuse, place+", and the preview has no object in its own: "+PreviewAdvice)
-		case t.Op == plan.OpCreate:
-			t.warn(place + ", but the preview creates this object there")
-		case t.Op == plan.OpNone || t.changesOnlyLabel():
-			t.SetOp(plan.OpSkip, "")
-			t.note(place + ", so the preview uses this object without adopting it")
+			s.SetOp(plan.OpRefuse, place+", and the preview has no object in its own: "+PreviewAdvice)
+		case s.Op == plan.OpCreate:
+			s.warn(place + ", but the preview creates this object there")
+		case s.Op == plan.OpNone || s.changesOnlyLabel():
+			s.SetOp(plan.OpSkip, "")
+			s.note(place + ", so the preview uses this object without adopting it")
 		default:
-			t.SetOp(plan.OpRefuse, place+", so a preview doesn't change this object: give it another name in previews, or leave it out")
+			s.SetOp(plan.OpRefuse, place+", so a preview doesn't change this object: give it another name in previews, or leave it out")
 		}
 	}
 }

@@ -30,13 +30,13 @@ func (d *draft) manifest(name string) *plan.Manifest {
 // dropForeignEntries stops tracking objects that now have the annotation kapp.k14s.io/exists. It
 // doesn't change the objects.
 func dropForeignEntries(d *draft) {
-	for _, t := range d.targets {
-		if t.recorded && t.Strategy.Exists && t.Err == nil {
-			m := d.manifest(t.Manifest)
-			m.Gone = append(m.Gone, t.entry.Key)
+	for _, s := range d.subjects {
+		if s.recorded && s.Strategy.Exists && s.Err == nil {
+			m := d.manifest(s.Manifest)
+			m.Gone = append(m.Gone, s.entry.Key)
 			kept := prune.Forget(fmt.Sprintf("has another owner according to its annotation %s: it is dropped from the record", rules.KappExists))
-			m.NoteKept(t.Ref, kept.Reason)
-			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(t.Ref))
+			m.NoteKept(s.Ref, kept.Reason)
+			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(s.Ref))
 		}
 	}
 }
@@ -44,9 +44,9 @@ func dropForeignEntries(d *draft) {
 // planRepairs finds the records that must be written although their objects are unchanged. It skips
 // a manifest if the selection omits all of it.
 func planRepairs(d *draft) {
-	targets := map[string][]*target{}
-	for _, t := range d.targets {
-		targets[t.Manifest] = append(targets[t.Manifest], t)
+	subjects := map[string][]*subject{}
+	for _, s := range d.subjects {
+		subjects[s.Manifest] = append(subjects[s.Manifest], s)
 	}
 	for _, in := range d.inputs {
 		if in.Unselected || in.Record == nil {
@@ -54,33 +54,33 @@ func planRepairs(d *draft) {
 		}
 		m := d.manifest(in.Manifest)
 		if !d.plan.Partial(m.Name) || len(m.Gone) > 0 || slices.ContainsFunc(d.plan.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name }) {
-			m.Repair = findRepair(in, targets[m.Name], m)
+			m.Repair = findRepair(in, subjects[m.Name], m)
 		}
 	}
 }
 
 // findRepair returns the reason to write the record of a manifest, or "". It marks the unchanged
 // objects whose entries are out of date.
-func findRepair(in Input, targets []*target, m *plan.Manifest) string {
+func findRepair(in Input, subjects []*subject, m *plan.Manifest) string {
 	gone := m.Gone
 	stale := 0
 	unmasked := 0
-	for _, t := range targets {
+	for _, s := range subjects {
 		switch {
-		case t.Op != plan.OpNone || t.Strategy.LeftAlone():
-		case hasStaleEntry(t):
+		case s.Op != plan.OpNone || s.Strategy.LeftAlone():
+		case hasStaleEntry(s):
 			stale++
-			t.IsNewToRecord = !t.recorded && t.UID != ""
+			s.IsNewToRecord = !s.recorded && s.UID != ""
 			// The last run was killed, so the object may never have become ready.
-			t.Awaited = t.Awaited || in.Record.LastRun.Result == state.ResultRunning
-		case hasUnmaskedEntry(t):
+			s.Awaited = s.Awaited || in.Record.LastRun.Result == state.ResultRunning
+		case hasUnmaskedEntry(s):
 			unmasked++
 		}
 	}
 	switch {
 	case in.Record.BodiesLost:
 		return "the record's copy of the last apply is lost"
-	case slices.ContainsFunc(targets, hasLostHashKey):
+	case slices.ContainsFunc(subjects, hasLostHashKey):
 		return "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
 		return fmt.Sprintf("apply will add %s to the record, which counts as a difference", wording.Count(stale, "object"))
@@ -103,44 +103,44 @@ func findRepair(in Input, targets []*target, m *plan.Manifest) string {
 
 // hasLostHashKey reports whether the recorded hash of a Secret can't be verified because its key is
 // missing. A key that the user can't read doesn't count as missing.
-func hasLostHashKey(t *target) bool {
-	hasher := t.planner.Hasher
-	if hasher.Key == nil || len(hasher.Key) > 0 || !t.recorded {
+func hasLostHashKey(s *subject) bool {
+	hasher := s.planner.Hasher
+	if hasher.Key == nil || len(hasher.Key) > 0 || !s.recorded {
 		return false
 	}
-	_, err := hasher.Matches(t.Desired.Body, t.entry.ContentHash)
+	_, err := hasher.Matches(s.Desired.Body, s.entry.ContentHash)
 	return errors.Is(err, mask.ErrNoHashKey)
 }
 
 // hasUnmaskedEntry reports whether an entry was written with other mask rules. It may hold values in
 // clear text that the current rules hide. The result is false if the entry's details can't be read.
-func hasUnmaskedEntry(t *target) bool {
-	return t.entry.UID != "" && !slices.EqualFunc(t.entry.Hidden, t.planner.Hasher.Hidden(t.Desired.Body), slices.Equal)
+func hasUnmaskedEntry(s *subject) bool {
+	return s.entry.UID != "" && !slices.EqualFunc(s.entry.Hidden, s.planner.Hasher.Hidden(s.Desired.Body), slices.Equal)
 }
 
 // hasStaleEntry reports whether an entry is missing or doesn't match the files.
-func hasStaleEntry(t *target) bool {
-	if !t.recorded || t.entry.ContentHash == "" || !t.Key.Names(t.entry.Key) {
+func hasStaleEntry(s *subject) bool {
+	if !s.recorded || s.entry.ContentHash == "" || !s.Key.Names(s.entry.Key) {
 		return true
 	}
-	if t.entry.UID != "" && t.UID != "" && t.entry.UID != string(t.UID) && slices.Contains(t.record.ListApplySetIDs(), applySetLabel(t.Live)) {
+	if s.entry.UID != "" && s.UID != "" && s.entry.UID != string(s.UID) && slices.Contains(s.record.ListApplySetIDs(), applySetLabel(s.Live)) {
 		return true // it was restored from a backup
 	}
-	if t.entry.ContentHash == t.ContentHash {
+	if s.entry.ContentHash == s.ContentHash {
 		return false
 	}
-	same, err := t.entry.Has(t.Desired, t.planner.Hasher)
+	same, err := s.entry.Has(s.Desired, s.planner.Hasher)
 	return err == nil && !same
 }
 
 // warnAboutMistypedManifests warns about manifests without a record whose refused objects belong to
 // another manifest.
 func warnAboutMistypedManifests(d *draft) {
-	for _, t := range d.targets {
-		if t.recordExists || t.claim.Manifest == "" || t.isOtherEnvironment(t.claim) || t.Op != plan.OpRefuse {
+	for _, s := range d.subjects {
+		if s.recordExists || s.claim.Manifest == "" || s.isOtherEnvironment(s.claim) || s.Op != plan.OpRefuse {
 			continue
 		}
-		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?", t.Manifest, t.claim.Manifest)
+		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?", s.Manifest, s.claim.Manifest)
 		if !slices.Contains(d.plan.Warnings, text) {
 			d.plan.Warnings = append(d.plan.Warnings, text)
 		}

@@ -30,10 +30,10 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o := object.Object{Body: fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}")}
 			p := Planner{Hasher: mask.Hasher{Key: tt.key}}
-			w := &target{recorded: true, planner: &p, Object: &plan.Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: plan.OpNone}}
+			w := &subject{recorded: true, planner: &p, Object: &plan.Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: plan.OpNone}}
 			w.entry = state.Entry{Key: w.Key, ContentHash: hash}
-			require.NoError(t, hashTarget(w))
-			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*target{w}, &plan.Manifest{}))
+			require.NoError(t, hashSubject(w))
+			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*subject{w}, &plan.Manifest{}))
 		})
 	}
 }

@@ -11,16 +11,16 @@ type Check func(ctx context.Context, p *plan.Plan, o *plan.Object) (string, erro
 
 // refuseWrites runs a check, which may be nil, on each object that the plan writes.
 func refuseWrites(ctx context.Context, d *draft, check Check) error {
-	for _, t := range d.targets {
-		if check == nil || !t.Op.Writes() {
+	for _, s := range d.subjects {
+		if check == nil || !s.Op.Writes() {
 			continue
 		}
-		reason, err := check(ctx, d.plan, t.Object)
+		reason, err := check(ctx, d.plan, s.Object)
 		if err != nil {
 			return err
 		}
 		if reason != "" {
-			t.SetOp(plan.OpRefuse, reason)
+			s.SetOp(plan.OpRefuse, reason)
 		}
 	}
 	return nil

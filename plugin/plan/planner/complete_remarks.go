@@ -8,23 +8,23 @@ import (
 // collectRemarks adds the warnings about single objects to the plan, and the questions without an
 // answer. Repeated items are only reported with a write, because an unchanged object may be cached.
 func collectRemarks(d *draft) {
-	for _, t := range d.targets {
-		for _, r := range t.repeats {
-			if t.Op.Writes() && !r.hasEffect {
-				t.warn(r.text + ": the entry without an effect is left out")
+	for _, s := range d.subjects {
+		for _, r := range s.repeats {
+			if s.Op.Writes() && !r.hasEffect {
+				s.warn(r.text + ": the entry without an effect is left out")
 			}
 		}
-		for _, text := range t.warnings {
-			d.plan.Warnings = append(d.plan.Warnings, fmt.Sprintf("%s: %s: %s", t.Desired.Origin, t.Ref, t.Scrub(text)))
+		for _, text := range s.warnings {
+			d.plan.Warnings = append(d.plan.Warnings, fmt.Sprintf("%s: %s: %s", s.Desired.Origin, s.Ref, s.Scrub(text)))
 		}
-		if t.unchecked != "" && !slices.Contains(d.plan.Notes, t.unchecked) {
-			d.plan.Notes = append(d.plan.Notes, t.unchecked)
+		if s.unchecked != "" && !slices.Contains(d.plan.Notes, s.unchecked) {
+			d.plan.Notes = append(d.plan.Notes, s.unchecked)
 		}
 	}
 }
 
-func (t *target) warn(text string) {
-	if !slices.Contains(t.warnings, text) {
-		t.warnings = append(slices.Clip(t.warnings), text)
+func (s *subject) warn(text string) {
+	if !slices.Contains(s.warnings, text) {
+		s.warnings = append(slices.Clip(s.warnings), text)
 	}
 }

@@ -36,7 +36,7 @@ func omitUnselected(d *draft) error {
 		}
 	}
 	d.plan.Objects = slices.DeleteFunc(d.plan.Objects, func(o *plan.Object) bool { return omitted[o.Ref] })
-	d.targets = slices.DeleteFunc(d.targets, func(t *target) bool { return omitted[t.Ref] })
+	d.subjects = slices.DeleteFunc(d.subjects, func(s *subject) bool { return omitted[s.Ref] })
 	d.removed = slices.DeleteFunc(d.removed, func(e *removedEntry) bool { return omitted[e.ref] })
 	refuseWithoutParent(d.plan)
 	return nil

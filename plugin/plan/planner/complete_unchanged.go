@@ -9,15 +9,15 @@ import (
 // tool does on every apply. It skips objects that are never updated. No live value changes, but the
 // write takes over fields that another manager spelled differently.
 func writeUnchanged(d *draft) {
-	for _, t := range d.targets {
-		if t.Op != plan.OpNone || t.Live == nil || t.comparison == nil || t.Strategy.Update == rules.UpdateSkip {
+	for _, s := range d.subjects {
+		if s.Op != plan.OpNone || s.Live == nil || s.comparison == nil || s.Strategy.Update == rules.UpdateSkip {
 			continue
 		}
-		if t.Mapping.SupportsOnlyPut() {
-			t.Send = newUpdate(t).Merge()
+		if s.Mapping.SupportsOnlyPut() {
+			s.Send = newUpdate(s).Merge()
 		}
-		t.SetOp(plan.OpUpdate, "")
-		t.Force = true
-		t.note("it is unchanged, but written again (--always-write)")
+		s.SetOp(plan.OpUpdate, "")
+		s.Force = true
+		s.note("it is unchanged, but written again (--always-write)")
 	}
 }

@@ -14,29 +14,29 @@ import (
 )
 
 // planNew plans an object that doesn't exist.
-func planNew(ctx context.Context, t *target) error {
-	readSchema(ctx, t, false)
-	desired, status := buildRequest(t)
-	t.repeats = findRepeats(t.Ref, desired)
-	if len(t.repeats) > 0 {
-		desired = fields.Apply(desired, removals(t.repeats))
-		t.Send = fields.Apply(t.Send, removals(t.repeats))
+func planNew(ctx context.Context, s *subject) error {
+	readSchema(ctx, s, false)
+	desired, status := buildRequest(s)
+	s.repeats = findRepeats(s.Ref, desired)
+	if len(s.repeats) > 0 {
+		desired = fields.Apply(desired, removals(s.repeats))
+		s.Send = fields.Apply(s.Send, removals(s.repeats))
 	}
-	t.SetOp(plan.OpCreate, "")
-	t.Status = status
-	t.Diff.After = desired
-	wasApplied := t.entry.UID != "" && t.entry.ContentHash != ""
-	t.Missing = wasApplied && t.lastRun().Result != state.ResultRunning // a killed run may have deleted it
-	n := t.Strategy.ReplicasOnCreation
+	s.SetOp(plan.OpCreate, "")
+	s.Status = status
+	s.Diff.After = desired
+	wasApplied := s.entry.UID != "" && s.entry.ContentHash != ""
+	s.Missing = wasApplied && s.lastRun().Result != state.ResultRunning // a killed run may have deleted it
+	n := s.Strategy.ReplicasOnCreation
 	if n != nil {
-		t.Send = fields.Set(t.Send, replicasPath(), *n)
-		t.Diff.After = fields.Set(desired, replicasPath(), *n)
+		s.Send = fields.Set(s.Send, replicasPath(), *n)
+		s.Diff.After = fields.Set(desired, replicasPath(), *n)
 	}
-	if err := checkNew(ctx, t, desired); err != nil {
+	if err := checkNew(ctx, s, desired); err != nil {
 		return err
 	}
-	if t.previous.live != nil && t.Op == plan.OpCreate {
-		diffPreviousVersion(ctx, t, desired)
+	if s.previous.live != nil && s.Op == plan.OpCreate {
+		diffPreviousVersion(ctx, s, desired)
 	}
 	return nil
 }
@@ -44,38 +44,38 @@ func planNew(ctx context.Context, t *target) error {
 // checkNew compares the fields of a new object with the schema of its kind. The server is asked if
 // DryRunCreates is set, or if the schema alone can't decide. An object with a fault fails with a
 // *plan.InvalidError.
-func checkNew(ctx context.Context, t *target, desired map[string]any) error {
-	faults := findFaults(t)
-	noDryRun := whyNoDryRun(t)
+func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
+	faults := findFaults(s)
+	noDryRun := whyNoDryRun(s)
 	switch {
 	case len(faults) > 0 && (noDryRun != "" || faults[0].Certain):
-		t.Fail(newSchemaError(t, faults))
+		s.Fail(newSchemaError(s, faults))
 		return nil
-	case noDryRun != "" && t.planner.DryRunCreates:
-		t.Unverified = noDryRun
+	case noDryRun != "" && s.planner.DryRunCreates:
+		s.Unverified = noDryRun
 		return nil
-	case noDryRun != "" || (!t.planner.DryRunCreates && len(faults) == 0):
+	case noDryRun != "" || (!s.planner.DryRunCreates && len(faults) == 0):
 		return nil
 	}
-	result, err := dryRunCreate(ctx, t, t.Send)
+	result, err := dryRunCreate(ctx, s, s.Send)
 	switch {
 	case isInterrupted(err):
 		return err
 	case err != nil:
-		handleRefusedCreate(t, faults, err)
+		handleRefusedCreate(s, faults, err)
 	default:
-		t.Diff.Requested = t.Diff.After
-		_, t.Diff.After = compare.Sides(nil, compare.Normalize(result.Object), desired, nil, t.schema, true)
+		s.Diff.Requested = s.Diff.After
+		_, s.Diff.After = compare.Sides(nil, compare.Normalize(result.Object), desired, nil, s.schema, true)
 	}
 	return nil
 }
 
 // whyNoDryRun returns the reason why the server can't be asked about a new object yet, or "".
-func whyNoDryRun(t *target) string {
+func whyNoDryRun(s *subject) string {
 	switch {
-	case !t.MappingKnown:
+	case !s.MappingKnown:
 		return "its CustomResourceDefinition is created by the same run"
-	case t.newNamespace:
+	case s.newNamespace:
 		return "the namespace doesn't exist yet, so only the schema is checked"
 	default:
 		return ""
@@ -84,18 +84,18 @@ func whyNoDryRun(t *target) string {
 
 // handleRefusedCreate handles the server's refusal of a new object. faults are the uncertain faults
 // from the schema check.
-func handleRefusedCreate(t *target, faults []check.Fault, err error) {
-	unanswered := whyUnanswered(t, err)
+func handleRefusedCreate(s *subject, faults []check.Fault, err error) {
+	unanswered := whyUnanswered(s, err)
 	switch {
 	case unanswered != "" && len(faults) > 0:
-		t.Fail(newSchemaError(t, faults))
+		s.Fail(newSchemaError(s, faults))
 	case unanswered != "":
-		t.Unverified = unanswered
-	case t.definition != nil && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
-		t.Unverified = "the server refuses it, but this run also applies its CustomResourceDefinition: " + quoteServer(t, apierror.Message(err))
+		s.Unverified = unanswered
+	case s.definition != nil && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
+		s.Unverified = "the server refuses it, but this run also applies its CustomResourceDefinition: " + quoteServer(s, apierror.Message(err))
 	case apierror.IsCurable(err):
-		t.Unverified = "the server refuses it for now, but may accept it after other objects are applied: " + quoteServer(t, apierror.Message(err))
+		s.Unverified = "the server refuses it for now, but may accept it after other objects are applied: " + quoteServer(s, apierror.Message(err))
 	default:
-		t.Fail(newCreateError(t, err))
+		s.Fail(newCreateError(s, err))
 	}
 }

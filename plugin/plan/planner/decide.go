@@ -11,27 +11,27 @@ import (
 )
 
 // decideOp sets the operation, the differences and both sides of the diff.
-func decideOp(_ context.Context, t *target) error {
-	c := t.comparison
+func decideOp(_ context.Context, s *subject) error {
+	c := s.comparison
 	if !c.mayDiffer() && c.result == nil && c.dryRunErr == nil {
-		t.Hidden = c.hiddenByRules()
+		s.Hidden = c.hiddenByRules()
 		return nil
 	}
 	d := decide(c)
-	t.SetOp(d.op, "")
+	s.SetOp(d.op, "")
 	if d.op == plan.OpRefuse {
-		t.Remedy = plan.ForceConflicts
+		s.Remedy = plan.ForceConflicts
 	}
-	t.Force = d.force
-	t.Differences = d.shown
-	t.Hidden = append(d.hidden, c.hiddenByRules()...)
+	s.Force = d.force
+	s.Differences = d.shown
+	s.Hidden = append(d.hidden, c.hiddenByRules()...)
 	if c.dryRunErr == nil {
-		t.Status = c.changedStatus()
+		s.Status = c.changedStatus()
 	}
 	if len(d.shown) > 0 {
-		t.Diff.Before, t.Diff.After = c.diffSides()
-		t.Diff.FullBefore = c.live
-		t.Diff.FullAfter = c.result
+		s.Diff.Before, s.Diff.After = c.diffSides()
+		s.Diff.FullBefore = c.live
+		s.Diff.FullAfter = c.result
 	}
 	return nil
 }

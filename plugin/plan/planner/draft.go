@@ -29,16 +29,16 @@ type draft struct {
 	planner *Planner
 	inputs  []Input
 	plan    *plan.Plan
-	// targets are the desired objects, and removed the entries that left the files.
-	targets []*target
-	removed []*removedEntry
+	// subjects are the desired objects, and removed the entries that left the files.
+	subjects []*subject
+	removed  []*removedEntry
 	// live has the existing objects of both.
 	live map[object.Ref]*unstructured.Unstructured
 	pods *pods.Reader
 }
 
-// target is a desired object that is being planned.
-type target struct {
+// subject is a desired object that is being planned.
+type subject struct {
 	*plan.Object
 	planner *Planner
 	run     *runFacts
@@ -79,7 +79,7 @@ type target struct {
 	comparison *comparison
 }
 
-// runFacts are shared by the targets of one plan.
+// runFacts are shared by the subjects of one plan.
 type runFacts struct {
 	// labels has the ApplySet labels of all manifests.
 	labels      map[string]bool
@@ -103,16 +103,16 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets, FailOn: p.FailOn},
 		removed: collectRemoved(ctx, p, inputs),
 	}
-	d.targets = collectTargets(ctx, d)
+	d.subjects = collectSubjects(ctx, d)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return d, forEach(ctx, runtime.GOMAXPROCS(0), len(d.targets), func(i int) error { return hashTarget(d.targets[i]) })
+	return d, forEach(ctx, runtime.GOMAXPROCS(0), len(d.subjects), func(i int) error { return hashSubject(d.subjects[i]) })
 }
 
-// collectTargets lists the objects of the manifests that are part of the run.
-func collectTargets(ctx context.Context, d *draft) []*target {
-	var out []*target
+// collectSubjects lists the objects of the manifests that are part of the run.
+func collectSubjects(ctx context.Context, d *draft) []*subject {
+	var out []*subject
 	p := d.planner
 	inputs := d.inputs
 	run := &runFacts{
@@ -135,61 +135,61 @@ func collectTargets(ctx context.Context, d *draft) []*target {
 			continue
 		}
 		for _, o := range in.Objects {
-			t := newTarget(ctx, p, run, in, o)
-			t.label = label
-			t.scaled = scaled[t.Ref]
-			t.newNamespace = namespaces[t.Ref.Namespace]
-			out = append(out, t)
+			s := newSubject(ctx, p, run, in, o)
+			s.label = label
+			s.scaled = scaled[s.Ref]
+			s.newNamespace = namespaces[s.Ref.Namespace]
+			out = append(out, s)
 		}
 	}
 	return out
 }
 
-// newTarget finds the record entries and the resource of an object. It fails or refuses an object
+// newSubject finds the record entries and the resource of an object. It fails or refuses an object
 // that can't be compared.
-func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o object.Object) *target {
+func newSubject(ctx context.Context, p *Planner, run *runFacts, in Input, o object.Object) *subject {
 	ref := o.Ref()
-	t := &target{
+	s := &subject{
 		Object:  &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.recordName(), o)},
 		planner: p, run: run, definition: run.definitions[ref.GroupKind()],
 		record: in.Record, hasCharts: len(in.Releases) > 0, tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
 	}
-	t.entry, t.recorded = in.findEntry(ref)
-	t.previous.ref = in.Versions.previous[ref]
-	if t.previous.ref != (object.Ref{}) {
-		t.previous.entry, _ = in.findEntry(t.previous.ref)
+	s.entry, s.recorded = in.findEntry(ref)
+	s.previous.ref = in.Versions.previous[ref]
+	if s.previous.ref != (object.Ref{}) {
+		s.previous.entry, _ = in.findEntry(s.previous.ref)
 	}
-	t.Awaited = t.entry.Awaited
-	t.Masking = newMasking(p, t.entry, t.previous.entry)
-	t.Masking.Recorded = append(t.Masking.Recorded, in.Hidden[ref]...)
+	s.Awaited = s.entry.Awaited
+	s.Masking = newMasking(p, s.entry, s.previous.entry)
+	s.Masking.Recorded = append(s.Masking.Recorded, in.Hidden[ref]...)
 	var err error
-	t.Strategy, err = p.Policy.readStrategy(o.Body)
-	t.Strategy.Authoritative = in.Authoritative
-	t.Strategy.WaitTimeout = cmp.Or(t.Strategy.WaitTimeout, in.WaitTimeout)
+	s.Strategy, err = p.Policy.readStrategy(o.Body)
+	s.Strategy.Authoritative = in.Authoritative
+	s.Strategy.WaitTimeout = cmp.Or(s.Strategy.WaitTimeout, in.WaitTimeout)
 	if err == nil {
-		err = findMapping(ctx, t)
+		err = findMapping(ctx, s)
 	}
 	if err = cmp.Or(err, checkSize(o.Body)); err != nil {
-		t.failAtOrigin(err)
+		s.failAtOrigin(err)
 	} else if reason, refused := in.Refused[ref]; refused {
-		t.SetOp(plan.OpRefuse, reason)
-		t.IsInOtherManifest = true
+		s.SetOp(plan.OpRefuse, reason)
+		s.IsInOtherManifest = true
 	}
-	return t
+	return s
 }
 
-func findMapping(ctx context.Context, t *target) error {
-	gvk := t.Desired.GVK()
-	m, err := t.planner.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
+func findMapping(ctx context.Context, s *subject) error {
+	gvk := s.Desired.GVK()
+	m, err := s.planner.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	switch {
 	case err == nil && len(m.Verbs) > 0 && !m.Can("get"):
 		return fmt.Errorf("the server doesn't store objects of kind %s, so they can't be applied", gvk.Kind)
 	case err == nil:
-		t.Mapping = m
-		t.MappingKnown = true
-		readSchemaVersion(ctx, t)
-	case t.definition != nil:
-		t.markNotServedYet()
+		s.Mapping = m
+		s.MappingKnown = true
+		readSchemaVersion(ctx, s)
+	case s.definition != nil:
+		s.markNotServedYet()
 	default:
 		return err
 	}
@@ -207,23 +207,23 @@ func newMasking(p *Planner, entries ...state.Entry) plan.Masking {
 }
 
 // failAtOrigin fails the object with an error that names its file.
-func (t *target) failAtOrigin(err error) { t.Fail(fmt.Errorf("%s: %w", t.Desired.Origin, err)) }
+func (s *subject) failAtOrigin(err error) { s.Fail(fmt.Errorf("%s: %w", s.Desired.Origin, err)) }
 
 // markNotServedYet plans an object as on a cluster that never had its kind.
-func (t *target) markNotServedYet() {
-	t.Mapping = cluster.Mapping{}
-	t.MappingKnown = false
-	t.note("its CustomResourceDefinition is created by the same run")
+func (s *subject) markNotServedYet() {
+	s.Mapping = cluster.Mapping{}
+	s.MappingKnown = false
+	s.note("its CustomResourceDefinition is created by the same run")
 }
 
-func (t *target) note(text string) { t.Notes = append(slices.Clip(t.Notes), text) }
+func (s *subject) note(text string) { s.Notes = append(slices.Clip(s.Notes), text) }
 
 // hasRecordedContent reports whether the desired object has the hash of its entry.
-func (t *target) hasRecordedContent() bool {
-	if t.entry.ContentHash != "" && t.entry.ContentHash == t.ContentHash {
+func (s *subject) hasRecordedContent() bool {
+	if s.entry.ContentHash != "" && s.entry.ContentHash == s.ContentHash {
 		return true
 	}
-	same, err := t.planner.Hasher.Matches(t.Desired.Body, t.entry.ContentHash)
+	same, err := s.planner.Hasher.Matches(s.Desired.Body, s.entry.ContentHash)
 	return err == nil && same
 }
 
@@ -243,13 +243,13 @@ func findNamespaces(inputs []Input) map[string]bool {
 	return out
 }
 
-// hashTarget computes the content hash. An object with masked values has no hash while the key is
+// hashSubject computes the content hash. An object with masked values has no hash while the key is
 // unknown.
-func hashTarget(t *target) error {
-	hash, err := t.planner.Hasher.Content(t.Desired.Body)
+func hashSubject(s *subject) error {
+	hash, err := s.planner.Hasher.Content(s.Desired.Body)
 	if err != nil && !errors.Is(err, mask.ErrNoHashKey) {
-		return fmt.Errorf("hash %s: %w", t.Ref, err)
+		return fmt.Errorf("hash %s: %w", s.Ref, err)
 	}
-	t.ContentHash = hash
+	s.ContentHash = hash
 	return nil
 }

@@ -24,25 +24,25 @@ var errDryRunSkipped = errors.New("the server doesn't declare dry-run support fo
 
 // dryRunUpdate asks the server for the result of the write, if the object may differ. It leaves a
 // refusal to the adjustments.
-func dryRunUpdate(ctx context.Context, t *target) error {
-	c := t.comparison
+func dryRunUpdate(ctx context.Context, s *subject) error {
+	c := s.comparison
 	if !c.mayDiffer() {
 		return nil
 	}
-	if t.Mapping.SupportsOnlyPut() {
-		t.Send = newUpdate(t).Merge()
-		t.note("its kind does not support patches: the whole object is sent")
-		c.result, c.dryRunErr = dryRunPut(ctx, t)
+	if s.Mapping.SupportsOnlyPut() {
+		s.Send = newUpdate(s).Merge()
+		s.note("its kind does not support patches: the whole object is sent")
+		c.result, c.dryRunErr = dryRunPut(ctx, s)
 	} else {
-		if err := moveUnservedOwners(ctx, t); err != nil {
+		if err := moveUnservedOwners(ctx, s); err != nil {
 			return err
 		}
-		c.result, c.dryRunErr = dryRunApply(ctx, t)
+		c.result, c.dryRunErr = dryRunApply(ctx, s)
 	}
 	err := c.dryRunErr
 	switch {
 	case apierrors.IsConflict(err):
-		return fmt.Errorf("%w: %s", errChangedMeanwhile, t.Scrub(err.Error()))
+		return fmt.Errorf("%w: %s", errChangedMeanwhile, s.Scrub(err.Error()))
 	case isInterrupted(err):
 		return err
 	}
@@ -57,74 +57,74 @@ func isInterrupted(err error) bool {
 // dryRunApply returns the object as the server would store it after a forced server-side apply. A
 // takeover uses a patch instead, because an apply wouldn't remove fields that the other tool still
 // owns. A refused request may be retried as a patch.
-func dryRunApply(ctx context.Context, t *target) (result map[string]any, err error) {
-	c := t.comparison
+func dryRunApply(ctx context.Context, s *subject) (result map[string]any, err error) {
+	c := s.comparison
 	if c.takesOver || c.sendsRepeats {
-		result, err = dryRunPatch(ctx, t, newUpdate(t).Merge())
+		result, err = dryRunPatch(ctx, s, newUpdate(s).Merge())
 	} else {
-		result, err = c.normalizeAnswer(t.planner.Cluster.Apply(ctx, t.Mapping, withPreconditions(t), cluster.ApplyOptions{
+		result, err = c.normalizeAnswer(s.planner.Cluster.Apply(ctx, s.Mapping, withPreconditions(s), cluster.ApplyOptions{
 			Force: true, DryRun: true, Manager: c.policy.FieldManager, Validation: cluster.ValidateStrict,
 		}))
-		if turnsEmptyIntoNull(t, result, err) {
-			result, err = dryRunPatch(ctx, t, newUpdate(t).Merge())
+		if turnsEmptyIntoNull(s, result, err) {
+			result, err = dryRunPatch(ctx, s, newUpdate(s).Merge())
 		}
 	}
 	if err != nil {
-		return retryWithoutObstacles(ctx, t, err)
+		return retryWithoutObstacles(ctx, s, err)
 	}
 	return result, nil
 }
 
 // dryRunPatch sets t.Patch to the patch from the live object to body, and returns the result of
 // its dry-run.
-func dryRunPatch(ctx context.Context, t *target, body map[string]any) (map[string]any, error) {
-	c := t.comparison
-	patch, err := newUpdate(t).NewPatch(body, t.Mapping.GVK.GroupVersion().String())
+func dryRunPatch(ctx context.Context, s *subject, body map[string]any) (map[string]any, error) {
+	c := s.comparison
+	patch, err := newUpdate(s).NewPatch(body, s.Mapping.GVK.GroupVersion().String())
 	if err != nil {
 		return nil, err
 	}
-	t.Patch = patch
+	s.Patch = patch
 	patch.TakesOver = c.takesOver
 	for _, o := range c.obstacles {
 		patch.Removed = append(patch.Removed, o.path.String())
 	}
-	return c.normalizeAnswer(t.planner.Cluster.Patch(ctx, t.Mapping, t.Ref.Namespace, t.Ref.Name, types.JSONPatchType, patch.Data,
+	return c.normalizeAnswer(s.planner.Cluster.Patch(ctx, s.Mapping, s.Ref.Namespace, s.Ref.Name, types.JSONPatchType, patch.Data,
 		cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager, Validation: cluster.ValidateStrict}))
 }
 
 // dryRunPut returns the result of a dry-run update. Some extension servers have kinds without patch
 // support, and so without server-side apply. An update of such a kind can't force conflicts or take
 // over fields.
-func dryRunPut(ctx context.Context, t *target) (map[string]any, error) {
-	if err := checkDryRunSupport(ctx, t); err != nil {
+func dryRunPut(ctx context.Context, s *subject) (map[string]any, error) {
+	if err := checkDryRunSupport(ctx, s); err != nil {
 		return nil, err
 	}
-	return t.comparison.normalizeAnswer(t.planner.Cluster.Update(ctx, t.Mapping, withPreconditions(t),
-		cluster.WriteOptions{DryRun: true, Manager: t.planner.Policy.FieldManager}))
+	return s.comparison.normalizeAnswer(s.planner.Cluster.Update(ctx, s.Mapping, withPreconditions(s),
+		cluster.WriteOptions{DryRun: true, Manager: s.planner.Policy.FieldManager}))
 }
 
 // dryRunCreate returns the result of a dry-run creation.
-func dryRunCreate(ctx context.Context, t *target, body map[string]any) (*unstructured.Unstructured, error) {
-	p := t.planner
-	if !t.Mapping.SupportsOnlyPut() {
-		return p.Cluster.Apply(ctx, t.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.Policy.FieldManager})
+func dryRunCreate(ctx context.Context, s *subject, body map[string]any) (*unstructured.Unstructured, error) {
+	p := s.planner
+	if !s.Mapping.SupportsOnlyPut() {
+		return p.Cluster.Apply(ctx, s.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.Policy.FieldManager})
 	}
-	if err := checkDryRunSupport(ctx, t); err != nil {
+	if err := checkDryRunSupport(ctx, s); err != nil {
 		return nil, err
 	}
-	return p.Cluster.Create(ctx, t.Mapping, body, cluster.WriteOptions{DryRun: true, Manager: p.Policy.FieldManager})
+	return p.Cluster.Create(ctx, s.Mapping, body, cluster.WriteOptions{DryRun: true, Manager: p.Policy.FieldManager})
 }
 
 // probeName is only ever sent with dryRun=All.
 const probeName = "tazuna-dry-run-probe"
 
 // dryRunAsNew dry-runs the creation of an existing object under an unused name.
-func dryRunAsNew(ctx context.Context, t *target) (*unstructured.Unstructured, error) {
-	return dryRunCreate(ctx, t, fields.Set(t.Send, fieldpath.MakePathOrDie("metadata", "name"), probeName))
+func dryRunAsNew(ctx context.Context, s *subject) (*unstructured.Unstructured, error) {
+	return dryRunCreate(ctx, s, fields.Set(s.Send, fieldpath.MakePathOrDie("metadata", "name"), probeName))
 }
 
-func checkDryRunSupport(ctx context.Context, t *target) error {
-	supported, err := t.planner.Cluster.SupportsDryRun(ctx, t.Mapping.GVK)
+func checkDryRunSupport(ctx context.Context, s *subject) error {
+	supported, err := s.planner.Cluster.SupportsDryRun(ctx, s.Mapping.GVK)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -147,11 +147,11 @@ func (c *comparison) normalizeAnswer(answer *unstructured.Unstructured, err erro
 
 // withPreconditions returns the body to send with uid and resourceVersion as preconditions. With
 // resourceVersion alone, the write would recreate a deleted object.
-func withPreconditions(t *target) map[string]any {
-	out := fields.Copy(t.Send)
-	meta := fields.Copy(fields.MapAt(t.Send, "metadata"))
-	meta["uid"] = string(t.UID)
-	meta["resourceVersion"] = t.ResourceVersion
+func withPreconditions(s *subject) map[string]any {
+	out := fields.Copy(s.Send)
+	meta := fields.Copy(fields.MapAt(s.Send, "metadata"))
+	meta["uid"] = string(s.UID)
+	meta["resourceVersion"] = s.ResourceVersion
 	out["metadata"] = meta
 	return out
 }

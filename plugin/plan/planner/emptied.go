@@ -11,12 +11,12 @@ import (
 
 // turnsEmptyIntoNull reports whether the dry run of an apply has put null in place of an emptied map or list. The
 // server does that when it removes the last item in a custom resource. It then stores or refuses that null.
-func turnsEmptyIntoNull(t *target, result map[string]any, err error) bool {
-	if !t.comparison.custom {
+func turnsEmptyIntoNull(s *subject, result map[string]any, err error) bool {
+	if !s.comparison.custom {
 		return false
 	}
 	if err == nil {
-		return hasNullForEmpty(t.Send, result)
+		return hasNullForEmpty(s.Send, result)
 	}
 	return slices.ContainsFunc(apierror.Causes(err), func(c metav1.StatusCause) bool {
 		return c.Type == metav1.CauseTypeTypeInvalid && strings.HasSuffix(c.Message, `"null"`)

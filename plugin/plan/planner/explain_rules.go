@@ -111,7 +111,7 @@ func (c *comparison) judgeRuledPaths(explained *compare.Index) []judged {
 	return out
 }
 
-func (c *comparison) judgeRuled(f compare.Finding) plan.Verdict {
+func (c *comparison) judgeRuled(f compare.Finding) plan.FieldVerdict {
 	if f.Live.OK && object.Equal(f.Desired.V, f.Live.V) {
 		return plan.VerdictSame
 	}

@@ -20,11 +20,11 @@ import (
 // returns only those. It skips kinds without patch support, because their third-party servers often
 // have incomplete schemas. It also skips the status, which is written separately and only causes
 // warnings.
-func findFaults(t *target) []check.Fault {
-	if t.planner.IgnoreSchema || (t.MappingKnown && t.Mapping.SupportsOnlyPut()) {
+func findFaults(s *subject) []check.Fault {
+	if s.planner.IgnoreSchema || (s.MappingKnown && s.Mapping.SupportsOnlyPut()) {
 		return nil
 	}
-	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), kinds.IsBuiltIn(t.Ref.Group))
+	all := check.Fields(compare.WithoutStatus(s.Send), s.schemaAtWrite(), kinds.IsBuiltIn(s.Ref.Group))
 	certain := slice.Filter(all, func(f check.Fault) bool { return f.Certain })
 	if len(certain) > 0 {
 		return certain
@@ -33,21 +33,21 @@ func findFaults(t *target) []check.Fault {
 }
 
 // newSchemaError describes fields that don't match the schema.
-func newSchemaError(t *target, faults []check.Fault) error {
-	masked := t.Masker(t.planner.Policy.Rules).One(t.Send)
+func newSchemaError(s *subject, faults []check.Fault) error {
+	masked := s.Masker(s.planner.Policy.Rules).One(s.Send)
 	e := &plan.InvalidError{}
 	for _, f := range faults {
 		text := f.Text
 		if f.Wrong {
 			text += ", found " + formatValue(f.Path, masked)
 		}
-		e.Lines = append(e.Lines, locate(t.Object, f.Path, text))
+		e.Lines = append(e.Lines, locate(s.Object, f.Path, text))
 	}
 	return e
 }
 
 // newCreateError describes the fields that the server's refusal of a new object names.
-func newCreateError(t *target, err error) error {
+func newCreateError(s *subject, err error) error {
 	e := &plan.InvalidError{}
 	causes := apierror.Causes(err)
 	for _, c := range causes {
@@ -55,35 +55,35 @@ func newCreateError(t *target, err error) error {
 		if !apierror.IsWholeObject(c.Field) {
 			path = object.ParsePath(c.Field)
 		}
-		e.Lines = append(e.Lines, locate(t.Object, path, quoteServer(t, apierror.WithoutValue(c.Message))))
+		e.Lines = append(e.Lines, locate(s.Object, path, quoteServer(s, apierror.WithoutValue(c.Message))))
 	}
 	if len(causes) == 0 {
-		e.Lines = []string{locate(t.Object, nil, quoteServer(t, apierror.Message(err)))}
+		e.Lines = []string{locate(s.Object, nil, quoteServer(s, apierror.Message(err)))}
 	}
-	e.Lines[len(e.Lines)-1] += apierror.Advice(err, t.Send)
+	e.Lines[len(e.Lines)-1] += apierror.Advice(err, s.Send)
 	return e
 }
 
 // describeRefusal summarises the refused fields and their causes, without the values that the
 // server quotes.
-func describeRefusal(t *target, err error) string {
+func describeRefusal(s *subject, err error) string {
 	causes := apierror.Causes(err)
 	if len(causes) == 0 {
-		return quoteServer(t, err.Error())
+		return quoteServer(s, err.Error())
 	}
 	var parts []string
 	for _, c := range causes {
-		text := quoteServer(t, apierror.WithoutValue(c.Message))
+		text := quoteServer(s, apierror.WithoutValue(c.Message))
 		if !apierror.IsWholeObject(c.Field) {
 			text = c.Field + ": " + text
 		}
 		parts = append(parts, text)
 	}
-	return strings.Join(parts, "; ") + apierror.SizeSuffix(err, t.Send)
+	return strings.Join(parts, "; ") + apierror.SizeSuffix(err, s.Send)
 }
 
 // quoteServer returns a text of the server without the object's secrets, and shortened.
-func quoteServer(t *target, text string) string { return apierror.Shorten(t.Scrub(text)) }
+func quoteServer(s *subject, text string) string { return apierror.Shorten(s.Scrub(text)) }
 
 // locate puts position, object and field in front of a text:
 // "deploy.yaml:14: Deployment shop/web: spec.replicas: must be a whole number".

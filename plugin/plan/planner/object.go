@@ -20,13 +20,13 @@ const maxRereads = 5
 // errChangedMeanwhile means that the object changed after it was read.
 var errChangedMeanwhile = errors.New("the object kept changing during the comparison")
 
-// planObjects plans the targets concurrently. It returns as soon as ctx ends, even during a long
+// planObjects plans the subjects concurrently. It returns as soon as ctx ends, even during a long
 // step, such as a rule that matches every item of a large list. No step starts after that.
 func planObjects(ctx context.Context, d *draft) error {
 	done := make(chan error, 1)
 	go func() {
-		done <- forEach(ctx, d.planner.Concurrency, len(d.targets), func(i int) error {
-			return planObject(ctx, d.targets[i], d.live[d.targets[i].Ref])
+		done <- forEach(ctx, d.planner.Concurrency, len(d.subjects), func(i int) error {
+			return planObject(ctx, d.subjects[i], d.live[d.subjects[i].Ref])
 		})
 	}()
 	select {
@@ -39,86 +39,86 @@ func planObjects(ctx context.Context, d *draft) error {
 
 // planObject fills in the plan of one object. live is nil if it doesn't exist. An object that
 // changes meanwhile is read and planned again.
-func planObject(ctx context.Context, t *target, live *unstructured.Unstructured) error {
-	if t.Op != plan.OpNone {
+func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured) error {
+	if s.Op != plan.OpNone {
 		return nil // it failed or was refused before the comparison
 	}
-	start := *t.Object
+	start := *s.Object
 	for tries := 0; ; tries++ {
-		err := planAgainstLive(ctx, t, live)
+		err := planAgainstLive(ctx, s, live)
 		if !errors.Is(err, errChangedMeanwhile) {
-			addFacts(t.Object)
+			addFacts(s.Object)
 			return err
 		}
 		if tries == maxRereads {
-			t.failAtOrigin(err)
+			s.failAtOrigin(err)
 			return nil
 		}
-		live, err = getOne(ctx, t.planner.Cluster, t.Mapping, t.Ref)
+		live, err = getOne(ctx, s.planner.Cluster, s.Mapping, s.Ref)
 		if err != nil {
-			return fmt.Errorf("read %s again: %w", t.Ref, err)
+			return fmt.Errorf("read %s again: %w", s.Ref, err)
 		}
-		*t.Object = start
+		*s.Object = start
 	}
 }
 
-func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstructured) error {
-	if live != nil && live.GetDeletionTimestamp() != nil && hasFinished(t) && readiness.Of(live).State == readiness.Ready {
+func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstructured) error {
+	if live != nil && live.GetDeletionTimestamp() != nil && hasFinished(s) && readiness.Of(live).State == readiness.Ready {
 		live = nil // the Job is complete, and Kubernetes deletes its Pods first
 	}
 	if live != nil {
-		setLive(t.Object, live)
+		setLive(s.Object, live)
 	}
 	switch {
-	case t.proven:
-		t.Admitted = t.entry.Admitted
-		rememberProven(t)
-	case t.Strategy.LeftAlone():
-		if live == nil && !t.Strategy.Noop {
-			t.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
+	case s.proven:
+		s.Admitted = s.entry.Admitted
+		rememberProven(s)
+	case s.Strategy.LeftAlone():
+		if live == nil && !s.Strategy.Noop {
+			s.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
 		}
-	case live == nil && hasFinished(t):
-		t.Finished = true
-		t.note("the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again")
+	case live == nil && hasFinished(s):
+		s.Finished = true
+		s.note("the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again")
 	case live == nil:
-		return runSteps(ctx, t, []step{planNew, respectEnvironments})
+		return runSteps(ctx, s, []step{planNew, respectEnvironments})
 	case live.GetDeletionTimestamp() != nil:
-		t.SetOp(plan.OpBlocked, describeTerminating(live))
+		s.SetOp(plan.OpBlocked, describeTerminating(live))
 	default:
-		return planExisting(ctx, t)
+		return planExisting(ctx, s)
 	}
 	return nil
 }
 
 // planExisting runs the stages for an object that exists.
-func planExisting(ctx context.Context, t *target) error {
+func planExisting(ctx context.Context, s *subject) error {
 	stages := []step{
 		prepareDesired, findAdded, compareWithLive, planTakeover, dryRunUpdate, keepAdmitted,
 		findOverwrittenAdded, removeAdded, decideOp, adjustOp,
 	}
-	if err := runSteps(ctx, t, stages); err != nil {
+	if err := runSteps(ctx, s, stages); err != nil {
 		return err
 	}
-	rememberUnchanged(t)
-	if t.planner.Explain {
-		t.Diff.Explanation = explain(t.comparison)
+	rememberUnchanged(s)
+	if s.planner.Explain {
+		s.Diff.Explanation = explain(s.comparison)
 	}
-	if !t.planner.WriteUnchanged {
-		t.comparison = nil // it would take most of a large plan's memory
+	if !s.planner.WriteUnchanged {
+		s.comparison = nil // it would take most of a large plan's memory
 	}
 	return nil
 }
 
 // step is one part of planning an existing object. An error ends the whole plan. A problem of the
 // object is its operation instead.
-type step func(ctx context.Context, t *target) error
+type step func(ctx context.Context, s *subject) error
 
-func runSteps(ctx context.Context, t *target, steps []step) error {
+func runSteps(ctx context.Context, s *subject, steps []step) error {
 	for _, run := range steps {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := run(ctx, t); err != nil {
+		if err := run(ctx, s); err != nil {
 			return err
 		}
 	}
@@ -133,8 +133,8 @@ func setLive(o *plan.Object, live *unstructured.Unstructured) {
 
 // hasFinished reports whether a deleted Job was applied with the desired content and has
 // ttlSecondsAfterFinished. Recreating such a Job would run it again.
-func hasFinished(t *target) bool {
-	return t.recorded && readiness.CleansUp(t.Desired.Unstructured()) && t.hasRecordedContent()
+func hasFinished(s *subject) bool {
+	return s.recorded && readiness.CleansUp(s.Desired.Unstructured()) && s.hasRecordedContent()
 }
 
 // describeTerminating returns the reason why a terminating object is blocked. A write wouldn't stop its

@@ -26,7 +26,7 @@ import (
 // obstacle is a live field that the server refuses together with the desired values.
 type obstacle struct {
 	path    fieldpath.Path
-	verdict plan.Verdict
+	verdict plan.FieldVerdict
 	because string
 }
 
@@ -47,16 +47,16 @@ const (
 
 // retryWithoutObstacles retries the dry-run without the obstacles. If that fails too, it returns
 // the first refusal, which is the one about the user's change.
-func retryWithoutObstacles(ctx context.Context, t *target, refusalErr error) (map[string]any, error) {
+func retryWithoutObstacles(ctx context.Context, s *subject, refusalErr error) (map[string]any, error) {
 	if !apierrors.IsInvalid(refusalErr) || apierror.IsAdmissionDenied(refusalErr) {
 		return nil, refusalErr
 	}
-	c := t.comparison
-	before := t.Patch
-	body := newUpdate(t).Merge()
+	c := s.comparison
+	before := s.Patch
+	body := newUpdate(s).Merge()
 	at := blame{body: body, causes: apierror.Causes(refusalErr)}
 	for _, find := range []func() []obstacle{
-		func() []obstacle { return findLeftoverDefaults(c, body, t.Send, previewAsNew(ctx, t), at) },
+		func() []obstacle { return findLeftoverDefaults(c, body, s.Send, previewAsNew(ctx, s), at) },
 		func() []obstacle { return findDisplacedElements(c, body, at) },
 	} {
 		found := find()
@@ -67,19 +67,19 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusalErr error) (ma
 		for _, f := range found {
 			body = fields.Remove(body, f.path)
 		}
-		result, err := dryRunPatch(ctx, t, body)
+		result, err := dryRunPatch(ctx, s, body)
 		if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
 			return result, err
 		}
 	}
 	found := findDisplacingFields(c, body, at)
 	if len(found) > 0 {
-		result, err := removeFewest(ctx, t, body, found)
+		result, err := removeFewest(ctx, s, body, found)
 		if !apierrors.IsInvalid(err) {
 			return result, err
 		}
 	}
-	t.Patch = before
+	s.Patch = before
 	c.obstacles = nil
 	return nil, refusalErr
 }
@@ -87,14 +87,14 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusalErr error) (ma
 // previewAsNew returns the result of a dry-run that creates the desired object, or nil on failure.
 // Some kinds, such as CustomResourceDefinitions, don't allow another name. It then dry-runs a patch
 // that replaces the live content with the desired content.
-func previewAsNew(ctx context.Context, t *target) map[string]any {
-	if answer, err := dryRunAsNew(ctx, t); err == nil {
+func previewAsNew(ctx context.Context, s *subject) map[string]any {
+	if answer, err := dryRunAsNew(ctx, s); err == nil {
 		return answer.Object
 	}
-	alone := fields.Copy(t.Send)
-	alone["metadata"] = t.Live["metadata"]
-	copyStatus(alone, t.Live)
-	answer, err := dryRunPatch(ctx, t, alone)
+	alone := fields.Copy(s.Send)
+	alone["metadata"] = s.Live["metadata"]
+	copyStatus(alone, s.Live)
+	answer, err := dryRunPatch(ctx, s, alone)
 	if err != nil {
 		return nil
 	}

@@ -24,7 +24,7 @@ const maxSparedFields = 16
 // findDisplacingFields finds the fields of other managers that may contradict a restored or changed
 // value. They are in a mapping around that value which the server's refusal names.
 func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []obstacle) {
-	add := func(p fieldpath.Path, v plan.Verdict) {
+	add := func(p fieldpath.Path, v plan.FieldVerdict) {
 		if !slices.ContainsFunc(out, func(o obstacle) bool { return fields.Related(o.path, p) }) {
 			out = append(out, obstacle{path: p, verdict: v, because: becauseDisplacing})
 		}
@@ -53,7 +53,7 @@ func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []o
 }
 
 // judgeDisplaced returns the verdict for the obstacles of a finding, or "" if it has no right to remove any.
-func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
+func judgeDisplaced(c *comparison, f compare.Finding) plan.FieldVerdict {
 	isEdited := f.Applied.OK && !object.Equal(f.Applied.V, f.Live.V)
 	_, isMapping := f.Desired.V.(map[string]any) // such as emptyDir: {}
 	v := judge(f, c.ownership)
@@ -103,28 +103,28 @@ func eachForeignField(c *comparison, body map[string]any, mapping fieldpath.Path
 
 // removeFewest dry-runs the body without the candidates, and then spares each one that the server
 // accepts. It adds the others to the obstacles.
-func removeFewest(ctx context.Context, t *target, body map[string]any, candidates []obstacle) (map[string]any, error) {
-	c := t.comparison
-	earlier := t.comparison.obstacles
+func removeFewest(ctx context.Context, s *subject, body map[string]any, candidates []obstacle) (map[string]any, error) {
+	c := s.comparison
+	earlier := s.comparison.obstacles
 	try := func(removed []obstacle) (map[string]any, error) {
 		c.obstacles = slices.Concat(earlier, removed)
 		without := body
 		for _, o := range removed {
 			without = fields.Remove(without, o.path)
 		}
-		return dryRunPatch(ctx, t, without)
+		return dryRunPatch(ctx, s, without)
 	}
 	result, err := try(candidates)
 	if len(candidates) > maxSparedFields {
 		return result, err
 	}
 	for i := len(candidates) - 1; i >= 0 && err == nil && len(candidates) > 1; i-- {
-		patch := t.Patch
+		patch := s.Patch
 		obstacles := c.obstacles
 		fewer := slices.Delete(slices.Clone(candidates), i, i+1)
 		answer, refusalErr := try(fewer)
 		if apierrors.IsInvalid(refusalErr) {
-			t.Patch = patch
+			s.Patch = patch
 			c.obstacles = obstacles
 		} else {
 			result = answer

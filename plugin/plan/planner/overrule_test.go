@@ -38,7 +38,7 @@ func (tt ownersCase) check(t *testing.T) {
 - {path: [spec, items], resourceMatchers: [allMatcher: {}]}
 - {path: [spec, caBundle], resourceMatchers: [allMatcher: {}]}`)
 	c := &comparison{policy: policy, custom: true, desired: body(tt.d), applied: body(tt.a), live: body(tt.l), ownership: managed(t, owners)}
-	w := &target{Object: &plan.Object{Send: body(tt.d)}, comparison: c}
+	w := &subject{Object: &plan.Object{Send: body(tt.d)}, comparison: c}
 	require.NoError(t, runSteps(t.Context(), w, []step{keepInjected, acceptRespelled, keepLiveValues, compareWithLive}))
 	got := decide(c)
 	assert.Equal(t, tt.want, lines(got.shown))

@@ -36,9 +36,9 @@ func (c *comparison) isOwnWrite(f compare.Finding) bool {
 }
 
 // lastRun returns the last run of the object's record. It is zero without a record.
-func (t *target) lastRun() state.Run {
-	if t.record == nil {
+func (s *subject) lastRun() state.Run {
+	if s.record == nil {
 		return state.Run{}
 	}
-	return t.record.LastRun
+	return s.record.LastRun
 }

@@ -75,10 +75,10 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err := planObjects(ctx, d); err != nil {
 		return nil, err
 	}
-	result := &Result{Plan: d.plan, Planner: p, Pods: d.pods, targets: map[targetKey]*target{}}
-	for _, t := range d.targets {
-		d.plan.Objects = append(d.plan.Objects, t.Object)
-		result.targets[targetKey{t.Manifest, t.Ref}] = t
+	result := &Result{Plan: d.plan, Planner: p, Pods: d.pods, subjects: map[subjectKey]*subject{}}
+	for _, s := range d.subjects {
+		d.plan.Objects = append(d.plan.Objects, s.Object)
+		result.subjects[subjectKey{s.Manifest, s.Ref}] = s
 	}
 	if err := complete(ctx, d); err != nil {
 		return nil, err
@@ -92,11 +92,11 @@ type Result struct {
 	// Planner has the settings for Replan.
 	Planner Planner
 	// Pods has the Pods that the plan has read.
-	Pods    *pods.Reader
-	targets map[targetKey]*target
+	Pods     *pods.Reader
+	subjects map[subjectKey]*subject
 }
 
-type targetKey struct {
+type subjectKey struct {
 	manifest string
 	ref      object.Ref
 }
@@ -104,7 +104,7 @@ type targetKey struct {
 // Replan reads and plans one object again. Call it when a write finds a newer version of the
 // object.
 func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, error) {
-	first := r.targets[targetKey{old.Manifest, old.Ref}]
+	first := r.subjects[subjectKey{old.Manifest, old.Ref}]
 	switch {
 	case !old.MappingKnown:
 		return nil, fmt.Errorf("plan %s again: its kind is not served yet", old.Ref)
@@ -116,28 +116,28 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 		return nil, fmt.Errorf("plan %s again: %w", old.Ref, err)
 	}
 	r.Planner.DryRunCreates = false // the object is written next
-	t := *first
-	t.planner = &r.Planner
-	t.proven = false
-	t.Object = &plan.Object{
+	s := *first
+	s.planner = &r.Planner
+	s.proven = false
+	s.Object = &plan.Object{
 		Manifest: old.Manifest, Ref: old.Ref, Key: old.Key, Mapping: old.Mapping, MappingKnown: true,
 		Desired: old.Desired, ContentHash: old.ContentHash, Strategy: old.Strategy, Masking: old.Masking, Awaited: old.Awaited,
 	}
-	if err := planObject(ctx, &t, live); err != nil {
+	if err := planObject(ctx, &s, live); err != nil {
 		return nil, err
 	}
-	return t.Object, nil
+	return s.Object, nil
 }
 
 // Proof returns a fingerprint of an up-to-date object. The record stores it so that later runs can
 // skip the comparison. It is empty if the object differs, isn't ready, needs a dry-run, or has
 // hidden differences, which every run must count.
 func (r Result) Proof(o *plan.Object, live map[string]any) string {
-	first := r.targets[targetKey{o.Manifest, o.Ref}]
+	first := r.subjects[subjectKey{o.Manifest, o.Ref}]
 	if first == nil {
 		return ""
 	}
-	t := *first
-	t.Object = o
-	return newProof(&t, live)
+	s := *first
+	s.Object = o
+	return newProof(&s, live)
 }

@@ -33,33 +33,33 @@ func prepareSteps() []step {
 }
 
 // prepareDesired starts the comparison of an existing object.
-func prepareDesired(ctx context.Context, t *target) error {
-	entries, err := compare.Owners(t.Live)
+func prepareDesired(ctx context.Context, s *subject) error {
+	entries, err := compare.Owners(s.Live)
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.Ref, err)
+		return fmt.Errorf("%s: %w", s.Ref, err)
 	}
-	readSchema(ctx, t, true)
-	policy := t.planner.Policy
-	policy.ForceConflicts = policy.ForceConflicts || t.Strategy.Authoritative
-	t.comparison = &comparison{
-		policy: policy, schema: t.schema, custom: !kinds.IsBuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
-		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: t.Mapping.SupportsOnlyPut()},
+	readSchema(ctx, s, true)
+	policy := s.planner.Policy
+	policy.ForceConflicts = policy.ForceConflicts || s.Strategy.Authoritative
+	s.comparison = &comparison{
+		policy: policy, schema: s.schema, custom: !kinds.IsBuiltIn(s.Ref.Group), live: compare.Normalize(s.Live),
+		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: s.Mapping.SupportsOnlyPut()},
 	}
-	t.comparison.lastRun = t.lastRun()
-	t.comparison.desired, t.comparison.status = buildRequest(t)
-	return runSteps(ctx, t, prepareSteps())
+	s.comparison.lastRun = s.lastRun()
+	s.comparison.desired, s.comparison.status = buildRequest(s)
+	return runSteps(ctx, s, prepareSteps())
 }
 
 // rewrite changes the compared body and the body to send in the same way.
-func (t *target) rewrite(change func(body map[string]any) map[string]any) {
-	t.comparison.desired = change(t.comparison.desired)
-	t.Send = change(t.Send)
+func (s *subject) rewrite(change func(body map[string]any) map[string]any) {
+	s.comparison.desired = change(s.comparison.desired)
+	s.Send = change(s.Send)
 }
 
 // edit changes the desired object, and the last-applied object if that is known.
-func (t *target) edit(inDesired, inApplied []fields.Edit) {
-	t.rewrite(func(body map[string]any) map[string]any { return fields.Apply(body, inDesired) })
-	c := t.comparison
+func (s *subject) edit(inDesired, inApplied []fields.Edit) {
+	s.rewrite(func(body map[string]any) map[string]any { return fields.Apply(body, inDesired) })
+	c := s.comparison
 	if c.applied != nil {
 		c.applied = fields.Apply(c.applied, inApplied)
 	}

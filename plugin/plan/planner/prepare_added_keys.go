@@ -15,29 +15,29 @@ import (
 
 // keepAddedKeys keeps the keys that a controller has added to a map which the server replaces as a whole. For
 // example, Argo Rollouts pins the selector of a Service to the approved Pods.
-func keepAddedKeys(ctx context.Context, t *target) error {
-	c := t.comparison
+func keepAddedKeys(ctx context.Context, s *subject) error {
+	c := s.comparison
 	for _, m := range findGrownMaps(c.schema, nil, nil, c.desired, c.applied, c.live) {
-		if !isGrownByController(t, m) {
+		if !isGrownByController(s, m) {
 			continue
 		}
 		var edits []fields.Edit
 		for key, value := range m.added {
 			edits = append(edits, fields.Edit{Path: append(m.path.Copy(), fields.Name(key)), To: fields.Some(value)})
 		}
-		isDead, err := pinsToNoPod(ctx, t, m)
+		isDead, err := pinsToNoPod(ctx, s, m)
 		if err != nil {
 			return err
 		}
 		c.accepted.Add(m.path, true)
 		if isDead {
-			t.note("its selector loses the labels that a controller has added, since no Pod will have them")
-			t.edit(nil, edits)
+			s.note("its selector loses the labels that a controller has added, since no Pod will have them")
+			s.edit(nil, edits)
 			continue
 		}
 		// As an ignored difference, it is judged again by each run.
 		c.leftBecause = append(c.leftBecause, leftField{m.path, "a controller has added keys"})
-		t.edit(edits, edits)
+		s.edit(edits, edits)
 	}
 	return nil
 }
@@ -74,11 +74,11 @@ func findGrownMaps(s *openapi.Schema, path, atomic fieldpath.Path, desired, appl
 
 // isGrownByController reports whether a controller was the last to change a map. If this tool has changed a selector
 // since, it is the only owner, and the record tells which keys it has only kept.
-func isGrownByController(t *target, m grownMap) bool {
-	c := t.comparison
+func isGrownByController(s *subject, m grownMap) bool {
+	c := s.comparison
 	owners := c.ownership.AllButUs(compare.Finding{Path: m.path, Atomic: m.atomic})
 	if len(owners) == 0 {
-		return isSelector(t, m) && c.applied != nil && compare.Holds(c.ownership.Owned(), m.atomic) && !c.lastRun.MayHideWrites()
+		return isSelector(s, m) && c.applied != nil && compare.Holds(c.ownership.Owned(), m.atomic) && !c.lastRun.MayHideWrites()
 	}
 	return !slices.ContainsFunc(owners, func(a compare.Author) bool {
 		return a.Operation != string(metav1.ManagedFieldsOperationUpdate) || c.isByHand(a) || c.ownership.Adopted(a)

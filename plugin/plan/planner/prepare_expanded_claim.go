@@ -13,11 +13,11 @@ import (
 
 // leaveExpandedSize leaves the size of a claim to the cluster, if another user expanded it beyond the
 // size in the files. A claim can't shrink, so the server would refuse every update of it.
-func leaveExpandedSize(_ context.Context, t *target) error {
-	if t.Ref.GroupKind() != kinds.PersistentVolumeClaim {
+func leaveExpandedSize(_ context.Context, s *subject) error {
+	if s.Ref.GroupKind() != kinds.PersistentVolumeClaim {
 		return nil
 	}
-	c := t.comparison
+	c := s.comparison
 	p := fieldpath.MakePathOrDie("spec", "resources", "requests", "storage")
 	desired := c.finder.Lookup(c.desired, p)
 	applied := c.finder.Lookup(c.applied, p)
@@ -28,10 +28,10 @@ func leaveExpandedSize(_ context.Context, t *target) error {
 	if isExpanded && object.IsLargerQuantity(live.V, desired.V) {
 		c.leave(p, "the claim was expanded in the cluster, and can't shrink")
 		if c.policy.Restores {
-			t.warn(fmt.Sprintf("the claim can't shrink to %v, so it keeps %v", desired.V, live.V))
+			s.warn(fmt.Sprintf("the claim can't shrink to %v, so it keeps %v", desired.V, live.V))
 			return nil
 		}
-		t.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files", live.V, desired.V))
+		s.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files", live.V, desired.V))
 	}
 	return nil
 }

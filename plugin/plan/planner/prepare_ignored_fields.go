@@ -14,8 +14,8 @@ import (
 // findIgnoredFields finds the fields that a rule excludes from the comparison and that are
 // unchanged in the files since the last apply. An update keeps their live values, because the diff
 // doesn't show them. The status is written separately.
-func findIgnoredFields(_ context.Context, t *target) error {
-	c := t.comparison
+func findIgnoredFields(_ context.Context, s *subject) error {
+	c := s.comparison
 	var unchanged []fieldpath.Path
 	for _, path := range rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live) {
 		d := c.finder.Lookup(c.desired, path)
@@ -27,7 +27,7 @@ func findIgnoredFields(_ context.Context, t *target) error {
 	if len(unchanged) == 0 {
 		return nil
 	}
-	t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, unchanged...)
+	s.Diff.LeftToCluster = append(s.Diff.LeftToCluster, unchanged...)
 	ignored := fields.NewPaths(unchanged)
 	for _, f := range compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings {
 		if f.Live.OK && ignored.Covers(f.Path) {

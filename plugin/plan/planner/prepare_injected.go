@@ -18,8 +18,8 @@ import (
 
 // keepInjected keeps the values that a platform injected at the paths of injectionRules: more items
 // of a list, or a caBundle in place of a placeholder. An edit by hand is compared as usual.
-func keepInjected(_ context.Context, t *target) error {
-	c := t.comparison
+func keepInjected(_ context.Context, s *subject) error {
+	c := s.comparison
 	for _, p := range rules.InjectionPaths(c.policy.Rules, c.schema, c.desired, c.live) {
 		f := compare.Finding{
 			Path: p, Atomic: findAtomicParent(c.schema, p),
@@ -30,7 +30,7 @@ func keepInjected(_ context.Context, t *target) error {
 		switch {
 		case !f.Live.OK || slices.ContainsFunc(owners, c.isByHand):
 		case isList && f.Atomic != nil:
-			keepInjectedItems(t, f, len(c.ownership.Others(f)) > 0)
+			keepInjectedItems(s, f, len(c.ownership.Others(f)) > 0)
 		case isPlaceholder(f) && len(c.ownership.Others(f)) > 0:
 			c.left = append(c.left, p)
 		}
@@ -41,8 +41,8 @@ func keepInjected(_ context.Context, t *target) error {
 // keepInjectedItems adds the injected items of an atomic list to the desired and the last applied
 // list. After an update of the list, this tool is its only owner. The last applied list then still
 // tells which items are injected.
-func keepInjectedItems(t *target, f compare.Finding, isShared bool) {
-	c := t.comparison
+func keepInjectedItems(s *subject, f compare.Finding, isShared bool) {
+	c := s.comparison
 	isOurs := compare.Holds(c.ownership.Owned(), f.Atomic)
 	if !isOurs && !c.finder.Lookup(c.desired, f.Atomic).OK && !c.finder.Lookup(c.applied, f.Atomic).OK {
 		return // an apply doesn't touch the list
@@ -63,7 +63,7 @@ func keepInjectedItems(t *target, f compare.Finding, isShared bool) {
 	c.accepted.Add(f.Path, true)
 	notInFiles := findExtraItems(live, desired, c.custom)
 	stillInjected := slice.Filter(injected, func(i int) bool { return slices.Contains(notInFiles, i) })
-	t.edit(
+	s.edit(
 		[]fields.Edit{{Path: f.Path, To: fields.Some(insertItems(desired, live, stillInjected))}},
 		[]fields.Edit{{Path: f.Path, To: fields.Some(insertItems(applied, live, injected))}},
 	)

@@ -8,11 +8,11 @@ import (
 
 // keepKappLabels copies kapp's labels from the live selectors and templates to the desired object,
 // unless Policy.DropKappLabels is set.
-func keepKappLabels(_ context.Context, t *target) error {
-	policy := t.planner.Policy
+func keepKappLabels(_ context.Context, s *subject) error {
+	policy := s.planner.Policy
 	if !policy.DropKappLabels {
-		t.rewrite(func(body map[string]any) map[string]any {
-			return rules.WithInjected(policy.Rules, t.schema, body, t.Live)
+		s.rewrite(func(body map[string]any) map[string]any {
+			return rules.WithInjected(policy.Rules, s.schema, body, s.Live)
 		})
 	}
 	return nil

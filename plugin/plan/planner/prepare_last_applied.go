@@ -13,43 +13,43 @@ import (
 )
 
 // findLastApplied finds the last-applied object. It stays nil if only the owned fields are known.
-func findLastApplied(ctx context.Context, t *target) error {
-	c := t.comparison
-	if t.recorded {
-		c.applied, c.basis = appliedByRecord(t)
+func findLastApplied(ctx context.Context, s *subject) error {
+	c := s.comparison
+	if s.recorded {
+		c.applied, c.basis = appliedByRecord(s)
 	} else {
-		c.applied, c.basis = appliedByOtherTool(ctx, t)
+		c.applied, c.basis = appliedByOtherTool(ctx, s)
 	}
 	return nil
 }
 
-func appliedByRecord(t *target) (map[string]any, plan.Basis) {
-	if t.entry.ContentHash == "" {
+func appliedByRecord(s *subject) (map[string]any, plan.Basis) {
+	if s.entry.ContentHash == "" {
 		return nil, plan.BasisFields
 	}
-	c := t.comparison
-	last := compare.WithoutIgnoredStatus(t.entry.LastApplied())
+	c := s.comparison
+	last := compare.WithoutIgnoredStatus(s.entry.LastApplied())
 	switch {
-	case t.hasRecordedContent():
+	case s.hasRecordedContent():
 		return withStatus(c.desired, last), plan.BasisUnchanged
 	case last != nil:
-		return reveal(t.planner.Hasher, t.entry, last, c.desired, c.live), plan.BasisRecord
+		return reveal(s.planner.Hasher, s.entry, last, c.desired, c.live), plan.BasisRecord
 	default:
 		return nil, plan.BasisFields
 	}
 }
 
 // appliedByOtherTool adds a note if the object's Helm release can't be read.
-func appliedByOtherTool(ctx context.Context, t *target) (map[string]any, plan.Basis) {
-	if body, ok := compare.LastApplied(t.Live, compare.KappOriginal); ok {
+func appliedByOtherTool(ctx context.Context, s *subject) (map[string]any, plan.Basis) {
+	if body, ok := compare.LastApplied(s.Live, compare.KappOriginal); ok {
 		return body, plan.BasisKapp
 	}
-	if body, ok := compare.LastApplied(t.Live, compare.KubectlLastApplied); ok {
+	if body, ok := compare.LastApplied(s.Live, compare.KubectlLastApplied); ok {
 		return body, plan.BasisAnnotation
 	}
-	body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live)
+	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)
 	if err != nil {
-		t.note(err.Error())
+		s.note(err.Error())
 	}
 	if body == nil {
 		return nil, plan.BasisFields

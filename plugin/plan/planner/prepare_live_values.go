@@ -12,15 +12,15 @@ import (
 
 // keepLiveValues makes an update keep the fields that are left to the cluster or ignored. They
 // don't count as differences (docs/concepts/diff.md).
-func keepLiveValues(_ context.Context, t *target) error {
-	c := t.comparison
-	t.Diff.LeftToCluster = slices.Concat(c.left, c.byRules.Copied, t.Diff.LeftToCluster)
+func keepLiveValues(_ context.Context, s *subject) error {
+	c := s.comparison
+	s.Diff.LeftToCluster = slices.Concat(c.left, c.byRules.Copied, s.Diff.LeftToCluster)
 	kept := slices.Concat(c.left, c.ignored)
 	if len(kept) == 0 {
 		return nil
 	}
 	keep := func(body map[string]any) map[string]any { return withLiveValues(body, c.live, c.ownership, kept) }
-	t.rewrite(keep)
+	s.rewrite(keep)
 	if c.applied != nil {
 		c.applied = keep(c.applied)
 	}

@@ -10,8 +10,8 @@ import (
 
 // ignoreMarks removes the marks of other tools from the live and the last-applied object, unless
 // the user's files set them. kapp stores its own labels in its last-applied object.
-func ignoreMarks(_ context.Context, t *target) error {
-	c := t.comparison
+func ignoreMarks(_ context.Context, s *subject) error {
+	c := s.comparison
 	c.marks = takeover.MarksIn(c.desired)
 	if c.basis != plan.BasisKapp {
 		c.marks = takeover.MarksIn(c.desired, c.applied)

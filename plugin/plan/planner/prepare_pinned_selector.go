@@ -14,23 +14,23 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
-func isSelector(t *target, m grownMap) bool {
-	return t.Ref.GroupKind() == kinds.Service && m.path.Equals(fieldpath.MakePathOrDie("spec", "selector"))
+func isSelector(s *subject, m grownMap) bool {
+	return s.Ref.GroupKind() == kinds.Service && m.path.Equals(fieldpath.MakePathOrDie("spec", "selector"))
 }
 
 // pinsToNoPod reports whether a Service would select no Pod after the run with the added keys, and some
 // without them. If the user may not see the Pods, the keys stay.
-func pinsToNoPod(ctx context.Context, t *target, m grownMap) (bool, error) {
-	if !isSelector(t, m) {
+func pinsToNoPod(ctx context.Context, s *subject, m grownMap) (bool, error) {
+	if !isSelector(s, m) {
 		return false, nil
 	}
-	own := kinds.ReadLabels(fields.MapAt(t.comparison.desired, "spec", "selector"))
-	selected, err := predictPodLabels(ctx, t, own.AsSelectorPreValidated(), kinds.ReadLabels(m.added))
+	own := kinds.ReadLabels(fields.MapAt(s.comparison.desired, "spec", "selector"))
+	selected, err := predictPodLabels(ctx, s, own.AsSelectorPreValidated(), kinds.ReadLabels(m.added))
 	switch cluster.JudgeRead(err) {
 	case cluster.ReadFailed:
 		return false, fmt.Errorf("find the Pods that its selector is pinned to: %w", err)
 	case cluster.ReadDenied:
-		t.unchecked = "not checked: whether the Services in namespace " + t.Ref.Namespace + " keep their Pods, because " + t.planner.Actor.DescribeDenial("list Pods or their owners")
+		s.unchecked = "not checked: whether the Services in namespace " + s.Ref.Namespace + " keep their Pods, because " + s.planner.Actor.DescribeDenial("list Pods or their owners")
 		return false, nil
 	}
 	isPinned := kinds.ReadLabels(m.added).AsSelectorPreValidated()
@@ -39,18 +39,18 @@ func pinsToNoPod(ctx context.Context, t *target, m grownMap) (bool, error) {
 
 // predictPodLabels returns the labels of the Pods that a selector matches after the run: the live Pods whose
 // owner isn't pruned, and the templates of the desired workloads.
-func predictPodLabels(ctx context.Context, t *target, selector labels.Selector, added labels.Set) (all []labels.Set, _ error) {
-	live, err := t.run.pods.List(ctx, t.Ref.Namespace, "")
+func predictPodLabels(ctx context.Context, s *subject, selector labels.Selector, added labels.Set) (all []labels.Set, _ error) {
+	live, err := s.run.pods.List(ctx, s.Ref.Namespace, "")
 	if err != nil {
 		return nil, err
 	}
-	isPruned := func(ref object.Ref, _ labels.Set) bool { return t.run.pruned[ref] }
+	isPruned := func(ref object.Ref, _ labels.Set) bool { return s.run.pruned[ref] }
 	for _, pod := range live {
 		if kinds.HasEnded(pod.Object) || !selector.Matches(labels.Set(pod.GetLabels())) {
 			continue
 		}
-		if len(t.run.pruned) > 0 {
-			owners, err := t.run.pods.FindChain(ctx, object.RefOf(pod.Object), pod, isPruned)
+		if len(s.run.pruned) > 0 {
+			owners, err := s.run.pods.FindChain(ctx, object.RefOf(pod.Object), pod, isPruned)
 			if err != nil {
 				return nil, err
 			}
@@ -60,7 +60,7 @@ func predictPodLabels(ctx context.Context, t *target, selector labels.Selector, 
 		}
 		all = append(all, pod.GetLabels())
 	}
-	for _, o := range t.run.workloads[t.Ref.Namespace] {
+	for _, o := range s.run.workloads[s.Ref.Namespace] {
 		template := kinds.ReadLabels(fields.MapAt(kinds.Template(o.Ref(), o.Body), "metadata", "labels"))
 		if kinds.FindWorkload(o.Ref().GroupKind()).IsPromoted { // its controller keeps the added keys up to date
 			template = labels.Merge(added, template)

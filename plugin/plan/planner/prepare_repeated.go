@@ -22,27 +22,27 @@ import (
 // dropRepeatedItems drops the repeated variables and ports that have no effect. If the live object has
 // them too, they stay until the Pod template changes, because their removal would restart the Pods.
 // Repeats with an effect can only stay in such an object. The server refuses them in any other.
-func dropRepeatedItems(_ context.Context, t *target) error {
-	c := t.comparison
-	inFiles := findRepeats(t.Ref, c.desired)
+func dropRepeatedItems(_ context.Context, s *subject) error {
+	c := s.comparison
+	inFiles := findRepeats(s.Ref, c.desired)
 	inApplied := inFiles
 	if c.basis != plan.BasisUnchanged {
-		inApplied = findRepeats(t.Ref, c.applied)
+		inApplied = findRepeats(s.Ref, c.applied)
 	}
 	if len(inFiles)+len(inApplied) == 0 {
 		return nil
 	}
-	if len(findRepeats(t.Ref, c.live)) > 0 {
+	if len(findRepeats(s.Ref, c.live)) > 0 {
 		changes := compare.NewIndex(compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings)
-		isSame := !changes.Touches(fields.Path(kinds.TemplatePath(t.Ref))) && !t.planner.WriteUnchanged
+		isSame := !changes.Touches(fields.Path(kinds.TemplatePath(s.Ref))) && !s.planner.WriteUnchanged
 		c.sendsRepeats = (len(inFiles) > 0 && isSame) || len(removals(inFiles)) < len(inFiles)
 		inApplied = nil
 		if c.sendsRepeats {
 			return nil
 		}
 	}
-	t.edit(removals(inFiles), removals(inApplied))
-	t.repeats = inFiles
+	s.edit(removals(inFiles), removals(inApplied))
+	s.repeats = inFiles
 	return nil
 }
 

@@ -16,38 +16,38 @@ const leftToAutoscaler = "spec.replicas is left to the autoscaler"
 
 // leaveReplicas leaves spec.replicas to an autoscaler. It also leaves a count that the strategy
 // only sets at creation.
-func leaveReplicas(ctx context.Context, t *target) error {
-	c := t.comparison
+func leaveReplicas(ctx context.Context, s *subject) error {
+	c := s.comparison
 	p := replicasPath()
 	desired := fields.Lookup(c.desired, p)
 	live := fields.Lookup(c.live, p)
 	switch {
-	case t.Strategy.ReplicasOnCreation != nil:
+	case s.Strategy.ReplicasOnCreation != nil:
 		c.left = append(c.left, p)
 	case !desired.OK && !live.OK:
 	case !desired.OK:
-		keeps, err := mustKeepCount(ctx, t, live.V)
+		keeps, err := mustKeepCount(ctx, s, live.V)
 		if err != nil {
 			return err
 		}
 		if keeps {
-			t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, p)
+			s.Diff.LeftToCluster = append(s.Diff.LeftToCluster, p)
 			edits := []fields.Edit{{Path: p, To: live}}
-			t.edit(edits, edits)
+			s.edit(edits, edits)
 		}
-	case !t.scaled && !isOwnedByAutoscaler(c.ownership):
-		return leaveZeroReplicas(ctx, t)
-	case t.scaled || object.Equal(desired.V, live.V):
-		t.note(leftToAutoscaler)
+	case !s.scaled && !isOwnedByAutoscaler(c.ownership):
+		return leaveZeroReplicas(ctx, s)
+	case s.scaled || object.Equal(desired.V, live.V):
+		s.note(leftToAutoscaler)
 		c.left = append(c.left, p)
 	default:
-		exists, isKnown, err := findAutoscaler(ctx, t, links.ListScalers())
+		exists, isKnown, err := findAutoscaler(ctx, s, links.ListScalers())
 		if err != nil {
 			return err
 		}
 		c.autoscalerDeparted = isKnown && !exists
 		if !c.autoscalerDeparted {
-			t.note(leftToAutoscaler)
+			s.note(leftToAutoscaler)
 			c.leave(p, "left to the autoscaler")
 		}
 	}
@@ -56,16 +56,16 @@ func leaveReplicas(ctx context.Context, t *target) error {
 
 // leaveZeroReplicas leaves a workload at zero if an autoscaler may have set that. The server records no owner for
 // a zero from the scale subresource.
-func leaveZeroReplicas(ctx context.Context, t *target) error {
-	c := t.comparison
+func leaveZeroReplicas(ctx context.Context, s *subject) error {
+	c := s.comparison
 	p := replicasPath()
 	isZero := func(body map[string]any) bool { return object.Equal(fields.Lookup(body, p).V, int64(0)) }
 	if !isZero(c.live) || isZero(c.desired) || compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p) {
 		return nil
 	}
-	exists, _, err := findAutoscaler(ctx, t, listScalersToZero())
+	exists, _, err := findAutoscaler(ctx, s, listScalersToZero())
 	if exists {
-		t.note(leftToAutoscaler)
+		s.note(leftToAutoscaler)
 		c.leave(p, "left to the autoscaler")
 	}
 	return err
@@ -73,8 +73,8 @@ func leaveZeroReplicas(ctx context.Context, t *target) error {
 
 // mustKeepCount reports whether an update must send the live count although the files have none. Until
 // an autoscaler first scales the workload, this tool owns the count, and omitting it would reset it to 1.
-func mustKeepCount(ctx context.Context, t *target, live any) (keeps bool, err error) {
-	c := t.comparison
+func mustKeepCount(ctx context.Context, s *subject, live any) (keeps bool, err error) {
+	c := s.comparison
 	count := compare.Finding{Path: replicasPath()}
 	if c.applied != nil && !fields.Lookup(c.applied, count.Path).OK {
 		return compare.Holds(c.ownership.Owned(), count.Path), nil // an earlier run kept it
@@ -82,12 +82,12 @@ func mustKeepCount(ctx context.Context, t *target, live any) (keeps bool, err er
 	if len(c.ownership.Others(count)) > 0 || !compare.Holds(c.ownership.OwnedOrAdopted(), count.Path) {
 		return false, nil
 	}
-	exists := t.scaled
+	exists := s.scaled
 	if !exists && !object.Equal(live, int64(1)) {
-		exists, _, err = findAutoscaler(ctx, t, links.ListScalers())
+		exists, _, err = findAutoscaler(ctx, s, links.ListScalers())
 	}
 	if exists {
-		t.note(leftToAutoscaler)
+		s.note(leftToAutoscaler)
 	}
 	return exists, err
 }

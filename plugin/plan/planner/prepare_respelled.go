@@ -12,8 +12,8 @@ import (
 // acceptRespelled treats the canonical form of a last applied quantity or duration as that value, if a
 // controller wrote it. A controller that decodes a custom resource and writes it back turns 1h into
 // 1h0m0s. The server does that itself for built-in kinds.
-func acceptRespelled(_ context.Context, t *target) error {
-	c := t.comparison
+func acceptRespelled(_ context.Context, s *subject) error {
+	c := s.comparison
 	mayRespell := func(e compare.Owner) bool { return e.Author.Subresource == "" && c.isController(e.Author) }
 	if !c.custom || c.applied == nil || !slices.ContainsFunc(c.ownership.Entries, mayRespell) {
 		return nil
@@ -34,7 +34,7 @@ func acceptRespelled(_ context.Context, t *target) error {
 			inFiles = append(inFiles, edit)
 		}
 	}
-	t.edit(inFiles, inApplied)
+	s.edit(inFiles, inApplied)
 	return nil
 }
 

@@ -12,9 +12,9 @@ import (
 
 // leaveStatus leaves the status of a kind without a status subresource to the cluster, if this tool
 // owns it and the files no longer have it. Omitting it would erase what controllers wrote.
-func leaveStatus(_ context.Context, t *target) error {
-	c := t.comparison
-	if !t.Mapping.HasStatus() && c.desired["status"] == nil && compare.Holds(c.ownership.Owned(), statusPath()) {
+func leaveStatus(_ context.Context, s *subject) error {
+	c := s.comparison
+	if !s.Mapping.HasStatus() && c.desired["status"] == nil && compare.Holds(c.ownership.Owned(), statusPath()) {
 		c.left = append(c.left, statusPath())
 	}
 	return nil
@@ -22,14 +22,14 @@ func leaveStatus(_ context.Context, t *target) error {
 
 // revealStatus makes sure that a status in the files overwrites no live value unseen. While it is unchanged in
 // the files, the live values stay. Otherwise the diff starts from them instead of the last applied ones.
-func revealStatus(_ context.Context, t *target) error {
-	c := t.comparison
+func revealStatus(_ context.Context, s *subject) error {
+	c := s.comparison
 	if c.desired["status"] == nil || c.applied == nil {
 		return nil
 	}
 	isChanged := !object.Equal(c.desired["status"], c.applied["status"])
 	desired := map[string]any{"status": c.desired["status"]}
-	if !isChanged && t.Mapping.HasStatus() {
+	if !isChanged && s.Mapping.HasStatus() {
 		return nil // it isn't sent
 	}
 	var edits []fields.Edit
@@ -46,7 +46,7 @@ func revealStatus(_ context.Context, t *target) error {
 	for _, e := range edits {
 		c.ignored = append(c.ignored, e.Path)
 	}
-	t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, statusPath())
+	s.Diff.LeftToCluster = append(s.Diff.LeftToCluster, statusPath())
 	return nil
 }
 

@@ -28,47 +28,47 @@ type VerdictCache interface {
 }
 
 // newProof returns the input key and a stamp of the live metadata, see Result.Proof.
-func newProof(t *target, live map[string]any) string {
-	if t.scaled && fields.Lookup(t.Desired.Body, replicasPath()).OK {
+func newProof(s *subject, live map[string]any) string {
+	if s.scaled && fields.Lookup(s.Desired.Body, replicasPath()).OK {
 		return "" // IsUntouched wouldn't notice the removal of the autoscaler
 	}
-	key := inputKey(t)
-	if key == "" || len(t.Hidden) > 0 || (!t.proven && (!hasSentValues(t, live) || mayHaveAdded(t, live))) || !isReady(t, live) {
+	key := inputKey(s)
+	if key == "" || len(s.Hidden) > 0 || (!s.proven && (!hasSentValues(s, live) || mayHaveAdded(s, live))) || !isReady(s, live) {
 		return ""
 	}
-	return key + stamp(live, t.planner.Policy.Rules)
+	return key + stamp(live, s.planner.Policy.Rules)
 }
 
 // rememberUnchanged caches an object that was compared and is unchanged.
-func rememberUnchanged(t *target) {
-	cache := t.planner.Verdicts
-	if cache == nil || t.Op != plan.OpNone || len(t.Hidden) > 0 || t.UID == "" || t.Unverified != "" || !isReady(t, t.Live) {
+func rememberUnchanged(s *subject) {
+	cache := s.planner.Verdicts
+	if cache == nil || s.Op != plan.OpNone || len(s.Hidden) > 0 || s.UID == "" || s.Unverified != "" || !isReady(s, s.Live) {
 		return
 	}
-	key := inputKey(t)
-	if key != "" && !mayHaveAdded(t, t.Live) {
-		cache.Remember(string(t.UID), t.ResourceVersion, key+stamp(t.Live, t.planner.Policy.Rules))
+	key := inputKey(s)
+	if key != "" && !mayHaveAdded(s, s.Live) {
+		cache.Remember(string(s.UID), s.ResourceVersion, key+stamp(s.Live, s.planner.Policy.Rules))
 	}
 }
 
 // rememberProven caches the record's proof for a kind with a status. The next run then reads only metadata.
-func rememberProven(t *target) {
-	cache := t.planner.Verdicts
-	if cache != nil && t.Mapping.HasStatus() && !t.HasOnlyMetadata() {
-		cache.Remember(string(t.UID), t.ResourceVersion, inputKey(t)+stamp(t.Live, t.planner.Policy.Rules))
+func rememberProven(s *subject) {
+	cache := s.planner.Verdicts
+	if cache != nil && s.Mapping.HasStatus() && !s.HasOnlyMetadata() {
+		cache.Remember(string(s.UID), s.ResourceVersion, inputKey(s)+stamp(s.Live, s.planner.Policy.Rules))
 	}
 }
 
 // isReady is needed for a proof, because the next run must see an object that isn't ready.
-func isReady(t *target, live map[string]any) bool {
-	return t.Readiness(live, t.planner.Policy.Rules).State == readiness.Ready
+func isReady(s *subject, live map[string]any) bool {
+	return s.Readiness(live, s.planner.Policy.Rules).State == readiness.Ready
 }
 
 // hasSentValues reports whether the live object has the sent values. It is false if the server or a
 // webhook changed a value, or if only a dry-run could show that.
-func hasSentValues(t *target, live map[string]any) bool {
-	sent := compare.Normalize(t.Send)
-	c := compare.Bodies(sent, sent, compare.Normalize(live), t.schema, !kinds.IsBuiltIn(t.Ref.Group), nil)
+func hasSentValues(s *subject, live map[string]any) bool {
+	sent := compare.Normalize(s.Send)
+	c := compare.Bodies(sent, sent, compare.Normalize(live), s.schema, !kinds.IsBuiltIn(s.Ref.Group), nil)
 	return len(c.Findings) == 0 && !c.Suspect
 }
 
@@ -96,27 +96,27 @@ func stamp(live map[string]any, c *rules.Config) string {
 
 // inputKey is a fingerprint of all inputs of a verdict except the live object: the desired content,
 // the policy, the tool version and the cluster. It is empty if an input is unknown.
-func inputKey(t *target) string {
-	p := t.planner
-	if t.ContentHash == "" || p.ClusterFingerprint == "" || t.schemaUnknown {
+func inputKey(s *subject) string {
+	p := s.planner
+	if s.ContentHash == "" || p.ClusterFingerprint == "" || s.schemaUnknown {
 		return ""
 	}
-	status, err := object.EncodeJSON(t.Desired.Body["status"]) // not part of the content hash
+	status, err := object.EncodeJSON(s.Desired.Body["status"]) // not part of the content hash
 	if err != nil {
 		return ""
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%s\n%s\n%s\n%s\n%t\n%s",
-		t.ContentHash, status, t.Mapping.GVK, p.Policy.digest(), p.ToolVersion, p.ClusterFingerprint, t.scaled, t.schemaVersion))
+		s.ContentHash, status, s.Mapping.GVK, p.Policy.digest(), p.ToolVersion, p.ClusterFingerprint, s.scaled, s.schemaVersion))
 	return hex.EncodeToString(sum[:16])
 }
 
 // readSchemaVersion stores the schema version of a tracked custom resource, which affects its
 // verdict. Built-in schemas only change with the server version.
-func readSchemaVersion(ctx context.Context, t *target) {
-	if t.tracked && !kinds.IsBuiltIn(t.Ref.Group) {
-		version, err := t.planner.Cluster.SchemaVersion(ctx, t.Mapping.GVK.GroupVersion())
-		t.schemaVersion = version
-		t.schemaUnknown = err != nil
+func readSchemaVersion(ctx context.Context, s *subject) {
+	if s.tracked && !kinds.IsBuiltIn(s.Ref.Group) {
+		version, err := s.planner.Cluster.SchemaVersion(ctx, s.Mapping.GVK.GroupVersion())
+		s.schemaVersion = version
+		s.schemaUnknown = err != nil
 	}
 }
 
@@ -132,41 +132,41 @@ func IsUntouched(e state.Entry, meta *unstructured.Unstructured, c *rules.Config
 }
 
 // provableKey returns the input key if the record has the same content and a proof may be used.
-func provableKey(t *target) string {
-	if t.planner.Refresh || t.Op == plan.OpError || !t.recorded || t.entry.UID == "" || t.entry.ContentHash != t.ContentHash || t.entry.Awaited {
+func provableKey(s *subject) string {
+	if s.planner.Refresh || s.Op == plan.OpError || !s.recorded || s.entry.UID == "" || s.entry.ContentHash != s.ContentHash || s.entry.Awaited {
 		return ""
 	}
-	return inputKey(t)
+	return inputKey(s)
 }
 
 // hasEarlierProof reports whether the record or the cache saw the object unchanged for the same input.
-func hasEarlierProof(t *target) bool {
-	key := provableKey(t)
-	return key != "" && (strings.HasPrefix(t.entry.InputKey, key) || isCached(t, key))
+func hasEarlierProof(s *subject) bool {
+	key := provableKey(s)
+	return key != "" && (strings.HasPrefix(s.entry.InputKey, key) || isCached(s, key))
 }
 
 // isProvable reports whether metadata will probably be enough. A status has often changed since the record was
 // written. isProven checks the live version.
-func isProvable(t *target) bool {
-	return hasEarlierProof(t) && (!t.Mapping.HasStatus() || isCached(t, provableKey(t)))
+func isProvable(s *subject) bool {
+	return hasEarlierProof(s) && (!s.Mapping.HasStatus() || isCached(s, provableKey(s)))
 }
 
-func isCached(t *target, key string) bool {
-	return t.planner.Verdicts != nil && t.planner.Verdicts.Knows(t.entry.UID, key)
+func isCached(s *subject, key string) bool {
+	return s.planner.Verdicts != nil && s.planner.Verdicts.Knows(s.entry.UID, key)
 }
 
 // isProven reports whether the metadata shows that the object is unchanged. The UID, the
 // resourceVersion and the input must match an earlier proof.
-func isProven(t *target, meta *unstructured.Unstructured) bool {
-	if meta == nil || meta.GetDeletionTimestamp() != nil || t.entry.UID != string(meta.GetUID()) {
+func isProven(s *subject, meta *unstructured.Unstructured) bool {
+	if meta == nil || meta.GetDeletionTimestamp() != nil || s.entry.UID != string(meta.GetUID()) {
 		return false
 	}
-	key := provableKey(t)
+	key := provableKey(s)
 	if key == "" {
 		return false
 	}
-	proof := key + stamp(meta.Object, t.planner.Policy.Rules)
+	proof := key + stamp(meta.Object, s.planner.Policy.Rules)
 	version := meta.GetResourceVersion()
-	cache := t.planner.Verdicts
-	return (t.entry.InputKey == proof && t.entry.ResourceVersion == version) || (cache != nil && cache.Equal(t.entry.UID, version, proof))
+	cache := s.planner.Verdicts
+	return (s.entry.InputKey == proof && s.entry.ResourceVersion == version) || (cache != nil && cache.Equal(s.entry.UID, version, proof))
 }

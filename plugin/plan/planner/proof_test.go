@@ -26,9 +26,9 @@ metadata:
 data: {k: v}`
 
 // planned returns the planner's candidate after a run.
-func planned(t *testing.T, p *Planner) *target {
+func planned(t *testing.T, p *Planner) *subject {
 	t.Helper()
-	w := &target{recorded: true, planner: p}
+	w := &subject{recorded: true, planner: p}
 	w.Object = &plan.Object{Send: fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {k: v}"), ContentHash: "hash"}
 	w.entry = state.Entry{UID: "u", ResourceVersion: "7", ContentHash: "hash"}
 	return w
@@ -62,7 +62,7 @@ func TestProven(t *testing.T) {
 	metadata := strings.Split(strings.Replace(provenLive, `, fieldsV1: {"f:data": {}}`, "", 1), "\ndata:")[0]
 	tests := map[string]struct {
 		planner func(p *Planner)
-		change  func(w *target)
+		change  func(w *subject)
 		live    func(text string) string
 		want    bool
 	}{
@@ -82,12 +82,12 @@ func TestProven(t *testing.T) {
 		"another field manager":    {planner: func(p *Planner) { p.Policy.FieldManager = "other" }},
 		"more adopted managers":    {planner: func(p *Planner) { p.Policy.AdoptApplied = true }},
 		"dropping kapp's labels":   {planner: func(p *Planner) { p.Policy.DropKappLabels = true }},
-		"other files":              {change: func(w *target) { w.ContentHash = "other" }},
-		"other last-applied files": {change: func(w *target) { w.entry.ContentHash = "other" }},
-		"another schema":           {change: func(w *target) { w.schemaVersion = "2" }},
-		"an unknown schema":        {change: func(w *target) { w.schemaUnknown = true }},
-		"an autoscaler":            {change: func(w *target) { w.scaled = true }},
-		"not recorded":             {change: func(w *target) { w.recorded = false }},
+		"other files":              {change: func(w *subject) { w.ContentHash = "other" }},
+		"other last-applied files": {change: func(w *subject) { w.entry.ContentHash = "other" }},
+		"another schema":           {change: func(w *subject) { w.schemaVersion = "2" }},
+		"an unknown schema":        {change: func(w *subject) { w.schemaUnknown = true }},
+		"an autoscaler":            {change: func(w *subject) { w.scaled = true }},
+		"not recorded":             {change: func(w *subject) { w.recorded = false }},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -46,7 +46,7 @@ type kindRead struct {
 	mapping    cluster.Mapping
 	refs       map[object.Ref]bool
 	namespaces map[string]bool
-	targets    []*target
+	subjects   []*subject
 	// removed has the entries of this kind that were removed from the files. They need a full read.
 	removed []*removedEntry
 	// labels are the ApplySet labels of the records that list objects of this kind. They aren't
@@ -99,10 +99,10 @@ func readLive(ctx context.Context, d *draft) error {
 			}
 		}
 	}
-	for _, t := range d.targets {
-		t.newNamespace = t.newNamespace && d.live[object.Ref{Kind: "Namespace", Name: t.Ref.Namespace}] == nil
-		t.proven = t.proven || isProven(t, d.live[t.Ref])
-		t.previous.live = d.live[t.previous.ref]
+	for _, s := range d.subjects {
+		s.newNamespace = s.newNamespace && d.live[object.Ref{Kind: "Namespace", Name: s.Ref.Namespace}] == nil
+		s.proven = s.proven || isProven(s, d.live[s.Ref])
+		s.previous.live = d.live[s.previous.ref]
 	}
 	return nil
 }
@@ -121,13 +121,13 @@ func groupByKind(d *draft) []*kindRead {
 		}
 		return byKind[m.GVR]
 	}
-	for _, t := range d.targets {
-		if t.MappingKnown {
-			r := find(t.Mapping)
-			r.targets = append(r.targets, t)
-			r.add(t.Ref, t.label, t.entry.ContentHash != "")
-			if t.previous.ref != (object.Ref{}) {
-				r.refs[t.previous.ref] = true
+	for _, s := range d.subjects {
+		if s.MappingKnown {
+			r := find(s.Mapping)
+			r.subjects = append(r.subjects, s)
+			r.add(s.Ref, s.label, s.entry.ContentHash != "")
+			if s.previous.ref != (object.Ref{}) {
+				r.refs[s.previous.ref] = true
 			}
 		}
 	}
@@ -170,7 +170,7 @@ func (r *kindRead) findAll(known map[object.Ref]*unstructured.Unstructured) []*u
 // read lists only metadata if that proves every object unchanged. Otherwise it lists the full
 // objects.
 func (r *kindRead) read(ctx context.Context) ([]*unstructured.Unstructured, error) {
-	if len(r.removed) > 0 || slices.ContainsFunc(r.targets, func(t *target) bool { return !isProvable(t) }) {
+	if len(r.removed) > 0 || slices.ContainsFunc(r.subjects, func(s *subject) bool { return !isProvable(s) }) {
 		return r.list(ctx, false)
 	}
 	list, err := r.list(ctx, true)
@@ -186,11 +186,11 @@ func (r *kindRead) read(ctx context.Context) ([]*unstructured.Unstructured, erro
 // proveAll marks the objects of a kind as proven, or none of them.
 func (r *kindRead) proveAll(list []*unstructured.Unstructured) bool {
 	found := r.index(list)
-	if slices.ContainsFunc(r.targets, func(t *target) bool { return !isProven(t, found[t.Ref]) }) {
+	if slices.ContainsFunc(r.subjects, func(s *subject) bool { return !isProven(s, found[s.Ref]) }) {
 		return false
 	}
-	for _, t := range r.targets {
-		t.proven = true
+	for _, s := range r.subjects {
+		s.proven = true
 	}
 	return true
 }

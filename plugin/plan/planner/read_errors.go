@@ -45,9 +45,9 @@ func (r *kindRead) readRemoved(ctx context.Context, m cluster.Mapping) ([]*unstr
 
 // markForbidden marks the objects of a kind that the user can't read.
 func (r *kindRead) markForbidden(err error) {
-	for _, t := range r.targets {
-		t.Unverified = "can't be compared: " + err.Error()
-		t.Fail(errors.New(t.Unverified))
+	for _, s := range r.subjects {
+		s.Unverified = "can't be compared: " + err.Error()
+		s.Fail(errors.New(s.Unverified))
 	}
 	for _, e := range r.removed {
 		e.readErr = err
@@ -57,11 +57,11 @@ func (r *kindRead) markForbidden(err error) {
 // markUnserved handles a kind that an older discovery listed but that is no longer served, usually
 // because its CustomResourceDefinition was deleted.
 func (r *kindRead) markUnserved(err, discoveryErr error) {
-	for _, t := range r.targets {
-		if t.definition != nil {
-			t.markNotServedYet()
+	for _, s := range r.subjects {
+		if s.definition != nil {
+			s.markNotServedYet()
 		} else {
-			t.failAtOrigin(err)
+			s.failAtOrigin(err)
 		}
 	}
 	for _, e := range r.removed {

@@ -14,27 +14,27 @@ import (
 // buildRequest sets the body to send. It removes server-owned fields, normalises equivalent
 // spellings, and drops nulls that the schema doesn't allow. It returns the body to compare, which
 // includes the status, and the status for the subresource.
-func buildRequest(t *target) (desired, status map[string]any) {
+func buildRequest(s *subject) (desired, status map[string]any) {
 	var isNullable func(fieldpath.Path) bool
-	if !kinds.IsBuiltIn(t.Ref.Group) {
-		isNullable = func(p fieldpath.Path) bool { return allowsNull(t.schemaAtWrite(), p) }
+	if !kinds.IsBuiltIn(s.Ref.Group) {
+		isNullable = func(p fieldpath.Path) bool { return allowsNull(s.schemaAtWrite(), p) }
 	}
-	desired = object.DropNulls(compare.Normalize(t.Desired.Body), isNullable)
+	desired = object.DropNulls(compare.Normalize(s.Desired.Body), isNullable)
 	if _, has := desired["status"]; has {
-		why := compare.WhyStatusIsIgnored(t.Desired.Body)
+		why := compare.WhyStatusIsIgnored(s.Desired.Body)
 		if why != "" {
 			desired = compare.WithoutStatus(desired)
-			t.note("the status in the file is ignored: " + why)
+			s.note("the status in the file is ignored: " + why)
 		}
 	}
-	t.Send = fields.Copy(desired)
+	s.Send = fields.Copy(desired)
 	own, ok := desired["status"].(map[string]any)
-	if ok && t.Mapping.HasStatus() {
+	if ok && s.Mapping.HasStatus() {
 		status = own
-		delete(t.Send, "status")
+		delete(s.Send, "status")
 	}
-	if t.label != "" {
-		t.Send = fields.SetLabel(t.Send, state.PartOfLabel, t.label)
+	if s.label != "" {
+		s.Send = fields.SetLabel(s.Send, state.PartOfLabel, s.label)
 	}
 	return desired, status
 }

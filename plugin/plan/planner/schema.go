@@ -16,27 +16,27 @@ import (
 )
 
 // readSchema fetches the schema for comparing an existing object or checking a new one.
-func readSchema(ctx context.Context, t *target, exists bool) {
-	if t.schema != nil || !t.MappingKnown {
+func readSchema(ctx context.Context, s *subject, exists bool) {
+	if s.schema != nil || !s.MappingKnown {
 		return
 	}
 	var err error
-	t.schema, err = t.planner.Cluster.Schema(ctx, t.Mapping.GVK)
+	s.schema, err = s.planner.Cluster.Schema(ctx, s.Mapping.GVK)
 	if err != nil {
 		effect := "lists are compared by position"
 		if !exists {
 			effect = "its fields aren't checked"
 		}
-		t.note(effect + ": the schema of the kind can't be read: " + err.Error())
+		s.note(effect + ": the schema of the kind can't be read: " + err.Error())
 	}
 }
 
 // listChangedKinds returns the kinds with an object that must be compared, whatever its live state is.
 func listChangedKinds(reads []*kindRead) []schema.GroupVersionKind {
-	isChanged := func(t *target) bool { return t.Op == plan.OpNone && !t.Strategy.LeftAlone() && !hasEarlierProof(t) }
+	isChanged := func(s *subject) bool { return s.Op == plan.OpNone && !s.Strategy.LeftAlone() && !hasEarlierProof(s) }
 	var changed []schema.GroupVersionKind
 	for _, r := range reads {
-		if slices.ContainsFunc(r.targets, isChanged) {
+		if slices.ContainsFunc(r.subjects, isChanged) {
 			changed = append(changed, r.mapping.GVK)
 		}
 	}
@@ -53,11 +53,11 @@ func readSchemasAhead(ctx context.Context, p *Planner, needed []schema.GroupVers
 
 // schemaAtWrite returns the schema that the server will use for the write. If the run applies the
 // kind's definition, this is the new schema. A second apply then finds the object unchanged.
-func (t *target) schemaAtWrite() *openapi.Schema {
-	if t.definition != nil {
-		return t.definition.schema(t.Desired.GVK().Version)
+func (s *subject) schemaAtWrite() *openapi.Schema {
+	if s.definition != nil {
+		return s.definition.schema(s.Desired.GVK().Version)
 	}
-	return t.schema
+	return s.schema
 }
 
 // definedKind is a kind whose CustomResourceDefinition is in the input.

@@ -21,33 +21,33 @@ import (
 const movesNote = "it moves from another manifest of the file"
 
 // planTakeover finds out whether the run takes over the object from another tool or record.
-func planTakeover(ctx context.Context, t *target) (err error) {
-	c := t.comparison
-	if !t.recorded {
-		t.claim, err = findClaim(ctx, t)
+func planTakeover(ctx context.Context, s *subject) (err error) {
+	c := s.comparison
+	if !s.recorded {
+		s.claim, err = findClaim(ctx, s)
 		if err != nil {
 			return err
 		}
 		switch {
-		case t.claim.Manifest != "" || !t.tracked:
-		case t.hasLabelOfSibling():
-			t.note(movesNote)
+		case s.claim.Manifest != "" || !s.tracked:
+		case s.hasLabelOfSibling():
+			s.note(movesNote)
 		default:
-			t.Untracked = true
-			t.FormerManagers = findAdoptedManagers(c.ownership)
+			s.Untracked = true
+			s.FormerManagers = findAdoptedManagers(c.ownership)
 		}
 	}
-	if !t.Mapping.SupportsOnlyPut() {
-		c.takesOver = newUpdate(t).TakesOver()
-		c.adopts = t.tracked && (c.takesOver || needsRecordLabel(t))
+	if !s.Mapping.SupportsOnlyPut() {
+		c.takesOver = newUpdate(s).TakesOver()
+		c.adopts = s.tracked && (c.takesOver || needsRecordLabel(s))
 	}
 	return nil
 }
 
 // newUpdate describes the change of an existing object for package takeover.
-func newUpdate(t *target) takeover.Update {
-	c := t.comparison
-	u := takeover.Update{Schema: c.schema, Ownership: c.ownership, Live: t.Live, Desired: c.desired, Send: t.Send}
+func newUpdate(s *subject) takeover.Update {
+	c := s.comparison
+	u := takeover.Update{Schema: c.schema, Ownership: c.ownership, Live: s.Live, Desired: c.desired, Send: s.Send}
 	for _, f := range c.local.Findings {
 		if !f.Desired.OK && !f.Excluded && judge(f, c.ownership) == plan.VerdictRemove {
 			u.Removed = append(u.Removed, f.Path)
@@ -71,17 +71,17 @@ func findAdoptedManagers(own compare.Ownership) []string {
 // an application may track too. The record's label is then written even if nothing else differs. A
 // run that is about to delete the object notices the new resourceVersion. A label that another tool
 // owns isn't changed. For other newly tracked objects, see plan.Object.IsNewToRecord.
-func needsRecordLabel(t *target) bool {
-	own := t.comparison.ownership
-	label := applySetLabel(t.Live)
-	isClaimed := t.claim.Manifest != ""
+func needsRecordLabel(s *subject) bool {
+	own := s.comparison.ownership
+	label := applySetLabel(s.Live)
+	isClaimed := s.claim.Manifest != ""
 	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return e.Author.Manager == PackagePolicy().FieldManager })
 	switch {
-	case t.label == "" || t.entry.ContentHash != "" || t.isOtherEnvironment(t.claim): // the user may lack the right to write a shared object
+	case s.label == "" || s.entry.ContentHash != "" || s.isOtherEnvironment(s.claim): // the user may lack the right to write a shared object
 		return false
-	case label == t.label: // the record listed the object earlier and left it to another record
-		return isClaimed || (t.recordExists && !t.recorded)
-	case label == "" && !isClaimed && !ofApplication && !t.recorded:
+	case label == s.label: // the record listed the object earlier and left it to another record
+		return isClaimed || (s.recordExists && !s.recorded)
+	case label == "" && !isClaimed && !ofApplication && !s.recorded:
 		return false
 	}
 	return !compare.Holds(own.Theirs(), fieldpath.MakePathOrDie("metadata", "labels", state.PartOfLabel))
@@ -89,35 +89,35 @@ func needsRecordLabel(t *target) bool {
 
 // moveUnservedOwners makes the plan write an object with a patch if its managedFields name versions
 // that the cluster no longer serves. The patch moves them to the served version.
-func moveUnservedOwners(ctx context.Context, t *target) error {
-	unserved := findUnservedOwners(ctx, t)
+func moveUnservedOwners(ctx context.Context, s *subject) error {
+	unserved := findUnservedOwners(ctx, s)
 	if len(unserved) == 0 {
 		return nil
 	}
-	c := t.comparison
-	to := t.Mapping.GVK.GroupVersion().String()
-	live, err := takeover.WithServedOwners(t.Live, unserved, to)
+	c := s.comparison
+	to := s.Mapping.GVK.GroupVersion().String()
+	live, err := takeover.WithServedOwners(s.Live, unserved, to)
 	if err == nil {
 		c.ownership.Entries, err = compare.Owners(live)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.Ref, err)
+		return fmt.Errorf("%s: %w", s.Ref, err)
 	}
 	c.takesOver = true
-	t.note(fmt.Sprintf("its managedFields name %s, which is no longer served; they are moved to %s", strings.Join(unserved, ", "), to))
+	s.note(fmt.Sprintf("its managedFields name %s, which is no longer served; they are moved to %s", strings.Join(unserved, ", "), to))
 	return nil
 }
 
 // findUnservedOwners lists the versions in managedFields that the cluster no longer serves. The server
 // refuses every server-side apply of a custom resource with such an entry. It accepts that of
 // built-in kinds.
-func findUnservedOwners(ctx context.Context, t *target) []string {
-	if kinds.IsBuiltIn(t.Ref.Group) {
+func findUnservedOwners(ctx context.Context, s *subject) []string {
+	if kinds.IsBuiltIn(s.Ref.Group) {
 		return nil
 	}
 	var out []string
-	asked := map[string]bool{t.Mapping.GVK.GroupVersion().String(): true}
-	for _, e := range (&unstructured.Unstructured{Object: t.Live}).GetManagedFields() {
+	asked := map[string]bool{s.Mapping.GVK.GroupVersion().String(): true}
+	for _, e := range (&unstructured.Unstructured{Object: s.Live}).GetManagedFields() {
 		if asked[e.APIVersion] {
 			continue
 		}
@@ -126,7 +126,7 @@ func findUnservedOwners(ctx context.Context, t *target) []string {
 		if err != nil {
 			continue
 		}
-		_, err = t.planner.Cluster.Mapping(ctx, schema.GroupKind{Group: gv.Group, Kind: t.Ref.Kind}, gv.Version)
+		_, err = s.planner.Cluster.Mapping(ctx, schema.GroupKind{Group: gv.Group, Kind: s.Ref.Kind}, gv.Version)
 		if plan.IsUnserved(err) {
 			out = append(out, e.APIVersion)
 		}

@@ -12,7 +12,7 @@ import (
 // one of these paths changes, it is true for all findings.
 type judged struct {
 	compare.Finding
-	verdict plan.Verdict
+	verdict plan.FieldVerdict
 	asked   bool
 	// overrules is set for a change of a field that another manager owns, see overruleOwners.
 	overrules bool
@@ -62,7 +62,7 @@ func judgeValues(c *comparison) []judged {
 
 // judge implements the table in docs/concepts/diff.md for one path whose desired, last-applied and live
 // values differ.
-func judge(f compare.Finding, o compare.Ownership) plan.Verdict {
+func judge(f compare.Finding, o compare.Ownership) plan.FieldVerdict {
 	switch {
 	case f.Excluded:
 		return plan.VerdictChange
@@ -79,7 +79,7 @@ func judge(f compare.Finding, o compare.Ownership) plan.Verdict {
 
 // judgeRemoval judges a field that was removed from the files. The field stays if another manager owns
 // it.
-func judgeRemoval(f compare.Finding, o compare.Ownership) plan.Verdict {
+func judgeRemoval(f compare.Finding, o compare.Ownership) plan.FieldVerdict {
 	if len(o.Others(f)) > 0 {
 		return plan.VerdictRelease
 	}
@@ -87,7 +87,7 @@ func judgeRemoval(f compare.Finding, o compare.Ownership) plan.Verdict {
 }
 
 // confirm corrects a local verdict with the result of the dry-run.
-func confirm(v plan.Verdict, f compare.Finding, server *compare.Index) plan.Verdict {
+func confirm(v plan.FieldVerdict, f compare.Finding, server *compare.Index) plan.FieldVerdict {
 	if v == plan.VerdictRelease && server.Removes(f.Path) {
 		return plan.VerdictRemove // the server removes it despite its other owners
 	}
@@ -102,7 +102,7 @@ func confirm(v plan.Verdict, f compare.Finding, server *compare.Index) plan.Verd
 
 // judgeServerChange judges a change that only the dry-run found. Inside a desired atomic value,
 // another user added the field. Other changes usually come from the server.
-func judgeServerChange(f compare.Finding, c *comparison) plan.Verdict {
+func judgeServerChange(f compare.Finding, c *comparison) plan.FieldVerdict {
 	in := c.obstacleAt(f.Path)
 	if in != nil {
 		return in.verdict
@@ -137,7 +137,7 @@ func (c *comparison) isUnchangedInFiles(p fieldpath.Path) bool {
 }
 
 // judgeEmptied judges a value that the server removes because it is empty in the files.
-func judgeEmptied(f compare.Finding, c *comparison) plan.Verdict {
+func judgeEmptied(f compare.Finding, c *comparison) plan.FieldVerdict {
 	result := f.Desired
 	f.Desired = c.finder.Lookup(c.desired, f.Path)
 	f.Applied = c.finder.Lookup(c.applied, f.Path)
@@ -149,7 +149,7 @@ func judgeEmptied(f compare.Finding, c *comparison) plan.Verdict {
 
 // judgeOrder judges a list that the apply would reorder. If the files have the list, they define
 // the order.
-func judgeOrder(f compare.Finding, c *comparison) plan.Verdict {
+func judgeOrder(f compare.Finding, c *comparison) plan.FieldVerdict {
 	switch {
 	case !c.finder.Lookup(c.desired, f.Path).OK:
 		return plan.VerdictServer
@@ -161,7 +161,7 @@ func judgeOrder(f compare.Finding, c *comparison) plan.Verdict {
 }
 
 // newDifference converts a finding and its verdict to a Difference.
-func newDifference(f compare.Finding, v plan.Verdict, o compare.Ownership) plan.Difference {
+func newDifference(f compare.Finding, v plan.FieldVerdict, o compare.Ownership) plan.Difference {
 	d := plan.Difference{
 		Path: f.Path.String(), Verdict: v, At: f.Path,
 		Live: f.Live.V, HasLive: f.Live.OK, Desired: f.Desired.V, HasDesired: f.Desired.OK,

@@ -146,22 +146,22 @@ func isSameVersion(ctx context.Context, p *Planner, in Input, want object.Object
 			return same, err
 		}
 	}
-	t := newTarget(ctx, p, &runFacts{}, in, want)
-	if t.Err != nil {
+	s := newSubject(ctx, p, &runFacts{}, in, want)
+	if s.Err != nil {
 		return true, nil // the plan reports the error
 	}
-	live, err := getOne(ctx, p.Cluster, t.Mapping, ref)
+	live, err := getOne(ctx, p.Cluster, s.Mapping, ref)
 	switch {
 	case apierrors.IsForbidden(err) || (err == nil && live == nil):
 		return true, nil
 	case err != nil:
 		return false, err
 	}
-	setLive(t.Object, live)
-	if err := runSteps(ctx, t, []step{prepareDesired, compareWithLive}); err != nil {
+	setLive(s.Object, live)
+	if err := runSteps(ctx, s, []step{prepareDesired, compareWithLive}); err != nil {
 		return false, err
 	}
-	return !slices.ContainsFunc(t.comparison.local.Findings, needsNewVersion), nil
+	return !slices.ContainsFunc(s.comparison.local.Findings, needsNewVersion), nil
 }
 
 // needsNewVersion reports whether a difference requires a new version. Server defaults don't,
@@ -172,21 +172,21 @@ func needsNewVersion(f compare.Finding) bool {
 }
 
 // diffPreviousVersion puts the previous version on the left side of a new version's diff.
-func diffPreviousVersion(ctx context.Context, t *target, desired map[string]any) {
-	readSchema(ctx, t, true)
-	live := withName(compare.Normalize(t.previous.live.Object), t.Ref.Name)
-	last, known := compare.LastApplied(t.previous.live.Object, compare.KappOriginal)
-	applied := compare.WithoutIgnoredStatus(t.previous.entry.LastApplied())
+func diffPreviousVersion(ctx context.Context, s *subject, desired map[string]any) {
+	readSchema(ctx, s, true)
+	live := withName(compare.Normalize(s.previous.live.Object), s.Ref.Name)
+	last, known := compare.LastApplied(s.previous.live.Object, compare.KappOriginal)
+	applied := compare.WithoutIgnoredStatus(s.previous.entry.LastApplied())
 	if applied != nil {
-		last = reveal(t.planner.Hasher, t.previous.entry, applied, desired, live)
+		last = reveal(s.planner.Hasher, s.previous.entry, applied, desired, live)
 		known = true
 	}
 	if known {
-		last = withName(last, t.Ref.Name)
+		last = withName(last, s.Ref.Name)
 	}
-	t.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, t.schema, !kinds.IsBuiltIn(t.Ref.Group), t.planner.Policy.Excluded).Findings)
-	t.Diff.Before, t.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, t.schema, false)
-	t.Predecessor = &plan.Object{Ref: t.previous.ref}
+	s.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, s.schema, !kinds.IsBuiltIn(s.Ref.Group), s.planner.Policy.Excluded).Findings)
+	s.Diff.Before, s.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, s.schema, false)
+	s.Predecessor = &plan.Object{Ref: s.previous.ref}
 }
 
 func withName(body map[string]any, name string) map[string]any {

@@ -85,7 +85,7 @@ type changeIndex struct {
 
 type assignment struct {
 	path    string
-	verdict plan.Verdict
+	verdict plan.FieldVerdict
 }
 
 func newChangeIndex(changes []Change) *changeIndex {
@@ -136,8 +136,8 @@ func (x *changeIndex) above(path Path) []*Change {
 }
 
 // urgency decides which verdict a change shows if it has several.
-func urgency(v plan.Verdict) int {
-	return slices.Index([]plan.Verdict{
+func urgency(v plan.FieldVerdict) int {
+	return slices.Index([]plan.FieldVerdict{
 		plan.VerdictServer, plan.VerdictRelease, plan.VerdictRemove, plan.VerdictChange, plan.VerdictDrift, plan.VerdictConflict, plan.VerdictImmutable,
 	}, v)
 }

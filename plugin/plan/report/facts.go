@@ -135,7 +135,7 @@ func (o Object) IsChartSecretChanged() bool {
 }
 
 // CountVerdict returns the number of differences with a verdict.
-func (o Object) CountVerdict(v plan.Verdict) int {
+func (o Object) CountVerdict(v plan.FieldVerdict) int {
 	n := 0
 	for _, d := range o.Differences {
 		if d.Verdict == v {

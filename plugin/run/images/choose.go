@@ -20,7 +20,7 @@ type Choice struct {
 	Keeps bool
 	From  string
 	// Own and Source have the installations of the run and of From, by manifest.
-	Own, Source map[string]Installation
+	Own, Source map[string]Overrides
 }
 
 // List returns the images to build with, sorted by manifest and name.

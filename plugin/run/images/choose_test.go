@@ -36,10 +36,10 @@ func buildShop(t *testing.T, c Choice) []build.Result {
 }
 
 func TestNoImageFallsBackToTheFiles(t *testing.T) {
-	type manifests = map[string]Installation
+	type manifests = map[string]Overrides
 	// A name without a tag is unknown.
-	run := func(result history.Result, images ...string) Installation {
-		found := Installation{Result: result, ByName: map[string]Deployed{}}
+	run := func(result history.Result, images ...string) Overrides {
+		found := Overrides{Result: result, ByName: map[string]Deployed{}}
 		for _, image := range images {
 			d := Deployed{Image: image, Revision: 1}
 			if override.ParseImageName(image) == image {
@@ -83,10 +83,10 @@ func TestNoImageFallsBackToTheFiles(t *testing.T) {
 }
 
 func TestUnreadSourceMayHaveTheOverrideOfANewManifest(t *testing.T) {
-	c := Choice{From: "s", Source: map[string]Installation{"old": {Result: history.Done}}}
+	c := Choice{From: "s", Source: map[string]Overrides{"old": {Result: history.Done}}}
 	shop := buildShop(t, c)[0]
 	require.NoError(t, c.checkManifest(shop))
 
-	c.Source["old"] = Installation{ReadErr: errors.New("timeout")}
+	c.Source["old"] = Overrides{ReadErr: errors.New("timeout")}
 	require.Error(t, c.checkManifest(shop))
 }

@@ -13,15 +13,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// Installation has the overrides of a manifest in one environment. Its zero value has no record.
-type Installation struct {
+// Overrides has the overrides of a manifest in one environment. Its zero value has no record.
+type Overrides struct {
 	// ByName has each name that had an override.
 	ByName map[string]Deployed
 	// Result is that of the last run.
@@ -33,16 +33,16 @@ type Installation struct {
 }
 
 // Read returns the overrides of a record.
-func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Installation, error) {
+func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides, error) {
 	if !rec.Exists {
-		return Installation{}, nil
+		return Overrides{}, nil
 	}
 	past, err := k.ReadHistory(ctx, rec)
 	switch {
 	case cluster.JudgeRead(err) == cluster.ReadDenied, errors.Is(err, history.ErrDamaged):
 		return describeRecord(rec, err), nil
 	case err != nil:
-		return Installation{}, err
+		return Overrides{}, err
 	}
 	found := describeRecord(rec, errors.New("the history lacks the last run"))
 	all := newTimeline(past)
@@ -60,7 +60,7 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Installati
 	}
 	live, err := readLiveImages(ctx, k.Client, all.selectUsers(rec))
 	if err != nil {
-		return Installation{}, err
+		return Overrides{}, err
 	}
 	for name := range all.listNames() {
 		found.ByName[name] = all.findDeployed(name, live)
@@ -69,8 +69,8 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Installati
 }
 
 // describeRecord returns what is known without a history. A record has only the names of its last run's overrides.
-func describeRecord(rec *state.Record, reasonErr error) Installation {
-	found := Installation{ByName: map[string]Deployed{}, Result: history.DescribeLastRun(rec).Result}
+func describeRecord(rec *state.Record, reasonErr error) Overrides {
+	found := Overrides{ByName: map[string]Deployed{}, Result: history.DescribeLastRun(rec).Result}
 	if found.Result != history.Done || rec.LastRun.RecordOnly {
 		found.ReadErr = reasonErr
 	}

@@ -66,7 +66,7 @@ type Rollback struct {
 // Rollback plans the rollback of each object that the run has written, or an interrupted run before it.
 func (r Run) Rollback() Rollback {
 	out := Rollback{
-		Restoration: newRestoration(Target{HashKey: r.Hasher.Key, Earlier: r.Earlier}, "the record from before the run"),
+		Restoration: newRestoration(Destination{HashKey: r.Hasher.Key, Earlier: r.Earlier}, "the record from before the run"),
 		ByManifest:  map[string][]object.Object{},
 		LeftAlone:   map[string][]state.Entry{},
 		allowed:     map[object.Ref]bool{},

@@ -41,9 +41,9 @@ func (r *Restoration) followCertificates(live map[object.Ref]Live) {
 // certifyDefinitions writes the definitions whose conversion webhook gets an earlier certificate. All their other
 // fields stay as they were last applied.
 func (r *Restoration) certifyDefinitions(live map[object.Ref]Live, secrets []map[string]any) {
-	for _, e := range r.target.sortEntries() {
+	for _, e := range r.destination.sortEntries() {
 		ref := e.Key.Ref()
-		now, _ := r.target.Record.Find(ref)
+		now, _ := r.destination.Record.Find(ref)
 		if !kinds.IsDefinition(ref) || live[ref].Body == nil || !hasBundle(now.LastApplied()) {
 			continue
 		}

@@ -75,8 +75,8 @@ func chooseChecksum(earlier, current string, needsRestart bool) string {
 
 // isRolledBack reports whether the rollback gives an object other content than the record has.
 func (r *Restoration) isRolledBack(ref object.Ref) bool {
-	now, _ := r.target.Record.Find(ref)
-	for _, e := range r.target.Entries {
+	now, _ := r.destination.Record.Find(ref)
+	for _, e := range r.destination.Entries {
 		if e.Key.Ref() == ref {
 			return !slices.Contains(r.Kept, ref) && !strings.HasPrefix(now.ContentHash, e.ContentHash)
 		}

@@ -6,14 +6,14 @@
 //
 // # To a revision
 //
-//	revisions ─ Timeline.ListTargets ─► Target                                target.go
-//	live objects ─ Target.Restore ─► Restoration: objects for the planner     restore.go, restore_values.go
+//	revisions ─ Timeline.ListDestinations ─► Destination                       destination.go
+//	live objects ─ Destination.Restore ─► Restoration: objects for the planner restore.go, restore_values.go
 //	                                 fields that follow a Secret              certificates.go, checksums.go
 //	plan ─ LeaveUnwritable, Announce, Check ─► notes, and reasons to refuse   review.go
 //
 // These invariants hold:
 //
-//   - Secret values come from the live object that has them. Earlier ones need Target.RestoresSecrets.
+//   - Secret values come from the live object that has them. Earlier ones need Destination.RestoresSecrets.
 //     Without it, a Secret with other values isn't written.
 //   - An existing CustomResourceDefinition isn't deleted, and gets at most an earlier caBundle.
 //   - If a selected object has lost a value, the whole rollback is refused.

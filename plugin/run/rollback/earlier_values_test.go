@@ -16,20 +16,20 @@ import (
 // then are kept in namespace x.
 func restoreOver(t *testing.T, then, now []string, restoresSecrets bool) *Restoration {
 	t.Helper()
-	target, live := newTarget(entries(t, then...), entries(t, now...)), map[object.Ref]Live{}
-	target.RestoresSecrets = restoresSecrets
-	target.Earlier = map[string]mask.Originals{"x": {}}
-	for i, e := range target.Entries {
+	destination, live := newTarget(entries(t, then...), entries(t, now...)), map[object.Ref]Live{}
+	destination.RestoresSecrets = restoresSecrets
+	destination.Earlier = map[string]mask.Originals{"x": {}}
+	for i, e := range destination.Entries {
 		for hash, value := range testHasher().FindOriginals(body(t, then[i]), e.HiddenPaths()) {
 			if e.Key.Namespace != "" {
-				target.Earlier["x"][hash] = value
+				destination.Earlier["x"][hash] = value
 			}
 		}
 	}
 	for _, text := range now {
 		live[object.RefOf(body(t, text))] = Live{Body: object.FoldStringData(body(t, text))}
 	}
-	return target.Restore(live)
+	return destination.Restore(live)
 }
 
 func TestEarlierValuesNeedTheirFlag(t *testing.T) {

@@ -83,7 +83,7 @@ func (i *Interrupted) ToRead() []state.Entry {
 // ListLastObjects returns the objects that the newest interrupted run has changed, as it wanted them. p is the plan of
 // the atomic run. isComplete is false if that run is known to have left one out, or if the content of one is unknown.
 func (i *Interrupted) ListLastObjects(p *plan.Plan, hashKey []byte) (wanted *Restoration, isComplete bool) {
-	wanted = newRestoration(Target{HashKey: hashKey}, "the interrupted run")
+	wanted = newRestoration(Destination{HashKey: hashKey}, "the interrupted run")
 	planned := indexObjects(p)
 	for _, e := range i.Last {
 		body := wanted.reveal(e, i.Live[e.Key.Ref()].Body)

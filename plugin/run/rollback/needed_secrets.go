@@ -43,7 +43,7 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 			case known[ref].Err != nil:
 				p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists", ref, o.Ref))
 			case lack == "":
-			case r.target.WasRecorded(ref):
+			case r.destination.WasRecorded(ref):
 				r.Refused[o.Ref] = "its Pods need " + lack
 				r.restorable[o.Ref] = r.restorable[ref]
 				return r.Refused[o.Ref], nil

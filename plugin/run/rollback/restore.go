@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// Target is the revision that the command rollback returns to.
-type Target struct {
+// Destination is the revision that the command rollback returns to.
+type Destination struct {
 	history.Revision
 	// Entries is the record after that revision, and Record is the current one.
 	Entries []state.Entry
@@ -36,12 +36,12 @@ type Target struct {
 	OnlyNamespace string
 }
 
-func (t Target) isOutside(e state.Entry) bool {
+func (t Destination) isOutside(e state.Entry) bool {
 	return t.OnlyNamespace != "" && kinds.FindNamespace(e.Key.Ref()) != t.OnlyNamespace
 }
 
 // IsOfOtherInstallation reports whether the run of the revision has applied nothing to OnlyNamespace.
-func (t Target) IsOfOtherInstallation() bool {
+func (t Destination) IsOfOtherInstallation() bool {
 	leftover := sets.New(t.Leftover...)
 	return t.OnlyNamespace != "" && !slices.ContainsFunc(t.Entries, func(e state.Entry) bool { return !t.isOutside(e) && !leftover.Has(e.Key.Ref()) })
 }
@@ -63,7 +63,7 @@ type Restoration struct {
 	// Refused has the objects that can't be restored, with the reason. Objects has only their names.
 	Refused map[object.Ref]string
 
-	target Target
+	destination Destination
 	// origin names the source of the objects in messages.
 	origin string
 	// hidden has the paths of the secret values in Objects.
@@ -82,24 +82,24 @@ type Restoration struct {
 }
 
 // ToRead returns the entries whose live objects Restore needs.
-func (t Target) ToRead() []state.Entry {
+func (t Destination) ToRead() []state.Entry {
 	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
 		return !kinds.IsDefinition(e.Key.Ref()) && !isSecret(e.Key.Ref()) && !containsHash(e.LastApplied())
 	})
 }
 
 // sortEntries returns the entries in the order of their apply.
-func (t Target) sortEntries() []state.Entry {
+func (t Destination) sortEntries() []state.Entry {
 	inside := slice.Reject(t.Entries, t.isOutside)
 	return slices.SortedStableFunc(slices.Values(inside), func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
 }
 
-func newRestoration(t Target, origin string) *Restoration {
-	return &Restoration{target: t, origin: origin, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}, restorable: map[object.Ref]bool{}}
+func newRestoration(t Destination, origin string) *Restoration {
+	return &Restoration{destination: t, origin: origin, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}, restorable: map[object.Ref]bool{}}
 }
 
 // ListFollowers returns the entries with fields that belong to the values of a Secret.
-func (t Target) ListFollowers() []state.Entry {
+func (t Destination) ListFollowers() []state.Entry {
 	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
 		body := e.LastApplied()
 		return kinds.IsDefinition(e.Key.Ref()) || (!hasBundle(body) && len(listChecksums(e.Key.Ref(), body)) == 0)
@@ -107,8 +107,8 @@ func (t Target) ListFollowers() []state.Entry {
 }
 
 // Restore decides what each object returns to. live has the objects of ToRead. If ListOtherValues of the result isn't
-// empty, it also needs those of ListFollowers, and Target.Earlier.
-func (t Target) Restore(live map[object.Ref]Live) *Restoration {
+// empty, it also needs those of ListFollowers, and Destination.Earlier.
+func (t Destination) Restore(live map[object.Ref]Live) *Restoration {
 	r := newRestoration(t, fmt.Sprintf("revision %d", t.Number))
 	selected := map[object.Ref]bool{}
 	for _, e := range t.sortEntries() {
@@ -134,9 +134,9 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	ref := e.Key.Ref()
 	body := e.LastApplied()
-	now, _ := r.target.Record.Find(ref)
+	now, _ := r.destination.Record.Find(ref)
 	isUnchanged := e.ContentHash != "" && strings.HasPrefix(now.ContentHash, e.ContentHash) // the history may shorten hashes
-	staysLeftOver := slices.Contains(r.target.Leftover, ref) &&
+	staysLeftOver := slices.Contains(r.destination.Leftover, ref) &&
 		(body == nil || containsHash(body) || e.Awaited || isClaim(ref) || ref.GroupKind().String() == "Job.batch")
 	switch {
 	case staysLeftOver && isUnchanged:
@@ -207,7 +207,7 @@ func (r *Restoration) refuse(e state.Entry, reason string) {
 // the result of rules.HiddenBy. Paths that the rules cover aren't repeated, so that the entries equal
 // those of an apply of the files.
 func (r *Restoration) Hasher(byRules func(map[string]any) []mask.Rule) mask.Hasher {
-	plain := mask.Hasher{Key: r.target.HashKey, Hide: byRules}
+	plain := mask.Hasher{Key: r.destination.HashKey, Hide: byRules}
 	more := map[object.Ref][]object.Path{}
 	for _, o := range r.Objects {
 		paths := r.hidden[o.Ref()]

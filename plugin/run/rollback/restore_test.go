@@ -37,9 +37,9 @@ func entries(t *testing.T, texts ...string) (out []state.Entry) {
 	return out
 }
 
-func newTarget(then, now []state.Entry) Target {
+func newTarget(then, now []state.Entry) Destination {
 	wasRecorded := func(ref object.Ref) bool { _, ok := state.RecordOf("m", then).Find(ref); return ok }
-	return Target{WasRecorded: wasRecorded, Revision: history.Revision{Number: 2, Result: history.Done}, Entries: then, Record: state.RecordOf("m", now), HashKey: testHasher().Key}
+	return Destination{WasRecorded: wasRecorded, Revision: history.Revision{Number: 2, Result: history.Done}, Entries: then, Record: state.RecordOf("m", now), HashKey: testHasher().Key}
 }
 
 func TestRestoreNeverWritesAHash(t *testing.T) {
@@ -75,13 +75,13 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 		"a deleted definition":   {crd("spec: {v: 1}"), "", "", crd("spec: {v: 1}"), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			target, live := newTarget(entries(t, c.then), entries(t, c.now)), map[object.Ref]Live{}
-			for _, e := range target.ToRead() {
+			destination, live := newTarget(entries(t, c.then), entries(t, c.now)), map[object.Ref]Live{}
+			for _, e := range destination.ToRead() {
 				if c.live != "" {
 					live[e.Key.Ref()] = Live{Body: body(t, c.live)}
 				}
 			}
-			r := target.Restore(live)
+			r := destination.Restore(live)
 			switch c.want {
 			case kept:
 				assert.Len(t, r.Kept, 1)
@@ -105,10 +105,10 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 
 func TestUnknownSecretValuesCountAsChanged(t *testing.T) {
 	const text = "{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {k: YQ==}}"
-	ref, target := object.RefOf(body(t, text)), newTarget(entries(t, text), entries(t, text))
-	assert.Contains(t, target.Restore(map[object.Ref]Live{ref: {Err: errors.New("forbidden")}}).secrets[0].Reason, "can't be read")
-	target.HashKey = nil
-	assert.Contains(t, target.Restore(map[object.Ref]Live{ref: {Body: body(t, text)}}).secrets[0].Reason, "key for hashes")
+	ref, destination := object.RefOf(body(t, text)), newTarget(entries(t, text), entries(t, text))
+	assert.Contains(t, destination.Restore(map[object.Ref]Live{ref: {Err: errors.New("forbidden")}}).secrets[0].Reason, "can't be read")
+	destination.HashKey = nil
+	assert.Contains(t, destination.Restore(map[object.Ref]Live{ref: {Body: body(t, text)}}).secrets[0].Reason, "key for hashes")
 }
 
 func TestRestoreSelectsTheObjectsThatRan(t *testing.T) {
@@ -126,9 +126,9 @@ func TestRestoreSelectsTheObjectsThatRan(t *testing.T) {
 	}
 	then, now := record("old"), record("new")
 	then[2].Body, then[3].Body = nil, nil
-	target := newTarget(then, now)
-	target.Leftover = []object.Ref{then[1].Key.Ref()}
-	r := target.Restore(nil)
+	destination := newTarget(then, now)
+	destination.Leftover = []object.Ref{then[1].Key.Ref()}
+	r := destination.Restore(nil)
 	var got []string
 	for _, o := range r.Objects {
 		got = append(got, o.Name())
@@ -184,11 +184,11 @@ func TestNoPodStartsWithoutItsSecret(t *testing.T) {
 func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 	then := entries(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: plain}}", "{apiVersion: batch/v1, kind: Job, metadata: {name: job}}",
 		"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: claim}}", "{apiVersion: v1, kind: Secret, metadata: {name: secret}, data: {k: YQ==}}")
-	target, p := newTarget(then, nil), &plan.Plan{}
+	destination, p := newTarget(then, nil), &plan.Plan{}
 	for _, e := range then {
-		target.Leftover = append(target.Leftover, e.Key.Ref())
+		destination.Leftover = append(destination.Leftover, e.Key.Ref())
 	}
-	r := target.Restore(nil)
+	r := destination.Restore(nil)
 	r.Announce(p, history.Revision{})
 	require.Len(t, r.Objects, 1)
 	assert.Equal(t, "plain", r.Objects[0].Name())

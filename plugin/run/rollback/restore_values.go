@@ -28,7 +28,7 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 	}
 	if live.Err == nil && (len(keys) > 0 || containsHash(body)) {
 		earlier := r.revealEarlier(e, body, live.Body)
-		if !containsHash(earlier) && r.target.RestoresSecrets {
+		if !containsHash(earlier) && r.destination.RestoresSecrets {
 			r.restored = append(r.restored, ref)
 			r.add(e, earlier)
 			return
@@ -79,11 +79,11 @@ func (r *Restoration) describeChange(names []string, live Live) string {
 	case live.isMissing():
 		return "it is missing, and has secret values"
 	case live.Err != nil:
-		return fmt.Sprintf("its values can't be read, so they weren't compared with revision %d", r.target.Number)
-	case len(r.target.HashKey) == 0:
-		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with revision %d", r.target.Number)
+		return fmt.Sprintf("its values can't be read, so they weren't compared with revision %d", r.destination.Number)
+	case len(r.destination.HashKey) == 0:
+		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with revision %d", r.destination.Number)
 	}
-	return fmt.Sprintf("its secret values differ from revision %d: %s", r.target.Number, wording.List(names, maxNames))
+	return fmt.Sprintf("its secret values differ from revision %d: %s", r.destination.Number, wording.List(names, maxNames))
 }
 
 // findChangedKeys returns the keys of a Secret that still have a hash, and those that a later apply

@@ -15,7 +15,7 @@ import (
 
 // Announce adds to a plan what the rollback from the current revision doesn't restore.
 func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
-	t := r.target
+	t := r.destination
 	notes := []string{fmt.Sprintf("manifest %s returns from revision %d (%s) to revision %d (%s)", t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision))}
 	if !t.IsGood() {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("revision %d didn't succeed: its result is %s", t.Number, t.Result))
@@ -140,7 +140,7 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 	advice := r.AdviseOnSecrets(p)
 	if len(advice.Restorable) > 0 && (!keepsSecrets || !canKeep) {
 		text := fmt.Sprintf("revision %d needs earlier secret values for %s: use --restore-secrets, unless they were revoked since",
-			r.target.Number, wording.List(advice.Restorable, maxNames))
+			r.destination.Number, wording.List(advice.Restorable, maxNames))
 		if canKeep {
 			text += ". --keep-current-secrets rolls back everything else"
 		}
@@ -150,7 +150,7 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 		all = append(all, errors.New(line))
 	}
 	if len(lost) > 0 {
-		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects", r.target.Number))
+		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects", r.destination.Number))
 	}
 	if len(advice.Kept) > 0 && !keepsSecrets {
 		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",

@@ -12,16 +12,16 @@ import (
 
 // reveal returns the body of an entry with those values of other versions that match its hashes.
 func (r *Restoration) reveal(e state.Entry, from ...map[string]any) map[string]any {
-	hasher := mask.Hasher{Key: r.target.HashKey}
+	hasher := mask.Hasher{Key: r.destination.HashKey}
 	return revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), from...), from...)
 }
 
 // revealEarlier replaces further hashes in the body of an entry by kept values, and by live values at other places.
 // An object outside a namespace has no kept values. It gets those of the Secrets that it repeats.
 func (r *Restoration) revealEarlier(e state.Entry, body, live map[string]any) map[string]any {
-	hasher := mask.Hasher{Key: r.target.HashKey}
+	hasher := mask.Hasher{Key: r.destination.HashKey}
 	values := hasher.FindOriginals(live, e.HiddenPaths())
-	for namespace, kept := range r.target.Earlier {
+	for namespace, kept := range r.destination.Earlier {
 		switch e.Key.Namespace {
 		case namespace:
 			maps.Copy(values, kept)

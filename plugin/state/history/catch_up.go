@@ -69,7 +69,7 @@ func describeRecord(rec *state.Record) Revision {
 func (h *History) add(r Revision, entries []state.Entry) {
 	last, _ := h.Last()
 	r.Number = max(r.Number, last.Number+1)
-	r.Environment = h.environment
+	r.Environment = h.qualifier
 	h.set(runEnd(r.Number), entries)
 	if r.Imported != "" {
 		r.Counts = countChanges(h.versions.at(runStart(r.Number)), h.versions.at(runEnd(r.Number)))

@@ -107,7 +107,7 @@ func (d document) toHistory(rec *state.Record) (*History, error) {
 		d.Versions[i].Environments = nil
 	}
 	for i := range d.Revisions {
-		d.Revisions[i].Environment = rec.Environment
+		d.Revisions[i].Environment = rec.Qualifier
 	}
 	h := newHistory(rec)
 	h.Revisions = d.Revisions

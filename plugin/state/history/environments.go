@@ -18,15 +18,15 @@ func (d document) divide(rec *state.Record) map[string]document {
 	isAlone := len(rec.Neighbours()) == 0
 	switch {
 	case stored != nil:
-	case isAlone && (d.Environment != nil || !d.namesOthers(rec.Environment, former)):
-		return map[string]document{rec.Environment: d}
+	case isAlone && (d.Environment != nil || !d.namesOthers(rec.Qualifier, former)):
+		return map[string]document{rec.Qualifier: d}
 	case d.Environment != nil:
 		stored = map[string]document{*d.Environment: d}
 	}
 	parts := map[string]document{}
-	for _, environment := range append(rec.Neighbours(), rec.Environment) {
+	for _, environment := range append(rec.Neighbours(), rec.Qualifier) {
 		part, isStored := stored[environment]
-		inherits := succeeds && environment == rec.Environment
+		inherits := succeeds && environment == rec.Qualifier
 		switch {
 		case isStored:
 		case stored == nil && inherits && isWhole:
@@ -87,9 +87,9 @@ func (s *secret) join(own *document) ([]byte, error) {
 	case own == nil:
 	case len(s.record.Neighbours()) == 0:
 		d = *own
-		d.Environment = &s.record.Environment
+		d.Environment = &s.record.Qualifier
 	default:
-		d.Parts[s.record.Environment] = *own
+		d.Parts[s.record.Qualifier] = *own
 	}
 	return d.encode()
 }

@@ -20,7 +20,7 @@ type History struct {
 
 	// maxRevisions is the limit that a user has set, or 0.
 	maxRevisions int
-	environment  string
+	qualifier    string
 	versions     timeline
 	// bodies has the contents that the history or the record knows.
 	bodies map[contentID]state.Entry
@@ -51,7 +51,7 @@ func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mas
 }
 
 func newHistory(rec *state.Record) *History {
-	return &History{Manifest: rec.Manifest, environment: rec.Environment, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
+	return &History{Manifest: rec.Manifest, qualifier: rec.Qualifier, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
 }
 
 // Last returns the newest revision, and false for an empty history.

@@ -100,8 +100,8 @@ func (s *secret) readOwn(ctx context.Context) (*document, error) {
 		return nil, err
 	}
 	s.others = d.divide(s.record)
-	own, found := s.others[s.record.Environment]
-	delete(s.others, s.record.Environment)
+	own, found := s.others[s.record.Qualifier]
+	delete(s.others, s.record.Qualifier)
 	if !found {
 		return nil, nil
 	}

@@ -14,14 +14,14 @@ import (
 // from programs that accept the settings.
 func CheckSettings(ctx context.Context, r *hook.Runner, set *hook.Set, settings map[string]any) (warnings []string, err error) {
 	for _, check := range set.Checks {
-		verdict, err := r.CheckSettings(ctx, check, settings)
+		validation, err := r.CheckSettings(ctx, check, settings)
 		if err != nil {
 			return warnings, err
 		}
-		if !verdict.Valid {
-			return warnings, fmt.Errorf("settings: %s: refused: %s", check.File, verdict.Message)
+		if !validation.Valid {
+			return warnings, fmt.Errorf("settings: %s: refused: %s", check.File, validation.Message)
 		}
-		for _, w := range verdict.Warnings {
+		for _, w := range validation.Warnings {
 			warnings = append(warnings, fmt.Sprintf("settings: %s: %s", check.File, w))
 		}
 	}

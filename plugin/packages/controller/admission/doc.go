@@ -2,9 +2,9 @@
 //
 // Flow:
 //
-//	AdmissionReview ─Handler─► Request ─Judge──► Verdict ─► AdmissionReview
+//	AdmissionReview ─Handler─► Request ─Judge──► Response ─► AdmissionReview
 //	                                     │
-//	                                   Facts: packages, versions, requirements, the
+//	                                   Reader: packages, versions, requirements, the
 //	                                          loaded package
 //
 //	Policies, Webhook: objects that make the API server call the webhook, or check

@@ -27,7 +27,7 @@ const (
 )
 
 // Handler answers admission reviews.
-func Handler(f Facts) http.Handler {
+func Handler(f Reader) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST "+Path, func(w http.ResponseWriter, r *http.Request) {
 		review, err := read(r.Body)
@@ -64,18 +64,18 @@ func read(body io.Reader) (*admissionv1.AdmissionReview, error) {
 }
 
 // handleReview handles one request.
-func handleReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) *admissionv1.AdmissionResponse {
+func handleReview(ctx context.Context, f Reader, r *admissionv1.AdmissionRequest) *admissionv1.AdmissionResponse {
 	response := &admissionv1.AdmissionResponse{UID: r.UID}
-	verdict, err := judgeReview(ctx, f, r)
+	judged, err := judgeReview(ctx, f, r)
 	switch {
 	case err != nil:
 		response.Result = httpStatus(http.StatusInternalServerError, metav1.StatusReasonInternalError, err.Error())
-	case verdict.Refused != "":
-		response.Result = httpStatus(http.StatusForbidden, metav1.StatusReasonForbidden, verdict.Refused)
+	case judged.Refused != "":
+		response.Result = httpStatus(http.StatusForbidden, metav1.StatusReasonForbidden, judged.Refused)
 	default:
 		response.Allowed = true
 	}
-	response.Warnings = verdict.Warnings
+	response.Warnings = judged.Warnings
 	return response
 }
 
@@ -84,9 +84,9 @@ func httpStatus(code int32, reason metav1.StatusReason, message string) *metav1.
 }
 
 // judgeReview checks creations and updates of Applications. It allows all other requests.
-func judgeReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) (Verdict, error) {
+func judgeReview(ctx context.Context, f Reader, r *admissionv1.AdmissionRequest) (Response, error) {
 	if r.Kind.Group != api.Group || r.Kind.Kind != api.KindApplication || r.SubResource != "" {
-		return Verdict{}, nil
+		return Response{}, nil
 	}
 	var request Request
 	var err error
@@ -95,14 +95,14 @@ func judgeReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) 
 	case admissionv1.Update:
 		request.Old, err = decodeApplication(r.OldObject)
 		if err != nil {
-			return Verdict{}, err
+			return Response{}, err
 		}
 	default:
-		return Verdict{}, nil
+		return Response{}, nil
 	}
 	request.New, err = decodeApplication(r.Object)
 	if err != nil {
-		return Verdict{}, err
+		return Response{}, err
 	}
 	if request.New.Namespace == "" {
 		request.New.Namespace = r.Namespace

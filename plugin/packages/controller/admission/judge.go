@@ -20,17 +20,17 @@ import (
 // Request is the change to check. Old is nil for a creation.
 type Request struct{ Old, New *api.Application }
 
-// Verdict is the result of the checks.
-type Verdict struct {
+// Response is the result of the checks.
+type Response struct {
 	// Refused is the reason for a refusal, or "" if the request is allowed.
 	Refused string
 	// Warnings are shown to the user who sent the request.
 	Warnings []string
 }
 
-// Facts provides what requests are checked against. Its methods must be safe for concurrent
+// Reader provides what requests are checked against. Its methods must be safe for concurrent
 // use.
-type Facts interface {
+type Reader interface {
 	// HasPackage reports whether an ApplicationPackage exists.
 	HasPackage(ctx context.Context, name string) (bool, error)
 	// Version returns an ApplicationPackageVersion, or nil if it doesn't exist.
@@ -46,51 +46,51 @@ type Facts interface {
 }
 
 // Judge runs the checks. It returns an error if a fact can't be determined.
-func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
-	j := judge{Facts: f, Request: r, name: api.InstanceName(r.New.Namespace, r.New.Name)}
+func Judge(ctx context.Context, f Reader, r Request) (Response, error) {
+	j := judge{Reader: f, Request: r, name: api.InstanceName(r.New.Namespace, r.New.Name)}
 	if j.isUntouched() {
-		return Verdict{}, nil
+		return Response{}, nil
 	}
 	n := len(r.New.Name)
 	if r.Old == nil && n > api.MaxInstanceName {
 		return refuse("metadata.name: wanted at most %d characters, found %d", api.MaxInstanceName, n), nil
 	}
-	version, verdict, err := j.findVersion(ctx)
+	version, response, err := j.findVersion(ctx)
 	if err != nil {
-		return verdict, err
+		return response, err
 	}
-	if verdict.Refused != "" {
-		return verdict, nil
+	if response.Refused != "" {
+		return response, nil
 	}
 	j.installed, err = j.findInstalledVersion(ctx)
 	if err != nil {
-		return Verdict{}, err
+		return Response{}, err
 	}
 	remarks := j.checkCompatible(version)
 	if remarks.Refused != "" {
 		return remarks, nil
 	}
-	verdict, err = j.checkSettings(ctx, version)
+	response, err = j.checkSettings(ctx, version)
 	if err != nil {
-		return verdict, err
+		return response, err
 	}
-	if verdict.Refused != "" {
-		return verdict, nil
+	if response.Refused != "" {
+		return response, nil
 	}
-	verdict.Warnings = append(verdict.Warnings, remarks.Warnings...)
+	response.Warnings = append(response.Warnings, remarks.Warnings...)
 	text := j.checkRequirements(version)
 	if text != "" {
-		return Verdict{Refused: text, Warnings: verdict.Warnings}, nil
+		return Response{Refused: text, Warnings: response.Warnings}, nil
 	}
-	return verdict, nil
+	return response, nil
 }
 
-func refuse(format string, args ...any) Verdict {
-	return Verdict{Refused: fmt.Sprintf(format, args...)}
+func refuse(format string, args ...any) Response {
+	return Response{Refused: fmt.Sprintf(format, args...)}
 }
 
 type judge struct {
-	Facts
+	Reader
 	Request
 	name string
 	// installed is the version of the last apply, or nil.
@@ -109,14 +109,14 @@ func (j *judge) changesVersion() bool {
 }
 
 // findVersion returns the desired version, or a refusal that names the missing object.
-func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion, Verdict, error) {
+func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion, Response, error) {
 	s := &j.New.Spec
 	if s.PackageName == "" || s.PackageVersion == "" {
 		return nil, refuse("spec: packageName and packageVersion are required, found %q and %q", s.PackageName, s.PackageVersion), nil
 	}
 	there, err := j.HasPackage(ctx, s.PackageName)
 	if err != nil {
-		return nil, Verdict{}, err
+		return nil, Response{}, err
 	}
 	if !there {
 		return nil, refuse("spec.packageName: ApplicationPackage %q not found", s.PackageName), nil
@@ -124,7 +124,7 @@ func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion
 	name := api.VersionName(s.Repository(), s.PackageName, j.versionName())
 	version, err := j.Version(ctx, name)
 	if err != nil {
-		return nil, Verdict{}, err
+		return nil, Response{}, err
 	}
 	if version == nil {
 		return nil, refuse("spec.packageVersion: package %q has no such version in repository %q: ApplicationPackageVersion %q not found", s.PackageName, s.Repository(), name), nil
@@ -135,7 +135,7 @@ func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion
 	if !meta.IsStatusConditionTrue(version.Status.Conditions, api.ConditionMetadataLoaded) {
 		return nil, refuse("spec.packageVersion: the metadata of ApplicationPackageVersion %q is not loaded%s", name, whyDraft(version)), nil
 	}
-	return version, Verdict{}, nil
+	return version, Response{}, nil
 }
 
 func whyDraft(v *api.ApplicationPackageVersion) string {
@@ -147,18 +147,18 @@ func whyDraft(v *api.ApplicationPackageVersion) string {
 }
 
 // checkSettings checks the settings against the schema. If the package is loaded, it checks them too.
-func (j *judge) checkSettings(ctx context.Context, version *api.ApplicationPackageVersion) (Verdict, error) {
+func (j *judge) checkSettings(ctx context.Context, version *api.ApplicationPackageVersion) (Response, error) {
 	given, err := decodeMapping(j.New.Spec.Settings)
 	if err != nil {
-		return Verdict{Refused: err.Error()}, nil //nolint:nilerr // invalid settings are a refusal, not an error
+		return Response{Refused: err.Error()}, nil //nolint:nilerr // invalid settings are a refusal, not an error
 	}
 	change, err := j.findReplacedSettings()
 	if err != nil {
-		return Verdict{}, err
+		return Response{}, err
 	}
 	schemas, err := ReadSchemas(version)
 	if err != nil {
-		return Verdict{}, err
+		return Response{}, err
 	}
 	if j.Old != nil && j.Old.Status.LastAppliedConfiguration == nil && schemas.Settings != nil {
 		change.Applied = schemas.Settings.Effective(change.Applied, nil) // as an apply would add the defaults
@@ -168,21 +168,21 @@ func (j *judge) checkSettings(ctx context.Context, version *api.ApplicationPacka
 	published := change
 	published.NewVersion = true
 	if _, err := sources.Settings(ctx, given, published); err != nil {
-		return toVerdict(err)
+		return toResponse(err)
 	}
 	if j.isGrowing() {
 		if err := j.CheckQuota(ctx, j.New); err != nil {
-			return toVerdict(err)
+			return toResponse(err)
 		}
 	}
 	if j.Old == nil || j.changesVersion() {
-		return Verdict{}, nil // the loaded package has another version, or none
+		return Response{}, nil // the loaded package has another version, or none
 	}
 	warnings, _, err := j.Live(ctx, j.name, j.versionName(), given, change)
 	if err != nil {
-		return toVerdict(err)
+		return toResponse(err)
 	}
-	return Verdict{Warnings: warnings}, nil
+	return Response{Warnings: warnings}, nil
 }
 
 // isGrowing reports whether the settings get larger. Smaller settings are never refused for
@@ -196,11 +196,11 @@ func settingsBytes(a *api.Application) int {
 	return len(a.Spec.Settings.Raw)
 }
 
-// toVerdict turns an error about the settings into a refusal. A timeout or cancellation stays
+// toResponse turns an error about the settings into a refusal. A timeout or cancellation stays
 // an error.
-func toVerdict(err error) (Verdict, error) {
+func toResponse(err error) (Response, error) {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
-		return Verdict{}, err
+		return Response{}, err
 	}
 	return refuse("spec.settings: %s", err), nil
 }

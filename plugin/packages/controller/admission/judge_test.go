@@ -27,7 +27,7 @@ import (
 type known struct {
 	packages []string
 	versions map[string]*api.ApplicationPackageVersion
-	cluster  schedule.Facts
+	cluster  schedule.ClusterInfo
 	modules  map[string]string
 	warnings []string
 	refused  error
@@ -78,7 +78,7 @@ func facts() *known {
 	return &known{
 		packages: []string{"store"},
 		versions: map[string]*api.ApplicationPackageVersion{"main-store-v1.0.0": store("v1.0.0"), "main-store-v1.1.0": store("v1.1.0")},
-		cluster:  schedule.Facts{Kubernetes: "v1.31.0", Bootstrapped: true}, modules: map[string]string{"ingress": "v1.2.3"},
+		cluster:  schedule.ClusterInfo{Kubernetes: "v1.31.0", Bootstrapped: true}, modules: map[string]string{"ingress": "v1.2.3"},
 	}
 }
 
@@ -178,7 +178,7 @@ func TestLiveCheckRunsOnlyForTheRunningVersion(t *testing.T) {
 }
 
 // review sends a review to the handler like an API server.
-func review(t *testing.T, f Facts, operation admissionv1.Operation, old, now any) (int, *admissionv1.AdmissionResponse) {
+func review(t *testing.T, f Reader, operation admissionv1.Operation, old, now any) (int, *admissionv1.AdmissionResponse) {
 	t.Helper()
 	raw := func(v any) runtime.RawExtension {
 		data, err := json.Marshal(v)

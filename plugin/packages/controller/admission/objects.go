@@ -18,15 +18,15 @@ const (
 	PolicyScale        = "tazuna-instance-scale"
 )
 
-// Target is the address of the webhook: a URL or a Service.
-type Target struct {
+// Endpoint is the address of the webhook: a URL or a Service.
+type Endpoint struct {
 	// URL is https://HOST:PORT without a path. If it is "", the Service is used.
 	URL string
 	// Namespace and Service name the Service. Its port is 443.
 	Namespace, Service string
 }
 
-func (t Target) clientConfig(bundle []byte) map[string]any {
+func (t Endpoint) clientConfig(bundle []byte) map[string]any {
 	config := map[string]any{"caBundle": base64.StdEncoding.EncodeToString(bundle)}
 	if t.URL != "" {
 		config["url"] = strings.TrimSuffix(t.URL, "/") + Path
@@ -39,7 +39,7 @@ func (t Target) clientConfig(bundle []byte) map[string]any {
 // Webhook returns the webhook configuration for Applications. It covers creations, and
 // changes of the spec unless the Application is being deleted. So finalizers can be removed
 // even if the webhook doesn't answer.
-func Webhook(t Target, bundle []byte) map[string]any {
+func Webhook(t Endpoint, bundle []byte) map[string]any {
 	return map[string]any{
 		"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration",
 		"metadata": map[string]any{"name": WebhookName, "labels": labels()},

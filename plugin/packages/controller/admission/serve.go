@@ -19,7 +19,7 @@ const shutdown = 10 * time.Second
 // answers, and after each renewal of the certificate. register writes the webhook
 // configuration. If the first call fails, Serve returns the error. Later errors go to
 // failed, and register is retried.
-func Serve(ctx context.Context, l net.Listener, f Facts, c *Certificates, register func(context.Context) error, failed func(error)) error {
+func Serve(ctx context.Context, l net.Listener, f Reader, c *Certificates, register func(context.Context) error, failed func(error)) error {
 	if err := c.Renew(); err != nil {
 		return errors.Join(err, l.Close())
 	}

@@ -31,10 +31,10 @@ func (j *judge) findInstalledVersion(ctx context.Context) (*api.ApplicationPacka
 }
 
 // checkCompatible checks the change of the version, and the format of the settings.
-func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Verdict {
+func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Response {
 	s := j.New.Spec
 	latest := version.SettingsVersion()
-	out := Verdict{Warnings: update.Warnings(s.Update)}
+	out := Response{Warnings: update.Warnings(s.Update)}
 	format := max(s.SettingsVersion, 1)
 	switch {
 	case format > latest:

@@ -143,14 +143,14 @@ func (i *Instance) Judge(ctx context.Context, given map[string]any, change value
 func (i *Instance) check(ctx context.Context, settings map[string]any) (warnings []string, err error) {
 	masker := i.masker.With(mask.AsSecret(i.shared.Schemas.Secrets(settings)))
 	for _, c := range i.set.Checks {
-		verdict, err := i.runner.CheckSettings(ctx, c, settings)
+		validation, err := i.runner.CheckSettings(ctx, c, settings)
 		if err != nil {
 			return nil, masker.ScrubError(err)
 		}
-		if !verdict.Valid {
-			return nil, &RefusedError{File: c.File, Message: masker.Scrub(verdict.Message)}
+		if !validation.Valid {
+			return nil, &RefusedError{File: c.File, Message: masker.Scrub(validation.Message)}
 		}
-		for _, w := range verdict.Warnings {
+		for _, w := range validation.Warnings {
 			warnings = append(warnings, fmt.Sprintf("settings: %s: %s", c.File, masker.Scrub(w)))
 		}
 	}

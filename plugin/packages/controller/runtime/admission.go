@@ -13,12 +13,12 @@ import (
 func (r *Runtime) Requirements(name string, wanted bundle.Requirements) schedule.Decision {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	facts, modules := r.scheduler.Facts()
+	clusterInfo, modules := r.scheduler.ClusterInfo()
 	err := r.scheduler.Check(schedule.Node{Kind: schedule.Application, Name: name, Order: schedule.ApplicationOrder, Requirements: wanted})
 	if err != nil {
 		return schedule.Decision{Kind: schedule.Forbid, Reason: "DependencyCycle", Message: err.Error()}
 	}
-	return schedule.Decide(wanted, facts, modules)
+	return schedule.Decide(wanted, clusterInfo, modules)
 }
 
 // Live lets the loaded package check settings, with its check programs and the rules that

@@ -83,8 +83,8 @@ type Platform struct {
 	Err error
 }
 
-// Facts are the properties of the cluster that requirements are checked against.
-type Facts struct {
+// ClusterInfo has the properties of the cluster that requirements are checked against.
+type ClusterInfo struct {
 	// Kubernetes and Platform are versions, or "" if unknown.
 	Kubernetes, Platform string
 	// Bootstrapped reports whether the cluster is up.
@@ -96,7 +96,7 @@ type Facts struct {
 }
 
 // WithModules returns the facts with these modules.
-func (f Facts) WithModules(all []api.Module) Facts {
+func (f ClusterInfo) WithModules(all []api.Module) ClusterInfo {
 	f.Modules = map[string]string{}
 	f.Needs = map[string]map[string]string{}
 	for i := range all {
@@ -114,11 +114,11 @@ func (f Facts) WithModules(all []api.Module) Facts {
 
 // Suspends returns the reason why the controller would uninstall an application with these
 // requirements, or "".
-func (f Facts) Suspends(r bundle.Requirements) string {
+func (f ClusterInfo) Suspends(r bundle.Requirements) string {
 	s := schedule.New()
 	_, _ = f.set(s) // a module in a cycle counts as disabled
-	facts, modules := s.Facts()
-	d := schedule.Decide(r, facts, modules)
+	clusterInfo, modules := s.ClusterInfo()
+	d := schedule.Decide(r, clusterInfo, modules)
 	if !d.Unchecked {
 		return d.Message
 	}
@@ -126,13 +126,13 @@ func (f Facts) Suspends(r bundle.Requirements) string {
 }
 
 // set passes the facts to a scheduler. The error names modules that count as disabled.
-func (f Facts) set(s *schedule.Scheduler) ([]schedule.Event, error) {
-	events := s.SetFacts(schedule.Facts{Kubernetes: f.Kubernetes, Deckhouse: f.Platform, Bootstrapped: f.Bootstrapped})
+func (f ClusterInfo) set(s *schedule.Scheduler) ([]schedule.Event, error) {
+	events := s.SetClusterInfo(schedule.ClusterInfo{Kubernetes: f.Kubernetes, Deckhouse: f.Platform, Bootstrapped: f.Bootstrapped})
 	more, err := s.SetModules(f.nodes())
 	return append(events, more...), err
 }
 
-func (f Facts) nodes() []schedule.Node {
+func (f ClusterInfo) nodes() []schedule.Node {
 	var all []schedule.Node
 	for name, version := range f.Modules {
 		all = append(all, moduleNode(name, version, f.Needs[name]))

@@ -12,13 +12,13 @@ import (
 // TestFactsModules: the scheduler gets the requirements of modules. A module with invalid
 // requirements counts as disabled.
 func TestFactsModules(t *testing.T) {
-	f := Facts{
+	f := ClusterInfo{
 		Bootstrapped: true,
 		Modules:      map[string]string{"a": "v1.0.0", "b": "v2.1.0", "c": "v1.0.0", "odd": "v1.0.0"},
 		Needs:        map[string]map[string]string{"a": {"b": ">= 2.0", "c": ""}, "odd": {"a": "newest"}},
 	}
 	s := schedule.New()
-	s.SetFacts(schedule.Facts{Bootstrapped: f.Bootstrapped})
+	s.SetClusterInfo(schedule.ClusterInfo{Bootstrapped: f.Bootstrapped})
 	_, err := s.SetModules(f.nodes())
 	require.NoError(t, err)
 	all := s.Dump().Nodes

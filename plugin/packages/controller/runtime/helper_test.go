@@ -206,11 +206,11 @@ func (w *world) begin(all ...Desired) {
 
 // modules sets the enabled modules.
 func (w *world) modules(names ...string) {
-	f := Facts{Kubernetes: "v1.37.2", Platform: "v1.70.0", Bootstrapped: true, Modules: map[string]string{}}
+	f := ClusterInfo{Kubernetes: "v1.37.2", Platform: "v1.70.0", Bootstrapped: true, Modules: map[string]string{}}
 	for _, name := range names {
 		f.Modules[name] = "v1.2.0"
 	}
-	w.SetFacts(f)
+	w.SetClusterInfo(f)
 }
 
 func (w *world) desired(name, version string) Desired {

@@ -176,8 +176,8 @@ func (r *Runtime) close() error {
 	return errors.Join(err, r.disk.close())
 }
 
-// SetFacts sets the properties of the cluster.
-func (r *Runtime) SetFacts(f Facts) {
+// SetClusterInfo sets the properties of the cluster.
+func (r *Runtime) SetClusterInfo(f ClusterInfo) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	events, err := f.set(r.scheduler)

@@ -64,7 +64,7 @@ func TestNewVersionWaitsForAnUnknownFact(t *testing.T) {
 	shop := w.desired("shop", "v1.0.0")
 	w.start(shop)
 	w.ready(shop)
-	w.SetFacts(Facts{Modules: map[string]string{"ingress": ""}})
+	w.SetClusterInfo(ClusterInfo{Modules: map[string]string{"ingress": ""}})
 	shop.Version, shop.AppliedVersion, shop.Installed = "v1.1.0", "v1.0.0", true
 	w.update(shop)
 	w.waitFor("the version waits", func() bool {

@@ -7,14 +7,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 )
 
-// Verdict is the result of a rule for a node.
-type Verdict string
+// Ruling is the result of a rule for a node.
+type Ruling string
 
-// The verdicts. An empty verdict means that a rule doesn't decide.
+// The rulings. An empty ruling means that a rule doesn't decide.
 const (
-	Enable  Verdict = "enable"
-	Disable Verdict = "disable"
-	Forbid  Verdict = "forbid"
+	Enable  Ruling = "enable"
+	Disable Ruling = "disable"
+	Forbid  Ruling = "forbid"
 )
 
 // Reasons of decisions.
@@ -31,7 +31,7 @@ const (
 
 // Decision says whether a node may run.
 type Decision struct {
-	Kind Verdict `json:"kind"`
+	Kind Ruling `json:"kind"`
 	// Reason is a single word. Message names the requirement, the expected value and the
 	// actual one. Both are empty if all requirements are met.
 	Reason  string `json:"reason"`
@@ -75,11 +75,11 @@ func Fold(all ...Decision) Decision {
 
 // Decide checks the requirements of an application against the cluster and its enabled
 // modules. modules maps names to versions. Admission uses it too.
-func Decide(r bundle.Requirements, f Facts, modules map[string]string) Decision {
+func Decide(r bundle.Requirements, f ClusterInfo, modules map[string]string) Decision {
 	return Fold(append([]Decision{{Kind: Enable}, checkBootstrap(f)}, checkRequirements(r, f, modules)...)...)
 }
 
-func checkBootstrap(f Facts) Decision {
+func checkBootstrap(f ClusterInfo) Decision {
 	if f.Bootstrapped {
 		return Decision{}
 	}
@@ -87,10 +87,10 @@ func checkBootstrap(f Facts) Decision {
 }
 
 // checkRequirements returns the decisions of the rules for package.yaml.
-func checkRequirements(r bundle.Requirements, f Facts, modules map[string]string) []Decision {
-	facts := bundle.Facts{Kubernetes: f.Kubernetes, Deckhouse: f.Deckhouse, Modules: modules}
+func checkRequirements(r bundle.Requirements, f ClusterInfo, modules map[string]string) []Decision {
+	clusterInfo := bundle.ClusterInfo{Kubernetes: f.Kubernetes, Deckhouse: f.Deckhouse, Modules: modules}
 	rule := func(reason string, part bundle.Requirements) Decision {
-		return decideOnUnmet(reason, part.Unmet(facts))
+		return decideOnUnmet(reason, part.Unmet(clusterInfo))
 	}
 	all := []Decision{
 		rule(ReasonKubernetes, bundle.Requirements{Kubernetes: r.Kubernetes}),

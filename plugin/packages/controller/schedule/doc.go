@@ -2,7 +2,7 @@
 //
 // # Flow
 //
-//	Facts, modules, applications ──► rules ──► Decision for each node
+//	ClusterInfo, modules, applications ──► rules ──► Decision for each node
 //	                                              │ edges, effective order
 //	                                              ▼
 //	                        states: idle ─► scheduled ─► active ──► Events

@@ -35,7 +35,7 @@ func (s *Scheduler) evaluate() []Event {
 
 // evaluateApplication decides about one application, without looking at the others.
 func (s *Scheduler) evaluateApplication(n *node) []Event {
-	n.decision = s.addModuleReason(n, Decide(n.Requirements, s.facts, s.enabledModules()))
+	n.decision = s.addModuleReason(n, Decide(n.Requirements, s.clusterInfo, s.enabledModules()))
 	if n.Installed {
 		n.decision = n.decision.forInstalled()
 	}
@@ -83,7 +83,7 @@ func (s *Scheduler) decideModules() {
 // decideRoot enables the root node once the cluster is bootstrapped.
 func (s *Scheduler) decideRoot() {
 	root := s.nodes[RootName]
-	root.decision = Fold(Decision{Kind: Enable}, checkBootstrap(s.facts))
+	root.decision = Fold(Decision{Kind: Enable}, checkBootstrap(s.clusterInfo))
 	root.state = Idle
 	if root.decision.Enabled() {
 		root.state = Active
@@ -108,7 +108,7 @@ func (d *moduleDecider) decide(n *node) {
 	if n.Disabled != "" {
 		rules[0] = Decision{Kind: Disable, Reason: ReasonModule, Message: n.Disabled}
 	}
-	rules = append(rules, checkRequirements(n.Requirements, d.facts, d.enabledFor(n))...)
+	rules = append(rules, checkRequirements(n.Requirements, d.clusterInfo, d.enabledFor(n))...)
 	n.decision = d.addModuleReason(n, Fold(rules...)).forInstalled()
 }
 

@@ -40,8 +40,8 @@ type Node struct {
 	Installed bool
 }
 
-// Facts are properties of the cluster.
-type Facts struct {
+// ClusterInfo has the properties of the cluster.
+type ClusterInfo struct {
 	// Kubernetes and Deckhouse are versions. If a version is "", constraints on it are
 	// unchecked.
 	Kubernetes, Deckhouse string

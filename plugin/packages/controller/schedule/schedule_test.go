@@ -39,7 +39,7 @@ func app(name string, r bundle.Requirements) Node {
 func up(t *testing.T, modules ...string) *Scheduler {
 	t.Helper()
 	s := New()
-	s.SetFacts(Facts{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0", Bootstrapped: true})
+	s.SetClusterInfo(ClusterInfo{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0", Bootstrapped: true})
 	setModules(t, s, modules...)
 	s.Resume()
 	return s
@@ -83,7 +83,7 @@ func texts(events []Event) []string {
 // TestSchedulingWaitsForRequirements covers each kind of requirement, met and unmet. The
 // message names the requirement, the expected value and the actual one.
 func TestSchedulingWaitsForRequirements(t *testing.T) {
-	facts := Facts{Kubernetes: "v1.30.2-gke.100", Deckhouse: "v1.70.0", Bootstrapped: true}
+	clusterInfo := ClusterInfo{Kubernetes: "v1.30.2-gke.100", Deckhouse: "v1.70.0", Bootstrapped: true}
 	modules := map[string]string{"ingress": "v1.2.0", "dev": "dev", "blank": ""}
 	group := func(name string, texts ...string) []bundle.ModuleGroup {
 		return []bundle.ModuleGroup{{Name: name, Modules: required(t, texts...)}}
@@ -117,12 +117,12 @@ func TestSchedulingWaitsForRequirements(t *testing.T) {
 			if tt.reason != "" {
 				want = Decision{Kind: Forbid, Reason: tt.reason, Message: tt.message, Unchecked: strings.HasSuffix(tt.message, "an unknown version")}
 			}
-			assert.Equal(t, want, Decide(tt.r, facts, modules))
+			assert.Equal(t, want, Decide(tt.r, clusterInfo, modules))
 		})
 	}
-	facts.Bootstrapped = false
-	assert.Equal(t, ReasonBootstrap, Decide(bundle.Requirements{}, facts, nil).Reason)
-	assert.Equal(t, ReasonDeckhouse, Decide(bundle.Requirements{Deckhouse: constraint(t, ">= 1")}, Facts{Bootstrapped: true}, nil).Reason,
+	clusterInfo.Bootstrapped = false
+	assert.Equal(t, ReasonBootstrap, Decide(bundle.Requirements{}, clusterInfo, nil).Reason)
+	assert.Equal(t, ReasonDeckhouse, Decide(bundle.Requirements{Deckhouse: constraint(t, ">= 1")}, ClusterInfo{Bootstrapped: true}, nil).Reason,
 		"an unknown version meets no constraint")
 }
 
@@ -165,7 +165,7 @@ func TestNoEventsBeforeResume(t *testing.T) {
 	assert.Empty(t, put(t, s, app("ns.a", bundle.Requirements{})))
 	assert.Empty(t, put(t, s, app("ns.b", bundle.Requirements{Mandatory: required(t, "m")})))
 	assert.Empty(t, setModules(t, s, "m"))
-	assert.Empty(t, s.SetFacts(Facts{Bootstrapped: true}))
+	assert.Empty(t, s.SetClusterInfo(ClusterInfo{Bootstrapped: true}))
 	assert.Equal(t, []string{
 		"decided ns.a enable", "schedule ns.a RequirementsMet", "decided ns.b enable", "schedule ns.b RequirementsMet",
 	}, texts(s.Resume()))
@@ -178,7 +178,7 @@ func TestSchedulingWaitsForTheBootstrap(t *testing.T) {
 	s := New()
 	s.Resume()
 	assert.Equal(t, []string{"decided ns.a forbid"}, put(t, s, app("ns.a", bundle.Requirements{})))
-	assert.Equal(t, []string{"decided ns.a enable", "schedule ns.a RequirementsMet"}, texts(s.SetFacts(Facts{Bootstrapped: true})))
+	assert.Equal(t, []string{"decided ns.a enable", "schedule ns.a RequirementsMet"}, texts(s.SetClusterInfo(ClusterInfo{Bootstrapped: true})))
 }
 
 // TestApplicationsNeverWaitForEachOther: an application that never completes blocks no
@@ -291,8 +291,8 @@ func TestDump(t *testing.T) {
 	setModules(t, s, "ingress v1.2.0", "cilium v1.0.0")
 	assert.Equal(t, []string{"demo.shop"}, s.Dump().Nodes["ingress"].Subscribers)
 	assert.Equal(t, "RequirementsMet", s.Dump().Nodes["demo.shop"].ScheduleReason)
-	facts, modules := s.Facts()
-	assert.True(t, facts.Bootstrapped)
+	clusterInfo, modules := s.ClusterInfo()
+	assert.True(t, clusterInfo.Bootstrapped)
 	assert.Equal(t, map[string]string{"ingress": "v1.2.0", "cilium": "v1.0.0"}, modules)
 }
 
@@ -339,25 +339,25 @@ func TestEventsMatchRequirementsAfterRandomChanges(t *testing.T) {
 }
 
 func TestUnknownFactsNeverUninstall(t *testing.T) {
-	known := Facts{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0", Bootstrapped: true}
+	known := ClusterInfo{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0", Bootstrapped: true}
 	r := bundle.Requirements{
 		Kubernetes: constraint(t, ">= 1.29"), Deckhouse: constraint(t, ">= 1.60"), Mandatory: required(t, "dns >= 1"),
 		AnyOf: []bundle.ModuleGroup{{Name: "net", Modules: required(t, "x", "ingress >= 1")}},
 	}
 	for name, tt := range map[string]struct {
-		facts   Facts
-		modules []string
+		clusterInfo ClusterInfo
+		modules     []string
 	}{
-		"platform":            {Facts{Kubernetes: "v1.37.2", Bootstrapped: true}, []string{"dns v1.0.0", "ingress v1.0.0"}},
-		"kubernetes":          {Facts{Deckhouse: "v1.70.0", Bootstrapped: true}, []string{"dns v1.0.0", "ingress v1.0.0"}},
-		"bootstrap":           {Facts{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0"}, []string{"dns v1.0.0", "ingress v1.0.0"}},
+		"platform":            {ClusterInfo{Kubernetes: "v1.37.2", Bootstrapped: true}, []string{"dns v1.0.0", "ingress v1.0.0"}},
+		"kubernetes":          {ClusterInfo{Deckhouse: "v1.70.0", Bootstrapped: true}, []string{"dns v1.0.0", "ingress v1.0.0"}},
+		"bootstrap":           {ClusterInfo{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0"}, []string{"dns v1.0.0", "ingress v1.0.0"}},
 		"a module":            {known, []string{"dns", "ingress v1.0.0"}},
 		"a module of a group": {known, []string{"dns v1.0.0", "ingress latest"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := up(t, "dns v1.0.0", "ingress v1.0.0")
 			put(t, s, app("ns.running", r))
-			events := append(texts(s.SetFacts(tt.facts)), setModules(t, s, tt.modules...)...)
+			events := append(texts(s.SetClusterInfo(tt.clusterInfo)), setModules(t, s, tt.modules...)...)
 			assert.NotContains(t, strings.Join(events, "\n"), string(TakeAway))
 			assert.Contains(t, s.Dump().Nodes["ns.running"].Decision.Message, "not checked: ")
 
@@ -377,7 +377,7 @@ func TestUnknownFactsNeverUninstall(t *testing.T) {
 func TestCostOfAnApplicationDoesNotGrowWithTheOthers(t *testing.T) {
 	allocations := func(others int) float64 {
 		s := New()
-		s.SetFacts(Facts{Bootstrapped: true})
+		s.SetClusterInfo(ClusterInfo{Bootstrapped: true})
 		s.Resume()
 		run := func(name string) {
 			events, err := s.Put(Node{Kind: Application, Name: name, Order: ApplicationOrder})

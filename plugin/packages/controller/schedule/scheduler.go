@@ -37,9 +37,9 @@ type Event struct {
 
 // Scheduler holds the dependency graph. It isn't safe for concurrent use.
 type Scheduler struct {
-	nodes   map[string]*node
-	facts   Facts
-	running bool
+	nodes       map[string]*node
+	clusterInfo ClusterInfo
+	running     bool
 	// modules are the enabled modules as of the last evaluate.
 	modules []*node
 }
@@ -50,12 +50,14 @@ func New() *Scheduler {
 	return &Scheduler{nodes: map[string]*node{RootName: root}}
 }
 
-// Facts returns the properties of the cluster and the enabled modules with their versions.
-func (s *Scheduler) Facts() (Facts, map[string]string) { return s.facts, s.enabledModules() }
+// ClusterInfo returns the properties of the cluster and the enabled modules with their versions.
+func (s *Scheduler) ClusterInfo() (ClusterInfo, map[string]string) {
+	return s.clusterInfo, s.enabledModules()
+}
 
-// SetFacts sets the properties of the cluster.
-func (s *Scheduler) SetFacts(f Facts) []Event {
-	s.facts = f
+// SetClusterInfo sets the properties of the cluster.
+func (s *Scheduler) SetClusterInfo(f ClusterInfo) []Event {
+	s.clusterInfo = f
 	s.nodes[RootName].Version = f.Deckhouse
 	return s.evaluate()
 }

@@ -25,8 +25,8 @@ import (
 type Admission struct {
 	// Address is where the webhook listens, HOST:PORT or :PORT. If "", there is no webhook.
 	Address string
-	// Target is the address that the API server uses. It defaults to Address.
-	Target admission.Target
+	// Endpoint is the address that the API server uses. It defaults to Address.
+	Endpoint admission.Endpoint
 	// Protect applies the policies that protect the objects of applications.
 	Protect bool
 	// Operators may change these objects too.
@@ -55,24 +55,24 @@ func (w *worker) serveWebhook(ctx context.Context) error {
 	if err := w.setLeaderLabel(ctx, true); err != nil {
 		return errors.Join(err, l.Close())
 	}
-	if o.Target == (admission.Target{}) {
-		o.Target.URL = "https://" + l.Addr().String() // the system may have chosen the port
+	if o.Endpoint == (admission.Endpoint{}) {
+		o.Endpoint.URL = "https://" + l.Addr().String() // the system may have chosen the port
 	}
-	certificates, err := newCertificates(o.Target)
+	certificates, err := newCertificates(o.Endpoint)
 	if err != nil {
 		return errors.Join(err, l.Close())
 	}
 	register := func(ctx context.Context) error {
-		return w.write(ctx, admission.Webhook(o.Target, certificates.Bundle()))
+		return w.write(ctx, admission.Webhook(o.Endpoint, certificates.Bundle()))
 	}
 	failed := func(err error) {
 		w.options.Log.Error("can't renew the webhook's certificate", "error", err.Error())
 	}
-	return admission.Serve(ctx, l, &facts{worker: w}, certificates, register, failed)
+	return admission.Serve(ctx, l, &admissionReader{worker: w}, certificates, register, failed)
 }
 
 // newCertificates returns certificates for the host name that the API server uses.
-func newCertificates(t admission.Target) (*admission.Certificates, error) {
+func newCertificates(t admission.Endpoint) (*admission.Certificates, error) {
 	if t.URL == "" {
 		host := t.Service + "." + t.Namespace + ".svc"
 		return &admission.Certificates{Host: host, Names: []string{host, host + ".cluster.local"}}, nil
@@ -128,19 +128,19 @@ func (w *worker) write(ctx context.Context, body map[string]any) error {
 	return nil
 }
 
-// facts implements admission.Facts with the cluster and the Runtime.
-type facts struct{ *worker }
+// admissionReader implements admission.Reader with the cluster and the Runtime.
+type admissionReader struct{ *worker }
 
-var _ admission.Facts = (*facts)(nil)
+var _ admission.Reader = (*admissionReader)(nil)
 
-// HasPackage implements admission.Facts.
-func (f *facts) HasPackage(ctx context.Context, name string) (bool, error) {
+// HasPackage implements admission.Reader.
+func (f *admissionReader) HasPackage(ctx context.Context, name string) (bool, error) {
 	u, err := f.get(ctx, api.KindApplicationPackage, name)
 	return u != nil, err
 }
 
-// Version implements admission.Facts.
-func (f *facts) Version(ctx context.Context, name string) (*api.ApplicationPackageVersion, error) {
+// Version implements admission.Reader.
+func (f *admissionReader) Version(ctx context.Context, name string) (*api.ApplicationPackageVersion, error) {
 	u, err := f.get(ctx, api.KindApplicationPackageVersion, name)
 	if err != nil {
 		return nil, err
@@ -155,12 +155,12 @@ func (f *facts) Version(ctx context.Context, name string) (*api.ApplicationPacka
 	return v, nil
 }
 
-// CheckQuota implements admission.Facts. The controller knows the settings of all Applications.
-func (f *facts) CheckQuota(ctx context.Context, app *api.Application) error {
+// CheckQuota implements admission.Reader. The controller knows the settings of all Applications.
+func (f *admissionReader) CheckQuota(ctx context.Context, app *api.Application) error {
 	return f.quota.Admit(ctx, app)
 }
 
-func (f *facts) get(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
+func (f *admissionReader) get(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
 	m, err := f.options.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: kind}, api.GroupVersion().Version)
 	if err != nil {
 		return nil, err

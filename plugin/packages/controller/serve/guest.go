@@ -37,7 +37,7 @@ func RunGuest(ctx context.Context, o Options, warn func(string), use func(*Guest
 	g.Runtime = w.Runtime
 	w.Guest = true
 	w.releases.IsDev = true
-	g.SetFacts(runtime.Facts{Kubernetes: version.GitVersion, Bootstrapped: true})
+	g.SetClusterInfo(runtime.ClusterInfo{Kubernetes: version.GitVersion, Bootstrapped: true})
 	defer o.Render.Close()
 	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)

@@ -73,15 +73,15 @@ const (
 	PhaseDeleting  Phase = "deleting"
 )
 
-// Verdict is the status to show to users.
-type Verdict struct {
+// Presentation is the status to show to users.
+type Presentation struct {
 	Phase      Phase
 	Conditions []metav1.Condition
 	Summary    api.Summary
 }
 
 // Judge derives the status of an Application from the reports of the runtime.
-func Judge(in Internal, reported Reported) Verdict {
+func Judge(in Internal, reported Reported) Presentation {
 	j := &judge{in: in, reported: reported, phase: findPhase(in, reported)}
 	if j.phase != PhaseDeleting && j.phase != PhaseSuspended {
 		j.in = keepApplyError(in, reported)
@@ -100,7 +100,7 @@ func Judge(in Internal, reported Reported) Verdict {
 	if c.VersionFound != "" && j.phase != PhaseDeleting {
 		j.setCondition(ExternalVersionFound, c.VersionFound, c.Reason, c.Message)
 	}
-	return Verdict{Phase: j.phase, Conditions: j.conditions(), Summary: j.summary()}
+	return Presentation{Phase: j.phase, Conditions: j.conditions(), Summary: j.summary()}
 }
 
 // keepApplyError adds the error of an apply that an earlier process has reported. It stays until

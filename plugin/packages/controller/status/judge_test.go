@@ -66,7 +66,7 @@ func reportedUpdating() Reported {
 }
 
 // show formats conditions as TYPE=STATUS(REASON).
-func show(v Verdict) string {
+func show(v Presentation) string {
 	var all []string
 	for _, c := range v.Conditions {
 		all = append(all, c.Type+"="+string(c.Status)+"("+c.Reason+")")

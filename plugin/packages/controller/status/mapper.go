@@ -18,7 +18,7 @@ func shorten(message string) string {
 	return strings.ToValidUTF8(message[:maxMessage], "") + " …"
 }
 
-// judge builds one Verdict.
+// judge builds one Presentation.
 type judge struct {
 	in       Internal
 	reported Reported

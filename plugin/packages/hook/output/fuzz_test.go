@@ -34,7 +34,7 @@ func FuzzPatches(f *testing.F) {
 			}
 		}
 		_ = CheckSettingsPatch(data)
-		ParseVerdict(data)
+		ParseValidation(data)
 	})
 }
 

@@ -70,15 +70,15 @@ func TestParseMetricsRefuses(t *testing.T) {
 func TestParseVerdict(t *testing.T) {
 	for name, tt := range map[string]struct {
 		stderr string
-		want   *Verdict
+		want   *Validation
 	}{
-		"refused":                      {`{"valid":false,"message":"replicas cannot be 0","warnings":null}` + "\n\n", &Verdict{Message: "replicas cannot be 0"}},
-		"valid with warnings":          {`{"valid":true,"message":"","warnings":["even number",""]}`, &Verdict{Valid: true, Warnings: []string{"even number", ""}}},
-		"valid":                        {`{"valid":true}`, &Verdict{Valid: true}},
-		"after a log line":             {"{\"level\":\"info\"}\nchecking\n{\"valid\":true}\n", &Verdict{Valid: true}},
-		"before a log line":            {"{\"valid\":false,\"message\":\"m\"}\nbye\n{\"level\":\"info\"}\n", &Verdict{Message: "m"}},
-		"over several lines":           {"{\n  \"valid\": false,\n  \"message\": \"m\"\n}\n", &Verdict{Message: "m"}},
-		"the last verdict counts":      {"{\"valid\":true}\n{\"valid\":false}\n", &Verdict{}},
+		"refused":                      {`{"valid":false,"message":"replicas cannot be 0","warnings":null}` + "\n\n", &Validation{Message: "replicas cannot be 0"}},
+		"valid with warnings":          {`{"valid":true,"message":"","warnings":["even number",""]}`, &Validation{Valid: true, Warnings: []string{"even number", ""}}},
+		"valid":                        {`{"valid":true}`, &Validation{Valid: true}},
+		"after a log line":             {"{\"level\":\"info\"}\nchecking\n{\"valid\":true}\n", &Validation{Valid: true}},
+		"before a log line":            {"{\"valid\":false,\"message\":\"m\"}\nbye\n{\"level\":\"info\"}\n", &Validation{Message: "m"}},
+		"over several lines":           {"{\n  \"valid\": false,\n  \"message\": \"m\"\n}\n", &Validation{Message: "m"}},
+		"the last verdict counts":      {"{\"valid\":true}\n{\"valid\":false}\n", &Validation{}},
 		"in the middle of a line":      {`log: {"valid":true}`, nil},
 		"nothing":                      {"", nil},
 		"only a log":                   {"panic: x\n{\"level\":\"info\"}\n", nil},
@@ -90,7 +90,7 @@ func TestParseVerdict(t *testing.T) {
 		"many lines without a verdict": {strings.Repeat("{\n", 20000), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, ok := ParseVerdict([]byte(tt.stderr))
+			got, ok := ParseValidation([]byte(tt.stderr))
 			assert.Equal(t, tt.want != nil, ok)
 			if tt.want != nil {
 				assert.Equal(t, *tt.want, got)

@@ -36,9 +36,9 @@ func NewDevApplication(i *report.Instance, now time.Time) (*api.Application, err
 		known.Applied = &status.Applied{Version: known.Version}
 		app.Status.CurrentVersion = &api.CurrentVersion{Version: known.Version}
 	}
-	verdict := status.Judge(known, status.Reported{Name: name, WantedVersion: known.Version, CurrentVersion: app.InstalledVersion(), Now: now})
-	app.Status.Conditions = verdict.Conditions
-	app.Status.Summary = &verdict.Summary
+	presentation := status.Judge(known, status.Reported{Name: name, WantedVersion: known.Version, CurrentVersion: app.InstalledVersion(), Now: now})
+	app.Status.Conditions = presentation.Conditions
+	app.Status.Summary = &presentation.Summary
 	app.Status.Tracking = tracking
 	for _, u := range i.Status.URLs {
 		app.Status.URLs = append(app.Status.URLs, api.URL{URL: u.URL, Description: u.Description})

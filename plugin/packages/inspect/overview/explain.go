@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -104,7 +105,7 @@ func runningHook(o *report.Overview, suffix string) *report.Activity {
 // explain returns the explanation with placeholders in its advice.
 func explain(o *report.Overview) *report.Explanation {
 	name := api.InstanceName(o.Namespace, o.Name)
-	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}, Warnings: o.Warnings}
+	e := &report.Explanation{Name: name, State: o.State, Steps: []readiness.Step{}, Warnings: o.Warnings}
 	if !answered(o) || pending(o) {
 		e.Why = o.Message
 		e.AwaitsWorkloads = !pending(o) && !o.Unattended
@@ -130,7 +131,7 @@ func explain(o *report.Overview) *report.Explanation {
 			continue // these steps are optional
 		}
 		state := stateOf(o, s, e.Stands != "")
-		e.Steps = append(e.Steps, report.Step{Name: s.name, State: state})
+		e.Steps = append(e.Steps, readiness.Step{Name: s.name, State: state})
 		if state != Done && e.Stands == "" {
 			e.Stands = s.name
 			e.Why = why(o, s)
@@ -211,7 +212,7 @@ func removal(o *report.Overview, e *report.Explanation, name string) *report.Exp
 			e.Stands = task
 			e.Why = t.Error
 		}
-		e.Steps = append(e.Steps, report.Step{Name: task, State: state})
+		e.Steps = append(e.Steps, readiness.Step{Name: task, State: state})
 	}
 	e.Next = "Wait: the application is being removed. " + follow
 	applied, _ := find(o.Conditions, string(status.ManifestsApplied))

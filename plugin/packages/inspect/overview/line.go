@@ -12,7 +12,7 @@ import (
 )
 
 // Line returns the state of an application with its running tasks and its warnings.
-func Line(f Facts, now time.Time) report.ApplicationLine {
+func Line(f Input, now time.Time) report.ApplicationLine {
 	a := f.Application
 	line := report.LineOf(a, now)
 	line.Warnings = slices.Concat([]string{f.Unattended, unseen(a), heldBack(f)}, a.Status.Warnings)
@@ -65,7 +65,7 @@ func unseen(a *api.Application) string {
 }
 
 // heldBack returns a warning if maintenance keeps a change of the spec from being applied.
-func heldBack(f Facts) string {
+func heldBack(f Input) string {
 	a := f.Application
 	if a.Spec.Maintenance == "" || a.InstalledVersion() == "" {
 		return ""
@@ -86,7 +86,7 @@ func heldBack(f Facts) string {
 
 // Changes describes the differences between two answers of a controller. They replace the timeline,
 // which Deckhouse doesn't keep. In the first call, before is empty.
-func Changes(before, after Facts) []string {
+func Changes(before, after Input) []string {
 	was := states(before)
 	all := slices.DeleteFunc(states(after), func(s string) bool { return slices.Contains(was, s) })
 	if before.Instance != nil {
@@ -98,7 +98,7 @@ func Changes(before, after Facts) []string {
 	return all
 }
 
-func states(f Facts) []string {
+func states(f Input) []string {
 	if f.Instance == nil {
 		return nil
 	}

@@ -9,14 +9,14 @@ import (
 )
 
 func TestChangesOfDumpsFormATimeline(t *testing.T) {
-	facts := func(replicas int, tasks ...report.Task) Facts {
-		return Facts{
+	input := func(replicas int, tasks ...report.Task) Input {
+		return Input{
 			Instance: &report.Instance{Values: map[string]any{"replicas": replicas}},
 			Queues:   &report.Queues{Queues: map[string]report.Queue{"demo.shop": {Tasks: tasks}}},
 		}
 	}
-	failed := facts(2, report.Task{Index: 1, Name: "Run", Error: "refused"})
-	assert.Equal(t, []string{"task Run: refused", "value replicas: 1 → 2"}, Changes(facts(1), failed))
+	failed := input(2, report.Task{Index: 1, Name: "Run", Error: "refused"})
+	assert.Equal(t, []string{"task Run: refused", "value replicas: 1 → 2"}, Changes(input(1), failed))
 	assert.Empty(t, Changes(failed, failed))
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// Facts has the data for an overview. Everything except Application may be nil.
-type Facts struct {
+// Input has the data for an overview. Everything except Application may be nil.
+type Input struct {
 	Application *api.Application
 	// IsDev is set if Application is the result of NewDevApplication.
 	IsDev bool
@@ -29,7 +29,7 @@ type Facts struct {
 }
 
 // Of returns the overview of an application.
-func Of(f Facts, now time.Time) *report.Overview {
+func Of(f Input, now time.Time) *report.Overview {
 	a := f.Application
 	o := &report.Overview{
 		ApplicationLine: Line(f, now), Unattended: f.Unattended != "", Maintenance: string(a.Spec.Maintenance), Without: f.Without,
@@ -67,7 +67,7 @@ func Of(f Facts, now time.Time) *report.Overview {
 
 // conditions returns the internal conditions if the controller answered, and otherwise those of
 // the Application.
-func conditions(f Facts) []report.Condition {
+func conditions(f Input) []report.Condition {
 	if f.Instance != nil && len(f.Instance.Status.Conditions) > 0 {
 		return f.Instance.Status.Conditions
 	}

@@ -50,13 +50,13 @@ func warned(last, message string) report.EventLine {
 func TestExplain(t *testing.T) {
 	for _, c := range []struct {
 		name               string
-		facts              Facts
+		input              Input
 		stands, state, why string
 		next               string
 	}{
 		{
 			"the registry can't be reached",
-			Facts{
+			Input{
 				Application: application(api.StateFailed, "x"), Queues: queues("demo.shop", "Download", "connection refused"),
 				Instance: instance(conditionsUntil(status.ReadyOnFilesystem, "False", "DownloadFailed", "older")),
 			},
@@ -64,7 +64,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"the controller's image lacks an interpreter",
-			Facts{
+			Input{
 				Application: application(api.StateFailed, "x"),
 				Instance:    instance(conditionsUntil(status.Loaded, "False", status.ReasonInterpreterNotFound, "no /bin/sh")),
 			},
@@ -72,7 +72,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"a module is missing",
-			Facts{
+			Input{
 				Application: application(api.StatePending, "x"),
 				Instance:    instance(conditionsUntil(status.RequirementsMet, "False", "DependencyNotEnabled", "older")),
 				Node:        &report.Node{Decision: report.Decision{Kind: "forbid", Message: "dependency 'ingress' not enabled"}},
@@ -81,7 +81,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"settings are wrong",
-			Facts{
+			Input{
 				Application: application(api.StateFailed, "x"),
 				Instance:    instance(conditionsUntil(status.Configured, "False", "SettingsInvalid", "store.replica is a forbidden property")),
 			},
@@ -89,7 +89,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"a hook fails",
-			Facts{
+			Input{
 				Application: application(api.StateFailed, "x"), Queues: queues("demo.shop", "Enable", "hook hooks/a: exit status 3"),
 				Instance: instance(conditionsUntil(status.HooksProcessed, "False", "SyncHookFailed", "")),
 			},
@@ -97,7 +97,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"a Job doesn't complete",
-			Facts{
+			Input{
 				Application: tracked(application(api.StatePending, "x")), Queues: queues("demo.shop", "Run", ""),
 				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonApplyingManifests, "")),
 			},
@@ -105,7 +105,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"a Pod doesn't start while an apply waits",
-			Facts{
+			Input{
 				Application: tracked(application(api.StatePending, "x")), Queues: queues("demo.shop", "Run", ""),
 				Instance: instance(append(conditionsUntil(status.ManifestsApplied, "False", status.ReasonApplyingManifests, ""),
 					report.Condition{Type: string(status.Scaled), Status: "False", Message: "Deployment web: 0 of 2 replicas are available"})),
@@ -115,7 +115,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"workloads are unhealthy",
-			Facts{
+			Input{
 				Application: application(api.StateDegraded, "x"),
 				Instance:    instance(conditionsUntil(status.Scaled, "False", "Degraded", "Deployment web: 0 of 2 available")),
 			},
@@ -123,7 +123,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"workloads are unhealthy, and an event has the reason",
-			Facts{
+			Input{
 				Application: application(api.StateDegraded, "x"), Events: []report.EventLine{warned("10", "no such image")},
 				Instance: instance(conditionsUntil(status.Scaled, "False", "Degraded", "Deployment web: 0 of 2 available")),
 			},
@@ -131,12 +131,12 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"the application is ready",
-			Facts{Application: application(api.StateReady, ""), Instance: instance(conditionsUntil("", "", "", ""))},
+			Input{Application: application(api.StateReady, ""), Instance: instance(conditionsUntil("", "", "", ""))},
 			"", Done, "", "Nothing: the application is ready.",
 		},
 		{
 			"a hook before an apply fails",
-			Facts{
+			Input{
 				Application: application(api.StateFailed, "x"), Queues: queues("demo.shop", "Run", "hook hooks/a (beforeHelm): exit status 3"),
 				Instance: instance(conditionsUntil(status.HooksProcessed, "False", status.ReasonHookFailed, "older")),
 			},
@@ -144,7 +144,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"the removal fails",
-			Facts{
+			Input{
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Purge", "delete configmaps: refused"),
 				Instance: instance(conditionsUntil("", "", "", "")),
 			},
@@ -152,12 +152,12 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"the removal continues without the package",
-			Facts{Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Uninstall", ""), Instance: instance(nil)},
+			Input{Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Uninstall", ""), Instance: instance(nil)},
 			"Uninstall", Underway, "", "Wait: the application is being removed.",
 		},
 		{
 			"a finalizer blocks the removal",
-			Facts{
+			Input{
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Disable", ""),
 				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonUninstalling, "waiting for the deletion of ConfigMap/c (in any words)")),
 			},
@@ -165,7 +165,7 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"the readiness hook reports not ready",
-			Facts{
+			Input{
 				Application: application(api.StateDegraded, "x"),
 				Instance:    instance(conditionsUntil(status.IsReady, "False", status.ReasonReadinessProbeFailed, "hook hooks/h:ready: the store is not up")),
 			},
@@ -173,12 +173,12 @@ func TestExplain(t *testing.T) {
 		},
 		{
 			"no controller answers",
-			Facts{Application: application(api.StatePending, "it waits")},
+			Input{Application: application(api.StatePending, "it waits")},
 			"", Done, "it waits", "the tip",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			e := Explain(Of(c.facts, now()), "kubectl tazuna")
+			e := Explain(Of(c.input, now()), "kubectl tazuna")
 			assert.Equal(t, c.stands, e.Stands)
 			assert.Equal(t, c.state, failedOf(e))
 			assert.Equal(t, c.why, e.Why)
@@ -189,7 +189,7 @@ func TestExplain(t *testing.T) {
 
 func TestExplainNamesAMissingVersionBeforeOlderErrors(t *testing.T) {
 	missing := report.Condition{Type: string(status.Pending), Status: "True", Reason: status.ReasonVersionNotFound}
-	for name, f := range map[string]Facts{
+	for name, f := range map[string]Input{
 		"ready":            {Instance: instance(conditionsUntil("", "", "", ""))},
 		"invalid settings": {Instance: instance(conditionsUntil(status.Configured, "False", "SettingsInvalid", "older"))},
 		"failing hook": {
@@ -211,13 +211,13 @@ func TestUnprocessedDeletionIsReported(t *testing.T) {
 	a := application(api.StateFailed, "an old error")
 	a.Generation, a.DeletionTimestamp = 2, &metav1.Time{Time: now()}
 	a.Status.Conditions = []metav1.Condition{{Type: "Installed", ObservedGeneration: 1}}
-	assert.Contains(t, Line(Facts{Application: a}, now()).Warnings, "the application is being deleted, and the deletion waits for a controller")
+	assert.Contains(t, Line(Input{Application: a}, now()).Warnings, "the application is being deleted, and the deletion waits for a controller")
 }
 
 func TestExplainBeforeAnyControllerRan(t *testing.T) {
 	a := application("", "")
 	a.Status.Summary = nil
-	e := Explain(Of(Facts{Application: a}, now()), "kubectl tazuna")
+	e := Explain(Of(Input{Application: a}, now()), "kubectl tazuna")
 	assert.Equal(t, `Start a controller: "kubectl tazuna packages controller". If one runs, check that its --namespaces include this namespace.`, e.Next)
 	assert.Equal(t, "no controller has processed the application yet", e.Why)
 }
@@ -226,7 +226,7 @@ func TestExplainReadyWithoutController(t *testing.T) {
 	a := application(api.StateReady, "")
 	a.Status.Summary.Tip = ""
 	a.Status.Conditions = []metav1.Condition{{Type: status.ExternalScaled, Status: metav1.ConditionTrue}}
-	e := Explain(Of(Facts{Application: a}, now()), "kubectl tazuna")
+	e := Explain(Of(Input{Application: a}, now()), "kubectl tazuna")
 	assert.Equal(t, nothing, e.Next)
 	assert.Empty(t, e.Steps)
 }
@@ -250,7 +250,7 @@ func tracked(a *api.Application) *api.Application {
 }
 
 func TestTree(t *testing.T) {
-	o := Of(Facts{Application: tracked(application(api.StatePending, "x"))}, now())
+	o := Of(Input{Application: tracked(application(api.StatePending, "x"))}, now())
 	data, err := json.Marshal(o.Operations)
 	require.NoError(t, err)
 	assert.JSONEq(t, `[{"object":"ConfigMap c","type":"apply","category":"resource","status":"Completed","below":[

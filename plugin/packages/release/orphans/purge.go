@@ -181,13 +181,13 @@ func (p *purge) delete(ctx context.Context, m cluster.Mapping, u *unstructured.U
 	return err
 }
 
-// Verdict says what to do with an object.
-type Verdict int
+// Action says what to do with an object.
+type Action int
 
-// The verdicts.
+// The actions.
 const (
 	// Other objects don't belong to the application, or are already being deleted.
-	Other Verdict = iota
+	Other Action = iota
 	// Kept objects are orphans with the annotation to keep them.
 	Kept
 	// Tracked objects have the label of the application, but a manifest or another release has them.
@@ -196,7 +196,7 @@ const (
 )
 
 // Judge decides what to do with an object of a listed kind in the application's namespace.
-func Judge(u *unstructured.Unstructured, instance string) Verdict {
+func Judge(u *unstructured.Unstructured, instance string) Action {
 	release := u.GetAnnotations()[helm.ReleaseNameAnnotation]
 	switch {
 	case u.GetLabels()[api.LabelInstance] != instance, u.GetDeletionTimestamp() != nil:

@@ -1,0 +1,71 @@
+package git
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// Copy returns the place of a file in a complete copy of the revision, for a program that reads the disk itself.
+func (t *Tree) Copy(path string) (string, error) {
+	if t == nil {
+		return t.Resolve(path)
+	}
+	return visit(t, "stat", path, func(n *node) (_ string, err error) {
+		below, isInside := strings.CutPrefix(n.path, t.root.path)
+		if !isInside || n.repository == nil {
+			t.shared[n.path] = true
+			return n.path, nil
+		}
+		if t.copyDir == "" {
+			t.copyDir, err = os.MkdirTemp("", "tazuna-ref-")
+			if err == nil {
+				t.copyDir, err = filepath.EvalSymlinks(t.copyDir)
+			}
+			if err == nil {
+				err = t.write(t.root, t.copyDir)
+			}
+		}
+		return filepath.Join(t.copyDir, below), err
+	})
+}
+
+// RestorePaths replaces the paths of the copy in a text with those of the work tree.
+func (t *Tree) RestorePaths(text string) string {
+	if t == nil || t.copyDir == "" {
+		return text
+	}
+	return strings.ReplaceAll(text, t.copyDir, t.root.path)
+}
+
+// write leaves out ignored directories. They can be huge, and helmfile writes the dependencies of charts there.
+func (t *Tree) write(n *node, to string) error {
+	switch {
+	case n.mode&fs.ModeSymlink != 0:
+		target, err := n.readLink()
+		return cmp.Or(err, os.Symlink(target, to))
+	case n.mode.IsRegular():
+		read := n.readContent
+		if n.repository == nil {
+			read = func() ([]byte, error) { return os.ReadFile(n.path) }
+		}
+		data, err := read()
+		if err != nil {
+			return fmt.Errorf("%s: %w", n.name, err)
+		}
+		return os.WriteFile(to, data, n.mode.Perm())
+	case n.repository == nil:
+		return nil
+	}
+	children, err := t.listChildren(n)
+	err = cmp.Or(err, os.MkdirAll(to, 0o700))
+	for _, child := range children {
+		if err == nil {
+			err = t.write(child, filepath.Join(to, child.Name()))
+		}
+	}
+	return err
+}

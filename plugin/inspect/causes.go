@@ -1,0 +1,155 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
+)
+
+const (
+	// maxCauses limits the number of objects for which a status searches the cause.
+	maxCauses = 50
+	// causeAge is how long a cause is reused. Pods and events change without their workload.
+	causeAge = 5 * time.Second
+)
+
+// foundCause is a masked cause with the version of its object and the time of the search.
+type foundCause struct {
+	cause.Cause
+	version string
+	at      time.Time
+}
+
+// findCauses updates the causes of the objects that aren't ready.
+func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectStatus) {
+	known := r.causes
+	now := r.Loader.Clock.Now()
+	r.causes = map[state.Key]*foundCause{}
+	var searches sync.WaitGroup
+	for _, o := range objects {
+		u := o.Live
+		c := known[o.Key]
+		if o.Status != inventory.NotReady {
+			continue
+		}
+		if !kinds.IsBuiltIn(o.Key.Group) {
+			o.Reason = l.scrubReason(o.Reason)
+		}
+		switch {
+		case len(r.causes) >= maxCauses:
+			c = &foundCause{Cause: cause.Cause{Brief: []string{"status KIND/NAME shows the cause"}}}
+		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
+			c = &foundCause{version: u.GetResourceVersion(), at: now}
+			searches.Go(func() {
+				if finder, err := l.newFinder(); err != nil {
+					c.Brief = []string{"the cause can't be masked: " + err.Error()}
+				} else {
+					c.Cause = finder.Find(ctx, u, o.Reason)
+				}
+			})
+		}
+		r.causes[o.Key] = c
+	}
+	searches.Wait()
+}
+
+// scrubReason masks the message of an operator, which may quote any Secret that it reads.
+func (l look) scrubReason(reason string) string {
+	finder, err := l.newFinder()
+	if err != nil {
+		return mask.Hidden
+	}
+	return finder.Logs.Scrub(reason)
+}
+
+// newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
+func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder, error) {
+	masker := r.Loader.Masker(false).WithRules(rules.MaskRules(&r.Rules))
+	var entries []state.Entry
+	for _, ofManifest := range r.secretEntries {
+		entries = append(entries, ofManifest...)
+	}
+	live, err := inventory.Live(ctx, r.Client, entries)
+	var bodies []map[string]any
+	for _, e := range entries {
+		u := live[e.Key].Object
+		if u != nil {
+			masker.Rules = append(masker.Rules, e.MaskRules()...)
+			bodies = append(bodies, u.Object)
+		}
+	}
+	return cause.Finder{Pods: reader, Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
+}
+
+// describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
+// do. Its own reason names a step of the rollout, such as "Updated: 1/2".
+func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string {
+	desired, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
+	ready, _, _ := unstructured.NestedInt64(live.Object, "status", "readyReplicas")
+	if live.GroupVersionKind().GroupKind().String() != "Deployment.apps" || ready >= desired || v.Failed || live.GetDeletionTimestamp() != nil {
+		return v.Reason
+	}
+	return fmt.Sprintf("%d of %d Pods ready", ready, desired)
+}
+
+// explainObject adds the steps of an object, its cause and the advice. c may be nil.
+func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands) {
+	const exists = "exists"
+	names := append([]string{"recorded", exists}, cause.Steps(o.Live)...)
+	advice := cause.Advice{Next: "nothing to do"}
+	switch {
+	case o.Status == inventory.Missing:
+		advice = cause.Advice{Step: exists, Failed: true, Next: commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
+	case o.Status == inventory.Unknown:
+		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
+	case c != nil:
+		o.Cause = c.Brief
+		o.Details = c.Details
+		advice = c.Advise(commands)
+		o.HasCause = c.IsKnown() && slices.Contains(c.Brief, c.Headline) // the reason of a bare Pod may have it
+		o.Observations = c.Observations
+		o.Since = c.Since(o.Live)
+		o.Summary = c.Summarize(describeState(o.Live, *o))
+		if c.Summary == nil {
+			o.Summary = append(o.Summary, c.Brief...)
+		}
+		advice.Failed = advice.Failed || o.Failed
+		o.Failed = advice.Failed
+	}
+	if advice.Step == "" { // no Pod has shown the steps in between
+		names = slices.Delete(names, 2, len(names)-1)
+		if c != nil {
+			advice.Step = names[2]
+		}
+	}
+	o.Next = cmp.Or(advice.Next, commands.Plugin+" status KIND/NAME")
+	rest := "done"
+	for _, name := range names {
+		step := readiness.Step{Name: name, State: rest}
+		if name == advice.Step {
+			step.State = "underway"
+			rest = "waiting"
+			if advice.Failed {
+				step.State = "failed"
+			}
+		}
+		o.Steps = append(o.Steps, step)
+	}
+}

@@ -1,0 +1,144 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// foundDrift is the drift of a record, with the objects that were compared.
+type foundDrift struct {
+	objects map[object.Ref]facts.ObjectDrift
+	// unknown is set if the comparison has failed or can't be made.
+	unknown string
+	notes   []string
+
+	record *state.Record
+	live   map[state.Key]inventory.Found
+}
+
+// findDrift compares a record with live objects. It reuses the last result while only the status of
+// objects changes, as in a rollout.
+func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
+	switch {
+	case !r.Drift || r.pod != nil:
+		return &foundDrift{}
+	case rec.LastRun.Result == state.ResultRunning:
+		return &foundDrift{unknown: inventory.UnrecordedRun}
+	}
+	found := r.drifts[rec.Address()]
+	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+		return !isSameSpec(found.live[e.Key].Object, live[e.Key].Object)
+	}) {
+		found = r.compareRecord(ctx, rec, live)
+	}
+	r.drifts[rec.Address()] = found
+	found.record = rec
+	found.live = live
+	return found
+}
+
+// isSameSpec reports whether two versions of an object differ at most in their status. Both may be nil.
+func isSameSpec(a, b *unstructured.Unstructured) bool {
+	if a == nil || b == nil || a == b {
+		return a == b
+	}
+	return a.GetUID() == b.GetUID() && (a.GetResourceVersion() == b.GetResourceVersion() ||
+		object.Equal(compare.WithoutStatus(compare.Normalize(a.Object)), compare.WithoutStatus(compare.Normalize(b.Object))))
+}
+
+// compareRecord only sends requests for objects that were written since the record found them unchanged.
+func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
+	out := &foundDrift{objects: map[object.Ref]facts.ObjectDrift{}}
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.Loader.Version, ShowAdded: r.ShowAdded}
+	decided := map[object.Ref]bool{}
+	for _, e := range rec.Entries {
+		ref := e.Key.Ref()
+		found := live[e.Key]
+		switch {
+		case found.Err != nil:
+			out.objects[ref] = facts.ObjectDrift{Unknown: found.Err.Error()}
+		case found.Object == nil:
+			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
+		case planner.IsUntouched(e, found.Object, &r.Rules):
+		case inventory.HasHashedValues(e):
+			var err error
+			comparison.Hasher.Key, err = r.hashKey(ctx, rec.Home)
+			if err == nil || (e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey)) { // the original tool hashes without a key
+				continue
+			}
+			out.objects[ref] = facts.ObjectDrift{Unknown: err.Error()}
+		default:
+			continue
+		}
+		decided[ref] = true
+	}
+	rest := rec.Without(decided)
+	if len(rest.Entries) > 0 {
+		drift, err := comparison.DriftFrom(ctx, rest, live)
+		maps.Copy(out.objects, toDrifts(drift, live, cmp.Or(rec.FieldManager, plan.DefaultFieldManager)))
+		out.notes = drift.Notes
+		if err != nil {
+			out.unknown = err.Error()
+		}
+	}
+	return out
+}
+
+func toDrifts(drift facts.ManifestDrift, live map[state.Key]inventory.Found, manager string) map[object.Ref]facts.ObjectDrift {
+	out := map[object.Ref]facts.ObjectDrift{}
+	for _, o := range drift.Objects {
+		switch {
+		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
+			out[o.Key.Ref()] = facts.ObjectDrift{Unknown: inventory.UnrecordedRun}
+		case o.Status == inventory.Drifted:
+			out[o.Key.Ref()] = facts.ObjectDrift{Planned: &o.Planned, Added: o.Added}
+		case o.Status == inventory.Gone:
+			out[o.Key.Ref()] = facts.ObjectDrift{IsDeleted: true}
+		default:
+			out[o.Key.Ref()] = facts.ObjectDrift{Unknown: o.Reason}
+		}
+	}
+	return out
+}
+
+// isWrittenBy reports whether a manager has applied a differing value, and no other manager has written one.
+func isWrittenBy(manager string, live *unstructured.Unstructured, differences []plan.Difference) bool {
+	if live == nil || slices.ContainsFunc(differences, func(d plan.Difference) bool { return len(d.Authors) > 0 }) {
+		return false
+	}
+	owners, err := compare.Owners(live.Object)
+	if err != nil { // without owners, the difference stays drift
+		return false
+	}
+	applied := compare.Ownership{Manager: manager, Entries: owners}.Owned().Leaves()
+	return slices.ContainsFunc(differences, func(d plan.Difference) bool {
+		for n := len(d.At); n > 0 && d.HasLive; n-- { // an atomic value is owned as a whole
+			if applied.Has(d.At[:n]) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// hashKey reads the key for the hashes in a namespace's records once.
+func (r *Set) hashKey(ctx context.Context, home state.Home) ([]byte, error) {
+	if r.keys[home] == nil {
+		key, err := r.Store.At(home).HashKey(ctx, false)
+		r.keys[home] = func() ([]byte, error) { return key, err }
+	}
+	return r.keys[home]()
+}

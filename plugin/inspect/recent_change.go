@@ -1,0 +1,117 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+const (
+	// maxChangeLead is the longest time between a change and the trouble that it is named with.
+	maxChangeLead = 30 * time.Minute
+	// maxClockSkew allows for the clocks of the API server and of a node.
+	maxClockSkew = 2 * time.Second
+)
+
+// foundChange is the change before a trouble that began at some time. It may be nil.
+type foundChange struct {
+	*facts.Change
+	began time.Time
+}
+
+// addChanges names the recent change of each workload in trouble.
+func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
+	readHistory := sync.OnceValues(func() (*history.History, error) { return r.readHistory(ctx, m.Record.Address(), mask.Hasher{}) })
+	own := cmp.Or(m.Record.FieldManager, plan.DefaultFieldManager)
+	searches := 0
+	for _, o := range listObjects(m) {
+		began := o.Since
+		if len(o.Warnings) > 0 {
+			began = o.Warnings[0].Time
+		}
+		if began.IsZero() || !kinds.IsWorkload(o.Key.Ref()) {
+			continue
+		}
+		if !r.changes[o.Key].began.Equal(began) {
+			searches++
+			if searches > maxCauses {
+				return
+			}
+			change := pickChange(r.listChanges(ctx, l, o.Live, own), began)
+			if change != nil && change.Manager == own {
+				change.Revision = findRevision(readHistory, change.Object)
+			}
+			r.changes[o.Key] = foundChange{change, began}
+		}
+		o.Change = r.changes[o.Key].Change
+	}
+}
+
+// listChanges returns the last write of each manager. It leaves out the objects that can't be read, and the
+// controllers of the workload.
+func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstructured, own string) []facts.Change {
+	workload := live.Object
+	if r.pod != nil {
+		owner, err := l.pods.Get(ctx, r.pod.owner)
+		if err == nil && owner != nil {
+			workload = owner
+		}
+	}
+	all := listWrites(workload, func(a compare.Author) bool { return a.Manager == own || r.Rules.IsByHand(a.Manager, a.Operation) })
+	isConfiguration := func(link links.Link) bool {
+		return link.IsContent() && link.Target.GroupKind() != kinds.PersistentVolumeClaim && !kinds.IsInjected(link.Target)
+	}
+	for _, ref := range links.ListTargets(object.RefOf(live.Object), live.Object, isConfiguration) {
+		if body, err := l.pods.Get(ctx, ref); err == nil {
+			all = append(all, listWrites(body, func(compare.Author) bool { return true })...)
+		}
+	}
+	return all
+}
+
+// listWrites leaves out the managers that only have metadata or a status.
+func listWrites(body map[string]any, counts func(compare.Author) bool) (all []facts.Change) {
+	owners, _ := compare.Owners(body) // the search for added fields reports an error
+	ref := object.RefOf(body)
+	for _, o := range owners {
+		hasContent := slices.ContainsFunc([]string{"spec", "data", "binaryData"}, func(key string) bool { return !o.Fields.WithPrefix(fields.Name(key)).Empty() })
+		if hasContent && o.Author.Time != nil && counts(o.Author) {
+			all = append(all, facts.Change{Object: ref, Kind: ref.Kind, Name: ref.Name, Time: *o.Author.Time, Manager: o.Author.Manager})
+		}
+	}
+	return all
+}
+
+// pickChange returns the last change shortly before a time, or nil.
+func pickChange(all []facts.Change, began time.Time) (last *facts.Change) {
+	for i, c := range all {
+		lead := began.Sub(c.Time)
+		if lead >= -maxClockSkew && lead <= maxChangeLead && (last == nil || c.Time.After(last.Time)) {
+			last = &all[i]
+		}
+	}
+	return last
+}
+
+// findRevision returns the last revision that changed an object. It is 0 if the history doesn't tell.
+func findRevision(read func() (*history.History, error), ref object.Ref) int {
+	h, err := read()
+	if err != nil { // the manager and the time are still right
+		return 0
+	}
+	return h.FindLastChange(ref)
+}

@@ -1,0 +1,175 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// limitDetails leaves the long explanation only to an object that the user has named, and to the key Enter.
+func limitDetails(o *facts.ObjectStatus, isNamed bool) {
+	o.Inspection = slices.Concat(o.Details, []string{"Next: " + o.Next})
+	if !isNamed {
+		o.Since = time.Time{}
+		o.Steps = nil
+		o.Details = nil
+		o.Observations = nil
+		o.Next = ""
+	}
+}
+
+// Status returns the status of the live objects in the records.
+func (r *Set) Status(ctx context.Context) ([]facts.ManifestStatus, error) {
+	records, err := r.readShown(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.preferNamespace(ctx, records)
+	live := map[state.Key]inventory.Found{}
+	for _, rec := range records {
+		found, err := inventory.Live(ctx, r.Client, rec.Entries)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(live, found)
+	}
+	return r.judge(ctx, records, live), ctx.Err()
+}
+
+// preferNamespace narrows the Filter and the records, see PrefersNamespace.
+func (r *Set) preferNamespace(ctx context.Context, records []*state.Record) {
+	if !r.PrefersNamespace || r.Filter.Object == "" {
+		return
+	}
+	namespaces := map[string]bool{}
+	for _, rec := range records {
+		for _, e := range rec.Entries {
+			namespaces[e.Key.Namespace] = true
+		}
+	}
+	delete(namespaces, "")
+	preferred, _ := r.Client.Namespace()
+	if !namespaces[preferred] || len(namespaces) == 1 {
+		return
+	}
+	delete(namespaces, preferred)
+	r.Loader.Note("%s is also recorded in namespace %s: use -n or -A", r.Filter.Object, wording.List(slices.Sorted(maps.Keys(namespaces)), maxNamespaces))
+	r.Filter.Namespace = preferred
+	for i, rec := range records {
+		records[i] = r.Filter.Of(ctx, r.Client, rec)
+	}
+}
+
+// maxNamespaces limits the namespaces in a message.
+const maxNamespaces = 5
+
+func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []facts.ManifestStatus {
+	var out []facts.ManifestStatus
+	for _, rec := range slice.Reject(records, r.IsFilteredOut) {
+		out = append(out, r.judgeRecord(ctx, rec, live))
+	}
+	all := listObjects(out...)
+	l := r.findWarnings(ctx, all)
+	r.findCauses(ctx, l, all)
+	for _, m := range out {
+		commands := cause.Commands{Plugin: r.Loader.Program, Flags: r.Loader.ClusterFlags(r.Loaded.Defaults()), PluginFlags: r.clusterFlagsAt(m.Record.Address())}
+		for _, o := range listObjects(m) {
+			explainObject(o, r.causes[o.Key], commands)
+			r.addWarnings(o, commands)
+		}
+		r.addChanges(ctx, l, m)
+	}
+	for _, o := range all {
+		limitDetails(o, r.Filter.Object != "")
+	}
+	return out
+}
+
+// judgeRecord returns the readiness and the drift of a record's objects, without causes and warnings.
+func (r *Set) judgeRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) facts.ManifestStatus {
+	at := rec.Address()
+	m := facts.ManifestStatus{Manifest: at.Manifest, Environment: r.ShownEnvironment(at), Name: r.Name(at), Flags: r.Flags(at), Record: rec, Locked: rec.Freeze}
+	if r.IsOfTeam(at) {
+		m.RecordNamespace = at.Home.String()
+	}
+	m.LastRun = facts.NewLastRun(r.Loader.Program, m.Flags, m.Name, r.DescribeLastRun(ctx, rec))
+	drift := r.findDrift(ctx, rec, live)
+	m.DriftUnknown = drift.unknown
+	m.Notes = drift.notes
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
+	scaled := comparison.FindScaled(ctx, rec, live)
+	m.Objects = make([]facts.ObjectStatus, len(rec.Entries))
+	for i, e := range rec.Entries {
+		v := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
+		m.Objects[i] = facts.ObjectStatus{
+			Resource: facts.NewResource(e.Key), Key: e.Key, Live: live[e.Key].Object,
+			Status: v.Status, Reason: v.Reason, Failed: v.Failed, Note: scaled[e.Key], Drift: drift.objects[e.Key.Ref()],
+		}
+		o := &m.Objects[i]
+		if r.pod != nil {
+			o.Note = "a Pod of " + r.pod.owner.Brief()
+			continue
+		}
+		added, err := comparison.Added(ctx, rec, e, live[e.Key])
+		if err != nil {
+			m.Unchecked = append(m.Unchecked, err)
+			o.Drift.Unknown = cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
+		}
+		if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
+			added = o.Drift.Added
+		}
+		m.Added = append(m.Added, added...)
+	}
+	return m
+}
+
+// listObjects returns pointers, so that later steps can add their findings.
+func listObjects(manifests ...facts.ManifestStatus) []*facts.ObjectStatus {
+	var all []*facts.ObjectStatus
+	for _, m := range manifests {
+		for i := range m.Objects {
+			all = append(all, &m.Objects[i])
+		}
+	}
+	return all
+}
+
+// AddDependents adds the objects that the cluster has created for each object.
+func (r *Set) AddDependents(ctx context.Context, manifests []facts.ManifestStatus) error {
+	var all []*facts.ObjectStatus
+	namespaces := map[string]bool{}
+	for _, o := range listObjects(manifests...) {
+		if o.Live != nil {
+			all = append(all, o)
+			namespaces[o.Live.GetNamespace()] = true
+		}
+	}
+	delete(namespaces, "")
+	tree, unread, err := inventory.ReadTree(ctx, r.Client, slices.Sorted(maps.Keys(namespaces)))
+	if len(unread) > 0 {
+		r.Loader.Warn("the tree omits objects that can't be listed: %s", strings.Join(unread, ", "))
+	}
+	if err != nil {
+		return err
+	}
+	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)))
+	for _, o := range all {
+		o.Dependents = tree.Below(o.Live.GetUID())
+		if err := describePods(ctx, l, o.Dependents); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,12 @@
+// Package records finds and reads the records that a command means. Package target makes the decision, and this
+// package gives it the facts from the cluster. Every command uses it. Package edit changes records without a run.
+//
+// # Flow
+//
+//	input.Loaded ─ NewLookup ─► Lookup.Find ─► target, record
+//
+// # Invariants
+//
+//   - A Lookup changes no record.
+//   - It reads each record once, until Refresh is called.
+package records

@@ -1,0 +1,44 @@
+package records
+
+import (
+	"context"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+)
+
+// FindPreviewBounds returns the namespaces in which the selected environment is a guest. They are empty unless
+// it is a preview. An environment that declares no namespace has those of its records.
+func (k *Lookup) FindPreviewBounds(ctx context.Context) (planner.PreviewBounds, error) {
+	own := k.Loaded.File.Environment
+	if !k.Loaded.File.IsPreview(own.Name) {
+		return planner.PreviewBounds{}, nil
+	}
+	bounds := planner.PreviewBounds{Own: own.Namespace, Hosts: map[string]string{}}
+	lasting, err := k.listLasting()
+	if err != nil {
+		return bounds, err
+	}
+	headers, err := k.Reader.List(ctx)
+	if err != nil && !apierrors.IsForbidden(err) {
+		return bounds, err
+	}
+	for _, e := range lasting {
+		var recorded []string
+		for _, h := range headers {
+			if h.Qualifier == e.Name && k.Loaded.HasManifest(h.Manifest) {
+				recorded = append(recorded, h.Namespaces...)
+			}
+		}
+		isInOtherCluster := e.Context != "" && e.Context != k.Client.Context().Context && len(recorded) == 0
+		if e.Namespace == "" {
+			for _, namespace := range recorded {
+				bounds.Hosts[namespace] = e.Name
+			}
+		} else if !isInOtherCluster || e.Namespace != own.Namespace {
+			bounds.Hosts[e.Namespace] = e.Name
+		}
+	}
+	return bounds, nil
+}
