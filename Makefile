@@ -101,7 +101,7 @@ test-node: build ## Run real containers in the test cluster of KUBECONFIG, see t
 	PATH="$(CURDIR)/bin:$$PATH" TAZUNA_TEST_NODE=1 go test -vet=off -count 1 -v -parallel 12 -timeout 30m ./test/node
 
 .PHONY: test-script
-test-script: build ## Run one script of test/e2e (SCRIPT=drift)
+test-script: build ## Run one script of test/e2e (SCRIPT=drift), or a folder of them (SCRIPT=rollbacks)
 	@SCRIPT='$(SCRIPT)' sh test/tools/test.sh script
 
 .PHONY: test-unit

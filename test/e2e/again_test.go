@@ -67,7 +67,11 @@ func readAgain(script string, known []string) again {
 // prepareAgain reads the script that will run.
 func (run *script) prepareAgain(env *testscript.Env) error {
 	name := scriptName(env)
-	text, err := os.ReadFile(filepath.Join("testdata", "script", name+".txtar"))
+	path, err := findScript(name)
+	if err != nil {
+		return err
+	}
+	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}

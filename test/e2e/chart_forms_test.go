@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/stretchr/testify/require"
 )
 
 // TestChartScriptsWithFlags runs scripts about the life of a chart with --chart in place of their tazuna.yaml.
@@ -16,7 +17,9 @@ func TestChartScriptsWithFlags(t *testing.T) {
 	s.unasked = &unasked{}
 	var files []string
 	for _, name := range []string{"chart-hook-that-hangs", "chart-hooks-are-not-objects", "chart-lookup", "chart-object-becomes-hook"} {
-		files = append(files, filepath.Join("testdata", "script", name+".txtar"))
+		path, err := findScript(name)
+		require.NoError(t, err)
+		files = append(files, path)
 	}
 	testscript.Run(t, testscript.Params{
 		Files: files,

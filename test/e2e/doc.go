@@ -6,9 +6,10 @@
 // directory). The programs kubectl-tazuna, kubectl, controlplane and helm must be in
 // TAZUNA_TEST_BIN, whose default is bin in the repository. The make targets set all three variables.
 // Without them the tests are skipped. With -short, as in `make test`, only the scripts in
-// testdata/main-scripts.txt run. To run one script:
+// testdata/main-scripts.txt run. The scripts are sorted into folders by subject. To run one script, or a folder:
 //
 //	make test-script SCRIPT=drift
+//	make test-script SCRIPT=rollbacks
 //
 // The oracle, TestMasking and TestCacheMatchesLiveAfterRandomEdits use random input from the seed TAZUNA_TEST_SEED.
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and

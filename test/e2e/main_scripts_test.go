@@ -31,7 +31,9 @@ func readText(t *testing.T, file string) string {
 func TestMainScriptsRunEveryCommand(t *testing.T) {
 	var scripts strings.Builder
 	for _, name := range readMainScripts(t) {
-		scripts.WriteString(comments.ReplaceAllString(readText(t, "testdata/script/"+name+".txtar"), ""))
+		path, err := findScript(name)
+		require.NoError(t, err)
+		scripts.WriteString(comments.ReplaceAllString(readText(t, path), ""))
 	}
 	pages, err := filepath.Glob("../../docs/commands/[a-z]*.md")
 	require.NoError(t, err)

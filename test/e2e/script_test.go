@@ -29,7 +29,7 @@ func TestScripts(t *testing.T) {
 	})
 	shared := newSharedSites(t, s)
 	testscript.Run(t, testscript.Params{
-		Dir: filepath.Join("testdata", "script"),
+		Files: listScripts(t),
 		Setup: func(env *testscript.Env) error {
 			if testing.Short() && !slices.Contains(main, scriptName(env)) {
 				env.T().Skip(slowReason)

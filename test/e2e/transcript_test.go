@@ -154,7 +154,10 @@ func steady(text, dir, registry string) string {
 
 // rewrite writes a transcript into its script. It replaces the name of this run by $NS.
 func (run *script) rewrite(name, file, text string) error {
-	path := filepath.Join("testdata", "script", name+".txtar")
+	path, err := findScript(name)
+	if err != nil {
+		return err
+	}
 	script, err := os.ReadFile(path)
 	if err != nil {
 		return err

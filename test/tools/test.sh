@@ -77,12 +77,18 @@ stage_promises() {
 	done
 }
 
-# script: the scripts that match the regular expression $SCRIPT.
+# script: the scripts in the folder $SCRIPT, or else those that match it as a regular expression.
 stage_script() {
+	names="^(${SCRIPT:?use SCRIPT=NAME or SCRIPT=FOLDER})\$"
+	folder=test/e2e/testdata/script/$(basename "$SCRIPT")
+	if [ -d "$folder" ]; then
+		find "$folder" -name '*.txtar' -exec basename {} .txtar \; >"$dir/scripts"
+		names=$(match_names "$dir/scripts")
+	fi
 	start_cluster "$chosen"
-	go_test -run "^TestScripts\$/^(${SCRIPT:?use SCRIPT=NAME})\$" ./test/e2e
+	go_test -run "^TestScripts\$/$names" ./test/e2e
 	grep -q '"Test":"TestScripts/' "$events" || {
-		echo "test.sh: no script in test/e2e/testdata/script is named $SCRIPT" >&2
+		echo "test.sh: no script or folder in test/e2e/testdata/script is named $SCRIPT" >&2
 		return 1
 	}
 }
