@@ -95,7 +95,8 @@ func (n Names) Shorten(text string) string {
 	for _, at := range longName.FindAllStringSubmatchIndex(text, -1) {
 		r := object.Ref{Kind: text[at[4]:at[5]], Group: text[at[6]:at[7]]}
 		isCustom := at[8] >= 0 && strings.Contains(r.Group, ".")
-		if text[at[2]:at[3]] != "kind " && (isCustom || builtinGroup.MatchString(r.Group) || slices.Contains(n.groups[r.Kind], r.Group)) {
+		isKnownGroup := isCustom || builtinGroup.MatchString(r.Group) || slices.Contains(n.groups[r.Kind], r.Group)
+		if text[at[2]:at[3]] != "kind " && isKnownGroup {
 			refs = append(refs, r)
 			groupStarts = append(groupStarts, at[5])
 		}

@@ -60,7 +60,8 @@ func (n *node) isHandingOver() bool {
 func (r *run) adviseOnTraffic(n *node) {
 	for _, d := range n.dependants {
 		mover := d.node.planned
-		if d.open || mover == nil || !mover.Handover.MovesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
+		movesTraffic := mover != nil && mover.Handover.MovesTraffic
+		if d.open || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
 			continue
 		}
 		r.advised[mover.Ref.String()] = true

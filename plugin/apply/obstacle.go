@@ -24,7 +24,9 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 	}
 	var names []string
 	add := func(ref object.Ref, live map[string]any) {
-		if ref.Kind == o.Ref.Kind && ((isQuota && ref.Namespace == o.Ref.Namespace) || (isPort && (live == nil || sharesNodePort(live, o.Send)))) {
+		sharesQuota := isQuota && ref.Namespace == o.Ref.Namespace
+		mayHoldPort := isPort && (live == nil || sharesNodePort(live, o.Send))
+		if ref.Kind == o.Ref.Kind && (sharesQuota || mayHoldPort) {
 			names = append(names, ref.String())
 		}
 	}

@@ -44,8 +44,8 @@ func (c *recheck) add(n *node) {
 	policy := c.run.exec.Policy.Stuck
 	hasNewPods := o.RestartsPods() || o.Op == plan.OpReplace || o.Awaited || (o.Op == plan.OpCreate && policy == FailIfStuck) ||
 		(o.Op == plan.OpUpdate && o.Ref.GroupKind() == kinds.Pod)
-	if hasNewPods && n.phase == phaseWaiting && policy != IgnoreStuck && pods.HasPods(n.latest) &&
-		!kinds.FindWorkload(o.Ref.GroupKind()).Ends && !o.Strategy.NoAssociatedWait {
+	awaitsOwnPods := !kinds.FindWorkload(o.Ref.GroupKind()).Ends && !o.Strategy.NoAssociatedWait
+	if hasNewPods && n.phase == phaseWaiting && policy != IgnoreStuck && pods.HasPods(n.latest) && awaitsOwnPods {
 		c.seenAt[n] = c.run.clock.Now()
 	}
 }

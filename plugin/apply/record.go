@@ -219,8 +219,10 @@ func (r *run) recordUnchanged(n *node) {
 	rec := r.records[o.Manifest]
 	if rec != nil {
 		e, ok := rec.Find(o.Ref)
-		if ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
-			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited && e.Secrecy == state.HiddenKnown &&
+		isSameObject := ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
+			e.ResourceVersion == o.ResourceVersion
+		isSettled := !e.Awaited && e.Secrecy == state.HiddenKnown
+		if isSameObject && e.InputKey == r.proof(o, o.Live) && isSettled &&
 			slices.EqualFunc(e.Hidden, r.exec.Hasher.Hidden(o.Desired.Body), slices.Equal) {
 			return
 		}

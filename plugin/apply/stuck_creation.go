@@ -25,7 +25,8 @@ const classGrace = time.Minute
 func (r *run) watchCreation(n *node) {
 	o := n.planned
 	isNew := o.Op == plan.OpCreate || (o.Awaited && !o.Op.Writes())
-	if r.exec.Policy.Stuck == FailIfStuck && isNew && (o.Ref.GroupKind() == kinds.PersistentVolumeClaim || kinds.FindWorkload(o.Ref.GroupKind()).RollsOut) {
+	canGetStuck := o.Ref.GroupKind() == kinds.PersistentVolumeClaim || kinds.FindWorkload(o.Ref.GroupKind()).RollsOut
+	if r.exec.Policy.Stuck == FailIfStuck && isNew && canGetStuck {
 		r.schedule(podsAfter, func() { r.lookAtCreation(n, time.Time{}) })
 	}
 }

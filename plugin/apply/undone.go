@@ -15,7 +15,8 @@ import (
 // isUndoneIn reports whether a later version of a workload no longer has the Pod template that the run
 // waits for. Its earlier Pods are ready then, so its readiness says nothing about the run.
 func (r *run) isUndoneIn(o *plan.Object, written, now *unstructured.Unstructured) bool {
-	if written == nil || !kinds.FindWorkload(o.Ref.GroupKind()).RollsOut || now.GetGeneration() == written.GetGeneration() {
+	rollsOut := kinds.FindWorkload(o.Ref.GroupKind()).RollsOut
+	if written == nil || !rollsOut || now.GetGeneration() == written.GetGeneration() {
 		return false
 	}
 	if o.Awaited && !o.RestartsPods() { // an earlier run has changed the template, so the earlier values are unknown

@@ -55,7 +55,8 @@ func (m modes) renderComparable(ctx context.Context, sample chart.Sample, result
 	if err != nil { // its text may quote secrets, and the real rendering has succeeded
 		return nil, errors.New("the chart fails with other random values or at another time")
 	}
-	if len(result.Hooks) != len(other.Hooks) || !isComparable(listTemplated(result.Objects, result.Hooks), listTemplated(other.Objects, other.Hooks)) {
+	hasSameObjects := len(result.Hooks) == len(other.Hooks) && isComparable(listTemplated(result.Objects, result.Hooks), listTemplated(other.Objects, other.Hooks))
+	if !hasSameObjects {
 		return nil, errors.New("the chart has other objects with other random values or at another time")
 	}
 	return other, nil

@@ -209,7 +209,9 @@ func (s *schemaStore) file(key, address string) string {
 	// names.
 	hash := u.Query().Get("hash")
 	name := strings.ReplaceAll(key, "/", "_")
-	if hash == "" || strings.ContainsAny(hash, `/\.`) || strings.Contains(name, "..") || strings.ContainsAny(name, `\:`) {
+	isSafeHash := hash != "" && !strings.ContainsAny(hash, `/\.`)
+	isSafeName := !strings.Contains(name, "..") && !strings.ContainsAny(name, `\:`)
+	if !isSafeHash || !isSafeName {
 		return ""
 	}
 	return filepath.Join(s.dir, name, hash+reducedForm+".json")

@@ -177,7 +177,8 @@ func isDial(err error) bool {
 // interrupted connection. An invalid certificate, an unknown host name and a failing
 // credential plugin are permanent.
 func isTemporary(err error) bool {
-	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errRequestTimeout) {
+	hasContextEnded := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+	if hasContextEnded || errors.Is(err, errRequestTimeout) {
 		return false
 	}
 	var dns *net.DNSError

@@ -79,7 +79,9 @@ func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string
 			return nil, fmt.Errorf("--%s would send environments with different contexts to one cluster: use -e for each", flag)
 		}
 	}
-	if cmd.Flags().Changed("namespace") && cmd.Flag("all-namespaces") == nil && differ(func(e config.Environment) string { return e.Namespace }) {
+	selectsNamespace := cmd.Flags().Changed("namespace") && cmd.Flag("all-namespaces") == nil
+	readNamespace := func(e config.Environment) string { return e.Namespace }
+	if selectsNamespace && differ(readNamespace) {
 		return nil, errors.New("-n would send environments with different namespaces to one namespace: use -e for each")
 	}
 	return config.Names(selected), nil

@@ -104,7 +104,8 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		noteNoRecords(env, set)
 		return nil
 	}
-	if len(set.Records) > 1 && o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == "" {
+	selectsNothing := o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == ""
+	if len(set.Records) > 1 && selectsNothing {
 		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
 	}
 	set.Filter.Namespace = "" // the reader selects the Pods, and masks with the Secrets of all namespaces

@@ -74,7 +74,8 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if err := cmp.Or(edit.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(old.Renderings, func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }) {
+	hasOldName := func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }
+	if slices.ContainsFunc(old.Renderings, hasOldName) {
 		env.Warn(fmt.Sprintf("release %s is named after its manifest: set helm.release: %[1]s, or the next apply installs a new release", old.Manifest))
 	}
 	question := fmt.Sprintf("Rename manifest %s with %s to %s", from, wording.Count(len(old.Entries), "object"), to)

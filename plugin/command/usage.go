@@ -194,7 +194,9 @@ func describeCommands(cmd *cobra.Command) (tables []helpTable) {
 	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Commands"}}) {
 		table := helpTable{title: strings.TrimSuffix(group.Title, ":")}
 		for _, sub := range cmd.Commands() {
-			if sub.GroupID == group.ID && (sub.IsAvailableCommand() || sub.Name() == "help") && (len(daily) == 0 || slices.Contains(daily, sub.Name())) {
+			isVisible := sub.IsAvailableCommand() || sub.Name() == "help"
+			isWanted := len(daily) == 0 || slices.Contains(daily, sub.Name())
+			if sub.GroupID == group.ID && isVisible && isWanted {
 				table.rows = append(table.rows, [2]string{sub.Name(), sub.Short})
 			}
 		}

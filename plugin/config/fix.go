@@ -104,8 +104,9 @@ func inserted(text string, all []insertion) (string, error) {
 		}
 		line := lines[i.line-1]
 		at := i.column - 1
-		if at < 0 || at > len(line) || strings.Contains(line[:at], "{{") || strings.HasPrefix(line[at:], "{{") ||
-			!strings.HasPrefix(strings.TrimLeft(line[at:], `"'`), i.key) {
+		isFromTemplate := at < 0 || at > len(line) || strings.Contains(line[:at], "{{") || strings.HasPrefix(line[at:], "{{") ||
+			!strings.HasPrefix(strings.TrimLeft(line[at:], `"'`), i.key)
+		if isFromTemplate {
 			return "", fmt.Errorf("%d: can't edit an entry that a template produces: add name: %s by hand", i.line, i.name)
 		}
 		switch {

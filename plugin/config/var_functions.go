@@ -91,7 +91,8 @@ func allowMissingVars(root *parse.ListNode, _ string) {
 	visitNodes(root, func(n *parse.Node) {
 		visitArguments(findPipe(*n), func(pipe *parse.PipeNode, _ *parse.CommandNode, argument *parse.Node) {
 			scope, names, isVar := strings.Cut((*argument).String(), ".Vars.")
-			if !isVar || (scope != "" && scope != "$") || !slices.ContainsFunc(pipe.Cmds, func(c *parse.CommandNode) bool { return calls(c, "default", "required") }) {
+			handlesMissing := func(c *parse.CommandNode) bool { return calls(c, "default", "required") }
+			if !isVar || (scope != "" && scope != "$") || !slices.ContainsFunc(pipe.Cmds, handlesMissing) {
 				return
 			}
 			arguments := []parse.Node{&parse.VariableNode{NodeType: parse.NodeVariable, Ident: []string{"$", "Vars"}}}

@@ -91,7 +91,8 @@ func (d *document) checkVarUses(uses []varUse, text string, root *yamlio.Node) {
 // the other fields have a type of their own.
 func (d *document) becomesTyped(n *yamlio.Node, use varUse, isValue bool) bool {
 	for i, child := range n.Content {
-		if d.becomesTyped(child, use, isValue || (i > 0 && n.Kind == yamlio.MappingNode && n.Content[i-1].Value == "values")) {
+		isBelowValues := i > 0 && n.Kind == yamlio.MappingNode && n.Content[i-1].Value == "values"
+		if d.becomesTyped(child, use, isValue || isBelowValues) {
 			return true
 		}
 	}

@@ -184,7 +184,8 @@ func compareEnvironments(desired, old *side, selected string) {
 	}
 	for _, e := range desired.environments {
 		i := slices.Index(config.Names(old.environments), e.Name)
-		if i >= 0 && e.Name == cmp.Or(selected, e.Name) && !object.Equal(describe(e).Body, describe(old.environments[i]).Body) {
+		isCompared := i >= 0 && e.Name == cmp.Or(selected, e.Name)
+		if isCompared && !object.Equal(describe(e).Body, describe(old.environments[i]).Body) {
 			desired.objects = append(desired.objects, describe(e))
 			old.objects = append(old.objects, describe(old.environments[i]))
 		}

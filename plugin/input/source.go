@@ -259,11 +259,15 @@ func (loader *Loader) LoadOptions(s Source) config.LoadOptions {
 // the flag would ignore the mistyped field.
 func suggestLenient(err error) error {
 	var faulty *yamlio.Error
-	if errors.As(err, &faulty) && slices.ContainsFunc(faulty.Findings, func(f yamlio.Finding) bool { return f.Lenient }) && faulty.Lenient() &&
-		!slices.ContainsFunc(faulty.Findings, yamlio.Finding.IsTypo) {
+	if errors.As(err, &faulty) && onlyNeedsLenient(faulty) {
 		return fmt.Errorf("%w\nuse --lenient to turn these errors into warnings", err)
 	}
 	return err
+}
+
+func onlyNeedsLenient(faulty *yamlio.Error) bool {
+	return slices.ContainsFunc(faulty.Findings, func(f yamlio.Finding) bool { return f.Lenient }) && faulty.Lenient() &&
+		!slices.ContainsFunc(faulty.Findings, yamlio.Finding.IsTypo)
 }
 
 // IsStream reports whether a file can only be read once. It is either standard input, or a pipe

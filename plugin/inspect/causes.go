@@ -103,7 +103,8 @@ func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder,
 func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string {
 	desired, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
 	ready, _, _ := unstructured.NestedInt64(live.Object, "status", "readyReplicas")
-	if live.GroupVersionKind().GroupKind().String() != "Deployment.apps" || ready >= desired || v.Failed || live.GetDeletionTimestamp() != nil {
+	isDeployment := live.GroupVersionKind().GroupKind().String() == "Deployment.apps"
+	if !isDeployment || ready >= desired || v.Failed || live.GetDeletionTimestamp() != nil {
 		return v.Reason
 	}
 	return fmt.Sprintf("%d of %d Pods ready", ready, desired)

@@ -39,9 +39,10 @@ func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.K
 		return &foundDrift{unknown: inventory.UnrecordedRun}
 	}
 	found := r.drifts[rec.Address()]
-	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+	hasChanged := func(e state.Entry) bool {
 		return !isSameSpec(found.live[e.Key].Object, live[e.Key].Object)
-	}) {
+	}
+	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, hasChanged) {
 		found = r.compareRecord(ctx, rec, live)
 	}
 	r.drifts[rec.Address()] = found

@@ -93,7 +93,11 @@ var errNoEnvironment = errors.New("no selected record has the environment")
 // all would seem well.
 func (r *Set) checkEnvironment() error {
 	known := sets.New(slices.Concat(slices.Collect(maps.Values(r.environments))...)...)
-	if known.Has(r.environment) || len(known) == 0 || (len(known.Delete("")) == 0 && slices.ContainsFunc(r.Records, r.isRecorded)) {
+	if known.Has(r.environment) || len(known) == 0 {
+		return nil
+	}
+	known.Delete("")
+	if len(known) == 0 && slices.ContainsFunc(r.Records, r.isRecorded) {
 		return nil
 	}
 	return fmt.Errorf("%w %q%s", errNoEnvironment, r.environment, wording.DidYouMean(r.environment, sets.List(known)))

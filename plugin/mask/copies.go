@@ -131,9 +131,13 @@ func isPacked(text string) bool {
 			return true
 		}
 		if len(word) >= minEncodedWordBytes && strings.ContainsAny(word, "0123456789") &&
-			strings.ToLower(word) != word && strings.ToUpper(word) != word {
+			hasMixedCase(word) {
 			return true
 		}
 	}
 	return false
+}
+
+func hasMixedCase(word string) bool {
+	return strings.ToLower(word) != word && strings.ToUpper(word) != word
 }

@@ -125,7 +125,8 @@ func findURLPasswords(text string) (found []string) {
 	}
 	for _, parameter := range urlParameter.FindAllStringSubmatch(text, -1) {
 		name := parameter[1][1:]
-		if (IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource") || signature.MatchString(parameter[1]) {
+		hasSecretName := IsSecretName(name) && !harmlessKey.MatchString(name) && name != "authSource"
+		if hasSecretName || signature.MatchString(parameter[1]) {
 			found = append(found, parameter[2])
 		}
 	}

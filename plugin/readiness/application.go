@@ -41,8 +41,7 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 		return failed(message)
 	case main.Status == "True" && (state == "Ready" || state == ""):
 		return confirmApplied(live.Object, main)
-	case kinds.ReadReason(main.Message) == kinds.ReasonNoWorkloads,
-		FindCondition(live.Object, "Scaled").Status == "Unknown" && FindCondition(live.Object, "ConfigurationApplied").Status == "True":
+	case kinds.ReadReason(main.Message) == kinds.ReasonNoWorkloads, isAppliedButUnscaled(live.Object):
 		return notChecked("its package has no Deployments or StatefulSets", 0)
 	case hasCause, main.Status == "True", main.Reason == "Pending": // a scan or a retry may still help
 		return notChecked(message, maxApplicationSilence)
@@ -57,7 +56,8 @@ func confirmApplied(body map[string]any, ready Condition) Verdict {
 	if version != "" && version != kinds.ReadPackageVersion(body) && !kinds.UpdatesItself(body) {
 		return notChecked("it still runs version "+version, maxApplicationSilence)
 	}
-	if ready.ObservedGeneration == 0 && applied != nil && !object.Contains(applied, object.Field(body, "spec", "settings")) {
+	reportsOnlySettings := ready.ObservedGeneration == 0 && applied != nil
+	if reportsOnlySettings && !object.Contains(applied, object.Field(body, "spec", "settings")) {
 		return notChecked("it still runs with other settings", maxApplicationSilence)
 	}
 	return Verdict{State: Ready}
@@ -65,4 +65,8 @@ func confirmApplied(body map[string]any, ready Condition) Verdict {
 
 func notChecked(reason string, after time.Duration) Verdict {
 	return Verdict{State: Waiting, Reason: reason, IsUnchecked: true, EndsAfter: after, Condition: reason}
+}
+
+func isAppliedButUnscaled(body map[string]any) bool {
+	return FindCondition(body, "Scaled").Status == "Unknown" && FindCondition(body, "ConfigurationApplied").Status == "True"
 }

@@ -63,7 +63,8 @@ var networkProbe = regexp.MustCompile(`^(HTTP probe failed with statuscode: \d+|
 // Output returns the end of the message if a program in the Pod may have written it.
 func (e Event) Output() string {
 	_, output, _ := strings.Cut(e.Message, ": ")
-	if !slices.Contains([]string{"Unhealthy", "ProbeWarning", "FailedPostStartHook", "FailedPreStopHook"}, e.Reason) || networkProbe.MatchString(output) {
+	reasonsWithOutput := []string{"Unhealthy", "ProbeWarning", "FailedPostStartHook", "FailedPreStopHook"}
+	if !slices.Contains(reasonsWithOutput, e.Reason) || networkProbe.MatchString(output) {
 		return ""
 	}
 	return output

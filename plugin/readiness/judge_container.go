@@ -154,11 +154,15 @@ func (c container) addWaiting(t *Trouble, events []Event) {
 			t.Reason = joinTexts(t.Waiting, e.Message)
 			t.Fault = missingVolume
 			return
-		case e.IsWarning() && e.Reason != "FailedScheduling" && e.Reason != "Unhealthy" && e.Output() == "" && t.rank != rankWarned:
+		case isOtherWarning(e) && t.rank != rankWarned:
 			t.Reason = joinTexts(t.Waiting, e.Message)
 			t.rank = rankWarned
 		}
 	}
+}
+
+func isOtherWarning(e Event) bool {
+	return e.IsWarning() && e.Reason != "FailedScheduling" && e.Reason != "Unhealthy" && e.Output() == ""
 }
 
 func (c container) addRunning(t *Trouble, events []Event) {
@@ -222,7 +226,9 @@ func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) 
 		kill := find("Killing")
 		failure := find("Unhealthy")
 		// A startup probe also fails during a normal start.
-		if (kill >= 0 && (wasStopped || events[kill].Last.After(end.StartedAt.Time))) || (failure >= 0 && wasStopped && probe == "liveness probe") {
+		hasKillEvent := kill >= 0 && (wasStopped || events[kill].Last.After(end.StartedAt.Time))
+		failedLiveness := failure >= 0 && wasStopped && probe == "liveness probe"
+		if hasKillEvent || failedLiveness {
 			t.Ending = KilledByProbe
 			t.Reason = t.Reason + ", killed by its " + probe
 			if failure >= 0 {

@@ -130,7 +130,8 @@ func JudgePod(p Pod) Trouble {
 // readPod returns an empty Pod if the object has another form.
 func readPod(u *unstructured.Unstructured) *corev1.Pod {
 	pod := &corev1.Pod{}
-	if runtime.DefaultUnstructuredConverter.FromUnstructured(map[string]any{"spec": u.Object["spec"], "status": u.Object["status"]}, pod) != nil {
+	parts := map[string]any{"spec": u.Object["spec"], "status": u.Object["status"]}
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(parts, pod) != nil {
 		return &corev1.Pod{}
 	}
 	return pod

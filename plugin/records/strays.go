@@ -85,7 +85,8 @@ func (k *Lookup) FindRemoved(ctx context.Context) (found []state.Address, err er
 	headers, err := k.Reader.List(ctx)
 	selected := k.Loaded.Source.Environment
 	for _, h := range headers {
-		if h.Project != k.Loaded.Project() || k.Loaded.HasManifest(h.Manifest) || (selected != "" && h.Qualifier != "" && h.Qualifier != selected) {
+		isOfOtherEnvironment := selected != "" && h.Qualifier != "" && h.Qualifier != selected
+		if h.Project != k.Loaded.Project() || k.Loaded.HasManifest(h.Manifest) || isOfOtherEnvironment {
 			continue
 		}
 		if h.Qualifier != selected && (k.Store.IsPreview(selected) || k.Store.IsPreview(h.Qualifier)) {

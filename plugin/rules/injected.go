@@ -30,7 +30,8 @@ func WithInjected(c *Config, s *openapi.Schema, desired, live map[string]any) ma
 			for _, p := range concrete(path, s, live) {
 				// Don't create a selector that the files don't have.
 				selector := place[len(place)-1].Key != "labels"
-				if !fields.Lookup(desired, p).OK && reaches(&fields.Finder{}, desired, p) && (!selector || fields.Lookup(desired, p[:len(p)-1]).OK) {
+				isOmitted := !fields.Lookup(desired, p).OK && reaches(&fields.Finder{}, desired, p)
+				if isOmitted && (!selector || fields.Lookup(desired, p[:len(p)-1]).OK) {
 					desired = fields.Set(desired, p, fields.Lookup(live, p).V)
 				}
 			}

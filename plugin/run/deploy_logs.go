@@ -24,7 +24,11 @@ func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
 	var all []readiness.Pod
 	live := pods.NewReader(r.planned.client)
 	for _, o := range r.planned.Plan.Objects {
-		if !r.options.Apply.CollectLogs || ctx.Err() != nil || object.Field(kinds.Template(o.Ref, o.Desired.Body), "metadata", "annotations", rules.KappDeployLogs) == nil {
+		if !r.options.Apply.CollectLogs || ctx.Err() != nil {
+			continue
+		}
+		asksForLogs := object.Field(kinds.Template(o.Ref, o.Desired.Body), "metadata", "annotations", rules.KappDeployLogs) != nil
+		if !asksForLogs {
 			continue
 		}
 		gvk := o.Desired.GVK()

@@ -134,7 +134,8 @@ func checkDeletionHooks(p *Planned, installed installedRevisions) error {
 		listUnmatched := func(revision history.Revision) []string {
 			return listUnmatchedOverrides(revision.Overrides, p.loaded.Overrides.Items(), p.hasher.Key)
 		}
-		if !slices.ContainsFunc(installed[r.Manifest], func(revision history.Revision) bool { return len(listUnmatched(revision)) == 0 }) {
+		matchesFlags := func(revision history.Revision) bool { return len(listUnmatched(revision)) == 0 }
+		if !slices.ContainsFunc(installed[r.Manifest], matchesFlags) {
 			return host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
 				"or use --no-hooks to delete without hooks\nnothing was deleted", text, wording.List(listUnmatched(installed[r.Manifest][0]), maxOverridesInText))
 		}

@@ -46,7 +46,11 @@ func confineToTargets(ctx context.Context, p *Prepared, policy *planner.Policy) 
 	}
 	for i, in := range p.inputs {
 		t := p.targets[in.Manifest]
-		if in.Record == nil || in.Unselected || t.TypedNamespace == "" || !p.built[in.Manifest].FollowsNamespace || !leavesNamespace(in) {
+		if in.Record == nil || in.Unselected {
+			continue
+		}
+		followsTypedNamespace := t.TypedNamespace != "" && p.built[in.Manifest].FollowsNamespace
+		if !followsTypedNamespace || !leavesNamespace(in) {
 			continue
 		}
 		p.inputs[i].OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, t, in.Record)
@@ -194,7 +198,8 @@ func (r *Run) renameMovedInstallations(ctx context.Context) error {
 	for _, m := range r.planned.Plan.Manifests {
 		t := r.planned.targets[m.Name]
 		hasMoved := t.IsFurtherInstallation() && t.Qualifier == t.FormerNamespace && r.planned.namespaceToRecord(m) == t.Namespace
-		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, func(at state.Address) bool { return at.Qualifier == t.Namespace }) {
+		isInNamespace := func(at state.Address) bool { return at.Qualifier == t.Namespace }
+		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, isInNamespace) {
 			continue
 		}
 		if err := edit.RenameTo(ctx, r.planned.lookup, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {

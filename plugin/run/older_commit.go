@@ -22,7 +22,11 @@ func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
-		if m.Record == nil || (!slices.ContainsFunc(p.Plan.Objects, differs) && !slices.ContainsFunc(p.Plan.Leftover, isLeftOver)) {
+		if m.Record == nil {
+			continue
+		}
+		hasChanges := slices.ContainsFunc(p.Plan.Objects, differs) || slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
+		if !hasChanges {
 			continue
 		}
 		deployed := findDeployedCommit(m.Record)

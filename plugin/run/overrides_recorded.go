@@ -67,7 +67,11 @@ func (p *Planned) warnAboutMissingOverrides() {
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
-		if m.Record == nil || (m.Repair == "" && !slices.ContainsFunc(p.Plan.Objects, differs) && !slices.ContainsFunc(p.Plan.Leftover, isLeftOver)) {
+		if m.Record == nil {
+			continue
+		}
+		hasChanges := m.Repair != "" || slices.ContainsFunc(p.Plan.Objects, differs) || slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
+		if !hasChanges {
 			continue
 		}
 		var given []string

@@ -77,7 +77,8 @@ func (p *Prepared) awaitHashKey(ctx context.Context) ([]byte, error) {
 		return p.store.HashKey(ctx, false)
 	}
 	key, err := p.hashKey()
-	if errors.Is(err, state.ErrNoHashKey) && slices.ContainsFunc(slices.Collect(maps.Values(p.records)), hasKeyedHashes) {
+	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) && slices.ContainsFunc(slices.Collect(maps.Values(p.records)), hasKeyedHashes)
+	if lacksNeededKey {
 		return p.store.HashKey(ctx, false)
 	}
 	return key, err
@@ -131,10 +132,11 @@ func (p *Prepared) hasHashedValues() bool {
 		}
 	}
 	for _, r := range p.results {
-		if slices.ContainsFunc(r.Objects, func(o object.Object) bool {
+		hasSecretValues := func(o object.Object) bool {
 			ref := o.Ref()
 			return ref.GroupKind() == kinds.Secret || len(p.hasher.Hidden(o.Body)) > 0
-		}) {
+		}
+		if slices.ContainsFunc(r.Objects, hasSecretValues) {
 			return true
 		}
 	}

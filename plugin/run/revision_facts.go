@@ -216,7 +216,12 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 	for _, o := range p.Plan.Objects {
 		old, _ := rec.Find(o.Ref)
 		isRecordedAgain := o.Op == plan.OpNone && o.UID != "" && !o.Strategy.LeftAlone()
-		if o.Manifest != manifest || (!o.Op.Writes() && !isRecordedAgain) || (o.Op != plan.OpDelete && old.ContentHash == o.ContentHash) {
+		if o.Manifest != manifest {
+			continue
+		}
+		isWritten := o.Op.Writes() || isRecordedAgain
+		hasSameContent := o.Op != plan.OpDelete && old.ContentHash == o.ContentHash
+		if !isWritten || hasSameContent {
 			continue
 		}
 		delete(entries, old.Key)
@@ -253,7 +258,8 @@ func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.R
 	reader := p.store.NewReader()
 	for _, o := range p.Plan.Objects {
 		e, _ := rec.Find(o.Ref)
-		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || o.Live == nil || o.IsRemovedFromFiles() || o.Op.IsRefusal() {
+		isLiveAndWanted := o.Live != nil && !o.IsRemovedFromFiles() && !o.Op.IsRefusal()
+		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || !isLiveAndWanted {
 			continue
 		}
 		claims, err := p.result.Planner.Claims(ctx, o.Ref)

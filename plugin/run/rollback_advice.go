@@ -76,7 +76,7 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 		written := r.histories[m.Name]
 		if written != nil {
 			past = written.History()
-		} else if r.Obstacle() == nil && r.planned.Plan.HasUnready() && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
+		} else if r.Obstacle() == nil && r.planned.Plan.HasUnready() && lastRunFailed(m) {
 			past = r.planned.readHistory(ctx, m.Record) // the run has only waited again
 		}
 		if rollback.Timeline(past.Revisions).CanUndoFailure(past.HasRun) {
@@ -84,6 +84,10 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 		}
 	}
 	return names
+}
+
+func lastRunFailed(m plan.Manifest) bool {
+	return m.Record != nil && m.Record.LastRun.Result == state.ResultFailed
 }
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.

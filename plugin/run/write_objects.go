@@ -94,7 +94,8 @@ func (r *Run) makeHashKey(ctx context.Context) error {
 	p := r.planned
 	needed := p.Plan.NeedsHashKey()
 	hasHooks := p.releases().HasHooksToHash()
-	if len(p.hasher.Key) > 0 || (!needed && !hasHooks && len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) == 0) {
+	needsKey := needed || hasHooks || len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) > 0
+	if len(p.hasher.Key) > 0 || !needsKey {
 		return nil
 	}
 	key, err := p.store.HashKey(ctx, true)

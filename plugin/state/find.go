@@ -44,7 +44,8 @@ func (r *Reader) Find(ctx context.Context, manifest, qualifier string) (*Record,
 		}
 	}
 	_, listErr := r.List(ctx)
-	if plain == nil && (listErr != nil || slices.ContainsFunc(listed, func(h Header) bool { return h.Qualifier == "" })) {
+	lacksQualifier := func(h Header) bool { return h.Qualifier == "" }
+	if plain == nil && (listErr != nil || slices.ContainsFunc(listed, lacksQualifier)) {
 		return nil, err // the unreadable record may be that of the environment
 	}
 	return r.newRecord(ctx, r.store.Home.newAddress(manifest, qualifier, ""), plain, listed), nil
@@ -157,7 +158,8 @@ func (r *Reader) newRecord(ctx context.Context, at Address, plain *group, listed
 
 func (r *Reader) addSiblings(ctx context.Context, rec *Record, listed []Header) {
 	rec.Siblings = slices.DeleteFunc(listAddresses(listed), func(at Address) bool { return at.Qualifier == rec.Qualifier })
-	if rec.OldCopy == nil && rec.name != "" && slices.ContainsFunc(listed, func(h Header) bool { return h.Qualifier == rec.Qualifier && h.name == "" }) {
+	isUnderSharedName := func(h Header) bool { return h.Qualifier == rec.Qualifier && h.name == "" }
+	if rec.OldCopy == nil && rec.name != "" && slices.ContainsFunc(listed, isUnderSharedName) {
 		rec.OldCopy = &OldCopy{Manifest: rec.Manifest, Environment: rec.Qualifier} // an older version has stored it there again
 	}
 	_, _ = r.List(ctx) // without the list, Begin refuses a name that is taken

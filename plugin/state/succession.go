@@ -73,10 +73,14 @@ func (r *Record) MayMixEnvironments() bool {
 
 // WithUnclear returns the record with the entries in its objects whose environment is unclear.
 func (r *Record) WithUnclear() *Record {
-	if r.Exists && r.Qualifier != "" && r.succession == nil && slices.Contains(r.Neighbours(), "") && r.group.records[""].IsUnclear {
+	if r.Exists && r.Qualifier != "" && r.succession == nil && r.hasUnclearNeighbour() {
 		return r.TakeOver(r.group.open(Address{Manifest: r.Manifest, name: r.name}))
 	}
 	return r
+}
+
+func (r *Record) hasUnclearNeighbour() bool {
+	return slices.Contains(r.Neighbours(), "") && r.group.records[""].IsUnclear
 }
 
 func (r *Record) succeed(old *Record, objects sets.Set[object.Ref]) *Record {

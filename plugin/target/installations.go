@@ -46,12 +46,13 @@ func (q Request) chooseInstallation(records, installations []state.Header) (stat
 		return first, q.listInstallations(installations, "--change-namespace needs the one to move as an argument")
 	}
 	found := q.findMatches(installations)
+	choosesNamespace := q.Use == Build && q.Namespace != "" && q.mayFollowNamespace()
 	switch {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
 		return first, q.listInstallations(found, "name one of them as an argument")
-	case q.Use == Build && q.Namespace != "" && q.mayFollowNamespace() && (!isAlone || first.Qualifier != "" || len(first.Namespaces) > 0):
+	case choosesNamespace && (!isAlone || first.Qualifier != "" || len(first.Namespaces) > 0):
 		return q.newInstallation(records)
 	case isAlone && first.Qualifier == "": // a further one isn't assumed: the user may mean the one that was just destroyed
 		return first, nil

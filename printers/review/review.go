@@ -68,7 +68,8 @@ func (o layout) entries(r *report.Plan) []entry {
 	var out []entry
 	successors := r.Successors()
 	for _, object := range r.WithHooks() {
-		if object.Op == plan.OpNone && object.State == "" && object.Predecessor == nil && (!o.ShowIgnored || len(object.Hidden) == 0) {
+		isUnchanged := object.Op == plan.OpNone && object.State == "" && object.Predecessor == nil
+		if isUnchanged && (!o.ShowIgnored || len(object.Hidden) == 0) {
 			continue
 		}
 		e := o.describeObject(object)

@@ -56,10 +56,14 @@ func quoteUnclear(text, marks string) string {
 	switch {
 	case mask.IsMark(text) && strings.HasPrefix(text, "<--") && len(text) < 32:
 		return hiddenValue
-	case text == "" || text == hiddenValue || text == printers.NotSet || text != strings.TrimSpace(text) || text != printers.CleanCell(text) || strings.ContainsAny(text, marks+"→"):
+	case isAmbiguous(text, marks):
 		return strconv.Quote(printers.SummariseString(text))
 	}
 	return text
+}
+
+func isAmbiguous(text, marks string) bool {
+	return text == "" || text == hiddenValue || text == printers.NotSet || text != strings.TrimSpace(text) || text != printers.CleanCell(text) || strings.ContainsAny(text, marks+"→")
 }
 
 // formatValue returns a value on one line.

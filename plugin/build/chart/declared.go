@@ -170,7 +170,8 @@ func isDeclaredElsewhere(c *helmchart.Chart, path []string) bool {
 		return true
 	}
 	reference := []byte("Values." + strings.Join(path, "."))
-	if !strings.Contains(path[len(path)-1], ".") && slices.ContainsFunc(textsOf(c, true), func(text []byte) bool { return containsWord(text, reference) }) {
+	hasReference := func(text []byte) bool { return containsWord(text, reference) }
+	if !strings.Contains(path[len(path)-1], ".") && slices.ContainsFunc(textsOf(c, true), hasReference) {
 		return true
 	}
 	var schema map[string]any

@@ -82,13 +82,17 @@ func (c *Chart) isSuspect(path []string, values map[string]any, declared keyTree
 	switch {
 	case value == nil: // it removes a default, perhaps that of another version
 		return false
-	case len(path) == 1 && slices.ContainsFunc([]string{"x-", "_", "."}, func(prefix string) bool { return strings.HasPrefix(name, prefix) }):
+	case len(path) == 1 && isAnchorHolder(name):
 		return false // the usual places for YAML anchors
 	case slices.Contains(path, globalKey) && declared.findMisspelt(path) == nil: // it may be meant for other charts
 		return false
 	}
 	return !isDeclaredElsewhere(c.loaded, path) && !containsWord(fmt.Append(nil, values), []byte("Values."+strings.Join(path, "."))) &&
 		(len(path) == 1 || !slices.ContainsFunc(rendered, func(o object.Object) bool { return hasEntry(o.Body, name, value) }))
+}
+
+func isAnchorHolder(name string) bool {
+	return slices.ContainsFunc([]string{"x-", "_", "."}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
 // hasEntry reports whether a key occurs with its value anywhere in an output. Charts copy many
@@ -179,7 +183,8 @@ func (p *prober) keepsOutput(ctx context.Context, paths [][]string, edit func(pa
 
 // repeatLookup keeps changed values from causing new requests.
 func (p *prober) repeatLookup(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
-	if !slices.Contains(p.original.Lookups, Lookup{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name}) {
+	asked := Lookup{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name}
+	if !slices.Contains(p.original.Lookups, asked) {
 		return nil, errors.New("the original values don't cause this lookup")
 	}
 	return p.request.Lookup(ctx, apiVersion, kind, namespace, name)

@@ -42,7 +42,8 @@ func (c *Chart) FindChangedFile(other *Chart) string {
 func (c *Chart) indexOwnFiles() map[string][]byte {
 	files := map[string][]byte{}
 	for _, f := range c.loaded.Raw {
-		if !strings.HasPrefix(f.Name, "charts/") && !slices.Contains([]string{"Chart.yaml", "Chart.lock", "requirements.lock"}, f.Name) {
+		metadataFiles := []string{"Chart.yaml", "Chart.lock", "requirements.lock"}
+		if !strings.HasPrefix(f.Name, "charts/") && !slices.Contains(metadataFiles, f.Name) {
 			files[f.Name] = f.Data
 		}
 	}

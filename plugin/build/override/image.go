@@ -58,8 +58,9 @@ func parseImage(argument string) (image, error) {
 		replacement = argument
 	}
 	newName, tag, digest := util.SplitImageName(replacement)
+	hasBothParts := name != "" && replacement != "" && replacement != "*" && (hasName || name != argument)
 	switch {
-	case name == "" || replacement == "" || replacement == "*" || (!hasName && name == argument) || !newImage.MatchString(replacement):
+	case !hasBothParts || !newImage.MatchString(replacement):
 		return image{}, errors.New("wanted NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG")
 	case name != bareName:
 		return image{}, fmt.Errorf("wanted the name without a tag or digest: %s=%s", bareName, replacement)
@@ -138,7 +139,11 @@ func (images Images) FindRemains(body map[string]any) (warnings []string) {
 	for _, path := range mask.FindTexts(body) {
 		for _, word := range imageWord.FindAllString(fmt.Sprint(path.In(body)), -1) {
 			for _, i := range images {
-				if !strings.HasPrefix(word, i.Key) || (!strings.Contains(i.Key, "/") && !strings.Contains(strings.ToLower(path.Describe(body)), "image")) {
+				if !strings.HasPrefix(word, i.Key) {
+					continue
+				}
+				mayBeImage := strings.Contains(i.Key, "/") || strings.Contains(strings.ToLower(path.Describe(body)), "image")
+				if !mayBeImage {
 					continue
 				}
 				replaced, isMatch, err := i.replace(word)

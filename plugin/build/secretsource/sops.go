@@ -37,10 +37,11 @@ func SOPSFormat(data []byte, name string) string {
 		return "ini"
 	}
 	all, _ := yamlio.Scan(data) // the reader of the file reports a syntax error
-	switch {
-	case !slices.ContainsFunc(all, func(n *yamlio.Node) bool {
+	isEncrypted := func(n *yamlio.Node) bool {
 		return child(child(n, "sops"), "mac").Value != "" && child(n, "kind").Value != "SopsSecret"
-	}):
+	}
+	switch {
+	case !slices.ContainsFunc(all, isEncrypted):
 		return ""
 	case !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")):
 		return "yaml"

@@ -100,7 +100,8 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 		}
 		seen.Insert(listed)
 		for _, u := range items {
-			if u.GetDeletionTimestamp() == nil && fields.TextAt(u.Object, "metadata", "annotations", links.HookAnnotation) == "" {
+			isHook := fields.TextAt(u.Object, "metadata", "annotations", links.HookAnnotation) != ""
+			if u.GetDeletionTimestamp() == nil && !isHook {
 				sources[object.Ref{Group: scope.Kind.Group, Kind: scope.Kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = u
 			}
 		}

@@ -87,7 +87,8 @@ func (w workload) place(pod *unstructured.Unstructured, children *list) (age rea
 		}
 		revised = owners[0]
 	}
-	if len(w.Revision) > 0 && fields.TextAt(revised.Object, w.ChildRevision...) != kinds.DesiredRevision(w.live.Object, pod.GetName()) {
+	hasOtherRevision := len(w.Revision) > 0 && fields.TextAt(revised.Object, w.ChildRevision...) != kinds.DesiredRevision(w.live.Object, pod.GetName())
+	if hasOtherRevision {
 		age = readiness.Old
 	}
 	return age, readController(revised) == w.live.GetUID()

@@ -50,7 +50,8 @@ func describeHistory(app *api.Application, revisions []*release.Revision, cluste
 	h := &packageprinters.History{Name: api.InstanceName(app.Namespace, app.Name), Items: []packageprinters.Revision{}, UpdatesItself: app.Spec.Update.Automatic()}
 	for _, r := range revisions {
 		h.Items = append(h.Items, packageprinters.Revision{Number: r.Number, Version: r.Version, Time: r.Last, Result: string(r.Status)})
-		if (r.Deployed() || r.Status == "superseded") && r.Package == app.Spec.PackageName && kinds.IsHigherVersion(app.TargetVersion(), r.Version) {
+		wasDeployed := r.Deployed() || r.Status == "superseded"
+		if wasDeployed && r.Package == app.Spec.PackageName && kinds.IsHigherVersion(app.TargetVersion(), r.Version) {
 			h.EarlierVersion = r.Version
 		}
 	}

@@ -281,7 +281,8 @@ func (o *hooksRunOptions) readEvents(env *cli.Env) ([]offline.Event, error) {
 	var all []offline.Event
 	for _, text := range o.events {
 		of, file, _ := strings.Cut(text, "=")
-		if file == "" || !slices.Contains([]binding.Event{binding.Added, binding.Modified, binding.Deleted}, binding.Event(of)) {
+		known := []binding.Event{binding.Added, binding.Modified, binding.Deleted}
+		if file == "" || !slices.Contains(known, binding.Event(of)) {
 			return nil, fmt.Errorf("--event: wanted Added=FILE, Modified=FILE or Deleted=FILE, found %q", text)
 		}
 		data, err := readInput(env, "--event", file)

@@ -102,7 +102,8 @@ func (o *publishOptions) addFlags(cmd *cobra.Command) {
 
 func (o *publishOptions) run(ctx context.Context, env *cli.Env, from string, judge func(registry.Reference) error) error {
 	to, err := registry.ParseReference(o.tag)
-	if err != nil && strings.HasPrefix(o.form, registry.LayoutPrefix) && !strings.HasPrefix(o.tag, registry.LayoutPrefix) {
+	lacksLayoutPrefix := strings.HasPrefix(o.form, registry.LayoutPrefix) && !strings.HasPrefix(o.tag, registry.LayoutPrefix)
+	if err != nil && lacksLayoutPrefix {
 		return fmt.Errorf("-t: wanted %s, such as oci:store:v1.0.0", o.form) // err describes the form for registries
 	}
 	if err != nil {

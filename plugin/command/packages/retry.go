@@ -50,7 +50,8 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 	if len(v.Conditions) == 0 {
 		return fmt.Errorf("no controller has started on %s: check that the controller's --namespaces include %s", name, v.Namespace)
 	}
-	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }) {
+	awaitsRetry := func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }
+	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, awaitsRetry) {
 		_, err := fmt.Fprintf(env.Out, "No task of %s is waiting for a retry.\n", name)
 		return err
 	}

@@ -73,7 +73,8 @@ func skipForeign(dir fs.FS, at string, err error) error {
 	}
 	name := path.Base(at)
 	_, statErr := fs.Stat(dir, path.Join(path.Dir(at), "Chart.yaml"))
-	if statErr == nil || strings.HasPrefix(name, ".") || name == "node_modules" || name == "vendor" || name == "testdata" {
+	isSkippedName := strings.HasPrefix(name, ".") || name == "node_modules" || name == "vendor" || name == "testdata"
+	if statErr == nil || isSkippedName {
 		return fs.SkipDir
 	}
 	return nil

@@ -144,7 +144,8 @@ func (c Cause) Since(live *unstructured.Unstructured) time.Time {
 		text, _ := condition["lastTransitionTime"].(string)
 		kind, _ := condition["type"].(string)
 		at, err := time.Parse(time.RFC3339, text)
-		if err == nil && condition["status"] == "False" && slices.Contains([]string{"Ready", "Available", "PodScheduled"}, kind) {
+		mainConditions := []string{"Ready", "Available", "PodScheduled"}
+		if err == nil && condition["status"] == "False" && slices.Contains(mainConditions, kind) {
 			return at
 		}
 	}

@@ -24,6 +24,7 @@ func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstr
 	for _, c := range listScalerConditions(live) {
 		text := "it can't scale: " + c.Message
 		var cure cause.Cure
+		isAtMaximum := c.Type == "ScalingLimited" && c.Status == "True" && c.Reason == "TooManyReplicas"
 		switch {
 		case c.Type == "AbleToScale" && c.Status == "False":
 			cure = cause.Cure{Advice: "check its scaleTargetRef", Command: cause.SpellDescribe(live)}
@@ -31,7 +32,7 @@ func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstr
 			cure = cause.Cure{Advice: "give each container of its workload a request for that resource"}
 		case c.Type == "ScalingActive" && c.Status == "False" && c.Reason != "ScalingDisabled": // that is a workload without replicas
 			cure = cause.Cure{Advice: "check that a server for its metrics is installed and available", Command: "kubectl get apiservices"}
-		case c.Type == "ScalingLimited" && c.Status == "True" && c.Reason == "TooManyReplicas" && spec["minReplicas"] != spec["maxReplicas"]:
+		case isAtMaximum && spec["minReplicas"] != spec["maxReplicas"]:
 			text = fmt.Sprintf("it can't scale: the load needs more than its maxReplicas of %v", spec["maxReplicas"])
 			cure = cause.Cure{Advice: "raise maxReplicas, or find the reason of the load", Command: cause.SpellDescribe(live)}
 		default:

@@ -33,10 +33,11 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 		return nil
 	}
 	selected := index.Find(selector)
+	isExplained := func(pod *unstructured.Unstructured) bool { return s.isAccountedFor(service, pod) }
 	switch {
 	case len(selected) == 0:
 		return s.checkSelector(ctx, ref, service, selector)
-	case !slices.ContainsFunc(selected, func(pod *unstructured.Unstructured) bool { return s.isAccountedFor(service, pod) }):
+	case !slices.ContainsFunc(selected, isExplained):
 		pod := selected[0]
 		return []finding{{
 			kind:    "link",
@@ -71,7 +72,8 @@ func (s *search) indexPods(ctx context.Context, namespace string) (*labelIndex, 
 func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[string]any, selector labels.Selector) []finding {
 	wanted := kinds.ReadLabels(fields.MapAt(service, "spec", "selector"))
 	// Managed clusters hide the Pods of their control plane, which monitoring charts select.
-	if (ref.Namespace == metav1.NamespaceSystem && object.Field(service, "spec", "clusterIP") == "None") || s.awaitsOperator(ref.Namespace, wanted) {
+	isHeadlessSystemService := ref.Namespace == metav1.NamespaceSystem && object.Field(service, "spec", "clusterIP") == "None"
+	if isHeadlessSystemService || s.awaitsOperator(ref.Namespace, wanted) {
 		return nil
 	}
 	maps.DeleteFunc(wanted, func(key, _ string) bool { return kinds.IsControllerLabel(key) })

@@ -97,12 +97,13 @@ func (s *search) findSkippedRun(ctx context.Context, cron *unstructured.Unstruct
 		started = jobs[0].GetCreationTimestamp().Time
 	}
 	for _, e := range s.listEvents(ctx, cron) {
+		failureReasons := []string{"FailedCreate", "MissSchedule", "UnknownTimeZone", "UnparseableSchedule", "InvalidSchedule"}
 		switch {
 		case !e.Last.After(started) || e.Reason == "SuccessfulCreate":
 			return nil
 		case e.Reason == "JobAlreadyActive" && len(jobs) > 0 && readiness.Of(jobs[0]).State == readiness.Waiting:
 			return reportJob(jobs[0], "still runs, so the next one can't start")
-		case slices.Contains([]string{"FailedCreate", "MissSchedule", "UnknownTimeZone", "UnparseableSchedule", "InvalidSchedule"}, e.Reason):
+		case slices.Contains(failureReasons, e.Reason):
 			cure := cause.Cure{Advice: "read its events", Command: cause.SpellDescribe(cron)}
 			return []finding{{kind: "job", text: "its Job can't start: " + e.Message, time: e.Last, cure: cure}}
 		}

@@ -28,7 +28,8 @@ func ReadDemands(spec map[string]any) Demands {
 // ReadNode reads the name, the labels and the taints of a node. An invalid one has none of them.
 func ReadNode(body map[string]any) *corev1.Node {
 	var node corev1.Node
-	if runtime.DefaultUnstructuredConverter.FromUnstructured(map[string]any{"metadata": body["metadata"], "spec": body["spec"]}, &node) != nil {
+	parts := map[string]any{"metadata": body["metadata"], "spec": body["spec"]}
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(parts, &node) != nil {
 		return &corev1.Node{}
 	}
 	return &node

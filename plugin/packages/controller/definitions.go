@@ -94,7 +94,8 @@ func waitForDiscovery(ctx context.Context, of discovery.ServerResourcesInterface
 func findUndiscovered(crds []*unstructured.Unstructured, list *metav1.APIResourceList) string {
 	for _, crd := range crds {
 		kind := kinds.ReadDefinition(crd.Object).Kind
-		if list == nil || !slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Kind == kind }) {
+		hasKind := func(r metav1.APIResource) bool { return r.Kind == kind }
+		if list == nil || !slices.ContainsFunc(list.APIResources, hasKind) {
 			return crd.GetName()
 		}
 	}

@@ -81,7 +81,8 @@ func (r *applications) searchVersion(ctx context.Context, app *api.Application, 
 		missing.VersionFound = metav1.ConditionUnknown
 		return scanPoll, nil
 	}
-	if scan.result == nil || slices.ContainsFunc(scan.result.Failed, func(p api.FailedPackage) bool { return p.Name == d.Package }) {
+	isOwnPackage := func(p api.FailedPackage) bool { return p.Name == d.Package }
+	if scan.result == nil || slices.ContainsFunc(scan.result.Failed, isOwnPackage) {
 		return 0, nil
 	}
 	// The cache may lack a version that the scan has just found.

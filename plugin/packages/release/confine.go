@@ -131,7 +131,8 @@ func (r *record) listLive(ctx context.Context, kinds []cluster.Mapping) (out map
 	for _, m := range kinds {
 		list, err := r.cluster.List(ctx, m, cluster.ListOptions{Namespace: r.id.namespace, MetadataOnly: true})
 		var unserved *cluster.ErrNoKind // its definition was deleted in the meantime
-		if errors.As(err, &unserved) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsMethodNotSupported(err) {
+		cannotList := errors.As(err, &unserved) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsMethodNotSupported(err)
+		if cannotList {
 			unlisted = append(unlisted, m.GVK.Kind)
 			continue
 		}

@@ -197,9 +197,10 @@ func (u *upgrade) prepare(ctx context.Context, m Mode) (err error) {
 
 // action returns Install until a revision has been deployed, then Upgrade.
 func (u *upgrade) action() nelm.Action {
-	if slices.ContainsFunc(u.record.revisions, func(r *Revision) bool {
+	wasDeployed := func(r *Revision) bool {
 		return r.Status == common.StatusDeployed || r.Status == common.StatusSuperseded || (r.Status == statusMissing && len(r.Objects) > 0)
-	}) {
+	}
+	if slices.ContainsFunc(u.record.revisions, wasDeployed) {
 		return nelm.Upgrade
 	}
 	return nelm.Install

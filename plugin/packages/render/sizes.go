@@ -52,12 +52,13 @@ func (r *Result) scale(workload object.Object, request api.ResourceRequest, igno
 		target, _ := object.Path{"spec", "scaleTargetRef"}.In(o.Body).(map[string]any)
 		return o.GVK().Kind == kinds.HorizontalPodAutoscaler.Kind && target["kind"] == request.Kind && target["name"] == request.Name
 	})
+	hasBothForms := request.Replicas != nil && cmp.Or(request.MinReplicas, request.MaxReplicas) != nil
 	switch {
 	case least == nil && most == nil:
 		return nil
 	case !slices.Contains([]string{"Deployment", "StatefulSet", "ReplicaSet"}, request.Kind):
 		return errors.New("this kind has no replicas")
-	case least == nil || most == nil || (request.Replicas != nil && cmp.Or(request.MinReplicas, request.MaxReplicas) != nil):
+	case least == nil || most == nil || hasBothForms:
 		return errors.New("set either replicas, or minReplicas and maxReplicas")
 	case i < 0 || *least == 0:
 		if request.MaxReplicas != nil {

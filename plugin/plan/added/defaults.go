@@ -15,7 +15,11 @@ import (
 // isDefault reports whether a field has the value that the server gives it. The server fills in
 // defaults before it records the owner of an update, so a person's tool owns them too.
 func (w *walker) isDefault(n node) bool {
-	if n.live.V == nil || (n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V)) {
+	if n.live.V == nil {
+		return true
+	}
+	isCustomDefault := n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V)
+	if isCustomDefault {
 		return true
 	}
 	m, ok := n.live.V.(map[string]any)

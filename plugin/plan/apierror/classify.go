@@ -31,8 +31,9 @@ func IsNamespaceMissing(err error) bool {
 // IsTooLarge reports whether an object exceeded a size limit of the request, the validation or the
 // storage. A retry won't help.
 func IsTooLarge(err error) bool {
-	if apierrors.IsRequestEntityTooLargeError(err) || strings.Contains(err.Error(), "etcdserver: request is too large") ||
-		strings.Contains(err.Error(), "trying to send message larger than max") {
+	isTooLargeToSend := apierrors.IsRequestEntityTooLargeError(err) || strings.Contains(err.Error(), "etcdserver: request is too large") ||
+		strings.Contains(err.Error(), "trying to send message larger than max")
+	if isTooLargeToSend {
 		return true
 	}
 	return slices.ContainsFunc(Causes(err), func(c metav1.StatusCause) bool {

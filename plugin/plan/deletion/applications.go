@@ -37,7 +37,8 @@ func checkApplications(ctx context.Context, c *check) {
 
 func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired map[string]any) {
 	claims, listErr := c.list(ctx, kinds.PersistentVolumeClaim, o.Ref.Namespace)
-	if listErr == nil && !slices.ContainsFunc(claims, func(m member) bool { return isPartOfApplication(m, o.Ref.Name) }) {
+	isOwnClaim := func(m member) bool { return isPartOfApplication(m, o.Ref.Name) }
+	if listErr == nil && !slices.ContainsFunc(claims, isOwnClaim) {
 		return
 	}
 	needsFlag := c.Policy.Restores && !c.Policy.PruneProtected

@@ -33,7 +33,8 @@ func findLostAddresses(_ context.Context, w *world) (out []finding) {
 // listAddressRequests returns the annotations with which MetalLB, kube-vip, Cilium and Azure take an address.
 func listAddressRequests(service map[string]any) (values []any) {
 	for key, value := range fields.MapAt(service, "metadata", "annotations") {
-		if slices.Contains([]string{"loadbalancerips", "ips", "lb-ipam-ips", "azure-load-balancer-ipv4"}, strings.ToLower(path.Base(key))) {
+		addressKeys := []string{"loadbalancerips", "ips", "lb-ipam-ips", "azure-load-balancer-ipv4"}
+		if slices.Contains(addressKeys, strings.ToLower(path.Base(key))) {
 			values = append(values, value)
 		}
 	}

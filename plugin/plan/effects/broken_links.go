@@ -163,13 +163,18 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 		return pair.isEdited && len(exact) > 0 && (s.mayOperatorLabel(l.Namespaces[0], exact, old) || (s.comparesFiles && addsUnknownLabels(exact, old)))
 	}
 	o := s.planned[l.Target]
+	isAwaited := o != nil && o.Op == plan.OpExists
 	switch {
-	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || (o != nil && o.Op == plan.OpExists) || s.creators.isDeclared(l.Target):
+	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || isAwaited || s.creators.isDeclared(l.Target):
 		return true
 	case o != nil:
 		return false
-	case s.comparesFiles && (s.deletes(pair.before.Target) || l.Target.Namespace != pair.before.Target.Namespace || l.Target.Namespace == ""):
+	case s.comparesFiles && s.leavesOldTarget(pair, l):
 		return true // the files now rely on an object of the cluster
 	}
 	return l.Target.Group == "" && s.creators.mayCreate(need{ref: l.Target}, nil, true)
+}
+
+func (s *linkSearch) leavesOldTarget(pair linkPair, l links.Link) bool {
+	return s.deletes(pair.before.Target) || l.Target.Namespace != pair.before.Target.Namespace || l.Target.Namespace == ""
 }

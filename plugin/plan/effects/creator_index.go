@@ -63,11 +63,15 @@ func findReflected(ref object.Ref, body map[string]any) object.Ref {
 		meta = fields.MapAt(body, "spec", "secretTemplate")
 	}
 	for key := range fields.MapAt(meta, "annotations") {
-		if key == "reflector.v1.k8s.emberstack.com/reflection-auto-enabled" || key == "kubed.appscode.com/sync" || strings.HasPrefix(key, "replicator.v1.mittwald.de/replicate-to") {
+		if isReplicationKey(key) {
 			return copied
 		}
 	}
 	return object.Ref{}
+}
+
+func isReplicationKey(key string) bool {
+	return key == "reflector.v1.k8s.emberstack.com/reflection-auto-enabled" || key == "kubed.appscode.com/sync" || strings.HasPrefix(key, "replicator.v1.mittwald.de/replicate-to")
 }
 
 // findByName returns the objects that mention a name, or are named like a part of it.

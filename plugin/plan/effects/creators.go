@@ -58,8 +58,7 @@ func newCreators(w *world) *creators {
 // lacks the key, or nil. isNew is set if the workload didn't have the need before.
 func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 	// Controllers fill empty objects, and objects whose annotations name the key.
-	if holder != nil && (len(fields.MapAt(holder, "data"))+len(fields.MapAt(holder, "binaryData")) == 0 || holder["type"] == "kubernetes.io/service-account-token" ||
-		mentions(fields.MapAt(holder, "metadata", "annotations"), n.key)) {
+	if holder != nil && isFilledByController(holder, n) {
 		return true
 	}
 	if holder == nil && c.index().reflected[object.Ref{Kind: n.ref.Kind, Name: n.ref.Name}] {
@@ -71,6 +70,11 @@ func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || (q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator)), nil
 	})
 	return found
+}
+
+func isFilledByController(holder map[string]any, n need) bool {
+	return len(fields.MapAt(holder, "data"))+len(fields.MapAt(holder, "binaryData")) == 0 || holder["type"] == "kubernetes.io/service-account-token" ||
+		mentions(fields.MapAt(holder, "metadata", "annotations"), n.key)
 }
 
 // isDeclared reports whether the files ask a controller to create an object with exactly this name.

@@ -263,7 +263,11 @@ func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served b
 // with the right to change Pods. Leaders often mark themselves in this way.
 func (w *world) mayLabelItself(selector labels.Set, served backend) bool {
 	c := served.source
-	if c == nil || !c.startsPods() || slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, newBackends(served)))), served.labels.Has) {
+	if c == nil || !c.startsPods() {
+		return false
+	}
+	lacksUnmatchedKeys := !slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, newBackends(served)))), served.labels.Has)
+	if !lacksUnmatchedKeys {
 		return false
 	}
 	account := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.after))

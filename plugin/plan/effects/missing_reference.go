@@ -104,7 +104,8 @@ func (w *world) describeMissing(ctx context.Context, n need, isExpected func(hol
 	o := w.planned[n.ref]
 	c := w.changed[n.ref]
 	isOmitted := w.omitted[o]
-	if o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone()) && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
+	isUnwritten := o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone())
+	if isUnwritten && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
 		return "", nil // the plan shows that it waits for the object, or can't write it
 	}
 	holder, err := w.findAfter(ctx, n.ref)
@@ -129,7 +130,8 @@ func (w *world) describeMissing(ctx context.Context, n need, isExpected func(hol
 // checkRemovedKeys finds the unchanged workloads and the Pods of others that need a removed key.
 func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding {
 	isRemoved := func(n need) bool { return n.isMetBy(config.before) && !n.isMetBy(config.after) }
-	if !slices.ContainsFunc(findChangedKeys(config).UnsortedList(), func(key string) bool { return isRemoved(need{config.Ref, key}) }) {
+	isRemovedKey := func(key string) bool { return isRemoved(need{config.Ref, key}) }
+	if !slices.ContainsFunc(findChangedKeys(config).UnsortedList(), isRemovedKey) {
 		return nil
 	}
 	var out []finding

@@ -27,7 +27,7 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 	var running errgroup.Group
 	running.SetLimit(maxParallelDryRuns)
 	for i, c := range w.changes {
-		if c.Op == plan.OpCreate && (runsContinuously(c.Ref) || c.is(kinds.PersistentVolumeClaim) || links.HasBackends(c.Ref.GroupKind())) {
+		if c.Op == plan.OpCreate && hasNeeds(c) {
 			running.Go(func() error {
 				texts[i], failures[i] = w.describeUnmetNeeds(ctx, c)
 				return nil
@@ -45,6 +45,10 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 		out = append(out, notChecked(w.changes[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool { return err == nil })...))
 	}
 	return out
+}
+
+func hasNeeds(c *change) bool {
+	return runsContinuously(c.Ref) || c.is(kinds.PersistentVolumeClaim) || links.HasBackends(c.Ref.GroupKind())
 }
 
 func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []string, readErr error) {

@@ -48,7 +48,11 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 	}
 	for _, ref := range sortRefs(after) {
 		selector := links.FindSelector(ref, after[ref])
-		if selector == nil || blocked.HasAny(ref.Name, selector.String()) || (before[ref] == nil && len(now.index.Find(selector)) == 0) {
+		if selector == nil || blocked.HasAny(ref.Name, selector.String()) {
+			continue
+		}
+		isNewAndUnused := before[ref] == nil && len(now.index.Find(selector)) == 0
+		if isNewAndUnused {
 			continue
 		}
 		selected := later.index.Find(selector)

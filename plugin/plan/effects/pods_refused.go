@@ -86,9 +86,9 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
 		return nil
-	case strings.Contains(text, "error looking up service account") && w.creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
+	case lacksAccount(text) && w.creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
 		err = errors.New("its ServiceAccount doesn't exist yet")
-	case strings.Contains(text, "error looking up service account") && w.hooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
+	case lacksAccount(text) && w.hooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
 		return nil // a missing reference
 	case !apierrors.IsBadRequest(err) && !apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err):
 		return []finding{notChecked(c.Ref, refusedPods, err)}
@@ -163,4 +163,8 @@ func newProbe(c *change) map[string]any {
 		spec["volumes"] = volumes
 	}
 	return map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
+}
+
+func lacksAccount(refusal string) bool {
+	return strings.Contains(refusal, "error looking up service account")
 }

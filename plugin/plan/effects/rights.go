@@ -68,7 +68,8 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(kinds.ClusterRole) })
 	for _, ref := range sortRefs(bindings) {
 		b := readBinding(ref, bindings[ref])
-		if len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == "")) {
+		mayGainRights := len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == ""))
+		if mayGainRights {
 			r.addGains(ctx, b)
 		}
 	}

@@ -38,10 +38,11 @@ func (index ruleIndex) findUncovered(rules []rbacv1.PolicyRule) (uncovered []rba
 	for _, rule := range rules {
 		for _, part := range validation.BreakdownRule(rule) {
 			target := readTarget(part)
-			if !slices.ContainsFunc([]ruleTarget{target, {target.group, target.resource, ""}, {}}, func(t ruleTarget) bool {
+			covers := func(t ruleTarget) bool {
 				isCovered, _ := validation.Covers(index[t], []rbacv1.PolicyRule{part})
 				return isCovered
-			}) {
+			}
+			if !slices.ContainsFunc([]ruleTarget{target, {target.group, target.resource, ""}, {}}, covers) {
 				uncovered = append(uncovered, part)
 			}
 		}

@@ -71,7 +71,8 @@ func newDefinitionChange(c *change) definitionChange {
 		if version["storage"] == true {
 			d.storage = name
 		}
-		if !keepsUnknown && (name == d.listed || !isConverted) &&
+		isComparable := !keepsUnknown && (name == d.listed || !isConverted)
+		if isComparable &&
 			mayDropField(fields.MapAt(before[d.listed], "schema", "openAPIV3Schema"), fields.MapAt(version, "schema", "openAPIV3Schema")) {
 			d.narrowed[name] = openapi.DefinedSchema(c.after, name)
 		}

@@ -22,7 +22,7 @@ func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
 	for _, c := range w.changes {
 		switch {
 		case w.cluster == nil || c.after == nil:
-		case c.is(kinds.Namespace) && c.isEdit() && readLevel(c.before) != readLevel(c.after) && readLevel(c.after).Level != podsecurity.LevelPrivileged:
+		case enforcesNewLevel(c):
 			out = append(out, w.checkLevel(ctx, c)...)
 		case c.is(kinds.ResourceQuota) && c.differsAt("spec"):
 			out = append(out, w.checkNewQuota(ctx, c)...)
@@ -32,6 +32,10 @@ func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
 		out[i].mayRepeat = true
 	}
 	return out
+}
+
+func enforcesNewLevel(c *change) bool {
+	return c.is(kinds.Namespace) && c.isEdit() && readLevel(c.before) != readLevel(c.after) && readLevel(c.after).Level != podsecurity.LevelPrivileged
 }
 
 func readLevel(namespace map[string]any) podsecurity.LevelVersion {

@@ -67,7 +67,9 @@ func (s *search) competeForNodes(ctx context.Context, old *Departing, o *plan.Ob
 	spec := kinds.PodSpec(o.Ref, after)
 	takesAllNodes := o.Ref.GroupKind() == kinds.DaemonSet
 	differs := func(key string) bool { return !object.Equal(before[key], spec[key]) }
-	if (takesAllNodes || old.Ref.GroupKind() == kinds.DaemonSet) && !slices.ContainsFunc([]string{"nodeSelector", "affinity", "tolerations"}, differs) {
+	coversSameNodes := takesAllNodes || old.Ref.GroupKind() == kinds.DaemonSet
+	placementKeys := []string{"nodeSelector", "affinity", "tolerations"}
+	if coversSameNodes && !slices.ContainsFunc(placementKeys, differs) {
 		return true, nil // this needs no right to read nodes
 	}
 	running, err := s.listUnfinishedPods(ctx, old)

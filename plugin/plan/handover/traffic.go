@@ -220,7 +220,8 @@ func indexStarting(p *plan.Plan) map[string]*kinds.LabelIndex[*plan.Object] {
 // startsPods reports whether the run gives a workload new Pods. It also counts if an earlier run ended while it
 // waited for them, or if the workload can't be written: the traffic must then stay.
 func startsPods(o *plan.Object) bool {
-	if !kinds.IsWorkload(o.Ref) || kinds.FindWorkload(o.Ref.GroupKind()).Ends || o.IsRemovedFromFiles() || countReplicas(readResult(o)) == 0 {
+	isLasting := kinds.IsWorkload(o.Ref) && !kinds.FindWorkload(o.Ref.GroupKind()).Ends
+	if !isLasting || o.IsRemovedFromFiles() || countReplicas(readResult(o)) == 0 {
 		return false
 	}
 	switch o.Op {

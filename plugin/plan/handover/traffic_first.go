@@ -83,7 +83,8 @@ func (s *search) listSettings(workload object.Ref, body map[string]any) (texts [
 	}
 	for _, l := range links.Find(workload, body) {
 		source := s.desired[l.Target]
-		if source == nil || l.Target.Kind != kinds.ConfigMap.Kind || (l.Use != links.AsVariable && l.Use != links.AsEnvFrom) {
+		isVariable := l.Use == links.AsVariable || l.Use == links.AsEnvFrom
+		if source == nil || l.Target.Kind != kinds.ConfigMap.Kind || !isVariable {
 			continue
 		}
 		for key, value := range fields.MapAt(source.Desired.Body, "data") {

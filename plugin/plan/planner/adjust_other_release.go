@@ -15,7 +15,8 @@ import (
 // refuseOtherRelease keeps a chart from changing the values of another Helm release that still exists.
 func refuseOtherRelease(ctx context.Context, s *subject) error {
 	key := helm.FindRelease(s.Live)
-	if !s.hasCharts || key == (helm.Key{}) || s.run.ownReleases[key] || s.planner.Policy.AdoptApplied || s.entry.ContentHash != "" || !s.changesValues() {
+	isOfOtherRelease := s.hasCharts && key != (helm.Key{}) && !s.run.ownReleases[key]
+	if !isOfOtherRelease || s.planner.Policy.AdoptApplied || s.entry.ContentHash != "" || !s.changesValues() {
 		return nil
 	}
 	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)

@@ -16,7 +16,11 @@ import (
 func respectEnvironments(ctx context.Context, s *subject) error {
 	isLasting := func(at state.Address) bool { return s.planner.IsPreview == nil || !s.planner.IsPreview(at.Qualifier) }
 	matters := func(at state.Address) bool { return isLasting(at) || !isLasting(s.record.Address()) }
-	if s.record == nil || (!slices.ContainsFunc(s.record.Siblings, matters) && !s.isOtherEnvironment(s.claim)) || s.planner.Claims == nil || !s.Op.Writes() || s.Op == plan.OpAdopt {
+	if s.record == nil {
+		return nil
+	}
+	mayBeShared := slices.ContainsFunc(s.record.Siblings, matters) || s.isOtherEnvironment(s.claim)
+	if !mayBeShared || s.planner.Claims == nil || !s.Op.Writes() || s.Op == plan.OpAdopt {
 		return nil
 	}
 	claims, err := s.planner.Claims(ctx, s.Ref)

@@ -120,7 +120,10 @@ func findOwnedFields(desired, live map[string]any, own compare.Ownership) []comp
 // them. A killed run has written them, and the next write removes them. The dry-run confirms that.
 func findUnrecorded(s *subject) (out []compare.Finding) {
 	c := s.comparison
-	if !s.recorded || !s.record.BodiesKnown || c.ownership.Puts || IsUntouched(s.entry, &unstructured.Unstructured{Object: s.Live}, c.policy.Rules) {
+	if !s.recorded || !s.record.BodiesKnown || c.ownership.Puts {
+		return nil
+	}
+	if IsUntouched(s.entry, &unstructured.Unstructured{Object: s.Live}, c.policy.Rules) {
 		return nil
 	}
 	ours := c.ownership
@@ -145,7 +148,8 @@ func findUnrecorded(s *subject) (out []compare.Finding) {
 func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, known []compare.Finding) []compare.Finding {
 	var applied []compare.Owner
 	for _, e := range own.Entries {
-		if !own.IsOurs(e.Author) && own.Adopted(e.Author) && e.Author.Operation == string(metav1.ManagedFieldsOperationApply) {
+		isApply := e.Author.Operation == string(metav1.ManagedFieldsOperationApply)
+		if !own.IsOurs(e.Author) && own.Adopted(e.Author) && isApply {
 			applied = append(applied, e)
 		}
 	}

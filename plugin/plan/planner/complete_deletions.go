@@ -23,7 +23,8 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 	policy := d.planner.Policy
 	claimed := func(c prune.Candidate) (string, error) {
 		claim, err := claims.findByLabel(ctx, c.Ref, c.Live, c.Entry.Label, nil)
-		if claim.Manifest == "" && err == nil && claims != nil && (policy.Prune || len(d.manifest(c.Entry.Manifest).Record.Siblings) > 0) {
+		isUnclaimed := claim.Manifest == "" && err == nil
+		if isUnclaimed && claims != nil && (policy.Prune || len(d.manifest(c.Entry.Manifest).Record.Siblings) > 0) {
 			// Another record may list the object even if it has our label.
 			claim, err = claims.FindOutside(ctx, c.Ref)
 		}

@@ -50,7 +50,8 @@ func listStaying(d *draft) (all []handover.Departing) {
 func dryRunSuccessors(ctx context.Context, d *draft) error {
 	isSuccessor := func(w plan.Wait) bool { return w.Until == plan.UntilDeleted }
 	for _, s := range d.subjects {
-		if s.Op != plan.OpCreate || d.planner.DryRunCreates || whyNoDryRun(s) != "" || !slices.ContainsFunc(s.Handover.Waits, isSuccessor) {
+		needsDryRun := s.Op == plan.OpCreate && !d.planner.DryRunCreates && whyNoDryRun(s) == ""
+		if !needsDryRun || !slices.ContainsFunc(s.Handover.Waits, isSuccessor) {
 			continue
 		}
 		_, err := dryRunCreate(ctx, s, s.Send)

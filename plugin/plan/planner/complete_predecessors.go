@@ -75,11 +75,13 @@ func findPredecessors(desired, removed []*plan.Object) map[*plan.Object]object.R
 		old, isReferenced := renames[ref]
 		family := withoutSuffix(ref)
 		last := newest[family]
+		isNew := o.Op == plan.OpCreate && !o.Missing
+		hasPredecessor := last != nil && last.Manifest == o.Manifest
 		switch {
 		case o.Predecessor != nil || o.Op == plan.OpError:
 		case isReferenced && (isRemoved[old] || hasHash(old)):
 			out[o] = old
-		case o.Op == plan.OpCreate && !o.Missing && hasHash(ref) && families[family] == 1 && last != nil && last.Manifest == o.Manifest:
+		case isNew && hasHash(ref) && families[family] == 1 && hasPredecessor:
 			out[o] = last.Ref
 		}
 	}

@@ -33,7 +33,12 @@ func confinePreview(d *draft) {
 	hasOwn := slices.ContainsFunc(d.inputs, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
 	for _, s := range d.subjects {
 		namespace := kinds.FindNamespace(s.Ref)
-		if bounds.Hosts[namespace] == "" || (s.recorded && s.Op != plan.OpCreate) || (!s.Op.Writes() && s.Op != plan.OpNone) || s.Strategy.LeftAlone() {
+		if bounds.Hosts[namespace] == "" {
+			continue
+		}
+		isAlreadyOurs := s.recorded && s.Op != plan.OpCreate
+		isUnwritable := !s.Op.Writes() && s.Op != plan.OpNone
+		if isAlreadyOurs || isUnwritable || s.Strategy.LeftAlone() {
 			continue
 		}
 		place := fmt.Sprintf("namespace %s belongs to environment %s", namespace, bounds.Hosts[namespace])

@@ -53,7 +53,8 @@ func planRepairs(d *draft) {
 			continue
 		}
 		m := d.manifest(in.Manifest)
-		if !d.plan.Partial(m.Name) || len(m.Gone) > 0 || slices.ContainsFunc(d.plan.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name }) {
+		isOfManifest := func(o *plan.Object) bool { return o.Manifest == m.Name }
+		if !d.plan.Partial(m.Name) || len(m.Gone) > 0 || slices.ContainsFunc(d.plan.Objects, isOfManifest) {
 			m.Repair = findRepair(in, subjects[m.Name], m)
 		}
 	}
@@ -123,7 +124,8 @@ func hasStaleEntry(s *subject) bool {
 	if !s.recorded || s.entry.ContentHash == "" || !s.Key.Names(s.entry.Key) {
 		return true
 	}
-	if s.entry.UID != "" && s.UID != "" && s.entry.UID != string(s.UID) && slices.Contains(s.record.ListApplySetIDs(), applySetLabel(s.Live)) {
+	hasNewUID := s.entry.UID != "" && s.UID != "" && s.entry.UID != string(s.UID)
+	if hasNewUID && slices.Contains(s.record.ListApplySetIDs(), applySetLabel(s.Live)) {
 		return true // it was restored from a backup
 	}
 	if s.entry.ContentHash == s.ContentHash {

@@ -63,7 +63,8 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 }
 
 func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstructured) error {
-	if live != nil && live.GetDeletionTimestamp() != nil && hasFinished(s) && readiness.Of(live).State == readiness.Ready {
+	isBeingDeleted := live != nil && live.GetDeletionTimestamp() != nil
+	if isBeingDeleted && hasFinished(s) && readiness.Of(live).State == readiness.Ready {
 		live = nil // the Job is complete, and Kubernetes deletes its Pods first
 	}
 	if live != nil {

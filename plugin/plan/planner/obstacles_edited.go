@@ -57,6 +57,7 @@ func judgeDisplaced(c *comparison, f compare.Finding) plan.FieldVerdict {
 	isEdited := f.Applied.OK && !object.Equal(f.Applied.V, f.Live.V)
 	_, isMapping := f.Desired.V.(map[string]any) // such as emptyDir: {}
 	v := judge(f, c.ownership)
+	isController := func(a compare.Author) bool { return !c.isByHand(a) }
 	switch {
 	case f.Excluded || (f.Guessed && !isMapping):
 		return ""
@@ -64,7 +65,7 @@ func judgeDisplaced(c *comparison, f compare.Finding) plan.FieldVerdict {
 		return v
 	case isEdited && f.Desired.OK:
 		return plan.VerdictConflict // both sides changed the field
-	case v == plan.VerdictRelease && !isEdited && !slices.ContainsFunc(c.ownership.Others(f), func(a compare.Author) bool { return !c.isByHand(a) }):
+	case v == plan.VerdictRelease && !isEdited && !slices.ContainsFunc(c.ownership.Others(f), isController):
 		return plan.VerdictRemove // the files adopted an edit, and now have another form
 	default:
 		return ""

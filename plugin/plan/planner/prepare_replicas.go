@@ -60,7 +60,8 @@ func leaveZeroReplicas(ctx context.Context, s *subject) error {
 	c := s.comparison
 	p := replicasPath()
 	isZero := func(body map[string]any) bool { return object.Equal(fields.Lookup(body, p).V, int64(0)) }
-	if !isZero(c.live) || isZero(c.desired) || compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p) {
+	isScaledToZero := isZero(c.live) && !isZero(c.desired)
+	if !isScaledToZero || compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p) {
 		return nil
 	}
 	exists, _, err := findAutoscaler(ctx, s, listScalersToZero())

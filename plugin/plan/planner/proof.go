@@ -33,7 +33,11 @@ func newProof(s *subject, live map[string]any) string {
 		return "" // IsUntouched wouldn't notice the removal of the autoscaler
 	}
 	key := inputKey(s)
-	if key == "" || len(s.Hidden) > 0 || (!s.proven && (!hasSentValues(s, live) || mayHaveAdded(s, live))) || !isReady(s, live) {
+	if key == "" || len(s.Hidden) > 0 {
+		return ""
+	}
+	isProven := s.proven || (hasSentValues(s, live) && !mayHaveAdded(s, live))
+	if !isProven || !isReady(s, live) {
 		return ""
 	}
 	return key + stamp(live, s.planner.Policy.Rules)
@@ -42,7 +46,8 @@ func newProof(s *subject, live map[string]any) string {
 // rememberUnchanged caches an object that was compared and is unchanged.
 func rememberUnchanged(s *subject) {
 	cache := s.planner.Verdicts
-	if cache == nil || s.Op != plan.OpNone || len(s.Hidden) > 0 || s.UID == "" || s.Unverified != "" || !isReady(s, s.Live) {
+	isVerifiedUnchanged := s.Op == plan.OpNone && len(s.Hidden) == 0 && s.UID != "" && s.Unverified == ""
+	if cache == nil || !isVerifiedUnchanged || !isReady(s, s.Live) {
 		return
 	}
 	key := inputKey(s)
@@ -133,7 +138,8 @@ func IsUntouched(e state.Entry, meta *unstructured.Unstructured, c *rules.Config
 
 // provableKey returns the input key if the record has the same content and a proof may be used.
 func provableKey(s *subject) string {
-	if s.planner.Refresh || s.Op == plan.OpError || !s.recorded || s.entry.UID == "" || s.entry.ContentHash != s.ContentHash || s.entry.Awaited {
+	matchesEntry := s.recorded && s.entry.UID != "" && s.entry.ContentHash == s.ContentHash
+	if s.planner.Refresh || s.Op == plan.OpError || !matchesEntry || s.entry.Awaited {
 		return ""
 	}
 	return inputKey(s)

@@ -48,7 +48,8 @@ func (f TakenOver) Keep(c Candidate) *Kept {
 func (f TakenOver) Owner(c Candidate) (tool, mark string) {
 	for _, m := range ownerMarks() {
 		value, _, _ := unstructured.NestedString(c.Live, "metadata", m.field, m.key)
-		if value == "" || (m.key == state.PartOfLabel && value == c.Entry.Label) || value == c.Entry.Marks[m.key] || f.ownsMark(c.Live, m) {
+		isRecordedMark := (m.key == state.PartOfLabel && value == c.Entry.Label) || value == c.Entry.Marks[m.key]
+		if value == "" || isRecordedMark || f.ownsMark(c.Live, m) {
 			continue
 		}
 		return m.tool, m.key + ": " + value

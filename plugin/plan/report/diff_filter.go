@@ -106,7 +106,8 @@ func (f DiffFilter) matches(o Object) bool {
 	if f.Not != nil && f.Not.matches(o) {
 		return false
 	}
-	if len(f.Ops) > 0 && !slices.ContainsFunc(f.Ops, func(w string) bool { return slices.Contains(parseKappOp(w), o.Op) }) {
+	matchesOp := func(w string) bool { return slices.Contains(parseKappOp(w), o.Op) }
+	if len(f.Ops) > 0 && !slices.ContainsFunc(f.Ops, matchesOp) {
 		return false
 	}
 	if f.NewResource != nil && (o.Op == plan.OpDelete || !f.NewResource.matches(o)) {

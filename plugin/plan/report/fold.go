@@ -80,7 +80,9 @@ func findEqualChanges(plans []*Plan) [][]place {
 // describeRoutineChange returns a text that is the same for equal changes. ok is false if the object
 // needs attention in each cluster, or if a masked value could hide a difference.
 func (o Object) describeRoutineChange() (text string, ok bool) {
-	if (o.Op != plan.OpCreate && o.Op != plan.OpUpdate) || o.Missing || o.Reason != "" || o.Unverified != "" || o.Info != "" || len(o.Notes)+len(o.Dependents)+len(o.WaitsFor) > 0 {
+	isPlainWrite := (o.Op == plan.OpCreate || o.Op == plan.OpUpdate) && !o.Missing
+	hasRemarks := o.Reason != "" || o.Unverified != "" || o.Info != "" || len(o.Notes)+len(o.Dependents)+len(o.WaitsFor) > 0
+	if !isPlainWrite || hasRemarks {
 		return "", false
 	}
 	text = fmt.Sprintf("%q", []string{o.APIVersion, o.Kind, o.Name, string(o.Op), o.OpStrategy})

@@ -48,7 +48,8 @@ func WithoutMarks(body map[string]any, but []Mark) map[string]any {
 
 // isHistory reports whether a path is a history annotation or a mark of another tool.
 func isHistory(p fieldpath.Path) bool {
-	if len(p) != 3 || p[0].FieldName == nil || p[1].FieldName == nil || p[2].FieldName == nil || *p[0].FieldName != "metadata" {
+	hasThreeNames := len(p) == 3 && p[0].FieldName != nil && p[1].FieldName != nil && p[2].FieldName != nil
+	if !hasThreeNames || *p[0].FieldName != "metadata" {
 		return false
 	}
 	at := Mark{*p[1].FieldName, *p[2].FieldName}

@@ -38,8 +38,9 @@ func (u Update) TakesOver() bool {
 		if u.Ownership.IsOurs(entry.Author) || !u.Ownership.Adopted(entry.Author) {
 			continue
 		}
+		isHeld := func(p fieldpath.Path) bool { return compare.Holds(entry.Fields, p) }
 		if containsPath(entry.Fields, moves) ||
-			slices.ContainsFunc(removed, func(p fieldpath.Path) bool { return compare.Holds(entry.Fields, p) }) {
+			slices.ContainsFunc(removed, isHeld) {
 			return true
 		}
 	}

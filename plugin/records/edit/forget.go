@@ -72,7 +72,8 @@ func (u untracking) write(ctx context.Context, client *cluster.Client, f invento
 		return nil
 	}
 	now, readErr := client.Get(ctx, f.Mapping, namespace, name)
-	if apierrors.IsNotFound(readErr) || (readErr == nil && (now.GetUID() != f.Object.GetUID() || now.GetLabels()[state.PartOfLabel] != label)) {
+	hasChanged := readErr == nil && (now.GetUID() != f.Object.GetUID() || now.GetLabels()[state.PartOfLabel] != label)
+	if apierrors.IsNotFound(readErr) || hasChanged {
 		return nil // a test in the patch failed because the object or its label has changed
 	}
 	return err

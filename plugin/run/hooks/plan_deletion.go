@@ -19,7 +19,8 @@ func (r Runner) PlanDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 	ref := desired.Object.Ref()
 	isSecret := object.IsSecret(desired.Object.Body)
 	keepsRunning := kinds.IsWorkload(ref) && ref.GroupKind() != kinds.Pod && !kinds.FindWorkload(ref.GroupKind()).Ends
-	if !slices.ContainsFunc(desired.DeletePolicies, desired.Deletes) || (!deletion.MayHoldData(ref) && !isSecret && !keepsRunning) {
+	isHarmless := !deletion.MayHoldData(ref) && !isSecret && !keepsRunning
+	if !slices.ContainsFunc(desired.DeletePolicies, desired.Deletes) || isHarmless {
 		return nil
 	}
 	h := &hook{Runner: r, Hook: desired, release: release}

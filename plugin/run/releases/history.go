@@ -133,10 +133,11 @@ func (s Set) FindNewlyEmpty() (files []string) {
 	for _, result := range s.Results {
 		rec := s.Records[result.Manifest]
 		for _, file := range result.EmptyValues {
-			if rec != nil && rec.Exists && s.Selected[result.Manifest] && slices.ContainsFunc(result.Releases, func(r build.Release) bool {
+			isNewlyEmpty := func(r build.Release) bool {
 				last, _ := rec.Rendering(r.Name, r.Namespace)
 				return last.Inputs != r.Inputs && !slices.Contains(last.EmptyFiles, filepath.Base(file))
-			}) {
+			}
+			if rec != nil && rec.Exists && s.Selected[result.Manifest] && slices.ContainsFunc(result.Releases, isNewlyEmpty) {
 				files = append(files, file)
 			}
 		}

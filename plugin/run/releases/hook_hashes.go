@@ -113,7 +113,14 @@ func (s Set) findChangedHooks(r Hooked) (changed []helm.Hook, isComparable bool)
 	}
 	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || (last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil))
 	for i, h := range r.Hooks {
-		if canRun(h) && ((!isComparable && last.Inputs != r.Inputs) || (isComparable && !s.isHookRecorded(last.Hooks.Hashes, r.Release, i))) {
+		if !canRun(h) {
+			continue
+		}
+		isChanged := last.Inputs != r.Inputs
+		if isComparable {
+			isChanged = !s.isHookRecorded(last.Hooks.Hashes, r.Release, i)
+		}
+		if isChanged {
 			changed = append(changed, h)
 		}
 	}

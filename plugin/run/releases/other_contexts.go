@@ -17,10 +17,11 @@ func (s Set) WarnAboutOtherContexts() (found bool) {
 			continue
 		}
 		for _, other := range result.OtherContexts {
-			if slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+			isOnlyInOther := func(e state.Entry) bool {
 				has := func(r build.Release) bool { return contains(r, e.Key.Ref()) }
 				return has(other) && !slices.ContainsFunc(result.Releases, has)
-			}) {
+			}
+			if slices.ContainsFunc(rec.Entries, isOnlyInOther) {
 				s.Remarks.AddWarning("manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
 					"To delete its objects, disable the release for one run", result.Manifest, other.Name)
 				found = true

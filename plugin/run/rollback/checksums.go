@@ -32,7 +32,8 @@ func listChecksums(ref object.Ref, body map[string]any) (keys []string) {
 	}
 	for key, value := range readPodAnnotations(ref, body) {
 		text, _ := value.(string)
-		if (checksumKey.MatchString(key) || sha256Text.MatchString(text)) && !sourceKey.MatchString(key) && !mask.IsKeyed(value) {
+		looksLikeChecksum := checksumKey.MatchString(key) || sha256Text.MatchString(text)
+		if looksLikeChecksum && !sourceKey.MatchString(key) && !mask.IsKeyed(value) {
 			keys = append(keys, key)
 		}
 	}

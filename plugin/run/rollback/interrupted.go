@@ -30,7 +30,10 @@ type Interrupted struct {
 func FindInterrupted(past *history.History, number int, isApply func(history.Revision) bool) (*Interrupted, error) {
 	earlier := slice.Filter(past.Revisions, func(r history.Revision) bool { return r.Number < number })
 	first := len(earlier)
-	for first > 0 && earlier[first-1].Result == history.Interrupted && earlier[first-1].Imported == "" && isApply(earlier[first-1]) {
+	isInterruptedApply := func(r history.Revision) bool {
+		return r.Result == history.Interrupted && r.Imported == "" && isApply(r)
+	}
+	for first > 0 && isInterruptedApply(earlier[first-1]) {
 		first--
 	}
 	if first == len(earlier) {

@@ -89,7 +89,8 @@ func (w *Writer) Import(r Revision, entries []state.Entry) {
 		recorded, _ := rec.Find(e.Key.Ref())
 		return recorded.ContentHash == ""
 	})
-	if len(entries) == 0 || slices.ContainsFunc(w.history.Revisions, func(old Revision) bool { return old.Imported == r.Imported }) {
+	isSameImport := func(old Revision) bool { return old.Imported == r.Imported }
+	if len(entries) == 0 || slices.ContainsFunc(w.history.Revisions, isSameImport) {
 		return
 	}
 	w.history.add(r, slices.Concat(rec.Entries, entries))
@@ -102,7 +103,9 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 	h := w.history
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
-	if r.Counts != (Counts{}) || changes != (Counts{}) || (exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r))) {
+	hasChanges := r.Counts != (Counts{}) || changes != (Counts{})
+	differsFromLast := exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r))
+	if hasChanges || differsFromLast {
 		r.Number = w.record.Record().LastRun.Revision + 1
 		r.Result = Running
 		h.add(r, planned)

@@ -160,10 +160,11 @@ var numberLike = regexp.MustCompile(`^[-+.]*\w[-+.\w]*$`)
 
 // unusualSource returns a scalar as YAML if only kubectl's parser can decide its value, or "".
 func unusualSource(n *Node) string {
+	typeTags := []string{"!!bool", "!!int", "!!float", "!!null", "!!timestamp", "!!binary"}
 	switch {
 	case isPlain(n) && classify(n.Value) == unusual && numberLike.MatchString(n.Value):
 		return n.Value
-	case n.Style&yaml.TaggedStyle != 0 && slices.Contains([]string{"!!bool", "!!int", "!!float", "!!null", "!!timestamp", "!!binary"}, n.Tag):
+	case n.Style&yaml.TaggedStyle != 0 && slices.Contains(typeTags, n.Tag):
 		return n.Tag + " " + doubleQuoted(n.Value)
 	}
 	return ""

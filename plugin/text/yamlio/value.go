@@ -89,7 +89,7 @@ func (r *Reader) readSimpleMapping(n *Node, at *path) map[string]any {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i]
 		m[key.Value] = nil
-		if len(m) <= i/2 || key.Kind != ScalarNode || key.Style != 0 || isMergeKey(key) || classify(key.Value) != textScalar {
+		if len(m) <= i/2 || !isPlainTextKey(key) {
 			return nil
 		}
 	}
@@ -147,4 +147,8 @@ func askKubectl(format string, args ...any) (value any, err error) {
 		return err
 	})
 	return value, err
+}
+
+func isPlainTextKey(key *Node) bool {
+	return key.Kind == ScalarNode && key.Style == 0 && !isMergeKey(key) && classify(key.Value) == textScalar
 }

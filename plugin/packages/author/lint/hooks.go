@@ -47,7 +47,9 @@ func explainBlindBinding(p *Package, c *binding.Config, k binding.Kubernetes) st
 		return fmt.Sprintf("%s has no kind %s", k.APIVersion, k.Kind)
 	}
 	for _, f := range k.Fields {
-		if f.Field == "metadata.namespace" && f.Equal && len(k.Namespaces) > 0 && k.NamespaceLabels == nil && !slices.Contains(k.Namespaces, f.Value) {
+		selectsNamespace := f.Field == "metadata.namespace" && f.Equal
+		hasFixedNamespaces := len(k.Namespaces) > 0 && k.NamespaceLabels == nil
+		if selectsNamespace && hasFixedNamespaces && !slices.Contains(k.Namespaces, f.Value) {
 			return "its fieldSelector names a namespace that the hook can't read"
 		}
 	}

@@ -27,7 +27,8 @@ func Load(ctx context.Context, set *hook.Set, data []byte, file, namespace strin
 	r := &recording{Reader: yamlio.Reader{File: file, Dialect: yamlio.Data}, set: set, all: map[string]map[string]snapshot.Snapshot{}}
 	// Unlike an object, a recording has neither apiVersion nor kind.
 	root := r.Document(data)
-	if root != nil && root.Kind == yamlio.MappingNode && yamlio.IsNull(r.Lookup(root, "apiVersion")) && yamlio.IsNull(r.Lookup(root, "kind")) {
+	isPlainMapping := root != nil && root.Kind == yamlio.MappingNode && yamlio.IsNull(r.Lookup(root, "apiVersion")) && yamlio.IsNull(r.Lookup(root, "kind"))
+	if isPlainMapping {
 		return r.load(ctx, root)
 	}
 	loaded, err := yamlio.Load(bytes.NewReader(data), file)

@@ -105,8 +105,10 @@ func build(fsys fs.FS, d bundle.Definition, version string, o Options) (*Images,
 func (fs files) metadata(version string) (files, error) {
 	var some files
 	for _, f := range fs {
-		if f.name == bundle.DefinitionFile || f.name == bundle.ChangelogFile ||
-			strings.HasPrefix(f.name, "openapi/") || strings.HasPrefix(f.name, "docs/") {
+		isDescription := f.name == bundle.DefinitionFile || f.name == bundle.ChangelogFile
+		isInDescribingFolder := strings.HasPrefix(f.name, "openapi/") || strings.HasPrefix(f.name, "docs/")
+		if isDescription ||
+			isInDescribingFolder {
 			some = append(some, f)
 		}
 	}

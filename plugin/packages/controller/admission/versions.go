@@ -42,7 +42,11 @@ func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Response
 	case format < latest && s.Settings != nil:
 		out.Warnings = append(out.Warnings, fmt.Sprintf("spec.settings is read as settingsVersion %d and converted to %d", format, latest))
 	}
-	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName || (!j.changesVersion() && j.Old.Spec.Update.Automatic() == s.Update.Automatic()) {
+	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName {
+		return out
+	}
+	keepsVersionAndPolicy := !j.changesVersion() && j.Old.Spec.Update.Automatic() == s.Update.Automatic()
+	if keepsVersionAndPolicy {
 		return out
 	}
 	r := update.Check(update.ReadVersion(j.installed), update.ReadVersion(version))

@@ -44,7 +44,8 @@ func Decide(before *Desired, now Desired) []Occurrence {
 	if before == nil {
 		return []Occurrence{{NewVersion, string(DesiredChanged)}}
 	}
-	if before.Repository != now.Repository || before.Package != now.Package || before.Version != now.Version || before.Edit != now.Edit {
+	hasOtherSource := before.Repository != now.Repository || before.Package != now.Package || before.Version != now.Version || before.Edit != now.Edit
+	if hasOtherSource {
 		return []Occurrence{{NewVersion, string(VersionChanged)}}
 	}
 	var all []Occurrence
@@ -52,12 +53,16 @@ func Decide(before *Desired, now Desired) []Occurrence {
 		all = append(all, Occurrence{NewSource, string(DesiredChanged)})
 	}
 	switch {
-	case !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) || before.Format != now.Format || !reflect.DeepEqual(before.Sizes, now.Sizes):
+	case hasOtherSettings(before, now):
 		all = append(all, Occurrence{NewSpec, string(SettingsChanged)})
 	case before.Maintenance != now.Maintenance:
 		all = append(all, Occurrence{NewSpec, string(MaintenanceChanged)})
 	}
 	return all
+}
+
+func hasOtherSettings(before *Desired, now Desired) bool {
+	return !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) || before.Format != now.Format || !reflect.DeepEqual(before.Sizes, now.Sizes)
 }
 
 // orEmpty makes nil settings equal to {}.

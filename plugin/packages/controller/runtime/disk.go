@@ -116,7 +116,11 @@ func (d *disk) setLink(name, dir string) error {
 // package and version.
 func (d *disk) find(of Desired) (dir string, ok bool) {
 	dir, err := os.Readlink(d.linkPath(of.InstanceName()))
-	if err != nil || filepath.Dir(dir) != d.packageDir(of) || !strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@") {
+	if err != nil {
+		return "", false
+	}
+	isOfVersion := filepath.Dir(dir) == d.packageDir(of) && strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@")
+	if !isOfVersion {
 		return "", false
 	}
 	info, err := os.Stat(dir)

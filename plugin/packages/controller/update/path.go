@@ -89,8 +89,9 @@ func (all Versions) Status(app *api.Application, settled bool) *api.UpdateStatus
 	old := app.Status.Update
 	if policy.Automatic() {
 		path := all.Path(at, policy.Mode)
+		isChosen := func(v Version) bool { return v.Name == old.AutomaticVersion }
 		switch {
-		case old != nil && slices.ContainsFunc(all.listNewer(at, policy.Mode), func(v Version) bool { return v.Name == old.AutomaticVersion }):
+		case old != nil && slices.ContainsFunc(all.listNewer(at, policy.Mode), isChosen):
 			at = old.AutomaticVersion
 		case settled && len(path) > 0:
 			at = path[0]

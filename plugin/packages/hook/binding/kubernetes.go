@@ -83,7 +83,8 @@ func (r *kubernetesReading) check(sound bool) {
 	}
 	r.checkWaiting()
 	r.checkFull()
-	if len(k.Names) > 0 && slices.ContainsFunc(k.Fields, func(f FieldRequirement) bool { return f.Field == "metadata.name" }) {
+	selectsName := func(f FieldRequirement) bool { return f.Field == "metadata.name" }
+	if len(k.Names) > 0 && slices.ContainsFunc(k.Fields, selectsName) {
 		r.fail(yamlio.Join(r.at, "fieldSelector"), "metadata.name and nameSelector can't be used together")
 	}
 	if r.batch && k.Group == "" {

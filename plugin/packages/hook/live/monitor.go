@@ -105,7 +105,8 @@ func (m *Monitor) listHooks() []*hook.Hook { return slices.Concat(m.Set.Hooks, m
 
 func (m *Monitor) findNamespaces(ctx context.Context) error {
 	byLabels := func(k binding.Kubernetes) bool { return k.NamespaceLabels != nil }
-	if !slices.ContainsFunc(m.listHooks(), func(h *hook.Hook) bool { return slices.ContainsFunc(h.Config.Kubernetes, byLabels) }) {
+	selectsByLabels := func(h *hook.Hook) bool { return slices.ContainsFunc(h.Config.Kubernetes, byLabels) }
+	if !slices.ContainsFunc(m.listHooks(), selectsByLabels) {
 		return nil
 	}
 	found, err := m.Kinds.Discovery.Mapping(ctx, kinds.Namespace, "v1")

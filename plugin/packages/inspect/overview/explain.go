@@ -71,6 +71,7 @@ func steps() []step {
 func Explain(o *report.Overview, program string) *report.Explanation {
 	e := explain(o)
 	right := adviseOnRight(e.Why)
+	awaitsRetry := func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }
 	switch {
 	case o.Unattended:
 		e.Next = startController
@@ -80,7 +81,7 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 		e.Next = "The application is ready, and a hook is running. " + follow
 	case e.Next == nothing && len(e.Warnings) > 0:
 		e.Next = `The application is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
-	case !pending(o) && slices.ContainsFunc(o.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }):
+	case !pending(o) && slices.ContainsFunc(o.Queue, awaitsRetry):
 		e.Next += retry
 	}
 	if o.IsDev {
@@ -110,9 +111,10 @@ func explain(o *report.Overview) *report.Explanation {
 		e.Why = o.Message
 		e.AwaitsWorkloads = !pending(o) && !o.Unattended
 		e.Next = cmp.Or(o.Tip, startController)
-		if slices.ContainsFunc(o.Conditions, func(c report.Condition) bool {
+		isNotFound := func(c report.Condition) bool {
 			return c.Reason == status.ReasonPackageNotFound || c.Reason == status.ReasonVersionNotFound
-		}) {
+		}
+		if slices.ContainsFunc(o.Conditions, isNotFound) {
 			e.Next += ` "PROGRAM packages scan REPOSITORY" scans for new versions now.`
 		}
 		if o.State == string(api.StateReady) {
@@ -245,12 +247,13 @@ func pending(o *report.Overview) bool {
 // stateOf returns the state of a step. behind means that an earlier step isn't done yet.
 func stateOf(o *report.Overview, s step, behind bool) string {
 	c, known := find(o.Conditions, string(s.condition))
+	hasFailedCondition := known && c.Status == "False" && c.Reason != status.ReasonApplyingManifests && c.Reason != status.ReasonUninstalling
 	switch {
 	case behind:
 		return Waiting
 	case known && isTrue(c):
 		return Done
-	case head(o, s).Error != "" || (known && c.Status == "False" && c.Reason != status.ReasonApplyingManifests && c.Reason != status.ReasonUninstalling):
+	case head(o, s).Error != "" || hasFailedCondition:
 		return Failed
 	case head(o, s).Name != "" || known:
 		return Underway

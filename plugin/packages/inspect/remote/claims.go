@@ -45,7 +45,8 @@ func PreviewClaims(ctx context.Context, c debug.Client, live, desired map[string
 }
 
 func listLostClaims(preview *planreport.Plan) ([]string, error) {
-	if len(preview.Leftover) > 0 || slices.ContainsFunc(preview.Objects, func(o planreport.Object) bool { return o.Op == plan.OpError }) {
+	hasFailed := func(o planreport.Object) bool { return o.Op == plan.OpError }
+	if len(preview.Leftover) > 0 || slices.ContainsFunc(preview.Objects, hasFailed) {
 		return nil, errors.New(`the packages controller can't compare all objects: see "packages diff"`)
 	}
 	names := sets.New[string]()

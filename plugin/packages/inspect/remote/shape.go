@@ -130,7 +130,8 @@ func definitionOf(definition map[string]any) map[string]any {
 func modulesOf(modules map[string]any) map[string]any {
 	for key, value := range modules {
 		text, ok := value.(string)
-		if (!ok && value != nil) || (slices.Contains([]string{"mandatory", "conditional", "anyOf", "noneOf"}, key) && text == "") {
+		groupKeys := []string{"mandatory", "conditional", "anyOf", "noneOf"}
+		if (!ok && value != nil) || (slices.Contains(groupKeys, key) && text == "") {
 			return modules
 		}
 	}
