@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -24,7 +23,10 @@ func (a attempt) write() attemptReport {
 		rep.reason = dying
 		return rep
 	}
-	if err := cmp.Or(a.deleteOrphans(), a.resolveMapping(&rep)); err != nil {
+	if err := a.deleteOrphans(); err != nil {
+		return a.reportFailure(rep, err)
+	}
+	if err := a.resolveMapping(&rep); err != nil {
 		return a.reportFailure(rep, err)
 	}
 	for again := 0; ; again++ {

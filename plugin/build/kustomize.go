@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -74,7 +73,10 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		return content{}, ctx.Err()
 	}
 	if err != nil {
-		return content{}, markUnavailable(read.explain(cmp.Or(disk.readErr, err)), fetched || IsUnavailable(disk.readErr))
+		if disk.readErr != nil {
+			err = disk.readErr
+		}
+		return content{}, markUnavailable(read.explain(err), fetched || IsUnavailable(disk.readErr))
 	}
 	set, err := read.loadOutput(built)
 	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted)

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -161,7 +160,10 @@ func readEnvironments(ctx context.Context, env *cli.Env, names []string, output 
 		sections = append(sections, printers.Section{Environments: []string{o.name}, Print: o.env.Result.Print})
 	}
 	printText := func(p printers.Options) error { return printers.PrintSections(sections, false, p) }
-	return cmp.Or(env.PrintResult(output, toResults(ctx, all), printText), joinFailures(ctx, all))
+	if err := env.PrintResult(output, toResults(ctx, all), printText); err != nil {
+		return err
+	}
+	return joinFailures(ctx, all)
 }
 
 // toResults returns the outcomes as data.

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,7 +42,10 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 	question := askForEach(names, runs)
 	if question != "" && !o.run.Agreed {
 		answer, err := env.Prompt(ctx, question)
-		if err = cmp.Or(err, cli.CheckAnswer(answer)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := cli.CheckAnswer(answer); err != nil {
 			return err
 		}
 	}

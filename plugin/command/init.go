@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -119,7 +118,10 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 			err = writeNewFile(o.file, head+listManifests(found, false), true)
 		}
 	}
-	if err = cmp.Or(err, ctx.Err()); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := ctx.Err(); err != nil {
 		return err
 	}
 	for _, m := range found {

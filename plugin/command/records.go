@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -135,10 +134,16 @@ func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, use target
 		return nil, nil, err
 	}
 	rec, err := k.FindByName(ctx, use, word)
-	if err == nil && !rec.Exists {
-		err = cmp.Or(k.RefuseIfElsewhere(ctx, rec, ""), explainMissing(rec))
+	if err != nil {
+		return k, rec, err
 	}
-	return k, rec, err
+	if rec.Exists {
+		return k, rec, nil
+	}
+	if err := k.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+		return k, rec, err
+	}
+	return k, rec, explainMissing(rec)
 }
 
 func explainMissing(rec *state.Record) error {

@@ -71,7 +71,10 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if next.Address() == old.Address() {
 		return sameNameErr
 	}
-	if err := cmp.Or(edit.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
+	if err := edit.CheckRenamable(old); err != nil {
+		return err
+	}
+	if err := refuseOtherRecord(old, next); err != nil {
 		return err
 	}
 	hasOldName := func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }
@@ -106,7 +109,10 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 	manifest, environment, _ := strings.Cut(name, "/")
 	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Qualifier: cmp.Or(environment, o.source.Environment)}, "")
 	if old == nil {
-		return cmp.Or(err, notFoundErr)
+		if err != nil {
+			return err
+		}
+		return notFoundErr
 	}
 	next, err := k.FindDestination(ctx, manifest, old.Qualifier)
 	if err != nil {

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -112,7 +111,10 @@ func (o *statusOptions) validate() error {
 // read returns the records and their first status. set.Drift says that the view is the overview.
 func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, []facts.ManifestStatus, error) {
 	isOverview, err := isChangesView(env, o.view)
-	if err = cmp.Or(err, o.validate()); err != nil {
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := o.validate(); err != nil {
 		return nil, nil, err
 	}
 	set, object, err := o.records.findWithObject(ctx, env, o.object)

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -79,9 +78,18 @@ func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *insp
 		})
 	}
 	if watching.Err() != nil { // ctx has no error after q
-		err = cmp.Or(ctx.Err(), lastErr)
+		err = ctx.Err()
+		if err == nil {
+			err = lastErr
+		}
 	}
 	closeErr := screen.Close()
 	printErr := o.print(env, set, last)
-	return last, cmp.Or(err, closeErr, printErr)
+	if err != nil {
+		return last, err
+	}
+	if closeErr != nil {
+		return last, closeErr
+	}
+	return last, printErr
 }

@@ -1,7 +1,6 @@
 package git
 
 import (
-	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
@@ -46,7 +45,10 @@ func (t *Tree) write(n *node, to string) error {
 	switch {
 	case n.mode&fs.ModeSymlink != 0:
 		target, err := n.readLink()
-		return cmp.Or(err, os.Symlink(target, to))
+		if err != nil {
+			return err
+		}
+		return os.Symlink(target, to)
 	case n.mode.IsRegular():
 		read := n.readContent
 		if n.repository == nil {
@@ -61,7 +63,10 @@ func (t *Tree) write(n *node, to string) error {
 		return nil
 	}
 	children, err := t.listChildren(n)
-	err = cmp.Or(err, os.MkdirAll(to, 0o700))
+	if err != nil {
+		return err
+	}
+	err = os.MkdirAll(to, 0o700)
 	for _, child := range children {
 		if err == nil {
 			err = t.write(child, filepath.Join(to, child.Name()))

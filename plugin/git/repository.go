@@ -2,7 +2,6 @@ package git
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -132,7 +131,10 @@ func (r *repository) ask(question string, fields int, args ...string) (answer []
 		answer = append(answer, strings.TrimSuffix(field, end))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("git %s: %w", args[0], cmp.Or(r.stop(args[0]), err))
+		if stopErr := r.stop(args[0]); stopErr != nil {
+			err = stopErr
+		}
+		return nil, fmt.Errorf("git %s: %w", args[0], err)
 	}
 	return answer, nil
 }

@@ -2,7 +2,6 @@ package git
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -87,7 +86,9 @@ func visit[T any](t *Tree, operation, path string, do func(*node) (T, error)) (r
 	}
 	if err != nil && !errors.Is(err, syscall.EISDIR) {
 		err = fmt.Errorf("%s: %w", path, err)
-		t.err = cmp.Or(t.err, err)
+		if t.err == nil {
+			t.err = err
+		}
 	}
 	return result, err
 }

@@ -178,7 +178,10 @@ func (b *baseline) checkRevision(ctx context.Context, old side, buildErr error) 
 	if b.revision == nil {
 		return buildErr
 	}
-	err := cmp.Or(ctx.Err(), b.revision.Err())
+	err := ctx.Err()
+	if err == nil {
+		err = b.revision.Err()
+	}
 	if err != nil && !old.lacksUnselected {
 		return err
 	}

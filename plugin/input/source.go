@@ -2,7 +2,6 @@ package input
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -201,7 +200,10 @@ func (s Source) IsTazunaFile(path string) (bool, error) {
 	}
 	info, err := s.revision.Stat(path)
 	if err != nil {
-		return false, fmt.Errorf("read -f %s: %w", path, cmp.Or(errors.Unwrap(err), err)) // without the second copy of the path
+		if innerErr := errors.Unwrap(err); innerErr != nil {
+			err = innerErr // without the second copy of the path
+		}
+		return false, fmt.Errorf("read -f %s: %w", path, err)
 	}
 	if info.IsDir() {
 		return false, nil

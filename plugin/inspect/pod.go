@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -72,7 +71,9 @@ func (r *Set) findOwnedPod(ctx context.Context, records []*state.Record) (found 
 			key := state.Key{Manifest: owners[owner].Manifest, Version: "v1", Kind: ref.Kind, Namespace: ref.Namespace, Name: name}
 			return &ownedPod{key, owner, owners[owner].Address()}, nil
 		}
-		readErr = cmp.Or(readErr, err)
+		if readErr == nil {
+			readErr = err
+		}
 	}
 	return nil, readErr
 }

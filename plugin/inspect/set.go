@@ -97,7 +97,10 @@ func Find(ctx context.Context, loader *input.Loader, s input.Source, scope Scope
 		return r, err
 	}
 	if teamErr := r.addTeams(ctx, namespace, names); teamErr != nil {
-		return nil, cmp.Or(err, teamErr)
+		if err != nil {
+			return nil, err
+		}
+		return nil, teamErr
 	}
 	if err != nil && slices.ContainsFunc(r.Records, r.IsOfTeam) && isMissingOrForbidden(err) {
 		loader.Note("only the records in teams' namespaces are shown. In namespace %s: %v", r.Store.Home, err)

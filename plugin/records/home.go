@@ -47,7 +47,9 @@ func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace 
 		if readErr == nil && rec.Exists && (home != "" || slices.Contains(rec.Namespaces(), k.Store.Home.String())) {
 			return rec, nil
 		}
-		err = cmp.Or(err, readErr)
+		if err == nil {
+			err = readErr
+		}
 	}
 	if apierrors.IsForbidden(err) {
 		return nil, nil

@@ -1,7 +1,6 @@
 package packages
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -44,8 +43,11 @@ func Replay(r *report.Replay, o printers.Options) error {
 		p.Note(printers.CleanCell("from --values: " + strings.Join(r.Given, ", ")))
 	}
 	recorded, err := object.DecodeJSON([]byte(report.ValueText(run.Result)))
-	replayed, decodeErr := object.DecodeJSON([]byte(report.ValueText(r.Replayed)))
-	if err = cmp.Or(err, decodeErr); err != nil {
+	if err != nil {
+		return err
+	}
+	replayed, err := object.DecodeJSON([]byte(report.ValueText(r.Replayed)))
+	if err != nil {
 		return err
 	}
 	if object.Equal(recorded, replayed) {
@@ -53,7 +55,11 @@ func Replay(r *report.Replay, o printers.Options) error {
 	} else {
 		err = p.bodies("@@ - recorded, + replayed @@", recorded, replayed)
 	}
-	return cmp.Or(err, p.Flush())
+	flushErr := p.Flush()
+	if err != nil {
+		return err
+	}
+	return flushErr
 }
 
 // PrintValues prints the values of an application with their origins.

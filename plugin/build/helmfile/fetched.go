@@ -1,7 +1,6 @@
 package helmfile
 
 import (
-	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -91,7 +90,10 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 	}
 	file := filepath.Join(p.dir, "addresses.yaml")
 	text, err := json.Marshal(map[string]any{"resolved": addresses})
-	if err := cmp.Or(err, os.WriteFile(file, text, 0o600)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(file, text, 0o600); err != nil {
 		return nil, err
 	}
 	// An address can have a relative path. If helmfile reads several files, it doesn't enter their directory.
@@ -112,7 +114,10 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 		all = append(all, first...)
 	}
 	if len(all) == 0 {
-		return nil, cmp.Or(ctx.Err(), errors.New("helmfile failed to resolve it a second time"))
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		return nil, errors.New("helmfile failed to resolve it a second time")
 	}
 	return all, nil
 }

@@ -134,7 +134,10 @@ func (p Program) runOnFile(ctx context.Context, in *inputs, command string, flag
 	if len(p.Vars.all) > 0 {
 		file := filepath.Join(p.dir, "vars.yaml")
 		vars, err := json.Marshal(p.Vars.all)
-		if err := cmp.Or(err, os.WriteFile(file, vars, 0o600)); err != nil {
+		if err != nil {
+			return nil, err
+		}
+		if err := os.WriteFile(file, vars, 0o600); err != nil {
 			return nil, err
 		}
 		args = append(args, "--state-values-file="+file)

@@ -1,7 +1,6 @@
 package override
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -54,7 +53,9 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 		if _, isRead := files[string(path)]; !isRead {
 			data, err := read(string(path))
 			files[string(path)] = string(data)
-			readErr = cmp.Or(readErr, err)
+			if readErr == nil {
+				readErr = err
+			}
 		}
 		return files[string(path)], readErr
 	}
@@ -77,7 +78,10 @@ func ParseValues(f Flags, read func(path string) ([]byte, error)) (Values, error
 	flags := map[string]string{}
 	for _, s := range v.setters {
 		own := map[string]any{}
-		err = cmp.Or(err, s.apply(own))
+		setErr := s.apply(own)
+		if err == nil {
+			err = setErr
+		}
 		for _, key := range appendKeys(nil, Key{}, own, false) {
 			flags[key.Key] = s.flag
 		}

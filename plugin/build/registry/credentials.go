@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,7 +88,9 @@ func (c *Client) findCredential(ctx context.Context, host string, position int) 
 	var readErr error
 	for _, s := range stores {
 		found, err := s.find(ctx, host)
-		readErr = cmp.Or(readErr, err)
+		if readErr == nil {
+			readErr = err
+		}
 		if found != auth.EmptyCredential && !slices.Contains(all, found) {
 			all = append(all, found)
 		}

@@ -123,5 +123,8 @@ func (r *Reader) listScope(ctx context.Context, s links.Scope) (items []*unstruc
 		}
 	}
 	items, narrowErr := r.ListKind(ctx, s.Kind, s.Namespace)
-	return items, s, cmp.Or(narrowErr, err)
+	if narrowErr != nil {
+		return items, s, narrowErr
+	}
+	return items, s, err
 }

@@ -1,7 +1,6 @@
 package pods
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -106,7 +105,9 @@ func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (
 		}
 		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{Namespace: app.Namespace, LabelSelector: kinds.InstanceLabel + "=" + app.Name})
 		all = append(all, found.items...)
-		readErr = cmp.Or(readErr, err)
+		if readErr == nil {
+			readErr = err
+		}
 	}
 	return all, readErr
 }

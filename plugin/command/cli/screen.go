@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -141,5 +140,11 @@ func (s *Screen) draw(layout Layout) {
 	if err == nil && layout != nil {
 		lines = layout.Lines(options, max(s.height-1, 1), s.hasKeys) // the cursor needs a row
 	}
-	s.err = cmp.Or(s.err, err, s.text.Draw(lines, s.width))
+	drawErr := s.text.Draw(lines, s.width)
+	if err == nil {
+		err = drawErr
+	}
+	if s.err == nil {
+		s.err = err
+	}
 }

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -112,7 +111,10 @@ func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr erro
 	}
 	lines, err := f.Logs.Tail(ctx, podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}, t.Previous, logLines)
 	if err != nil {
-		return nil, []string{podlog.DescribeError(cmp.Or(unlockErr, err))}
+		if unlockErr != nil {
+			err = unlockErr
+		}
+		return nil, []string{podlog.DescribeError(err)}
 	}
 	for i, line := range lines { // they are masked, so they may be cut
 		if len(line) > maxShownBytes {

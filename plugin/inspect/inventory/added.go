@@ -55,7 +55,10 @@ func (c Comparison) findAdded(ctx context.Context, rec *state.Record, e state.En
 		// Only if our fields match the hash, no person has taken over a field of the files.
 		same, reason, err := c.newHashed(rec).IsUnchanged(ctx, f.Mapping, f.Object, e)
 		if !same {
-			return nil, cmp.Or(err, errors.New(reason))
+			if err != nil {
+				return nil, err
+			}
+			return nil, errors.New(reason)
 		}
 	}
 	search.Schema, err = c.Client.Schema(ctx, f.Mapping.GVK)

@@ -1,7 +1,6 @@
 package logs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +27,12 @@ func (r *Reader) keepMasked(ctx context.Context, containers []*container) []*con
 	recordedErr := r.hideRecorded(ctx)
 	return slice.Filter(containers, func(c *container) bool {
 		body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c.pod)
-		err = cmp.Or(err, r.logs.Unlock(ctx, live, &unstructured.Unstructured{Object: body}), recordedErr)
+		if err == nil {
+			err = r.logs.Unlock(ctx, live, &unstructured.Unstructured{Object: body})
+		}
+		if err == nil {
+			err = recordedErr
+		}
 		if err != nil {
 			r.failed = true
 			c.hasFailed = true

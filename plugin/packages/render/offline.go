@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,8 +107,10 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 		p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{})
 		if err != nil {
 			_, defaultsErr := p.Sources.Settings(ctx, map[string]any{}, values.Change{})
-			noExampleErr := fmt.Errorf("%w: %s", ErrNoExample, err.Error())
-			return cmp.Or(keepSharedFaults(err, defaultsErr), noExampleErr)
+			if sharedErr := keepSharedFaults(err, defaultsErr); sharedErr != nil {
+				return sharedErr
+			}
+			return fmt.Errorf("%w: %s", ErrNoExample, err.Error())
 		}
 	}
 	if err != nil {

@@ -78,7 +78,9 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 		index = map[trait][]departed{}
 		for _, ref := range slices.SortedStableFunc(slices.Values(d.refs[at]), func(a, b object.Ref) int { return cmp.Compare(a.Name, b.Name) }) {
 			body, err := d.findBefore(ctx, ref)
-			readErr = cmp.Or(readErr, err)
+			if readErr == nil {
+				readErr = err
+			}
 			for _, t := range d.listTraits(ref, body, beforePlan) {
 				index[t] = append(index[t], departed{ref, body, t.kinship})
 			}

@@ -110,7 +110,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 			stopped[found.ref] = stopped[found.ref] || found.stopsPods
 			e := w.newEffect(c.name, found)
 			key := [2]string{e.Type, e.Message}
-			if !seen[key] && !errors.Is(cmp.Or(found.errs...), errNoCluster) {
+			if !seen[key] && !found.needsCluster() {
 				seen[key] = true
 				out = append(out, e)
 			}
@@ -253,3 +253,13 @@ func CheckAnnotations(p *plan.Plan) []string {
 
 // maxNames limits the names in one message.
 const maxNames = 3
+
+// needsCluster reports whether the first failed read only says that the run has no cluster.
+func (f finding) needsCluster() bool {
+	for _, err := range f.errs {
+		if err != nil {
+			return errors.Is(err, errNoCluster)
+		}
+	}
+	return false
+}

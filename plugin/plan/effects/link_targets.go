@@ -1,7 +1,6 @@
 package effects
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -95,7 +94,9 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 		key := listKey{kind: l.Target.GroupKind(), namespace: namespace}
 		all, err := s.selectable.Get(key, func() (map[moment]*backends, error) { return s.listSelectable(ctx, key) })
 		r.targets = append(r.targets, all[at].index.Find(l.Selector)...)
-		readErr = cmp.Or(readErr, err)
+		if readErr == nil {
+			readErr = err
+		}
 	}
 	r.works = slices.ContainsFunc(r.targets, func(b backend) bool { return l.Port == "" || b.ports.Has(l.Port) })
 	kind := l.Target.Kind

@@ -101,9 +101,12 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 	if len(namespaces) == 0 {
 		return nil
 	}
-	wide, wideErr := s.listBefore(ctx, kinds.ClusterRoleBinding, "")
+	wide, err := s.listBefore(ctx, kinds.ClusterRoleBinding, "")
 	narrow, narrowErr := s.listBefore(ctx, kinds.RoleBinding, "")
-	if s.hasFailed(cmp.Or(wideErr, narrowErr)) {
+	if err == nil {
+		err = narrowErr
+	}
+	if s.hasFailed(err) {
 		return nil
 	}
 	before, after := s.indexGrants(wide, narrow)

@@ -102,8 +102,9 @@ func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, sus
 		maps.Copy(all, found)
 		if namespace == "" && err == nil && clusterErr == nil {
 			break // the list covers all namespaces
-		} else if namespace == "" {
-			err = cmp.Or(clusterErr, err)
+		}
+		if namespace == "" && clusterErr != nil {
+			err = clusterErr
 		}
 		for _, c := range roles {
 			if err != nil {

@@ -101,13 +101,17 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 	for i := 0; i < len(role.parts); i++ {
 		body, err := s.find(ctx, role.parts[i])
 		selectors := fields.MapsAt(fields.MapAt(body, "aggregationRule"), "clusterRoleSelectors")
-		role.err = cmp.Or(role.err, err)
+		if role.err == nil {
+			role.err = err
+		}
 		if len(selectors) == 0 {
 			role.rules = append(role.rules, readRules(body)...)
 			continue
 		}
 		all, err := s.list(ctx, kinds.ClusterRole, "")
-		role.err = cmp.Or(role.err, err)
+		if role.err == nil {
+			role.err = err
+		}
 		for _, part := range selectRoles(all, selectors) {
 			if !isPart[part] {
 				role.parts = append(role.parts, part)

@@ -169,7 +169,10 @@ func newSubject(ctx context.Context, p *Planner, run *runFacts, in Input, o obje
 	if err == nil {
 		err = findMapping(ctx, s)
 	}
-	if err = cmp.Or(err, checkSize(o.Body)); err != nil {
+	if err == nil {
+		err = checkSize(o.Body)
+	}
+	if err != nil {
 		s.failAtOrigin(err)
 	} else if reason, refused := in.Refused[ref]; refused {
 		s.SetOp(plan.OpRefuse, reason)

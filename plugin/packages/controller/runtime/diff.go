@@ -1,7 +1,6 @@
 package runtime
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,7 +55,10 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 		},
 	})
 	if err != nil {
-		return c, cmp.Or(renderErr, err)
+		if renderErr != nil {
+			return c, renderErr
+		}
+		return c, err
 	}
 	p := c.Plan
 	for _, warning := range seen.Result.Warnings {

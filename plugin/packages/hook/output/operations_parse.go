@@ -1,7 +1,6 @@
 package output
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -102,7 +101,11 @@ func (r *reading) unpacked(value *yamlio.Node, at string) *yamlio.Node {
 	inner := &yamlio.Reader{Dialect: yamlio.Data}
 	root := inner.Document([]byte(r.Text(value, at)))
 	if root == nil {
-		r.fail(at, "parse the string: %v", cmp.Or(inner.Err(), errors.New("the document is empty")))
+		err := inner.Err()
+		if err == nil {
+			err = errors.New("the document is empty")
+		}
+		r.fail(at, "parse the string: %v", err)
 	}
 	return root
 }

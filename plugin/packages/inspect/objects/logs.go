@@ -1,7 +1,6 @@
 package objects
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -69,7 +68,9 @@ func findPods(ctx context.Context, live *pods.Reader, app *api.Application, warn
 	var readErr error
 	for _, pod := range all {
 		chain, err := live.FindChain(ctx, object.RefOf(pod.Object), pod, func(_ object.Ref, l labels.Set) bool { return l[api.LabelInstance] == app.Name })
-		readErr = cmp.Or(readErr, err)
+		if readErr == nil {
+			readErr = err
+		}
 		if len(chain) > 0 {
 			found = append(found, pod)
 		}
