@@ -106,7 +106,8 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 		}
 		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Qualifier, at.Manifest, at.Home, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())
-		if err := env.Confirm(ctx, o.yes, "Move the record with "+wording.Count(len(rec.Entries), "object"), k.Client.Context().Context); err != nil {
+		question := "Move the record with " + wording.Count(len(rec.Entries), "object")
+		if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {
 			return err
 		}
 		if err := move(ctx, k, rec); err != nil {

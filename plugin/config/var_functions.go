@@ -75,9 +75,11 @@ func findItem(value any, keys ...any) (any, error) {
 	for _, key := range keys {
 		list := reflect.ValueOf(value)
 		fields, isMap := value.(map[string]any)
+		i, isInt := key.(int)
+		isList := list.Kind() == reflect.Slice || list.Kind() == reflect.String
 		if isMap || value == nil {
 			value = fields[fmt.Sprint(key)]
-		} else if i, isInt := key.(int); isInt && (list.Kind() == reflect.Slice || list.Kind() == reflect.String) && 0 <= i && i < list.Len() {
+		} else if isInt && isList && 0 <= i && i < list.Len() {
 			value = list.Index(i).Interface()
 		} else {
 			return nil, errors.New("wanted a key of a mapping, or a position in a list")

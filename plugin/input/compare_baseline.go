@@ -134,8 +134,11 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 	s.hasNewFile = isTazunaFile && s.isNew(paths[0])
 	if s.hasNewFile {
 		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
-	} else if paths = slice.Reject(paths, b.noteIfNew); len(s.Files) > 0 {
-		s.Files = paths
+	} else {
+		paths = slice.Reject(paths, b.noteIfNew)
+		if len(s.Files) > 0 {
+			s.Files = paths
+		}
 	}
 	b.isEmpty = len(paths) == 0
 	s.Overrides.Values = slice.Filter(s.Overrides.Values, func(path string) bool {

@@ -133,8 +133,9 @@ func (e *entry) hasCuttableFacts() bool {
 
 // headLines shows the name and the facts of an entry.
 func (o layout) headLines(e entry) []styled {
-	if room := o.TerminalColumns() - max(e.title.width()+gap, o.column); e.hasCuttableFacts() && room >= wordContext {
-		e.facts = unstyled(printers.MiddleCut(e.facts.String(), room))
+	roomBeside := o.TerminalColumns() - max(e.title.width()+gap, o.column)
+	if e.hasCuttableFacts() && roomBeside >= wordContext {
+		e.facts = unstyled(printers.MiddleCut(e.facts.String(), roomBeside))
 	}
 	room := o.TerminalColumns() - o.column
 	if e.facts.width() <= room || e.title.width()+gap > o.column || room < minWrappedFacts {

@@ -106,7 +106,8 @@ func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, chan
 	isRisky := warnOfSuspensions(ctx, env, client, change)
 	result := "not changed (dry run)"
 	if o.dryRun == "none" {
-		if err := env.Confirm(ctx, o.yes || !isRisky || !env.CanAsk(), "Change module "+name, client.Context().Context); err != nil {
+		isAgreed := o.yes || !isRisky || !env.CanAsk()
+		if err := env.Confirm(ctx, isAgreed, "Change module "+name, client.Context().Context); err != nil {
 			return err
 		}
 		result, err = write(modules)

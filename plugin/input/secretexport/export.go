@@ -59,8 +59,11 @@ func Run(ctx context.Context, h *host.Host, client *cluster.Client, o Options) e
 	if o.Vault == "" {
 		h.Note("without --vault, existing 1Password items are not checked")
 		e.Vault = "VAULT"
-	} else if titles, err = e.Titles(ctx); err != nil {
-		return err
+	} else {
+		titles, err = e.Titles(ctx)
+		if err != nil {
+			return err
+		}
 	}
 	list, failed := prepareExports(h, o, e, titles, found)
 	if len(list) == 0 {

@@ -109,7 +109,10 @@ func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*ob
 		kind := defined[o.Ref().GroupKind()]
 		if kind != nil {
 			s = kind.schema(o.GVK().Version)
-		} else if s, err = c.Schema(ctx, o.GVK()); err != nil {
+		} else {
+			s, err = c.Schema(ctx, o.GVK())
+		}
+		if err != nil {
 			continue // the server decides
 		}
 		faults := slices.DeleteFunc(check.Fields(o.Body, s, kinds.IsBuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })

@@ -24,7 +24,8 @@ func Write(path string, f *File) (err error) {
 		return fmt.Errorf("save the plan: %w", err)
 	}
 	data = object.EscapeJSON(data) // reviewers print the file
-	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() && info.Mode()&os.ModeSymlink == 0 {
+	existing, err := os.Lstat(path)
+	if err == nil && !existing.Mode().IsRegular() && existing.Mode()&os.ModeSymlink == 0 {
 		return fmt.Errorf("save the plan: %s is not a regular file", path)
 	}
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".tazuna-plan-*") // with mode 0600

@@ -31,8 +31,11 @@ func Rename(ctx context.Context, lookup *records.Lookup, old, next *state.Record
 	}
 	if old.Manifest == next.Manifest && (!next.Exists || old.Address().Name() == next.Address().Name()) {
 		err = Rewrite(ctx, lookup, next.TakeOver(old), "state rename", func(*state.Session) error { return nil })
-	} else if next, err = lookup.Place(ctx, next); err == nil {
-		err = move(ctx, lookup, old.Address(), next, "state rename")
+	} else {
+		next, err = lookup.Place(ctx, next)
+		if err == nil {
+			err = move(ctx, lookup, old.Address(), next, "state rename")
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("rename manifest %s to %s: %w", from, to, err)
