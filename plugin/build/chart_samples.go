@@ -135,3 +135,6 @@ func getChild(value, step any) any {
 	fields, _ := value.(map[string]any)
 	return fields[key]
 }
+
+// HasHookSamples reports whether each hook has its sample. Otherwise two renderings can't be compared.
+func (r Release) HasHookSamples() bool { return len(r.HookSamples) == len(r.Hooks) }

@@ -222,8 +222,7 @@ type Release struct {
 	Exists   bool
 	// InstallOnly are the parts that the chart renders only for an installation.
 	InstallOnly []InstallOnly
-	// HookSamples has each of Hooks with constants instead of generated values. It is nil if they are
-	// unknown, so that two renderings can't be compared.
+	// HookSamples has each of Hooks with constants instead of generated values. See HasHookSamples.
 	HookSamples []helm.Hook
 	// FindHookSamples renders the release again to get HookSamples. It is only set if the program
 	// helmfile has rendered the release.

@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -94,10 +93,11 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 // compare returns the drift of all records, also if some can't be compared.
 func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *inspect.Set) (*record.StateDrift, error) {
 	key, keyErr := set.Store.HashKey(ctx, false)
-	if errors.Is(keyErr, state.ErrNoHashKey) {
+	hasher := state.NewHasher(key, keyErr)
+	if hasher.IsKeyLost {
 		keyErr = nil
 	}
-	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version, ShowAdded: o.show}
+	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: hasher, ToolVersion: env.Version, ShowAdded: o.show}
 	var list []facts.ManifestDrift
 	var failed []error
 	for _, at := range set.Records {

@@ -75,8 +75,8 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
 		case planner.IsUntouched(e, found.Object, &r.Rules):
 		case inventory.HasHashedValues(e):
-			var err error
-			comparison.Hasher.Key, err = r.hashKey(ctx, rec.Home)
+			key, err := r.hashKey(ctx, rec.Home)
+			comparison.Hasher = state.NewHasher(key, err)
 			if err == nil || (e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey)) { // the original tool hashes without a key
 				continue
 			}

@@ -16,8 +16,11 @@ var ErrNoHashKey = errors.New("the key for hashing Secrets is unknown")
 // doesn't matter.
 type Hasher struct {
 	// Key consists of 32 random bytes. Values of Secrets are hashed with it before they
-	// are part of the content hash. nil means that the key is unknown.
+	// are part of the content hash. It is empty if the key is lost or can't be read.
 	Key []byte
+	// IsKeyLost is set if the cluster is known to have no key. An object with secret values then counts as
+	// modified. If the key only can't be read, it is unknown whether that object has changed.
+	IsKeyLost bool
 	// Hide selects further values that are hashed with the key, because the user's
 	// rules mask them. It may be nil.
 	Hide func(body map[string]any) []Rule

@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
@@ -71,7 +70,7 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
 	}
-	p.hasher = mask.Hasher{Key: key}
+	p.hasher = state.NewHasher(key, err)
 	q := p.lookup.NewRequest(target.Build, a.Manifest)
 	// A manifest may collect objects from several namespaces. But releases of its own name are installations.
 	q.Built = &target.Built{FollowsNamespace: a.Name == a.Manifest}

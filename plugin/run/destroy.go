@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -104,7 +103,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, cov
 	if err != nil { // only checkDeletionHooks compares values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
-	p.hasher = mask.Hasher{Key: key}
+	p.hasher = state.NewHasher(key, err)
 	p.claimOwners = map[object.Ref]object.Ref{}
 	if err := findTargetsToDestroy(ctx, p, names); err != nil {
 		return err

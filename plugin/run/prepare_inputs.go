@@ -93,7 +93,9 @@ func hasKeyedHashes(rec *state.Record) bool {
 // values. A cluster without a key isn't an error.
 func (p *Prepared) readHashKey(ctx context.Context) error {
 	key, err := p.awaitHashKey(ctx)
-	p.hasher = mask.Hasher{Key: key, Hide: p.findHiddenPlaces(ctx), Secrets: build.SecretsOf(p.results)}
+	p.hasher = state.NewHasher(key, err)
+	p.hasher.Hide = p.findHiddenPlaces(ctx)
+	p.hasher.Secrets = build.SecretsOf(p.results)
 	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
 		return nil
 	}

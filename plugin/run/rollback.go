@@ -192,7 +192,7 @@ func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name stri
 // readHashKeyOnly leaves the key empty if the cluster has none, or if the user may not read it.
 func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
 	key, err := p.awaitHashKey(ctx)
-	p.hasher = mask.Hasher{Key: key}
+	p.hasher = state.NewHasher(key, err)
 	if errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err) {
 		return nil
 	}

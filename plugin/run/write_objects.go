@@ -111,6 +111,7 @@ func (r *Run) makeHashKey(ctx context.Context) error {
 		return err
 	}
 	p.hasher.Key = key
+	p.hasher.IsKeyLost = false
 	p.result.Planner.Hasher = p.hasher
 	return p.Plan.Rehash(p.hasher)
 }

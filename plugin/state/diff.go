@@ -105,7 +105,7 @@ func compare(rec *Record, found []int, o object.Object, h mask.Hasher) (c Change
 	}
 	same, err := e.Has(o, h)
 	if errors.Is(err, mask.ErrNoHashKey) {
-		if h.Key == nil { // nil: the key can't be read; empty: the key is known to be lost
+		if !h.IsKeyLost {
 			c.Type = Unknown
 		}
 		return c, true, nil

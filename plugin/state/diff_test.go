@@ -190,22 +190,22 @@ func TestDiffSecretsByKey(t *testing.T) {
 	originals := recordOf(Entry{Key: KeyOf("m", o), ContentHash: plain})
 	changed := build(t, "v1 Secret default/a", "djI=")
 	for name, c := range map[string]struct {
-		rec   *Record
-		built object.Object
-		key   []byte
-		want  []string
+		rec    *Record
+		built  object.Object
+		hasher mask.Hasher
+		want   []string
 	}{
-		"same, key known":          {ours, o, testKey, nil},
-		"changed, key known":       {ours, changed, testKey, []string{"modified m//v1/Secret/default/a"}},
-		"key unreadable":           {ours, o, nil, []string{"unknown m//v1/Secret/default/a"}},
-		"changed, key unreadable":  {ours, changed, nil, []string{"unknown m//v1/Secret/default/a"}},
-		"key lost":                 {ours, o, []byte{}, []string{"modified m//v1/Secret/default/a"}},
-		"another key now":          {ours, o, []byte(strings.Repeat("x", 32)), []string{"modified m//v1/Secret/default/a"}},
-		"original tool, no key":    {originals, o, nil, nil},
-		"original tool, key known": {originals, o, testKey, nil},
-		"original tool, key lost":  {originals, o, []byte{}, nil},
+		"same, key known":          {ours, o, known, nil},
+		"changed, key known":       {ours, changed, known, []string{"modified m//v1/Secret/default/a"}},
+		"key unreadable":           {ours, o, mask.Hasher{}, []string{"unknown m//v1/Secret/default/a"}},
+		"changed, key unreadable":  {ours, changed, mask.Hasher{}, []string{"unknown m//v1/Secret/default/a"}},
+		"key lost":                 {ours, o, mask.Hasher{IsKeyLost: true}, []string{"modified m//v1/Secret/default/a"}},
+		"another key now":          {ours, o, mask.Hasher{Key: []byte(strings.Repeat("x", 32))}, []string{"modified m//v1/Secret/default/a"}},
+		"original tool, no key":    {originals, o, mask.Hasher{}, nil},
+		"original tool, key known": {originals, o, known, nil},
+		"original tool, key lost":  {originals, o, mask.Hasher{IsKeyLost: true}, nil},
 	} {
-		changes, err := Diff(c.rec, []object.Object{c.built}, mask.Hasher{Key: c.key})
+		changes, err := Diff(c.rec, []object.Object{c.built}, c.hasher)
 		assert.Equal(t, c.want, lines(t, changes, err), name)
 	}
 

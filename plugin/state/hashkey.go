@@ -9,6 +9,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 const (
@@ -25,9 +27,7 @@ var ErrNoHashKey = errors.New(HashKeyName + " does not exist")
 // HashKey returns the key for content hashes of masked kinds, which has 32 random bytes. With
 // create it creates a missing key. Two runs that do so at once get the same key.
 //
-// Without create a missing key is ErrNoHashKey, together with a key that is empty but not nil. A
-// Hasher with such a key matches no recorded hash, so the entries count as modified. After any
-// other error the key is nil, and the entries count as unknown.
+// Without create a missing key is ErrNoHashKey.
 func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 	u, err := s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName)
 	switch {
@@ -36,7 +36,7 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 	case !apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("reading the key for hashes of Secrets: %w", err)
 	case !create:
-		return []byte{}, fmt.Errorf("%s %s/%w", secrets().GVK.Kind, s.Home, ErrNoHashKey)
+		return nil, fmt.Errorf("%s %s/%w", secrets().GVK.Kind, s.Home, ErrNoHashKey)
 	}
 	key := make([]byte, hashKeySize)
 	if _, err := io.ReadFull(s.rand(), key); err != nil {
@@ -53,6 +53,11 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 		return nil, fmt.Errorf("creating the key for hashes of Secrets: %w", err)
 	}
 	return key, nil
+}
+
+// NewHasher returns the Hasher for a result of HashKey.
+func NewHasher(key []byte, err error) mask.Hasher {
+	return mask.Hasher{Key: key, IsKeyLost: errors.Is(err, ErrNoHashKey)}
 }
 
 // hashKeyBody returns an immutable Secret, since with another key every recorded Secret would count

@@ -17,7 +17,7 @@ func TestHashKey(t *testing.T) {
 	s := newStore(f)
 	key, err := s.HashKey(t.Context(), false)
 	require.ErrorIs(t, err, ErrNoHashKey)
-	assert.NotNil(t, key, "the key is known to be missing")
+	assert.True(t, NewHasher(key, err).IsKeyLost, "the key is known to be missing")
 	assert.Empty(t, key)
 	assert.Equal(t, []string{"get Secret tazuna-hash-key"}, f.requests())
 

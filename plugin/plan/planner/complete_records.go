@@ -106,7 +106,7 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) string {
 // missing. A key that the user can't read doesn't count as missing.
 func hasLostHashKey(s *subject) bool {
 	hasher := s.planner.Hasher
-	if hasher.Key == nil || len(hasher.Key) > 0 || !s.recorded {
+	if !hasher.IsKeyLost || !s.recorded {
 		return false
 	}
 	_, err := hasher.Matches(s.Desired.Body, s.entry.ContentHash)

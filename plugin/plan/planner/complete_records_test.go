@@ -17,19 +17,20 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 	hash, err := mask.Hasher{Key: []byte("the old one")}.Content(fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}"))
 	require.NoError(t, err)
 	tests := map[string]struct {
-		key  []byte
-		lost bool
-		want string
+		key       []byte
+		isKeyLost bool
+		lost      bool
+		want      string
 	}{
 		"nothing":                       {key: []byte("the old one")},
 		"the bodies":                    {key: []byte("the old one"), lost: true, want: "the record's copy of the last apply is lost"},
-		"the key":                       {key: []byte{}, want: "the key for the record's Secret hashes is lost"},
+		"the key":                       {isKeyLost: true, want: "the key for the record's Secret hashes is lost"},
 		"no permission to read the key": {},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			o := object.Object{Body: fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}")}
-			p := Planner{Hasher: mask.Hasher{Key: tt.key}}
+			p := Planner{Hasher: mask.Hasher{Key: tt.key, IsKeyLost: tt.isKeyLost}}
 			w := &subject{recorded: true, planner: &p, Object: &plan.Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: plan.OpNone}}
 			w.entry = state.Entry{Key: w.Key, ContentHash: hash}
 			require.NoError(t, hashSubject(w))

@@ -23,7 +23,7 @@ func (s Set) hashHooks(r build.Release) *state.HookHashes {
 	if len(r.Hooks) == 0 {
 		return &state.HookHashes{}
 	}
-	if len(s.HashKey) == 0 || r.HookSamples == nil {
+	if len(s.HashKey) == 0 || !r.HasHookSamples() {
 		return nil
 	}
 	var hashes []string
@@ -111,7 +111,7 @@ func (s Set) findChangedHooks(r Hooked) (changed []helm.Hook, isComparable bool)
 	if !recorded || last.IsBorrowed {
 		return nil, false
 	}
-	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || (last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil))
+	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || (last.Hooks.KeyID == s.hash(nil) && r.HasHookSamples()))
 	for i, h := range r.Hooks {
 		if !canRun(h) {
 			continue
