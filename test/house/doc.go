@@ -1,5 +1,5 @@
 // Package house checks the rules of the repository: which package may import which
-// (CONTRIBUTING.md), the size of files and functions, and forbidden words. It also checks that links
+// (imports_test.go), and the size of files and functions. It also checks that links
 // in the documents work, and that their commands exist in the reference. portable_test.go keeps
 // forms out of shell code that only GNU programs or a new bash accept.
 package house

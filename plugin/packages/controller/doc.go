@@ -16,7 +16,7 @@
 //	package.go               lists the repositories and the users of a package
 //	repository.go            decides when to scan a repository
 //	operation.go             runs one scan
-//	facts.go                 collects the facts that requirements are checked against
+//	cluster_info.go          collects the facts that requirements are checked against
 //
 // Other files:
 //

@@ -67,7 +67,7 @@ func TestParseMetricsRefuses(t *testing.T) {
 }
 
 // The verdict is found in any standard error.
-func TestParseVerdict(t *testing.T) {
+func TestParseValidation(t *testing.T) {
 	for name, tt := range map[string]struct {
 		stderr string
 		want   *Validation
