@@ -69,8 +69,14 @@ func (r *run) startAttempt(n *node) {
 	}
 	r.inflight++
 	a := attempt{
-		run: r, planned: n.planned, step: n.step, tries: n.tries, session: r.exec.Sessions[n.planned.Manifest],
-		guards: n.guards, work: r.work, requests: r.requests,
+		run:      r,
+		planned:  n.planned,
+		step:     n.step,
+		tries:    n.tries,
+		session:  r.exec.Sessions[n.planned.Manifest],
+		guards:   n.guards,
+		work:     r.work,
+		requests: r.requests,
 	}
 	go func() {
 		rep := a.perform()

@@ -85,7 +85,9 @@ func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
 func (a attempt) sendDelete(version string) (deleted bool, err error) {
 	o := a.planned
 	return a.exec.Client.Remove(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, cluster.DeleteOptions{
-		UID: o.UID, ResourceVersion: version, Propagation: a.propagation(),
+		UID:             o.UID,
+		ResourceVersion: version,
+		Propagation:     a.propagation(),
 	})
 }
 

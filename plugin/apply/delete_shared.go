@@ -39,7 +39,8 @@ func (r *run) recheckShared(ctx context.Context, unsaved []string) []ObjectResul
 		if restored {
 			metadata, complete := r.metadata(m.Name)
 			if err := session.Save(ctx, complete, metadata); err != nil {
-				r.warnAbout(m.Name, fmt.Sprintf("manifest %s: could not restore the entries of objects that no other record lists: %v", m.Name, err))
+				r.warnAbout(m.Name, fmt.Sprintf("manifest %s: could not restore the entries of objects that no other record lists: %v",
+					m.Name, err))
 			}
 		}
 	}
@@ -50,11 +51,20 @@ func (r *run) recheckShared(ctx context.Context, unsaved []string) []ObjectResul
 // still exists, is in no record and has no other owner.
 func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
-	a := attempt{run: r, planned: o, step: stepDelete, tries: maxInternalErrors, guards: r.lastGuards(), work: ctx, requests: ctx}
+	a := attempt{
+		run:      r,
+		planned:  o,
+		step:     stepDelete,
+		tries:    maxInternalErrors,
+		guards:   r.lastGuards(),
+		work:     ctx,
+		requests: ctx,
+	}
 	manifest, err := r.others.findManifest(ctx, o.Ref, saved)
 	switch {
 	case err != nil:
-		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v", o.Ref, err))
+		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v",
+			o.Ref, err))
 		return ObjectResult{}, true
 	case manifest != "":
 		return ObjectResult{}, false
@@ -68,8 +78,14 @@ func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Ti
 	switch rep.done {
 	case doneMissing, doneDeleting:
 		r.send(Event{
-			Type: EventDeleted, Manifest: o.Manifest, Op: plan.OpDelete, Reason: "the other manifest dropped the object at the same time",
-			Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
+			Type:      EventDeleted,
+			Manifest:  o.Manifest,
+			Op:        plan.OpDelete,
+			Reason:    "the other manifest dropped the object at the same time",
+			Group:     o.Ref.Group,
+			Kind:      o.Ref.Kind,
+			Namespace: o.Ref.Namespace,
+			Name:      o.Ref.Name,
 		})
 		return result, false
 	case doneKept:

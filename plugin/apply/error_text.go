@@ -81,7 +81,8 @@ func conflictText(status metav1.Status) string {
 	var lines []string
 	for _, c := range status.Details.Causes {
 		if c.Type == metav1.CauseTypeFieldManagerConflict {
-			lines = append(lines, fmt.Sprintf("%s is owned by %s", strings.TrimPrefix(c.Field, "."), parseManager(c.Message)))
+			lines = append(lines, fmt.Sprintf("%s is owned by %s",
+				strings.TrimPrefix(c.Field, "."), parseManager(c.Message)))
 		}
 	}
 	return "conflict: " + strings.Join(lines, "\n")

@@ -29,7 +29,12 @@ func (a attempt) dryRunSuccessors() (*plan.Object, error) {
 		if o.Op == plan.OpReplace || o.Patch != nil { // no apply can make that change, and the plan has tried it
 			continue
 		}
-		options := cluster.ApplyOptions{DryRun: true, Force: o.Force, Manager: a.exec.Policy.FieldManager, Validation: a.exec.Policy.Validation}
+		options := cluster.ApplyOptions{
+			DryRun:     true,
+			Force:      o.Force,
+			Manager:    a.exec.Policy.FieldManager,
+			Validation: a.exec.Policy.Validation,
+		}
 		if _, err := a.exec.Client.Apply(a.requests, o.Mapping, o.Send, options); err != nil {
 			return o, err
 		}
@@ -40,7 +45,8 @@ func (a attempt) dryRunSuccessors() (*plan.Object, error) {
 func (a attempt) reportRefusedSuccessor(rep attemptReport, successor *plan.Object, err error) attemptReport {
 	rep = a.reportFailure(rep, err)
 	if rep.done != doneStopped {
-		rep.reason = fmt.Sprintf("not deleted, because %s doesn't pass a dry run: %s", successor.Ref.Brief(), a.describeError(successor, err))
+		rep.reason = fmt.Sprintf("not deleted, because %s doesn't pass a dry run: %s",
+			successor.Ref.Brief(), a.describeError(successor, err))
 	}
 	return rep
 }

@@ -89,8 +89,15 @@ func EventsWithoutWrites(p *plan.Plan, now time.Time) []Event {
 	var events []Event
 	for _, o := range p.Objects {
 		e := Event{
-			Time: now, Manifest: o.Manifest, Op: o.Op, Reason: o.Reason, Total: len(p.Objects),
-			Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
+			Time:      now,
+			Manifest:  o.Manifest,
+			Op:        o.Op,
+			Reason:    o.Reason,
+			Total:     len(p.Objects),
+			Group:     o.Ref.Group,
+			Kind:      o.Ref.Kind,
+			Namespace: o.Ref.Namespace,
+			Name:      o.Ref.Name,
 		}
 		result := ObjectResult{Op: o.Op}
 		switch o.Op {
@@ -115,6 +122,11 @@ func EventsWithoutWrites(p *plan.Plan, now time.Time) []Event {
 	}
 	out.count()
 	return append(events, Event{
-		Time: now, Type: EventEnded, Counts: &out.Counts, Verdict: out.Verdict, Settled: len(out.Objects), Total: len(p.Objects),
+		Time:    now,
+		Type:    EventEnded,
+		Counts:  &out.Counts,
+		Verdict: out.Verdict,
+		Settled: len(out.Objects),
+		Total:   len(p.Objects),
 	})
 }

@@ -25,7 +25,11 @@ func (r *run) watchJobPods(n *node) {
 	}
 	ctx, cancel := context.WithCancel(r.work)
 	// With an old etcd, a server takes seconds to prove that its cache is current.
-	options := cluster.ListOptions{Namespace: n.planned.Ref.Namespace, LabelSelector: selector.String(), ResourceVersion: "0"}
+	options := cluster.ListOptions{
+		Namespace:       n.planned.Ref.Namespace,
+		LabelSelector:   selector.String(),
+		ResourceVersion: "0",
+	}
 	go func() {
 		defer cancel()
 		for change, err := range cluster.Rewatch(ctx, r.exec.Client, r.clock, pods.Mapping(), options) {

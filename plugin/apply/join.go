@@ -20,7 +20,9 @@ func (a attempt) join() attemptReport {
 	rep := attemptReport{planned: a.planned, step: a.step, done: doneUnchanged}
 	for again := 0; ; again++ {
 		err := a.addLabel(&rep)
-		outdated := errors.Is(err, errReplan) || (apierrors.IsConflict(err) && !isFieldConflict(err)) || apierrors.IsNotFound(err)
+		outdated := errors.Is(err, errReplan) ||
+			(apierrors.IsConflict(err) && !isFieldConflict(err)) ||
+			apierrors.IsNotFound(err)
 		switch {
 		case err == nil:
 			return rep

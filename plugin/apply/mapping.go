@@ -59,7 +59,9 @@ func definedMapping(crd map[string]any, gvk schema.GroupVersionKind) (cluster.Ma
 		}
 		subresources, _ := version["subresources"].(map[string]any)
 		return cluster.Mapping{
-			GVK: gvk, GVR: gvk.GroupVersion().WithResource(defined.Plural), Namespaced: defined.IsNamespaced(),
+			GVK:          gvk,
+			GVR:          gvk.GroupVersion().WithResource(defined.Plural),
+			Namespaced:   defined.IsNamespaced(),
 			Verbs:        sets.New("get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"),
 			Subresources: sets.KeySet(subresources),
 		}, true

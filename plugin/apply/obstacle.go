@@ -36,12 +36,18 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 		}
 	}
 	for _, l := range r.plan.Leftover {
-		add(object.Ref{Group: schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group, Kind: l.Kind, Namespace: l.Namespace, Name: l.Name}, nil)
+		add(object.Ref{
+			Group:     schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group,
+			Kind:      l.Kind,
+			Namespace: l.Namespace,
+			Name:      l.Name,
+		}, nil)
 	}
 	if len(names) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(". Objects that left the files may be in the way (%s), and are deleted last. To delete them first, use --prune --only delete", strings.Join(names[:min(len(names), 3)], ", "))
+	return fmt.Sprintf(". Objects that left the files may be in the way (%s), and are deleted last. To delete them first, use --prune --only delete",
+		strings.Join(names[:min(len(names), 3)], ", "))
 }
 
 func sharesNodePort(a, b map[string]any) bool {

@@ -87,7 +87,8 @@ func (a attempt) requiredVersion(o *plan.Object) (version string, err error) {
 	if o.Op != plan.OpAdopt || label == "" || label != applySetID(o.Send) {
 		return o.ResourceVersion, nil
 	}
-	patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q,"labels":{%q:null}}}`, o.ResourceVersion, state.PartOfLabel)
+	patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q,"labels":{%q:null}}}`,
+		o.ResourceVersion, state.PartOfLabel)
 	u, err := a.exec.Client.Patch(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, types.MergePatchType, patch,
 		cluster.WriteOptions{Manager: a.exec.Policy.FieldManager})
 	if err != nil {

@@ -156,7 +156,10 @@ func (p *podWatch) reportFirstCrash(n *node, troubles []readiness.Trouble) {
 			case !c.HasLogLines: // the kubelet may be between two containers
 				delete(p.crashed, n)
 			case n.phase == phaseWaiting:
-				r.send(r.newEvent(n, EventWaiting, explanation{reason: r.scrub(n.planned, n.reason()), details: c.Brief[len(c.Brief)-1:]}))
+				r.send(r.newEvent(n, EventWaiting, explanation{
+					reason:  r.scrub(n.planned, n.reason()),
+					details: c.Brief[len(c.Brief)-1:],
+				}))
 			}
 		})
 	}()

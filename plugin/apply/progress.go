@@ -21,9 +21,18 @@ func (r *run) sendEvent(n *node, t EventType, reason string) {
 func (r *run) newEvent(n *node, t EventType, why explanation) Event {
 	o := n.planned
 	e := Event{
-		Type: t, Manifest: o.Manifest, Op: o.Op, Reason: why.reason, Details: why.details, Summary: why.summary,
-		Ready: n.ready, Stuck: n.isStuck && (t == EventWaiting || t == EventFailed),
-		Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
+		Type:      t,
+		Manifest:  o.Manifest,
+		Op:        o.Op,
+		Reason:    why.reason,
+		Details:   why.details,
+		Summary:   why.summary,
+		Ready:     n.ready,
+		Stuck:     n.isStuck && (t == EventWaiting || t == EventFailed),
+		Group:     o.Ref.Group,
+		Kind:      o.Ref.Kind,
+		Namespace: o.Ref.Namespace,
+		Name:      o.Ref.Name,
 	}
 	if t == EventWaiting {
 		e.Inspect = r.inspector(n)
@@ -89,14 +98,29 @@ func outcomeEventType(n *node) EventType {
 // result collects the outcomes of all objects, including those that the plan only mentions.
 func (r *run) result(others ...ObjectResult) Result {
 	out := Result{
-		Interrupted: r.interrupted, TimedOut: r.timedOut, Warnings: r.warnings, Elapsed: r.clock.Since(r.start),
-		Objects: make([]ObjectResult, r.total), Gates: r.failedGates,
+		Interrupted: r.interrupted,
+		TimedOut:    r.timedOut,
+		Warnings:    r.warnings,
+		Elapsed:     r.clock.Since(r.start),
+		Objects:     make([]ObjectResult, r.total),
+		Gates:       r.failedGates,
 	}
 	for i, o := range r.plan.Objects {
 		n := r.nodes[i]
 		out.Objects[i] = ObjectResult{
-			Manifest: o.Manifest, Ref: o.Ref, Op: o.Op, Outcome: n.outcome, Ready: n.ready, Written: n.written, Unready: n.unready, HasLog: n.explanation.hasLog,
-			Reason: n.explanation.reason, Details: n.explanation.details, Notes: n.notes, Elapsed: n.elapsed, Err: n.explanation.err,
+			Manifest: o.Manifest,
+			Ref:      o.Ref,
+			Op:       o.Op,
+			Outcome:  n.outcome,
+			Ready:    n.ready,
+			Written:  n.written,
+			Unready:  n.unready,
+			HasLog:   n.explanation.hasLog,
+			Reason:   n.explanation.reason,
+			Details:  n.explanation.details,
+			Notes:    n.notes,
+			Elapsed:  n.elapsed,
+			Err:      n.explanation.err,
 			IsUndone: n.isUndone,
 		}
 	}

@@ -42,7 +42,10 @@ type recheck struct {
 func (c *recheck) add(n *node) {
 	o := n.planned
 	policy := c.run.exec.Policy.Stuck
-	hasNewPods := o.RestartsPods() || o.Op == plan.OpReplace || o.Awaited || (o.Op == plan.OpCreate && policy == FailIfStuck) ||
+	hasNewPods := o.RestartsPods() ||
+		o.Op == plan.OpReplace ||
+		o.Awaited ||
+		(o.Op == plan.OpCreate && policy == FailIfStuck) ||
 		(o.Op == plan.OpUpdate && o.Ref.GroupKind() == kinds.Pod)
 	awaitsOwnPods := !kinds.FindWorkload(o.Ref.GroupKind()).Ends && !o.Strategy.NoAssociatedWait
 	if hasNewPods && n.phase == phaseWaiting && policy != IgnoreStuck && pods.HasPods(n.latest) && awaitsOwnPods {
@@ -96,7 +99,9 @@ type suspect struct {
 
 // readIfSuspect reads a workload if one of its new Pods has crashed often enough, or if it runs Pods of
 // another template. crashes has the counts from the wait.
-func (r *run) readIfSuspect(reader *pods.Reader, o *plan.Object, live *unstructured.Unstructured, crashes map[types.UID]int) (found suspect, err error) {
+func (r *run) readIfSuspect(
+	reader *pods.Reader, o *plan.Object, live *unstructured.Unstructured, crashes map[types.UID]int,
+) (found suspect, err error) {
 	read := sync.OnceValues(func() (*unstructured.Unstructured, error) {
 		return r.exec.Client.Get(r.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	})

@@ -256,8 +256,12 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 	}
 	u := unstructured.Unstructured{Object: live}
 	e := &state.Entry{
-		Key: o.Key, ContentHash: o.ContentHash, UID: string(u.GetUID()), ResourceVersion: u.GetResourceVersion(), InputKey: r.proof(o, live),
-		Admitted: o.Admitted,
+		Key:             o.Key,
+		ContentHash:     o.ContentHash,
+		UID:             string(u.GetUID()),
+		ResourceVersion: u.GetResourceVersion(),
+		InputKey:        r.proof(o, live),
+		Admitted:        o.Admitted,
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)

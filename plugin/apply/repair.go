@@ -62,7 +62,9 @@ func (r *run) writesConfiguration(uses []links.Link) bool {
 func (r *run) isRepaired(n *node) bool {
 	o := n.planned
 	keepsPods := o.Live != nil && o.Op != plan.OpReplace && !o.RestartsPods()
-	return keepsPods && kinds.FindWorkload(o.Ref.GroupKind()).RollsOut && r.writesConfiguration(links.Find(o.Ref, o.Desired.Body))
+	return keepsPods &&
+		kinds.FindWorkload(o.Ref.GroupKind()).RollsOut &&
+		r.writesConfiguration(links.Find(o.Ref, o.Desired.Body))
 }
 
 // awaitsRestart reports whether a failed workload may still recover from the run's writes.
@@ -90,7 +92,11 @@ func (r *run) mayRecover(n *node, t readiness.Trouble) bool {
 	}
 	isInProgress := func(other *node) bool {
 		o := other.planned
-		return o != nil && other != n && o.Op.Writes() && !o.IsRemovedFromFiles() && (other.isBusy() || other.phase == phaseQueued)
+		return o != nil &&
+			other != n &&
+			o.Op.Writes() &&
+			!o.IsRemovedFromFiles() &&
+			(other.isBusy() || other.phase == phaseQueued)
 	}
 	if slices.ContainsFunc(r.nodes, isInProgress) {
 		return true

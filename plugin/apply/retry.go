@@ -60,7 +60,10 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 func (a attempt) writesRepository(o *plan.Object) bool {
 	repository := kinds.ReadRepository(o.Desired.Body)
 	return kinds.IsApplication(o.Ref) &&
-		slices.ContainsFunc(a.plan.Objects, func(other *plan.Object) bool { return other.Ref == repository && other.Op.Writes() })
+		slices.ContainsFunc(a.plan.Objects, func(other *plan.Object) bool {
+			return other.Ref == repository &&
+				other.Op.Writes()
+		})
 }
 
 // backoff is the pause before the next attempt. It is short at first, since a new kind or
@@ -86,7 +89,8 @@ func isUnserved(err error) bool {
 	if meta.IsNoMatchError(err) || isNoKind(err) {
 		return true
 	}
-	return apierrors.IsNotFound(err) && strings.Contains(err.Error(), "the server could not find the requested resource")
+	return apierrors.IsNotFound(err) &&
+		strings.Contains(err.Error(), "the server could not find the requested resource")
 }
 
 // isFreshNamespace recognises errors in a namespace that was just created: the caches of

@@ -78,7 +78,10 @@ type run struct {
 
 func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r := &run{
-		exec: e, plan: p, clock: e.Clock, total: len(p.Objects),
+		exec:        e,
+		plan:        p,
+		clock:       e.Clock,
+		total:       len(p.Objects),
 		uids:        map[types.UID]object.Ref{},
 		inbox:       make(chan func()),
 		done:        make(chan struct{}),

@@ -32,7 +32,11 @@ func (a attempt) patchStatus(rep *attemptReport) {
 
 // writeStatus sends the request. written is the server's last answer about the object.
 func (a attempt) writeStatus(o *plan.Object, written *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	options := cluster.WriteOptions{Manager: a.exec.Policy.FieldManager, Validation: a.exec.Policy.Validation, Subresource: "status"}
+	options := cluster.WriteOptions{
+		Manager:     a.exec.Policy.FieldManager,
+		Validation:  a.exec.Policy.Validation,
+		Subresource: "status",
+	}
 	if o.Mapping.SupportsOnlyPut() {
 		body := maps.Clone(written.Object)
 		body["status"] = o.Status

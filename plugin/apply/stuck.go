@@ -72,7 +72,8 @@ func (r *run) warnIfBlocked(n *node, troubles []readiness.Trouble) {
 
 // isResultOfWrite reports whether a Pod was created for the write that the run waits for.
 func (r *run) isResultOfWrite(n *node, pod readiness.Pod) bool {
-	return pod.GetUID() == n.uid || (pod.Age != readiness.Old && !pod.GetCreationTimestamp().Time.Before(r.lastWriteTime(n)))
+	return pod.GetUID() == n.uid ||
+		(pod.Age != readiness.Old && !pod.GetCreationTimestamp().Time.Before(r.lastWriteTime(n)))
 }
 
 func (r *run) handleStuck(n *node, t readiness.Trouble) {

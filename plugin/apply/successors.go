@@ -14,7 +14,8 @@ import (
 // isUnconfirmedWorkload reports whether the wait for an object with Pods has ended with a pause or without a verdict.
 func (n *node) isUnconfirmedWorkload() bool {
 	o := n.planned
-	return n.isUnconfirmed && (kinds.IsWorkload(o.Ref) || len(kinds.Containers(kinds.PodSpec(o.Ref, o.Desired.Body))) > 0)
+	return n.isUnconfirmed &&
+		(kinds.IsWorkload(o.Ref) || len(kinds.Containers(kinds.PodSpec(o.Ref, o.Desired.Body))) > 0)
 }
 
 // replacesDeleted reports whether a workload may take the place of one that the plan deletes.
@@ -33,7 +34,9 @@ func mayReplace(next, old *plan.Object) bool {
 		return true
 	}
 	traits := listTraits(old, old.Live)
-	return slices.ContainsFunc(listTraits(next, next.Desired.Body), func(trait string) bool { return slices.Contains(traits, trait) })
+	return slices.ContainsFunc(listTraits(next, next.Desired.Body), func(trait string) bool {
+		return slices.Contains(traits, trait)
+	})
 }
 
 // listTraits returns the name, the labels of the selector and the image names of a workload.
@@ -54,5 +57,8 @@ func (n *node) holdsTraffic() bool {
 }
 
 func (d dependant) isTraffic() bool {
-	return d.edge.Origin == order.Preferred && d.edge.Need > order.NeedApplied && d.node.planned != nil && d.node.planned.Handover.MovesTraffic
+	return d.edge.Origin == order.Preferred &&
+		d.edge.Need > order.NeedApplied &&
+		d.node.planned != nil &&
+		d.node.planned.Handover.MovesTraffic
 }

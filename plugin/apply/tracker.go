@@ -56,8 +56,10 @@ type scope struct {
 
 func newTracker(r *run) *tracker {
 	t := &tracker{
-		run: r, scopes: map[scopeKey]*scope{},
-		wide: map[schema.GroupVersionResource]bool{}, narrow: map[schema.GroupVersionResource]bool{},
+		run:      r,
+		scopes:   map[scopeKey]*scope{},
+		wide:     map[schema.GroupVersionResource]bool{},
+		narrow:   map[schema.GroupVersionResource]bool{},
 		expected: map[schema.GroupVersionResource]int{},
 	}
 	namespaces := map[schema.GroupVersionResource]map[string]bool{}
@@ -78,7 +80,11 @@ func newTracker(r *run) *tracker {
 
 func (t *tracker) findScopeKey(n *node) scopeKey {
 	o := n.planned
-	key := scopeKey{resource: o.Mapping.GVR, namespace: o.Ref.Namespace, selector: newSelector(o, t.run.exec.Policy.OwnerLabel)}
+	key := scopeKey{
+		resource:  o.Mapping.GVR,
+		namespace: o.Ref.Namespace,
+		selector:  newSelector(o, t.run.exec.Policy.OwnerLabel),
+	}
 	if t.wide[key.resource] && !t.narrow[key.resource] {
 		key.namespace = ""
 	}
@@ -111,8 +117,10 @@ func (t *tracker) add(n *node) {
 	s := t.scopes[key]
 	if s == nil {
 		s = &scope{
-			key: key, mapping: n.planned.Mapping,
-			pending: map[types.NamespacedName]*node{}, seen: map[types.NamespacedName]bool{},
+			key:     key,
+			mapping: n.planned.Mapping,
+			pending: map[types.NamespacedName]*node{},
+			seen:    map[types.NamespacedName]bool{},
 		}
 		t.scopes[key] = s
 		t.open(s)

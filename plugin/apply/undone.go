@@ -28,7 +28,8 @@ func (r *run) isUndoneIn(o *plan.Object, written, now *unstructured.Unstructured
 			return false
 		}
 		earlier := finder.Lookup(o.Live, d.At).V
-		return !object.Equal(earlier, finder.Lookup(written.Object, d.At).V) && object.Equal(earlier, finder.Lookup(now.Object, d.At).V)
+		return !object.Equal(earlier, finder.Lookup(written.Object, d.At).V) &&
+			object.Equal(earlier, finder.Lookup(now.Object, d.At).V)
 	})
 }
 

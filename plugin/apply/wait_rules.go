@@ -69,7 +69,11 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 	case verdict.EndsAfter == 0:
 		n.failing = failingCondition{}
 	case n.failing.condition != verdict.Condition:
-		n.failing = failingCondition{condition: verdict.Condition, since: r.clock.Now(), isFailure: !endsWithoutFailure(verdict)}
+		n.failing = failingCondition{
+			condition: verdict.Condition,
+			since:     r.clock.Now(),
+			isFailure: !endsWithoutFailure(verdict),
+		}
 		r.scheduleEnd(n, verdict, verdict.EndsAfter)
 	}
 }

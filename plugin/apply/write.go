@@ -70,7 +70,11 @@ func (a attempt) sendApply(o *plan.Object) (*unstructured.Unstructured, error) {
 	if o.Mapping.SupportsOnlyPut() {
 		return a.put(o, body, creates)
 	}
-	options := cluster.ApplyOptions{Force: o.Force && !creates, Manager: a.exec.Policy.FieldManager, Validation: a.exec.Policy.Validation}
+	options := cluster.ApplyOptions{
+		Force:      o.Force && !creates,
+		Manager:    a.exec.Policy.FieldManager,
+		Validation: a.exec.Policy.Validation,
+	}
 	if creates {
 		return a.create(o, options)
 	}
