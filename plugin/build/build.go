@@ -75,7 +75,8 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	}
 	t, known := typeNamed(m.Type)
 	if !known {
-		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s", m.Name, m.Type, strings.Join(typeNames(), ", "))
+		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s",
+			m.Name, m.Type, strings.Join(typeNames(), ", "))
 	}
 	b.collected = &collected{unused: map[override.Item]string{}}
 	b.hide(slices.Concat(b.Overrides.Values.Secrets(), b.Overrides.Vars.Secrets()))
@@ -84,7 +85,8 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		err = b.overrideImages(&set)
 	}
 	if err != nil {
-		return Result{}, fmt.Errorf("build %s: %w%s", describeManifest(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
+		return Result{}, fmt.Errorf("build %s: %w%s",
+			describeManifest(m.Name, m.Path), markUnavailable(b.withoutSecrets(err), IsUnavailable(err)), valuesHint(m))
 	}
 	if set.isEmpty() && !m.AllowEmpty && !b.hasUnreadFiles() {
 		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: b.emptyReason(m), hint: valuesHint(m)}
@@ -96,10 +98,22 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		set.releases[i].RunNamespace = b.Namespace
 	}
 	return Result{
-		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.collected.empty,
-		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,
-		Overrides: append(b.collected.matched, b.Overrides.Vars.Items()...), UnusedOverrides: b.collected.unused, HasCharts: b.collected.hasCharts, SecretFiles: b.collected.secretFiles,
-		Releases: set.releases, OtherContexts: set.otherContexts, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
+		Manifest:         m.Name,
+		DefaultNamespace: m.DefaultNamespace,
+		EmptyFiles:       set.emptyFiles,
+		EmptyValues:      b.collected.empty,
+		Objects:          set.Objects,
+		Warnings:         set.Warnings,
+		Rules:            set.rules,
+		Overrides:        append(b.collected.matched, b.Overrides.Vars.Items()...),
+		UnusedOverrides:  b.collected.unused,
+		HasCharts:        b.collected.hasCharts,
+		SecretFiles:      b.collected.secretFiles,
+		Releases:         set.releases,
+		OtherContexts:    set.otherContexts,
+		Text:             set.text,
+		AlwaysSync:       set.alwaysSync,
+		Secrets:          set.secrets.With(b.secrets()),
 	}, nil
 }
 

@@ -75,7 +75,12 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
 	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
-	of.InstallOnly = append(of.InstallOnly, modes{Builder: b, release: r, chart: c, request: request}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
+	of.InstallOnly = append(of.InstallOnly, modes{
+		Builder: b,
+		release: r,
+		chart:   c,
+		request: request,
+	}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	var unused []chart.UnusedKey
 	if b.FindUnusedValues || len(b.Overrides.Values.Keys) > 0 {
@@ -176,14 +181,17 @@ func describeUnread(apis []string) (texts []string) {
 }
 
 // mergedValues merges the values files in order, and then the inline values.
-func mergedValues(files []string, read func(string) ([]byte, error), inline []byte, where string) (map[string]any, error) {
+func mergedValues(
+	files []string, read func(string) ([]byte, error), inline []byte, where string,
+) (map[string]any, error) {
 	all := map[string]any{}
 	for _, file := range files {
 		data, err := read(file)
 		// Decrypting the file may fail because another file is missing, such as a key.
 		missing, ok := errors.AsType[*fs.PathError](err)
 		if ok && errors.Is(err, fs.ErrNotExist) && filepath.Base(missing.Path) == filepath.Base(file) {
-			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it", mask.BareURL(file))
+			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it",
+				mask.BareURL(file))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read values: %w", err)

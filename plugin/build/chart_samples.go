@@ -55,7 +55,8 @@ func (m modes) renderComparable(ctx context.Context, sample chart.Sample, result
 	if err != nil { // its text may quote secrets, and the real rendering has succeeded
 		return nil, errors.New("the chart fails with other random values or at another time")
 	}
-	hasSameObjects := len(result.Hooks) == len(other.Hooks) && isComparable(listTemplated(result.Objects, result.Hooks), listTemplated(other.Objects, other.Hooks))
+	hasSameObjects := len(result.Hooks) == len(other.Hooks) &&
+		isComparable(listTemplated(result.Objects, result.Hooks), listTemplated(other.Objects, other.Hooks))
 	if !hasSameObjects {
 		return nil, errors.New("the chart has other objects with other random values or at another time")
 	}
@@ -64,7 +65,9 @@ func (m modes) renderComparable(ctx context.Context, sample chart.Sample, result
 
 // isComparable reports whether two renderings have the same kinds from the same templates.
 func isComparable(first, second []*object.Object) bool {
-	return slices.EqualFunc(first, second, func(a, b *object.Object) bool { return a.Origin.File == b.Origin.File && a.GVK() == b.GVK() })
+	return slices.EqualFunc(first, second, func(a, b *object.Object) bool {
+		return a.Origin.File == b.Origin.File && a.GVK() == b.GVK()
+	})
 }
 
 // listTemplated returns the objects and the objects of the hooks.
@@ -88,7 +91,10 @@ func markGenerated(result, first, second *chart.Result, inputs string) {
 		paths := findDifferent(nil, o.Body, firsts[i].Body, seconds[i].Body)
 		if len(paths) > 0 {
 			o.Generated = &object.Generated{
-				Paths: paths, Sample: firsts[i].Body, Inputs: inputs, IsSampleSecret: slices.ContainsFunc(result.Generators, chart.TakesSecret),
+				Paths:          paths,
+				Sample:         firsts[i].Body,
+				Inputs:         inputs,
+				IsSampleSecret: slices.ContainsFunc(result.Generators, chart.TakesSecret),
 			}
 		}
 	}

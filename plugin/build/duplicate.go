@@ -54,8 +54,9 @@ func (f *finisher) checkUnique(r *Result, o object.Object) {
 	case first.Manifest != r.Manifest && first.Object.IfMissing && o.IfMissing: // the same namespace for both
 	case first.Manifest != r.Manifest && object.Equal(first.Object.Body, o.Body):
 		r.Warnings = append(r.Warnings, object.Warning{
-			Origin: o.Origin, Ref: &ref,
-			Text: fmt.Sprintf("also built at %s, with equal content. The object is kept while either manifest contains it", first),
+			Origin: o.Origin,
+			Ref:    &ref,
+			Text:   fmt.Sprintf("also built at %s, with equal content. The object is kept while either manifest contains it", first),
 		})
 	case first.Manifest != r.Manifest:
 		if r.Claimed == nil {

@@ -69,7 +69,9 @@ func withoutSpare(results []Result) []Result {
 	}
 	out := slices.Clone(results)
 	for i := range out {
-		out[i].Objects = slice.Filter(out[i].Objects, func(o object.Object) bool { return !o.IfMissing || !built[o.Ref()] })
+		out[i].Objects = slice.Filter(out[i].Objects, func(o object.Object) bool {
+			return !o.IfMissing || !built[o.Ref()]
+		})
 	}
 	return out
 }
@@ -119,8 +121,9 @@ func (f *finisher) withNamespace(r *Result, o object.Object) (object.Object, err
 		bare := withNamespace(o, "")
 		ref := bare.Ref()
 		r.Warnings = append(r.Warnings, object.Warning{
-			Origin: o.Origin, Ref: &ref,
-			Text: fmt.Sprintf("metadata.namespace %q is ignored: the kind is cluster-scoped", o.Namespace()),
+			Origin: o.Origin,
+			Ref:    &ref,
+			Text:   fmt.Sprintf("metadata.namespace %q is ignored: the kind is cluster-scoped", o.Namespace()),
 		})
 		return bare, nil
 	}

@@ -16,7 +16,10 @@ import (
 const TypeGenesisSecret = "genesissecret"
 
 func genesisType() Type {
-	return Type{Type: config.Type{Name: TypeGenesisSecret, Block: "genesisSecret", Read: readGenesisOptions}, build: buildGenesis}
+	return Type{
+		Type:  config.Type{Name: TypeGenesisSecret, Block: "genesisSecret", Read: readGenesisOptions},
+		build: buildGenesis,
+	}
 }
 
 // readGenesisOptions reads the genesisSecret block, which has no keys yet.

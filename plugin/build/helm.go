@@ -37,7 +37,11 @@ type helmOptions struct {
 
 func helmType() Type {
 	also := map[string]func(config.Reader, *yamlio.Node, string, *config.Manifest){"kustomize": readChartPatches}
-	return Type{Type: config.Type{Name: TypeHelm, Block: "helm", PathOptional: true, Read: readHelmOptions, Also: also}, build: buildHelm, charts: chartOfHelm}
+	return Type{
+		Type:   config.Type{Name: TypeHelm, Block: "helm", PathOptional: true, Read: readHelmOptions, Also: also},
+		build:  buildHelm,
+		charts: chartOfHelm,
+	}
 }
 
 func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
@@ -90,8 +94,15 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 
 func (o *helmOptions) source(m Manifest) chartsource.Source {
 	return chartsource.Source{
-		Path: m.Path, Within: m.Within, Name: o.chart, Repository: o.repository, Version: o.version,
-		CAFile: o.server.caFile, Insecure: o.server.insecure, PlainHTTP: o.server.plainHTTP, PassCredentials: o.passCredentials,
+		Path:            m.Path,
+		Within:          m.Within,
+		Name:            o.chart,
+		Repository:      o.repository,
+		Version:         o.version,
+		CAFile:          o.server.caFile,
+		Insecure:        o.server.insecure,
+		PlainHTTP:       o.server.plainHTTP,
+		PassCredentials: o.passCredentials,
 	}
 }
 
@@ -101,8 +112,14 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 		return content{}, errors.New("the manifest has no helm options")
 	}
 	r := release{
-		name: o.release, namespace: o.namespace, source: o.source(m), includeCRDs: !o.skipCRDs,
-		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches.withTree(b.Files), skipSchema: o.skipSchema,
+		name:        o.release,
+		namespace:   o.namespace,
+		source:      o.source(m),
+		includeCRDs: !o.skipCRDs,
+		kubeVersion: o.kubeVersion,
+		apiVersions: o.apiVersions,
+		patches:     o.patches.withTree(b.Files),
+		skipSchema:  o.skipSchema,
 	}
 	if r.name == "" {
 		r.name = cmp.Or(m.Name, "release-name") // as helm template calls it
@@ -159,5 +176,6 @@ func (c ChartFlags) Manifest() (Manifest, error) {
 	case c.Repository != "":
 		return m, fmt.Errorf("--repo: %w", err)
 	}
-	return m, fmt.Errorf("--chart %s: wanted a directory, an archive or its URL, oci://HOST/REPOSITORY, a name with --repo URL, or REPOSITORY/CHART after helm repo add", mask.BareURL(c.Name))
+	return m, fmt.Errorf("--chart %s: wanted a directory, an archive or its URL, oci://HOST/REPOSITORY, a name with --repo URL, or REPOSITORY/CHART after helm repo add",
+		mask.BareURL(c.Name))
 }

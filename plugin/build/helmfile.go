@@ -40,7 +40,11 @@ type helmfileOptions struct {
 func (o *helmfileOptions) includesCRDs() bool { return o.includeCRDs != nil && *o.includeCRDs }
 
 func helmfileType() Type {
-	return Type{Type: config.Type{Name: TypeHelmfile, Block: "helmfile", Read: readHelmfileOptions}, build: buildHelmfile, charts: chartsOfHelmfile}
+	return Type{
+		Type:   config.Type{Name: TypeHelmfile, Block: "helmfile", Read: readHelmfileOptions},
+		build:  buildHelmfile,
+		charts: chartsOfHelmfile,
+	}
 }
 
 func readHelmfileOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
@@ -52,10 +56,19 @@ func readHelmfileOptions(r config.Reader, block *yamlio.Node, at string, m *conf
 	r.Mapping(block, at,
 		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
 		yamlio.Field{Key: "allowProgram", Read: func(v *yamlio.Node, at string) { o.allowProgram = r.Bool(v, at) }},
-		yamlio.Field{Key: "templates", Read: func(v *yamlio.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
+		yamlio.Field{
+			Key:  "templates",
+			Read: func(v *yamlio.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" },
+		},
 		yamlio.Field{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.includeCRDs = new(r.Bool(v, at)) }},
-		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
-		yamlio.Field{Key: "extraValueFiles", Read: func(v *yamlio.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
+		yamlio.Field{
+			Key:  "defaultNamespace",
+			Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) },
+		},
+		yamlio.Field{
+			Key:  "extraValueFiles",
+			Read: func(v *yamlio.Node, at string) { o.extraValueFiles = r.Texts(v, at) },
+		},
 		yamlio.Field{Key: "wait", Read: func(v *yamlio.Node, at string) { m.Wait = r.Bool(v, at) }},
 		yamlio.Field{Key: "timeoutSeconds", Read: func(v *yamlio.Node, at string) { m.Timeout = r.Seconds(v, at) }},
 		yamlio.Field{Key: "kubeVersion", Read: func(v *yamlio.Node, at string) { o.kubeVersion = r.Text(v, at) }},
@@ -97,13 +110,21 @@ func (b Builder) readHelmfile(ctx context.Context, m Manifest) (*helmfileOptions
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := helmfile.Parse(text, path, helmfile.Options{Files: b.Files, Environment: b.Environment, Lenient: b.Lenient, Vars: values, OnlyGotmpl: o.onlyGotmpl})
+	file, err := helmfile.Parse(text, path, helmfile.Options{
+		Files:       b.Files,
+		Environment: b.Environment,
+		Lenient:     b.Lenient,
+		Vars:        values,
+		OnlyGotmpl:  o.onlyGotmpl,
+	})
 	return o, file, err
 }
 
 // helmfileVars returns the values of the variables, including defaults from the hint
 // file.
-func (b Builder) helmfileVars(ctx context.Context, o *helmfileOptions, m Manifest, path string) (helmfile.Values, error) {
+func (b Builder) helmfileVars(
+	ctx context.Context, o *helmfileOptions, m Manifest, path string,
+) (helmfile.Values, error) {
 	given := helmfile.Values{}
 	for _, v := range o.vars {
 		value, err := b.helmfileVar(ctx, v)
@@ -175,12 +196,15 @@ func (b Builder) helmfilePath(path string) (string, error) {
 			return filepath.Join(path, name), nil
 		}
 	}
-	return "", &helmfile.UnreadableError{Text: fmt.Sprintf("%s has no helmfile: wanted one of %v", path, helmfile.Names())}
+	return "", &helmfile.UnreadableError{Text: fmt.Sprintf("%s has no helmfile: wanted one of %v",
+		path, helmfile.Names())}
 }
 
 // renderReleases renders the releases concurrently. The objects keep the order of the
 // releases.
-func (b Builder) renderReleases(ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File) (content, error) {
+func (b Builder) renderReleases(
+	ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File,
+) (content, error) {
 	parts := make([]helmfilePart, len(file.Releases))
 	errs := make([]error, len(file.Releases))
 	var group errgroup.Group
@@ -190,7 +214,8 @@ func (b Builder) renderReleases(ctx context.Context, o *helmfileOptions, m Manif
 			parts[i].Release = r
 			parts[i].content, errs[i] = b.helmfileRelease(ctx, o, m, file, r)
 			if errs[i] != nil {
-				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, markUnavailable(mask.ScrubError(errs[i], file.Secrets), IsUnavailable(errs[i])))
+				errs[i] = fmt.Errorf("%s:%d: release %s: %w",
+					file.Path, r.Line, r.Name, markUnavailable(mask.ScrubError(errs[i], file.Secrets), IsUnavailable(errs[i])))
 			}
 			return nil
 		})
@@ -202,7 +227,9 @@ func (b Builder) renderReleases(ctx context.Context, o *helmfileOptions, m Manif
 	return b.joinReleases(o, m, file, parts)
 }
 
-func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File, r helmfile.Release) (content, error) {
+func (b Builder) helmfileRelease(
+	ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File, r helmfile.Release,
+) (content, error) {
 	dir := filepath.Dir(file.Path)
 	source, err := file.Source(r)
 	if err != nil {
@@ -224,7 +251,10 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 			return content{}, err
 		}
 		if i < len(r.Values) && helmfile.HasAddress(values) {
-			warnings = append(warnings, object.Warning{Origin: object.Origin{File: file.Path, Line: r.Line}, Text: "release " + r.Name + unresolvedAddress})
+			warnings = append(warnings, object.Warning{
+				Origin: object.Origin{File: file.Path, Line: r.Line},
+				Text:   "release " + r.Name + unresolvedAddress,
+			})
 		}
 		all = chart.MergeValues(all, values)
 		if i >= len(r.Values) {
@@ -232,8 +262,13 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 		}
 	}
 	rendered, err := b.render(ctx, release{
-		name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace), source: source, values: all, sharedValues: shared,
-		includeCRDs: o.includesCRDs(), kubeVersion: o.kubeVersion,
+		name:         r.Name,
+		namespace:    cmp.Or(r.Namespace, m.DefaultNamespace),
+		source:       source,
+		values:       all,
+		sharedValues: shared,
+		includeCRDs:  o.includesCRDs(),
+		kubeVersion:  o.kubeVersion,
 	})
 	rendered.Warnings = append(rendered.Warnings, slices.Compact(warnings)...)
 	return rendered, err

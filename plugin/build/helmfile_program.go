@@ -33,7 +33,8 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 		if err == nil && source.Path != "" && filepath.Ext(source.Path) != ".tgz" {
 			_, err = b.Files.Stat(filepath.Join(source.Path, "Chart.yaml")) // helmfile also takes plain objects
 		}
-		return err != nil || strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, func(v helmfile.ValuesOf) bool {
+		return err != nil ||
+			strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, func(v helmfile.ValuesOf) bool {
 			values, _ := v.Read(filepath.Dir(file.Path), b.reader(ctx, m)) // the engine that renders reports the error
 			return strings.ContainsAny(v.File, "{*:") || helmfile.HasAddress(values)
 		})
@@ -55,8 +56,9 @@ func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
 		unanswered = append(unanswered, "the cluster can't list the kinds of "+strings.Join(cluster.Unread, ", "))
 	}
 	program.Capabilities = helmfile.Capabilities{
-		KubeVersion: cmp.Or(cluster.KubeVersion, chart.DefaultKubeVersion), OverridesReleases: o.kubeVersion != "",
-		APIVersions: append([]string{"v1"}, cluster.APIVersions...),
+		KubeVersion:       cmp.Or(cluster.KubeVersion, chart.DefaultKubeVersion),
+		OverridesReleases: o.kubeVersion != "",
+		APIVersions:       append([]string{"v1"}, cluster.APIVersions...),
 	}
 	parts, err := b.renderWithProgram(ctx, m, program)
 	if err != nil {
@@ -85,7 +87,10 @@ func (b Builder) renderWithProgram(ctx context.Context, m Manifest, program helm
 			return nil, fmt.Errorf("release %s: %w", r.Name, err)
 		}
 		result.OmitsCRDs = r.OmitsCRDs
-		parts = append(parts, helmfilePart{r.Release, b.toContent(release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}, result)})
+		parts = append(parts, helmfilePart{r.Release, b.toContent(release{
+			name:      r.Name,
+			namespace: cmp.Or(r.Namespace, m.DefaultNamespace),
+		}, result)})
 	}
 	return parts, nil
 }
@@ -104,8 +109,12 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 		return helmfile.Program{}, err
 	}
 	p := helmfile.Program{
-		Path: onDisk, Environment: b.Environment, Run: b.run, Read: b.reader(ctx, m),
-		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}), IncludeCRDs: o.includesCRDs() && !b.SkipCRDs,
+		Path:        onDisk,
+		Environment: b.Environment,
+		Run:         b.run,
+		Read:        b.reader(ctx, m),
+		Namespace:   b.releaseNamespace(release{namespace: m.DefaultNamespace}),
+		IncludeCRDs: o.includesCRDs() && !b.SkipCRDs,
 	}
 	for _, file := range o.extraValueFiles {
 		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))
@@ -123,7 +132,8 @@ func (b Builder) passOverrides(ctx context.Context, p *helmfile.Program) error {
 	given := b.Overrides.Values
 	i := slices.IndexFunc(given.Keys, func(k override.Key) bool { return k.Flag != override.FlagSet })
 	if i >= 0 {
-		return fmt.Errorf("this helmfile needs the program helmfile, which has no --%s: use --%s", given.Keys[i].Flag, override.FlagValues)
+		return fmt.Errorf("this helmfile needs the program helmfile, which has no --%s: use --%s",
+			given.Keys[i].Flag, override.FlagValues)
 	}
 	for _, file := range given.Files {
 		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)

@@ -19,13 +19,18 @@ type helmfilePart struct {
 
 // joinReleases returns the content of the releases that are for the context of the run, after the
 // Namespaces that helmfile creates for them.
-func (b Builder) joinReleases(o *helmfileOptions, m Manifest, file *helmfile.File, parts []helmfilePart) (content, error) {
+func (b Builder) joinReleases(
+	o *helmfileOptions, m Manifest, file *helmfile.File, parts []helmfilePart,
+) (content, error) {
 	var all content
 	var kept []helmfile.Release
 	var others []string
 	for _, part := range parts {
 		warn := func(text string) {
-			all.Warnings = append(all.Warnings, object.Warning{Origin: object.Origin{File: file.Path, Line: part.Line}, Text: "release " + part.Name + text})
+			all.Warnings = append(all.Warnings, object.Warning{
+				Origin: object.Origin{File: file.Path, Line: part.Line},
+				Text:   "release " + part.Name + text,
+			})
 		}
 		isKept, text := judgeContext(part.Release, b.Context, kept)
 		if text != "" {
@@ -47,7 +52,8 @@ func (b Builder) joinReleases(o *helmfileOptions, m Manifest, file *helmfile.Fil
 		kept = append(kept, part.Release)
 	}
 	if len(kept) == 0 && len(others) > 0 && !m.AllowEmpty {
-		return all, fmt.Errorf("no release is for this context: use --context to select another one\n  %s", strings.Join(others, "\n  "))
+		return all, fmt.Errorf("no release is for this context: use --context to select another one\n  %s",
+			strings.Join(others, "\n  "))
 	}
 	all.Objects = append(listNamespaces(file, kept, m), all.Objects...)
 	return all, nil
@@ -63,11 +69,14 @@ func judgeContext(r helmfile.Release, context string, kept []helmfile.Release) (
 	case r.Context == "" || r.Context == context:
 		return true, ""
 	case context != "":
-		return false, fmt.Sprintf(" is left out: its kubeContext is %q, and the context of this run is %q", r.Context, context)
+		return false, fmt.Sprintf(" is left out: its kubeContext is %q, and the context of this run is %q",
+			r.Context, context)
 	case slices.ContainsFunc(kept, isSame):
-		return false, fmt.Sprintf(" for the kubeContext %q is left out: this run has no context, and an earlier release has the same name", r.Context)
+		return false, fmt.Sprintf(" for the kubeContext %q is left out: this run has no context, and an earlier release has the same name",
+			r.Context)
 	}
-	return true, fmt.Sprintf(" is only for the kubeContext %q. It is included because this run has no context", r.Context)
+	return true, fmt.Sprintf(" is only for the kubeContext %q. It is included because this run has no context",
+		r.Context)
 }
 
 // listNamespaces returns the Namespaces that helmfile creates for releases.

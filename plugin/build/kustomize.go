@@ -26,7 +26,10 @@ const staysEncrypted = "this file is encrypted with SOPS, and reaches the cluste
 	"the files of a generator aren't decrypted. To decrypt values, use envs, or an encrypted Secret in resources"
 
 func kustomizeType() Type {
-	return Type{Type: config.Type{Name: TypeKustomize, Block: "kustomize", Read: readKustomizeOptions}, build: withNamespaces(buildKustomize)}
+	return Type{
+		Type:  config.Type{Name: TypeKustomize, Block: "kustomize", Read: readKustomizeOptions},
+		build: withNamespaces(buildKustomize),
+	}
 }
 
 func readKustomizeOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {

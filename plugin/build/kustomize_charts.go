@@ -18,13 +18,19 @@ import (
 )
 
 // renderHelmChart renders one chart. Its hooks are ordinary objects, as in kustomize.
-func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmChart, dir, home string) (object.Set, error) {
+func (b Builder) renderHelmChart(
+	ctx context.Context, m Manifest, c types.HelmChart, dir, home string,
+) (object.Set, error) {
 	if c.Name == "" || c.NameTemplate != "" {
 		return object.Set{}, errors.New("wanted name, and releaseName instead of nameTemplate")
 	}
 	r := release{
-		name: cmp.Or(c.ReleaseName, "release-name"), namespace: c.Namespace, source: b.sourceIn(home, c, m.Within),
-		includeCRDs: c.IncludeCRDs, kubeVersion: c.KubeVersion, apiVersions: c.ApiVersions,
+		name:        cmp.Or(c.ReleaseName, "release-name"),
+		namespace:   c.Namespace,
+		source:      b.sourceIn(home, c, m.Within),
+		includeCRDs: c.IncludeCRDs,
+		kubeVersion: c.KubeVersion,
+		apiVersions: c.ApiVersions,
 	}
 	var err error
 	r.values, err = b.inflationValues(ctx, m, c, dir, r.source)
@@ -86,7 +92,9 @@ func (b Builder) sourceIn(home string, c types.HelmChart, within string) chartso
 	return chartsource.Source{Name: c.Name, Repository: c.Repo, Version: c.Version}
 }
 
-func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmChart, dir string, s chartsource.Source) (map[string]any, error) {
+func (b Builder) inflationValues(
+	ctx context.Context, m Manifest, c types.HelmChart, dir string, s chartsource.Source,
+) (map[string]any, error) {
 	read := func(file string) ([]byte, error) {
 		data, err := b.readWithin(dir, below(dir, file))
 		if err != nil {
@@ -94,7 +102,9 @@ func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmCh
 		}
 		return b.readPlainText(ctx, m, data, below(dir, file))
 	}
-	values, err := mergedValues(slices.DeleteFunc([]string{c.ValuesFile}, func(f string) bool { return f == "" }), read, nil, "")
+	values, err := mergedValues(slices.DeleteFunc([]string{c.ValuesFile}, func(f string) bool {
+		return f == ""
+	}), read, nil, "")
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,12 @@ type overlayFS struct {
 }
 
 func newOverlay(tree *git.Tree) *overlayFS {
-	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), tree: tree, files: map[string][]byte{}, listeners: map[string]func(){}}
+	return &overlayFS{
+		FileSystem: filesys.MakeFsOnDisk(),
+		tree:       tree,
+		files:      map[string][]byte{},
+		listeners:  map[string]func(){},
+	}
 }
 
 // notify adds an empty file, and calls a function when kustomize reads it.

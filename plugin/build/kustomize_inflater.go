@@ -63,7 +63,10 @@ func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]by
 			return nil, fmt.Errorf("%s: %s: %w", path, name, err)
 		}
 		for _, w := range set.Warnings {
-			in.warnings = append(in.warnings, object.Warning{Origin: object.Origin{File: path}, Text: name + ": " + w.Text})
+			in.warnings = append(in.warnings, object.Warning{
+				Origin: object.Origin{File: path},
+				Text:   name + ": " + w.Text,
+			})
 		}
 		k.Resources = append(k.Resources, name)
 	}

@@ -105,7 +105,8 @@ func kustomizationFile(tree *git.Tree, dir string) (string, error) {
 	case 1:
 		return found[0], nil
 	}
-	return "", fmt.Errorf("%s has more than one kustomization file: %s and %s", dir, filepath.Base(found[0]), filepath.Base(found[1]))
+	return "", fmt.Errorf("%s has more than one kustomization file: %s and %s",
+		dir, filepath.Base(found[0]), filepath.Base(found[1]))
 }
 
 // readInput reads a regular file. A kustomization may name a device or a pipe, whose content

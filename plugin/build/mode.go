@@ -105,7 +105,8 @@ func (m modes) renderExisting(ctx context.Context, revision int, inputs string) 
 	of := &upgrade.releases[0]
 	of.Exists = true
 	if installErr != nil {
-		of.Unanswered = append(of.Unanswered, fmt.Sprintf("can't determine the objects that the chart only renders at installation: %v", installErr))
+		of.Unanswered = append(of.Unanswered, fmt.Sprintf("can't determine the objects that the chart only renders at installation: %v",
+			installErr))
 		return upgrade, nil
 	}
 	of.InstallOnly = objectsOfInstall(install.Objects, upgrade.Objects)
@@ -204,9 +205,13 @@ func missingFields(v, other any, at []any) [][]any {
 
 // findOmittedSecrets returns the Secrets that the chart leaves out only because lookup has found them.
 // It renders the chart again without these Secrets.
-func (m modes) findOmittedSecrets(ctx context.Context, found []object.Ref, rendered []object.Object) (omitted []InstallOnly) {
+func (m modes) findOmittedSecrets(
+	ctx context.Context, found []object.Ref, rendered []object.Object,
+) (omitted []InstallOnly) {
 	has := func(objects []object.Object, ref object.Ref) bool {
-		return slices.ContainsFunc(objects, func(o object.Object) bool { return o.GVK().Kind == ref.Kind && o.Name() == ref.Name })
+		return slices.ContainsFunc(objects, func(o object.Object) bool {
+			return o.GVK().Kind == ref.Kind && o.Name() == ref.Name
+		})
 	}
 	found = slices.DeleteFunc(found, func(ref object.Ref) bool { return has(rendered, ref) })
 	if len(found) == 0 {

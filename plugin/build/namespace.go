@@ -69,7 +69,10 @@ func moveToNamespace(ctx context.Context, objects []object.Object, namespace str
 	if len(distinct) == 0 {
 		return nil
 	}
-	step := chartPatches{file: "namespace", text: fmt.Appendf(nil, "resources: [%s]\nnamespace: %q\n", renderedFile, namespace)}
+	step := chartPatches{
+		file: "namespace",
+		text: fmt.Appendf(nil, "resources: [%s]\nnamespace: %q\n", renderedFile, namespace),
+	}
 	moved, err := step.run(ctx, distinct)
 	if err != nil {
 		return err
@@ -98,7 +101,12 @@ func listUsedNamespaces(objects []object.Object, defaultNamespace string) []stri
 // newNamespace returns a Namespace that is only created if it is missing.
 func newNamespace(namespace, path string) []object.Object {
 	return []object.Object{{
-		Body:   map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}},
-		Origin: object.Origin{File: path}, IfMissing: true,
+		Body: map[string]any{
+			"apiVersion": "v1",
+			"kind":       "Namespace",
+			"metadata":   map[string]any{"name": namespace},
+		},
+		Origin:    object.Origin{File: path},
+		IfMissing: true,
 	}}
 }

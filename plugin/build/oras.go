@@ -32,7 +32,11 @@ func delegateTypes() []Type {
 }
 
 func orasType() Type {
-	return Type{Type: config.Type{Name: TypeORAS, Block: "oras", PathOptional: true, Read: readORASOptions}, build: buildORAS, charts: chartsOfORAS}
+	return Type{
+		Type:   config.Type{Name: TypeORAS, Block: "oras", PathOptional: true, Read: readORASOptions},
+		build:  buildORAS,
+		charts: chartsOfORAS,
+	}
 }
 
 func readORASOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
@@ -86,9 +90,15 @@ func readDelegate(r config.Reader, n *yamlio.Node, at string, o *orasOptions) {
 	var fields []yamlio.Field
 	for _, t := range delegateTypes() {
 		names = append(names, t.Name)
-		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yamlio.Node, _ string) { blocks[t.Block] = v }})
+		fields = append(fields, yamlio.Field{
+			Key:  t.Block,
+			Read: func(v *yamlio.Node, _ string) { blocks[t.Block] = v },
+		})
 	}
-	fields = append(fields, yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) { o.delegate.Type = r.OneOf(v, at, names...) }})
+	fields = append(fields, yamlio.Field{
+		Key:  "type",
+		Read: func(v *yamlio.Node, at string) { o.delegate.Type = r.OneOf(v, at, names...) },
+	})
 	before := r.Findings()
 	r.Mapping(n, at, fields...)
 	if r.Findings() > before {
@@ -104,7 +114,8 @@ func readDelegate(r config.Reader, n *yamlio.Node, at string, o *orasOptions) {
 		case t.Name == o.delegate.Type:
 			t.Read(inside, block, at+"."+t.Block, &o.delegate)
 		case block != nil:
-			r.Found(block, at+"."+t.Block, "these options belong to type %s, but the delegate has type %s", t.Name, o.delegate.Type)
+			r.Found(block, at+"."+t.Block, "these options belong to type %s, but the delegate has type %s",
+				t.Name, o.delegate.Type)
 		}
 	}
 }
@@ -122,7 +133,9 @@ func buildORAS(ctx context.Context, b Builder, m Manifest) (all content, err err
 
 // unpackArtifact pulls the artifact of a manifest and unpacks it to a temporary directory. It
 // calls use with the manifest in the artifact, and then removes the directory.
-func unpackArtifact(ctx context.Context, b Builder, m Manifest, use func(o *orasOptions, inner Manifest, dir string) error) (err error) {
+func unpackArtifact(
+	ctx context.Context, b Builder, m Manifest, use func(o *orasOptions, inner Manifest, dir string) error,
+) (err error) {
 	o, ok := m.Options.(*orasOptions)
 	if !ok {
 		return errors.New("the manifest has no oras options")

@@ -100,9 +100,14 @@ func typeNamed(name string) (Type, bool) {
 // FromConfig returns the Manifest for an entry of a tazuna.yaml.
 func FromConfig(m config.Manifest) Manifest {
 	return Manifest{
-		Name: m.Name, Type: m.Type, Path: m.Path,
-		DefaultNamespace: m.DefaultNamespace, Recursive: m.Recursive, Options: m.Options,
-		Namespace: m.Namespace, CreateNamespace: m.CreateNamespace,
+		Name:             m.Name,
+		Type:             m.Type,
+		Path:             m.Path,
+		DefaultNamespace: m.DefaultNamespace,
+		Recursive:        m.Recursive,
+		Options:          m.Options,
+		Namespace:        m.Namespace,
+		CreateNamespace:  m.CreateNamespace,
 	}
 }
 

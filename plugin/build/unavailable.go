@@ -13,7 +13,9 @@ import (
 // IsUnavailable reports whether a build failed because of a server, a login, a program or an unreadable
 // Terraform state, and not because of its files.
 func IsUnavailable(err error) bool {
-	return errors.As(err, new(chartsource.UnavailableError)) || errors.As(err, new(*exec.Error)) || errors.As(err, new(*secretsource.ExitError)) ||
+	return errors.As(err, new(chartsource.UnavailableError)) ||
+		errors.As(err, new(*exec.Error)) ||
+		errors.As(err, new(*secretsource.ExitError)) ||
 		errors.As(err, new(tfstate.ReadError)) ||
 		(errors.As(err, new(*registry.Error)) && !errors.Is(err, registry.ErrNotFound))
 }

@@ -42,7 +42,9 @@ func (c content) listSecretValues() secretValues {
 func (first secretValues) findUnstable(second secretValues) []UnstableSecret {
 	var all []UnstableSecret
 	for ref, data := range first {
-		keys := slices.DeleteFunc(slices.Sorted(maps.Keys(data)), func(key string) bool { return object.Equal(data[key], second[ref][key]) })
+		keys := slices.DeleteFunc(slices.Sorted(maps.Keys(data)), func(key string) bool {
+			return object.Equal(data[key], second[ref][key])
+		})
 		if len(keys) > 0 {
 			all = append(all, UnstableSecret{ref, keys})
 		}

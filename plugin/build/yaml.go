@@ -22,7 +22,10 @@ import (
 const TypeYAML = "yaml"
 
 func yamlType() Type {
-	return Type{Type: config.Type{Name: TypeYAML, Block: "yaml", Read: readYAMLOptions}, build: withNamespaces(buildYAML)}
+	return Type{
+		Type:  config.Type{Name: TypeYAML, Block: "yaml", Read: readYAMLOptions},
+		build: withNamespaces(buildYAML),
+	}
 }
 
 func readYAMLOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
@@ -181,7 +184,8 @@ func (l *lister) visitEntry(path string) error {
 	case isKustomization(filepath.Base(path)):
 		return fmt.Errorf("%s is a kustomization: use type kustomize or -k for its directory", path)
 	case l.isChartFile(path):
-		return fmt.Errorf("%s is a Helm chart: use --chart %[1]s, or list it in a tazuna.yaml with \"type: helm\"", filepath.Dir(path))
+		return fmt.Errorf("%s is a Helm chart: use --chart %[1]s, or list it in a tazuna.yaml with \"type: helm\"",
+			filepath.Dir(path))
 	}
 	l.files = append(l.files, path)
 	return nil

@@ -172,7 +172,10 @@ func toMetadata(c *helmchart.Chart) Metadata {
 	}
 	for _, d := range c.Metadata.Dependencies {
 		m.Dependencies = append(m.Dependencies, Dependency{
-			Name: d.Name, Alias: d.Alias, Version: d.Version, Repository: d.Repository,
+			Name:       d.Name,
+			Alias:      d.Alias,
+			Version:    d.Version,
+			Repository: d.Repository,
 			Vendored: slices.ContainsFunc(c.Dependencies(), func(child *helmchart.Chart) bool {
 				return child.Name() == d.Name
 			}),

@@ -123,7 +123,9 @@ func (t keyTree) findNearest(path []string) []string {
 		}
 	}
 	hint := wording.Near(name, siblings)
-	i := slices.IndexFunc(siblings, func(key string) bool { return hint != "" && wording.Near(name, []string{key}) == hint })
+	i := slices.IndexFunc(siblings, func(key string) bool {
+		return hint != "" && wording.Near(name, []string{key}) == hint
+	})
 	if i >= 0 {
 		return append(parent, siblings[i])
 	}
@@ -176,7 +178,9 @@ func isDeclaredElsewhere(c *helmchart.Chart, path []string) bool {
 	}
 	var schema map[string]any
 	// Rendering reports an invalid schema.
-	return bytes.Contains(c.Schema, []byte(path[len(path)-1])) && json.Unmarshal(c.Schema, &schema) == nil && hasProperty(schema, path)
+	return bytes.Contains(c.Schema, []byte(path[len(path)-1])) &&
+		json.Unmarshal(c.Schema, &schema) == nil &&
+		hasProperty(schema, path)
 }
 
 // containsWord reports whether a text has the word without a further letter or digit after it.

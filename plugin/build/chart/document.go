@@ -49,7 +49,9 @@ func splitDocuments(file, text string) (all []document) {
 }
 
 // loadAll reads documents on all cores, and keeps their order.
-func loadAll(all []document, load func(document) (object.Set, []yamlio.Finding)) (set object.Set, findings []yamlio.Finding) {
+func loadAll(
+	all []document, load func(document) (object.Set, []yamlio.Finding),
+) (set object.Set, findings []yamlio.Finding) {
 	sets := make([]object.Set, len(all))
 	faults := make([][]yamlio.Finding, len(all))
 	var loads errgroup.Group

@@ -57,8 +57,11 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		return nil, templateError(err, files)
 	}
 	result := &Result{
-		Warnings: prepared.warnings, Lookups: asked.asked, Values: seen,
-		Notes: texts[prepared.chart.Name()+"/templates/"+notesFile], Generators: generating.called,
+		Warnings:   prepared.warnings,
+		Lookups:    asked.asked,
+		Values:     seen,
+		Notes:      texts[prepared.chart.Name()+"/templates/"+notesFile],
+		Generators: generating.called,
 	}
 	if err := result.read(texts, r.StrictKeys); err != nil {
 		return nil, err

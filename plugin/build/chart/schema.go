@@ -88,7 +88,9 @@ func innermostFaults(e *jsonschema.ValidationError, origin object.Origin) []yaml
 	for _, cause := range e.Causes {
 		findings = append(findings, innermostFaults(cause, origin)...)
 	}
-	slices.SortStableFunc(findings, func(a, b yamlio.Finding) int { return strings.Compare(a.Key+a.Text, b.Key+b.Text) })
+	slices.SortStableFunc(findings, func(a, b yamlio.Finding) int {
+		return strings.Compare(a.Key+a.Text, b.Key+b.Text)
+	})
 	return slices.Compact(findings)
 }
 

@@ -47,7 +47,9 @@ func formatKey(path []string) string {
 //
 // It only renders the chart if a key is suspect, and then with constants instead of random values and
 // the time. It omits the keys that it can't judge within its limit.
-func (c *Chart) FindUnusedKeys(ctx context.Context, r Request, rendered []object.Object, shared map[string]any) []UnusedKey {
+func (c *Chart) FindUnusedKeys(
+	ctx context.Context, r Request, rendered []object.Object, shared map[string]any,
+) []UnusedKey {
 	declared := keyTree{}
 	declared.addChart(c.loaded, declared.add(globalKey))
 	declared.addValues(shared)
@@ -87,12 +89,17 @@ func (c *Chart) isSuspect(path []string, values map[string]any, declared keyTree
 	case slices.Contains(path, globalKey) && declared.findMisspelt(path) == nil: // it may be meant for other charts
 		return false
 	}
-	return !isDeclaredElsewhere(c.loaded, path) && !containsWord(fmt.Append(nil, values), []byte("Values."+strings.Join(path, "."))) &&
-		(len(path) == 1 || !slices.ContainsFunc(rendered, func(o object.Object) bool { return hasEntry(o.Body, name, value) }))
+	return !isDeclaredElsewhere(c.loaded, path) &&
+		!containsWord(fmt.Append(nil, values), []byte("Values."+strings.Join(path, "."))) &&
+		(len(path) == 1 || !slices.ContainsFunc(rendered, func(o object.Object) bool {
+			return hasEntry(o.Body, name, value)
+		}))
 }
 
 func isAnchorHolder(name string) bool {
-	return slices.ContainsFunc([]string{"x-", "_", "."}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	return slices.ContainsFunc([]string{"x-", "_", "."}, func(prefix string) bool {
+		return strings.HasPrefix(name, prefix)
+	})
 }
 
 // hasEntry reports whether a key occurs with its value anywhere in an output. Charts copy many

@@ -18,7 +18,12 @@ func (c *Chart) ListVendored(name string) (all []*Chart) {
 		for _, f := range child.Raw {
 			files = append(files, File{Name: f.Name, Data: f.Data})
 		}
-		all = append(all, &Chart{files: files, metadata: toMetadata(child), loaded: child, texts: textsOf(child, false)})
+		all = append(all, &Chart{
+			files:    files,
+			metadata: toMetadata(child),
+			loaded:   child,
+			texts:    textsOf(child, false),
+		})
 	}
 	return all
 }

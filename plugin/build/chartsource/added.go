@@ -36,7 +36,8 @@ func (f Fetcher) useAddedRepository(s Source) (Source, error) {
 		alias, name, _ := strings.Cut(s.Name, "/")
 		at := slices.IndexFunc(all, func(r addedRepository) bool { return r.Name == alias })
 		if at < 0 {
-			return s, fmt.Errorf(`chart %s: repository %s not found: run "helm repo add %[2]s URL", or name its address in the file`, s.Name, alias)
+			return s, fmt.Errorf(`chart %s: repository %s not found: run "helm repo add %[2]s URL", or name its address in the file`,
+				s.Name, alias)
 		}
 		s.Name = name
 		s.Repository = all[at].URL

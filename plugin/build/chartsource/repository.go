@@ -27,7 +27,13 @@ func (f Fetcher) fromRepository(ctx context.Context, s Source) (*chart.Chart, er
 		return nil, err
 	}
 	if IsOCI(entry.URLs[0]) { // the login of the repository isn't for that host
-		return f.fromRegistry(ctx, Source{Name: entry.URLs[0], Version: entry.Version, CAFile: s.CAFile, Insecure: s.Insecure, PlainHTTP: s.PlainHTTP})
+		return f.fromRegistry(ctx, Source{
+			Name:      entry.URLs[0],
+			Version:   entry.Version,
+			CAFile:    s.CAFile,
+			Insecure:  s.Insecure,
+			PlainHTTP: s.PlainHTTP,
+		})
 	}
 	data, err := w.fetchArchive(ctx, entry)
 	if err != nil {
@@ -115,7 +121,8 @@ func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 		return nil, fmt.Errorf("get version %s: %w", e.Version, err)
 	}
 	if digest != "" && sumOf(data) != digest {
-		return nil, fmt.Errorf("version %s: wanted the digest %s that index.yaml names, found %s", e.Version, digest, sumOf(data))
+		return nil, fmt.Errorf("version %s: wanted the digest %s that index.yaml names, found %s",
+			e.Version, digest, sumOf(data))
 	}
 	if kept == "" {
 		return data, nil

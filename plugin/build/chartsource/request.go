@@ -55,7 +55,9 @@ func (w *web) getArchive(ctx context.Context, u *url.URL) ([]byte, error) {
 }
 
 // get returns the body of a response as it was sent, and whether it has the content encoding gzip.
-func (w *web) get(ctx context.Context, u *url.URL, encoding string, limit int64) (data []byte, isEncoded bool, err error) {
+func (w *web) get(
+	ctx context.Context, u *url.URL, encoding string, limit int64,
+) (data []byte, isEncoded bool, err error) {
 	defer func() {
 		if withURL, ok := errors.AsType[*url.Error](err); ok { // its text has the query
 			err = withURL.Err
@@ -76,7 +78,8 @@ func (w *web) get(ctx context.Context, u *url.URL, encoding string, limit int64)
 		return nil, false, fmt.Errorf("the server returned %s%s", response.Status, w.adviseOn(response.StatusCode, u))
 	}
 	data, err = readAtMost(response.Body, limit)
-	return data, strings.EqualFold(response.Header.Get("Content-Encoding"), "gzip") && bytes.HasPrefix(data, []byte(gzipMagic)), err
+	return data, strings.EqualFold(response.Header.Get("Content-Encoding"), "gzip") &&
+		bytes.HasPrefix(data, []byte(gzipMagic)), err
 }
 
 // sendWithLogins tries the logins for an address in their order, until the answer isn't 401.

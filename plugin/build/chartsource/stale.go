@@ -21,7 +21,9 @@ func (f Fetcher) FindStaleDependencies(ctx context.Context, s Source, c *chart.C
 			continue
 		}
 		copies := c.ListVendored(d.Name)
-		equal := slices.IndexFunc(copies, func(copied *chart.Chart) bool { return copied.FindChangedFile(original) == "" })
+		equal := slices.IndexFunc(copies, func(copied *chart.Chart) bool {
+			return copied.FindChangedFile(original) == ""
+		})
 		if equal >= 0 {
 			warnings = append(warnings, f.FindStaleDependencies(ctx, from, copies[equal])...)
 		} else if len(copies) > 0 {

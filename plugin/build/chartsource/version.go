@@ -31,7 +31,8 @@ func chooseVersion(wanted string, versions []string) (string, error) {
 		}
 	}
 	if found == nil {
-		return "", unlistedError{fmt.Errorf("wanted %s, found these versions: %s", describe(wanted), describeNewest(versions))}
+		return "", unlistedError{fmt.Errorf("wanted %s, found these versions: %s",
+			describe(wanted), describeNewest(versions))}
 	}
 	return found.Original(), nil
 }

@@ -52,7 +52,8 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 		passed = append(passed, scalarsIn(s.RenderedValues)...)
 		resolved, err := p.resolve(ctx, s.source, addresses)
 		if err != nil {
-			return nil, fmt.Errorf("%s: can't mask a ref+ address under set or setString: %w. Move the address to values", s.source, err)
+			return nil, fmt.Errorf("%s: can't mask a ref+ address under set or setString: %w. Move the address to values",
+				s.source, err)
 		}
 		secrets = append(secrets, resolved...)
 	}
@@ -75,7 +76,8 @@ func (p Program) generatedValues() ([]scalar, error) {
 		}
 		values, parseErr := scalarsOf(data)
 		if err != nil || parseErr != nil { // the error may quote a value
-			return nil, fmt.Errorf("can't mask fetched secrets: can't parse the values file %s that helmfile generated", filepath.Base(path))
+			return nil, fmt.Errorf("can't mask fetched secrets: can't parse the values file %s that helmfile generated",
+				filepath.Base(path))
 		}
 		all = append(all, values...)
 	}

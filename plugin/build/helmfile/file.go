@@ -125,7 +125,13 @@ func (f *File) Source(r Release) (chartsource.Source, error) {
 		return chartsource.Source{Path: path}, nil
 	}
 	from := f.Repositories[i]
-	s := chartsource.Source{Name: name, Version: r.Version, Repository: from.URL, Username: from.Username, Password: from.Password}
+	s := chartsource.Source{
+		Name:       name,
+		Version:    r.Version,
+		Repository: from.URL,
+		Username:   from.Username,
+		Password:   from.Password,
+	}
 	if from.OCI {
 		s.Name = "oci://" + strings.Trim(strings.TrimPrefix(from.URL, "oci://"), "/") + "/" + name
 		s.Repository = ""

@@ -192,7 +192,10 @@ func (r hintReader) variable(name string, n *yamlio.Node, at string) HintVar {
 	v := HintVar{Name: name, Line: r.Line(n)}
 	before := r.Findings()
 	r.Mapping(n, at,
-		yamlio.Field{Key: "type", Read: func(n *yamlio.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") }},
+		yamlio.Field{
+			Key:  "type",
+			Read: func(n *yamlio.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") },
+		},
 		yamlio.Field{Key: "required", Read: func(n *yamlio.Node, at string) { v.Required = r.Bool(n, at) }},
 		yamlio.Field{Key: "default", Read: func(n *yamlio.Node, at string) { v.Default = r.readAny(n, at) }},
 		yamlio.Field{Key: "description", Read: func(n *yamlio.Node, at string) { r.Text(n, at) }},
@@ -200,7 +203,10 @@ func (r hintReader) variable(name string, n *yamlio.Node, at string) HintVar {
 			v.Format = r.OneOf(n, at, slices.Sorted(maps.Keys(formats()))...)
 		}},
 		yamlio.Field{Key: "required_with", Read: func(n *yamlio.Node, at string) { v.RequiredWith = r.Texts(n, at) }},
-		yamlio.Field{Key: "required_without", Read: func(n *yamlio.Node, at string) { v.RequiredWithout = r.Texts(n, at) }},
+		yamlio.Field{
+			Key:  "required_without",
+			Read: func(n *yamlio.Node, at string) { v.RequiredWithout = r.Texts(n, at) },
+		},
 	)
 	if r.Findings() == before {
 		r.checkConsistency(n, at, v)

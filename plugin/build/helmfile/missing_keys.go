@@ -35,7 +35,8 @@ func findMissingKeys(text []byte, path string, variables map[string]any) (warnin
 		}
 		line, _ := strconv.Atoi(found[1]) // it consists of digits
 		warnings = append(warnings, yamlio.Finding{
-			File: path, Line: line,
+			File: path,
+			Line: line,
 			Text: found[2] + ": the key " + strconv.Quote(found[3]) + " is missing, so it has no value. The program helmfile refuses this file",
 		})
 		if !addKey(variables, strings.Split(found[2], ".")[1:], found[3]) {

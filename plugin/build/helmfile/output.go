@@ -41,7 +41,8 @@ func contextSuffix(releases []Release, context string) string {
 func outputTemplate(releases []Release) string {
 	suffixes := map[string]bool{}
 	for _, r := range releases {
-		suffixes[fmt.Sprintf("{{if eq .Release.KubeContext %q}}%s{{end}}", r.ownContext, contextSuffix(releases, r.ownContext))] = true
+		suffixes[fmt.Sprintf("{{if eq .Release.KubeContext %q}}%s{{end}}",
+			r.ownContext, contextSuffix(releases, r.ownContext))] = true
 	}
 	return "{{.OutputDir}}/{{.Release.Namespace}}@{{.Release.Name}}" + strings.Join(slices.Sorted(maps.Keys(suffixes)), "")
 }

@@ -174,7 +174,8 @@ func (p Program) checkPostRenderer(ctx context.Context, states []state) error {
 	}
 	version, err := semver.NewVersion(strings.TrimSpace(strings.TrimPrefix(string(out), "helmfile version ")))
 	if err != nil || version.LessThan(semver.MustParse(firstWithPostRenderer)) {
-		return fmt.Errorf("%s: postRenderer needs helmfile %s or newer, found %q", states[at].source, firstWithPostRenderer, strings.TrimSpace(string(out)))
+		return fmt.Errorf("%s: postRenderer needs helmfile %s or newer, found %q",
+			states[at].source, firstWithPostRenderer, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

@@ -56,9 +56,13 @@ func (p Program) listReleases(states []state) []Release {
 		for _, r := range s.Releases {
 			own := cmp.Or(s.KubeContext, r.KubeContext)
 			all = append(all, Release{
-				Name: r.Name, Namespace: r.Namespace, CreateNamespace: cmp.Or(r.CreateNamespace, s.HelmDefaults.CreateNamespace),
-				Context:  cmp.Or(findContextFlag(scalarsIn(s.HelmDefaults.Args)), own, s.Environments[p.environment()].KubeContext, s.HelmDefaults.KubeContext),
-				HasNeeds: len(r.Needs) > 0, ownContext: own, kubeVersion: r.KubeVersion,
+				Name:            r.Name,
+				Namespace:       r.Namespace,
+				CreateNamespace: cmp.Or(r.CreateNamespace, s.HelmDefaults.CreateNamespace),
+				Context:         cmp.Or(findContextFlag(scalarsIn(s.HelmDefaults.Args)), own, s.Environments[p.environment()].KubeContext, s.HelmDefaults.KubeContext),
+				HasNeeds:        len(r.Needs) > 0,
+				ownContext:      own,
+				kubeVersion:     r.KubeVersion,
 			})
 		}
 	}

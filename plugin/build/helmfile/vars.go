@@ -109,7 +109,10 @@ func (r varReader) read() Var {
 	}
 	before := r.Findings()
 	r.Mapping(r.node, r.at,
-		yamlio.Field{Key: "from", Read: func(v *yamlio.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
+		yamlio.Field{
+			Key:  "from",
+			Read: func(v *yamlio.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") },
+		},
 		yamlio.Field{Key: "tfstate", Read: func(v *yamlio.Node, at string) {
 			given["tfstate"]++
 			r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address))
@@ -121,7 +124,10 @@ func (r varReader) read() Var {
 		yamlio.Field{Key: "static", Read: func(v *yamlio.Node, at string) { static(r.Text(v, at)) }},
 		yamlio.Field{Key: "staticSlice", Read: func(v *yamlio.Node, at string) { static(r.slice(v, at)) }},
 		yamlio.Field{Key: "staticMap", Read: func(v *yamlio.Node, at string) { static(r.stringMap(v, at)) }},
-		yamlio.Field{Key: "op", Read: func(v *yamlio.Node, at string) { given["op"]++; r.of.OnePassword = r.onePassword(v, at) }},
+		yamlio.Field{
+			Key:  "op",
+			Read: func(v *yamlio.Node, at string) { given["op"]++; r.of.OnePassword = r.onePassword(v, at) },
+		},
 	)
 	if r.Findings() > before {
 		return r.of

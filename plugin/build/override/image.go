@@ -65,11 +65,17 @@ func parseImage(argument string) (image, error) {
 	case name != bareName:
 		return image{}, fmt.Errorf("wanted the name without a tag or digest: %s=%s", bareName, replacement)
 	case bareTag.MatchString(replacement):
-		return image{}, fmt.Errorf("%s looks like a tag or digest, not like an image: use %s:TAG or %[2]s@DIGEST", replacement, name)
+		return image{}, fmt.Errorf("%s looks like a tag or digest, not like an image: use %s:TAG or %[2]s@DIGEST",
+			replacement, name)
 	}
 	return image{
-		Item:   Item{Flag: FlagImage, Key: name, Value: replacement},
-		change: types.Image{Name: regexp.QuoteMeta(name), NewName: strings.TrimPrefix(newName, "*"), NewTag: tag, Digest: digest},
+		Item: Item{Flag: FlagImage, Key: name, Value: replacement},
+		change: types.Image{
+			Name:    regexp.QuoteMeta(name),
+			NewName: strings.TrimPrefix(newName, "*"),
+			NewTag:  tag,
+			Digest:  digest,
+		},
 	}, nil
 }
 
@@ -142,13 +148,15 @@ func (images Images) FindRemains(body map[string]any) (warnings []string) {
 				if !strings.HasPrefix(word, i.Key) {
 					continue
 				}
-				mayBeImage := strings.Contains(i.Key, "/") || strings.Contains(strings.ToLower(path.Describe(body)), "image")
+				mayBeImage := strings.Contains(i.Key, "/") ||
+					strings.Contains(strings.ToLower(path.Describe(body)), "image")
 				if !mayBeImage {
 					continue
 				}
 				replaced, isMatch, err := i.replace(word)
 				if err == nil && isMatch && replaced != word {
-					warnings = append(warnings, fmt.Sprintf("%s keeps the old image, because %s only changes containers and volumes", path.Describe(body), i))
+					warnings = append(warnings, fmt.Sprintf("%s keeps the old image, because %s only changes containers and volumes",
+						path.Describe(body), i))
 				}
 			}
 		}

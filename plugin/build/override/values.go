@@ -164,9 +164,11 @@ func (s setter) apply(values map[string]any) error {
 		case flag == FlagSetJSON && parse(argument, map[string]any{}) != nil:
 			return fmt.Errorf("--%s %s: wanted valid JSON", flag, key)
 		case parse(argument, map[string]any{}) != nil:
-			return fmt.Errorf(`--%s %s: wanted KEY=VALUE pairs with commas between them. Write a comma in a value as \,`, flag, key)
+			return fmt.Errorf(`--%s %s: wanted KEY=VALUE pairs with commas between them. Write a comma in a value as \,`,
+				flag, key)
 		case parse(argument, values) != nil:
-			return fmt.Errorf("--%s %s: a key is used as a mapping or a list, but the other values give it another type", flag, key)
+			return fmt.Errorf("--%s %s: a key is used as a mapping or a list, but the other values give it another type",
+				flag, key)
 		}
 	}
 	return nil

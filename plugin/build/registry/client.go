@@ -38,13 +38,18 @@ func New(o Options) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{options: o}
-	c.stores = sync.OnceValues(func() ([]credentialStore, error) { return openStores(o.DockerConfig, o.CredentialFiles) })
+	c.stores = sync.OnceValues(func() ([]credentialStore, error) {
+		return openStores(o.DockerConfig, o.CredentialFiles)
+	})
 	c.cache = sync.OnceValue(c.openCache)
 	c.masker = mask.Default()
 	c.addSecrets(o.Credentials.Password, o.Credentials.Token)
 	c.logins = &logins{
-		client: &http.Client{Transport: transport}, userAgent: o.UserAgent, find: c.credential,
-		clients: map[int]*auth.Client{}, accepted: map[string]int{},
+		client:    &http.Client{Transport: transport},
+		userAgent: o.UserAgent,
+		find:      c.credential,
+		clients:   map[int]*auth.Client{},
+		accepted:  map[string]int{},
 	}
 	return c, nil
 }

@@ -76,7 +76,11 @@ func (c *Client) findCredential(ctx context.Context, host string, position int) 
 	var all []auth.Credential
 	given := c.options.Credentials
 	if !given.isEmpty() && (given.Host == "" || serverAddress(given.Host) == serverAddress(host)) {
-		all = append(all, auth.Credential{Username: given.Username, Password: given.Password, RefreshToken: given.Token})
+		all = append(all, auth.Credential{
+			Username:     given.Username,
+			Password:     given.Password,
+			RefreshToken: given.Token,
+		})
 	}
 	if position < len(all) {
 		return all[position], nil

@@ -50,7 +50,8 @@ func (a *Artifact) ExtractInto(ctx context.Context, dir string, limits archive.L
 	}
 	for i, l := range a.Layers {
 		if err := l.extract(ctx, x); err != nil {
-			return errors.Join(fmt.Errorf("unpack %s: layer %d (%q): %w", a.Reference, i+1, l.MediaType, err), x.Abandon())
+			return errors.Join(fmt.Errorf("unpack %s: layer %d (%q): %w",
+				a.Reference, i+1, l.MediaType, err), x.Abandon())
 		}
 	}
 	if err := x.Close(); err != nil {
@@ -83,7 +84,9 @@ func (l Layer) extract(ctx context.Context, x *archive.Extractor) error {
 
 // looksPacked reports whether the first 262 bytes are those of gzip, zstd or tar.
 func looksPacked(head string) bool {
-	return strings.HasPrefix(head, "\x1f\x8b") || strings.HasPrefix(head, "\x28\xb5\x2f\xfd") || strings.HasSuffix(head, "\x00ustar")
+	return strings.HasPrefix(head, "\x1f\x8b") ||
+		strings.HasPrefix(head, "\x28\xb5\x2f\xfd") ||
+		strings.HasSuffix(head, "\x00ustar")
 }
 
 // IsArchive reports whether the layer is a tar archive, compressed or not. It checks

@@ -79,6 +79,9 @@ func (i Image) pack() (packed, error) {
 
 func describe(b Blob) ocispec.Descriptor {
 	return ocispec.Descriptor{
-		MediaType: b.MediaType, Digest: digest.FromBytes(b.Data), Size: int64(len(b.Data)), Annotations: b.Annotations,
+		MediaType:   b.MediaType,
+		Digest:      digest.FromBytes(b.Data),
+		Size:        int64(len(b.Data)),
+		Annotations: b.Annotations,
 	}
 }

@@ -54,7 +54,8 @@ func (l *layout) read() error {
 		return err
 	}
 	if version.Version != ocispec.ImageLayoutVersion {
-		return fmt.Errorf("%s: wanted version %s, found %q", ocispec.ImageLayoutFile, ocispec.ImageLayoutVersion, version.Version)
+		return fmt.Errorf("%s: wanted version %s, found %q",
+			ocispec.ImageLayoutFile, ocispec.ImageLayoutVersion, version.Version)
 	}
 	return l.readJSON(ocispec.ImageIndexFile, &l.index)
 }

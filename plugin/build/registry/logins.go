@@ -74,8 +74,12 @@ func (l *logins) send(r *http.Request, position int) (*http.Response, error) {
 	l.mu.Lock()
 	if l.clients[position] == nil {
 		l.clients[position] = &auth.Client{
-			Client: l.client, Header: http.Header{"User-Agent": {l.userAgent}}, Cache: auth.NewCache(),
-			Credential: func(ctx context.Context, host string) (auth.Credential, error) { return l.find(ctx, host, position) },
+			Client: l.client,
+			Header: http.Header{"User-Agent": {l.userAgent}},
+			Cache:  auth.NewCache(),
+			Credential: func(ctx context.Context, host string) (auth.Credential, error) {
+				return l.find(ctx, host, position)
+			},
 		}
 	}
 	client := l.clients[position]

@@ -101,9 +101,12 @@ type Limits struct {
 // in total and 128 layers.
 func DefaultLimits() Limits {
 	return Limits{
-		Manifest: 4 << 20, Config: 4 << 20,
-		Layer: 512 << 20, Total: 1 << 30,
-		Layers: 128, Tags: 100_000,
+		Manifest: 4 << 20,
+		Config:   4 << 20,
+		Layer:    512 << 20,
+		Total:    1 << 30,
+		Layers:   128,
+		Tags:     100_000,
 	}
 }
 

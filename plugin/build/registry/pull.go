@@ -117,8 +117,11 @@ func (p *puller) artifact(ctx context.Context, ref Reference) (*Artifact, error)
 		return nil, err
 	}
 	a := &Artifact{
-		Reference: ref, Descriptor: fromOCI(descriptor), Type: or(m.ArtifactType, m.Config.MediaType),
-		Annotations: m.Annotations, Config: p.layer(m.Config),
+		Reference:   ref,
+		Descriptor:  fromOCI(descriptor),
+		Type:        or(m.ArtifactType, m.Config.MediaType),
+		Annotations: m.Annotations,
+		Config:      p.layer(m.Config),
 	}
 	for _, l := range m.Layers {
 		a.Layers = append(a.Layers, p.layer(l))
@@ -259,7 +262,8 @@ func choosePlatform(index ocispec.Index, platform string) (ocispec.Descriptor, e
 	if len(all) == 1 {
 		return all[0], nil
 	}
-	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has no entry for %s; it has %s", ErrNotFound, platform, listOrNothing(names))
+	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has no entry for %s; it has %s",
+		ErrNotFound, platform, listOrNothing(names))
 }
 
 // withoutDefaultVariant removes the variant that an architecture has by default.

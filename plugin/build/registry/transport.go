@@ -33,7 +33,10 @@ func newTransport(o Options) (stallGuard, error) {
 		MaxWait:   o.Retry.MaxWait,
 		MaxRetry:  o.Retry.Attempts - 1,
 	}
-	return stallGuard{base: &retry.Transport{Base: base, Policy: func() retry.Policy { return policy }}, limit: o.Retry.Stall}, nil
+	return stallGuard{
+		base:  &retry.Transport{Base: base, Policy: func() retry.Policy { return policy }},
+		limit: o.Retry.Stall,
+	}, nil
 }
 
 // newBase returns the standard transport with additional certificates and a timeout for

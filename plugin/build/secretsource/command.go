@@ -54,7 +54,8 @@ func RunCommandInput(ctx context.Context, input []byte, name string, args ...str
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("%s was stopped: %w", name, context.Cause(ctx))
 	case err != nil:
-		return nil, &ExitError{fmt.Errorf("%s %s: %w%s", name, strings.Join(args[:min(len(args), 4)], " "), err, formatStderr(stderr.String()))}
+		return nil, &ExitError{fmt.Errorf("%s %s: %w%s",
+			name, strings.Join(args[:min(len(args), 4)], " "), err, formatStderr(stderr.String()))}
 	}
 	return out.Bytes(), nil
 }

@@ -39,7 +39,8 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 	values, err := ParseEnvFile(data, e.path)
 	fields := Fields{Values: values, Doubtful: map[string]string{}}
 	for _, m := range trailingComment.FindAllStringSubmatch(string(data), -1) {
-		fields.Doubtful[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value", e.path, m[1])
+		fields.Doubtful[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value",
+			e.path, m[1])
 	}
 	for name := range values {
 		if !mask.IsSecretName(name) && !slices.Contains(encrypted, values[name]) {

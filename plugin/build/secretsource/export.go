@@ -185,7 +185,8 @@ func (e *Exporter) Store(ctx context.Context, x Export) error {
 		}
 	}
 	if len(wrong) > 0 {
-		return fmt.Errorf("item %q of vault %s differs from the Secret, or has several fields, for %s", x.Title, e.Vault, strings.Join(wrong, ", "))
+		return fmt.Errorf("item %q of vault %s differs from the Secret, or has several fields, for %s",
+			x.Title, e.Vault, strings.Join(wrong, ", "))
 	}
 	return nil
 }

@@ -40,7 +40,11 @@ type opField struct {
 
 // open reports whether 1Password displays the field's value without concealing it.
 func (f opField) open() bool {
-	concealed := f.Type == "" || f.Type == "CONCEALED" || f.Type == "OTP" || f.Type == "CREDIT_CARD_NUMBER" || f.Type == "SSHKEY"
+	concealed := f.Type == "" ||
+		f.Type == "CONCEALED" ||
+		f.Type == "OTP" ||
+		f.Type == "CREDIT_CARD_NUMBER" ||
+		f.Type == "SSHKEY"
 	return !concealed && !mask.IsSecretName(f.ID) && !mask.IsSecretName(f.Label)
 }
 

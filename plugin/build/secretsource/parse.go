@@ -130,7 +130,10 @@ func (p parser) output(n *yamlio.Node, at string) Output {
 	before := p.Findings()
 	p.Mapping(n, at,
 		yamlio.Field{Key: "stdout", Read: func(v *yamlio.Node, at string) { o.Stdout = true; p.Mapping(v, at) }},
-		yamlio.Field{Key: "kubernetesSecret", Read: func(v *yamlio.Node, at string) { hasSecret = true; p.kubernetes(v, at, &o) }},
+		yamlio.Field{
+			Key:  "kubernetesSecret",
+			Read: func(v *yamlio.Node, at string) { hasSecret = true; p.kubernetes(v, at, &o) },
+		},
 	)
 	if p.Findings() == before && o.Stdout == hasSecret {
 		p.Found(n, at, "wanted either kubernetesSecret or stdout: {}")

@@ -133,7 +133,8 @@ func copyFields(values Values, s *Secret, source Source, fields Fields) error {
 		case static:
 			return fmt.Errorf("%s: key %q is in static too", place, item.MapTo)
 		case slices.Contains(fields.Ambiguous, item.Field):
-			return fmt.Errorf("%s: %s has several fields named %q: select the field by its id", place, describeSource(source), item.Field)
+			return fmt.Errorf("%s: %s has several fields named %q: select the field by its id",
+				place, describeSource(source), item.Field)
 		case !found:
 			return fmt.Errorf("%s: %s has no field %q", place, describeSource(source), item.Field)
 		}

@@ -10,7 +10,8 @@ type MemoryError struct{ Limit int64 }
 
 // Error names the limit.
 func (e *MemoryError) Error() string {
-	return fmt.Sprintf("the templates need more memory than the limit of %s (--render-memory of the controller)", formatBytes(e.Limit))
+	return fmt.Sprintf("the templates need more memory than the limit of %s (--render-memory of the controller)",
+		formatBytes(e.Limit))
 }
 
 // TimeError reports a rendering that took longer than its limit.
@@ -26,7 +27,8 @@ type ResultError struct{ Limit int64 }
 
 // Error names the limit and the flag that sets it.
 func (e *ResultError) Error() string {
-	return fmt.Sprintf("the rendered objects are larger than %s, a limit derived from --render-memory of the controller", formatBytes(e.Limit))
+	return fmt.Sprintf("the rendered objects are larger than %s, a limit derived from --render-memory of the controller",
+		formatBytes(e.Limit))
 }
 
 // formatBytes formats a number of bytes for messages.

@@ -100,8 +100,12 @@ func newFormat() (*format, error) {
 		return nil, fmt.Errorf("messages: %w", err)
 	}
 	decode, err := cbor.DecOptions{
-		DefaultMapType: reflect.TypeFor[map[string]any](), IntDec: cbor.IntDecConvertSignedOrFail, UTF8: cbor.UTF8DecodeInvalid,
-		MaxNestedLevels: deepest, MaxArrayElements: maxElements, MaxMapPairs: maxElements,
+		DefaultMapType:   reflect.TypeFor[map[string]any](),
+		IntDec:           cbor.IntDecConvertSignedOrFail,
+		UTF8:             cbor.UTF8DecodeInvalid,
+		MaxNestedLevels:  deepest,
+		MaxArrayElements: maxElements,
+		MaxMapPairs:      maxElements,
 	}.DecModeWithTags(tags)
 	if err != nil {
 		return nil, fmt.Errorf("messages: %w", err)

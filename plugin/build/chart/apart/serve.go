@@ -100,7 +100,12 @@ func (s *server) renderChart(o order) (*chart.Result, error) {
 
 // lookup sends a lookup to the caller and waits for the answer.
 func (s *server) lookup(_ context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
-	err := s.write(s.out, reply{Question: &chart.Lookup{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name}})
+	err := s.write(s.out, reply{Question: &chart.Lookup{
+		APIVersion: apiVersion,
+		Kind:       kind,
+		Namespace:  namespace,
+		Name:       name,
+	}})
 	if err != nil {
 		return nil, err
 	}

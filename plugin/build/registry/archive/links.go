@@ -77,7 +77,11 @@ func (x *Extractor) checkLinks() error {
 		case errors.Is(err, fs.ErrNotExist):
 			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q has no target", ErrUnsafe, target)}
 		case err != nil:
-			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q points outside the directory, or forms a cycle", ErrUnsafe, target)}
+			return &Error{
+				Entry: name,
+				Err: fmt.Errorf("%w: the link to %q points outside the directory, or forms a cycle",
+					ErrUnsafe, target),
+			}
 		}
 		return nil
 	})
