@@ -52,7 +52,9 @@ func (c *Client) Username(ctx context.Context) (string, error) {
 }
 
 // review sends a question in the form of an object.
-func (c *Client) review(ctx context.Context, group, kind string, body map[string]any) (*unstructured.Unstructured, error) {
+func (c *Client) review(
+	ctx context.Context, group, kind string, body map[string]any,
+) (*unstructured.Unstructured, error) {
 	gv := schema.GroupVersion{Group: group, Version: "v1"}
 	m := Mapping{GVR: gv.WithResource(strings.ToLower(kind) + "s"), GVK: gv.WithKind(kind)}
 	body["apiVersion"] = gv.String()

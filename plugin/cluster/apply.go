@@ -41,7 +41,9 @@ type ApplyOptions struct {
 // has succeeded, the second one may cause a conflict. Apply then reads the object and
 // checks whether another apply would change it. If not, Apply succeeds. Update and
 // Patch work in the same way.
-func (c *Client) Apply(ctx context.Context, m Mapping, body map[string]any, o ApplyOptions) (*unstructured.Unstructured, error) {
+func (c *Client) Apply(
+	ctx context.Context, m Mapping, body map[string]any, o ApplyOptions,
+) (*unstructured.Unstructured, error) {
 	target := unstructured.Unstructured{Object: body}
 	namespace := target.GetNamespace()
 	name := target.GetName()

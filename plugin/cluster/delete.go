@@ -34,7 +34,9 @@ func (c *Client) Delete(ctx context.Context, m Mapping, namespace, name string, 
 
 // Remove does the same as Delete. deleted is true if the server's answer proves that the object
 // with o.UID no longer exists. If deleted is false, the object may or may not exist.
-func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, o DeleteOptions) (deleted bool, err error) {
+func (c *Client) Remove(
+	ctx context.Context, m Mapping, namespace, name string, o DeleteOptions,
+) (deleted bool, err error) {
 	r := c.newRequest(verbDelete, m, namespace, name, "")
 	if err := validTarget(m, namespace, name); err != nil {
 		return false, r.fail(err)
@@ -73,7 +75,10 @@ func confirmsDeletion(answer []byte, m Mapping, uid types.UID) bool {
 	if said.Kind == "Status" {
 		return said.Status == metav1.StatusSuccess && said.Details.UID == uid
 	}
-	return kinds.IsBuiltIn(m.GVK.Group) && said.Kind == m.GVK.Kind && said.Metadata.UID == uid && said.Metadata.DeletionTimestamp == ""
+	return kinds.IsBuiltIn(m.GVK.Group) &&
+		said.Kind == m.GVK.Kind &&
+		said.Metadata.UID == uid &&
+		said.Metadata.DeletionTimestamp == ""
 }
 
 // body returns the DeleteOptions object of the API.

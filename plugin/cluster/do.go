@@ -12,7 +12,9 @@ import (
 
 // do repeats a request until the server answers. An attempt without an answer may still have
 // succeeded. If a later attempt then fails, do calls settle to check that. settle may be nil.
-func (c *Client) do(ctx context.Context, r *request, settle func(context.Context, error) ([]byte, bool)) ([]byte, error) {
+func (c *Client) do(
+	ctx context.Context, r *request, settle func(context.Context, error) ([]byte, bool),
+) ([]byte, error) {
 	t := c.newTries(r.verb)
 	t.clean = func(err error) error { return scrubError(err, r.scrub) }
 	doubt := false
@@ -57,7 +59,9 @@ func isRefusedRepetition(err error) bool {
 }
 
 // doObject sends a request and decodes the object in the answer.
-func (c *Client) doObject(ctx context.Context, r *request, settle func(context.Context, error) ([]byte, bool)) (*unstructured.Unstructured, error) {
+func (c *Client) doObject(
+	ctx context.Context, r *request, settle func(context.Context, error) ([]byte, bool),
+) (*unstructured.Unstructured, error) {
 	body, err := c.do(ctx, r, settle)
 	if err != nil {
 		return nil, err

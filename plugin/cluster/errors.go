@@ -63,16 +63,19 @@ func (e *ErrNoKind) Error() string {
 		return fmt.Sprintf("no matches for kind %q in %s", e.GroupKind.Kind, gv)
 	}
 	if e.Spelling != "" {
-		return fmt.Sprintf("no matches for kind %q in version %q: kinds are case-sensitive, write %s", e.GroupKind.Kind, gv, e.Spelling)
+		return fmt.Sprintf("no matches for kind %q in version %q: kinds are case-sensitive, write %s",
+			e.GroupKind.Kind, gv, e.Spelling)
 	}
 	if len(e.Served) == 0 {
-		return fmt.Sprintf("no matches for kind %q in version %q: the cluster does not serve it; check the spelling, or install its CRD", e.GroupKind.Kind, gv)
+		return fmt.Sprintf("no matches for kind %q in version %q: the cluster does not serve it; check the spelling, or install its CRD",
+			e.GroupKind.Kind, gv)
 	}
 	served := make([]string, len(e.Served))
 	for i, v := range e.Served {
 		served[i] = schema.GroupVersion{Group: e.GroupKind.Group, Version: v}.String()
 	}
-	return fmt.Sprintf("no matches for kind %q in version %q: the cluster serves it as %s", e.GroupKind.Kind, gv, strings.Join(served, ", "))
+	return fmt.Sprintf("no matches for kind %q in version %q: the cluster serves it as %s",
+		e.GroupKind.Kind, gv, strings.Join(served, ", "))
 }
 
 // ErrUnavailable means that an API group version is registered but can't be reached,

@@ -72,7 +72,9 @@ func Follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o
 	return follow(ctx, source, c, m, o, maxFollowSilence)
 }
 
-func follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o ListOptions, maxSilence time.Duration) iter.Seq2[Change, error] {
+func follow(
+	ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o ListOptions, maxSilence time.Duration,
+) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		f := &follower{watcher: source, clock: c, mapping: m, options: o, maxSilence: maxSilence, yield: yield}
 		f.options.ResourceVersion = ""
@@ -82,7 +84,9 @@ func follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o
 
 // FollowOne does the same as Follow for a single object. The object is nil while it
 // doesn't exist.
-func FollowOne(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, namespace, name string) iter.Seq2[*unstructured.Unstructured, error] {
+func FollowOne(
+	ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, namespace, name string,
+) iter.Seq2[*unstructured.Unstructured, error] {
 	return func(yield func(*unstructured.Unstructured, error) bool) {
 		o := ListOptions{Namespace: namespace, FieldSelector: "metadata.name=" + name}
 		for change, err := range follow(ctx, source, c, m, o, maxWaitSilence) {

@@ -17,7 +17,9 @@ func (c *Client) Get(ctx context.Context, m Mapping, namespace, name string) (*u
 }
 
 // getMetadata reads an object without spec and status.
-func (c *Client) getMetadata(ctx context.Context, m Mapping, namespace, name string) (*unstructured.Unstructured, error) {
+func (c *Client) getMetadata(
+	ctx context.Context, m Mapping, namespace, name string,
+) (*unstructured.Unstructured, error) {
 	r := c.newRequest(verbGet, m, namespace, name, "")
 	r.accept = mediaMetadata
 	return c.doObject(ctx, r, nil)

@@ -28,7 +28,8 @@ func decodeMetadataPage(body []byte) (*listPage, error) {
 		return nil, fmt.Errorf("decode the server's response: %w", err)
 	}
 	if envelope.Kind != "PartialObjectMetadataList" {
-		return nil, fmt.Errorf("decode the server's response: wanted a PartialObjectMetadataList, found %s %s", envelope.APIVersion, envelope.Kind)
+		return nil, fmt.Errorf("decode the server's response: wanted a PartialObjectMetadataList, found %s %s",
+			envelope.APIVersion, envelope.Kind)
 	}
 	var list metav1.PartialObjectMetadataList
 	if err := list.Unmarshal(envelope.Raw); err != nil {

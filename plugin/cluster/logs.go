@@ -50,7 +50,8 @@ func (o LogOptions) query(container string) url.Values {
 
 func podMapping() Mapping {
 	return Mapping{
-		GVR: schema.GroupVersionResource{Version: "v1", Resource: "pods"},
-		GVK: schema.GroupVersionKind{Version: "v1", Kind: "Pod"}, Namespaced: true,
+		GVR:        schema.GroupVersionResource{Version: "v1", Resource: "pods"},
+		GVK:        schema.GroupVersionKind{Version: "v1", Kind: "Pod"},
+		Namespaced: true,
 	}
 }

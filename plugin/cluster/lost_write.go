@@ -41,7 +41,9 @@ func (c *Client) settleBody(m Mapping, r *request, body map[string]any) settler 
 
 // dryRunRequest returns the request for a dry-run of a write on the current object. A create
 // becomes an update.
-func (c *Client) dryRunRequest(m Mapping, r *request, body map[string]any, live *unstructured.Unstructured) (*request, error) {
+func (c *Client) dryRunRequest(
+	m Mapping, r *request, body map[string]any, live *unstructured.Unstructured,
+) (*request, error) {
 	version := ""
 	if r.verb == verbCreate || r.verb == verbUpdate {
 		version = live.GetResourceVersion()

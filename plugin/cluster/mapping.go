@@ -189,7 +189,12 @@ func (c *Client) lookUp(ctx context.Context, gk schema.GroupKind, version string
 			return m, err
 		}
 		served, _, _ := c.firstServed(ctx, gk, group)
-		return Mapping{}, &ErrNoKind{GroupKind: gk, Version: version, Served: served, Spelling: c.discovery.findOtherSpelling(gk.WithVersion(version))}
+		return Mapping{}, &ErrNoKind{
+			GroupKind: gk,
+			Version:   version,
+			Served:    served,
+			Spelling:  c.discovery.findOtherSpelling(gk.WithVersion(version)),
+		}
 	}
 	_, m, err := c.firstServed(ctx, gk, group)
 	return m, err
@@ -210,7 +215,9 @@ func (k *discoveryCache) findOtherSpelling(gvk schema.GroupVersionKind) string {
 
 // firstServed returns all versions that have the kind, and the mapping for the first
 // one. An error for one version is only returned if no other version has the kind.
-func (c *Client) firstServed(ctx context.Context, gk schema.GroupKind, group metav1.APIGroup) ([]string, Mapping, error) {
+func (c *Client) firstServed(
+	ctx context.Context, gk schema.GroupKind, group metav1.APIGroup,
+) ([]string, Mapping, error) {
 	var served []string
 	var first Mapping
 	var discoveryErr error
@@ -245,7 +252,9 @@ func isMiss(err error) bool {
 }
 
 // lookUpVersion searches one group version for a kind.
-func (c *Client) lookUpVersion(ctx context.Context, gvk schema.GroupVersionKind, group metav1.APIGroup) (Mapping, error) {
+func (c *Client) lookUpVersion(
+	ctx context.Context, gvk schema.GroupVersionKind, group metav1.APIGroup,
+) (Mapping, error) {
 	if !c.discovery.shouldRequest(gvk.GroupVersion(), group) {
 		return Mapping{}, &ErrNoKind{GroupKind: gvk.GroupKind(), Version: gvk.Version}
 	}

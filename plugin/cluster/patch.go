@@ -14,7 +14,9 @@ import (
 // metadata.resourceVersion. Other JSON patches could have their effect twice, so they fail with an
 // *ErrOutcomeUnknown instead. If the server refuses the repetition of a JSON patch, Patch returns
 // that error. The caller then has to read the object to check whether the first attempt succeeded.
-func (c *Client) Patch(ctx context.Context, m Mapping, namespace, name string, kind types.PatchType, data []byte, o WriteOptions) (*unstructured.Unstructured, error) {
+func (c *Client) Patch(
+	ctx context.Context, m Mapping, namespace, name string, kind types.PatchType, data []byte, o WriteOptions,
+) (*unstructured.Unstructured, error) {
 	v := verbPatch
 	if kind == types.JSONPatchType && !bindsVersion(data) {
 		v = verbPatchOnce

@@ -322,7 +322,8 @@ func (t *attempts) giveUp(err error, asked time.Duration) error {
 	if t.count == 1 {
 		return err
 	}
-	return fmt.Errorf("%w (gave up after %d attempts in %s)", err, t.count, t.c.clock.Now().Sub(t.started).Round(time.Second))
+	return fmt.Errorf("%w (gave up after %d attempts in %s)",
+		err, t.count, t.c.clock.Now().Sub(t.started).Round(time.Second))
 }
 
 // interruptionError returns an error that contains the context's cause and the last failure.

@@ -64,7 +64,10 @@ func (c *Client) send(ctx context.Context, r *request) ([]byte, error) {
 	defer drop(resp.Body)
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, preferContextCause(ctx, attempt, &connectionError{sent: true, err: fmt.Errorf("read the response: %w", err)})
+		return nil, preferContextCause(ctx, attempt, &connectionError{
+			sent: true,
+			err:  fmt.Errorf("read the response: %w", err),
+		})
 	}
 	return body, nil
 }

@@ -31,7 +31,8 @@ func Skew(client, server string) (string, error) {
 	if found.AtLeast(version.MustParseGeneric(OldestServer)) && newest.AtLeast(found) {
 		return "", nil
 	}
-	return fmt.Sprintf("the server is Kubernetes %s, but this program supports %s to %s", found, OldestServer, newest), nil
+	return fmt.Sprintf("the server is Kubernetes %s, but this program supports %s to %s",
+		found, OldestServer, newest), nil
 }
 
 func minorVersion(whose, text string) (*version.Version, error) {

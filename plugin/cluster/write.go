@@ -26,17 +26,23 @@ type WriteOptions struct {
 
 // Create creates an object. If it exists already, apierrors.IsAlreadyExists recognises the error.
 // After a lost connection Create succeeds if the object exists with the desired content.
-func (c *Client) Create(ctx context.Context, m Mapping, body map[string]any, o WriteOptions) (*unstructured.Unstructured, error) {
+func (c *Client) Create(
+	ctx context.Context, m Mapping, body map[string]any, o WriteOptions,
+) (*unstructured.Unstructured, error) {
 	return c.writeBody(ctx, verbCreate, m, body, o)
 }
 
 // Update replaces an object. If the body has a metadata.resourceVersion and the object has changed
 // since, the error is a conflict.
-func (c *Client) Update(ctx context.Context, m Mapping, body map[string]any, o WriteOptions) (*unstructured.Unstructured, error) {
+func (c *Client) Update(
+	ctx context.Context, m Mapping, body map[string]any, o WriteOptions,
+) (*unstructured.Unstructured, error) {
 	return c.writeBody(ctx, verbUpdate, m, body, o)
 }
 
-func (c *Client) writeBody(ctx context.Context, v verb, m Mapping, body map[string]any, o WriteOptions) (*unstructured.Unstructured, error) {
+func (c *Client) writeBody(
+	ctx context.Context, v verb, m Mapping, body map[string]any, o WriteOptions,
+) (*unstructured.Unstructured, error) {
 	target := unstructured.Unstructured{Object: body}
 	namespace := target.GetNamespace()
 	name := target.GetName()

@@ -28,8 +28,11 @@ type feed struct {
 
 func newFeed(q Query, cancel context.CancelFunc) *feed {
 	return &feed{
-		query: q, cancel: cancel, done: make(chan struct{}),
-		objects: map[object.Ref]map[string]any{}, members: map[*Following]bool{},
+		query:   q,
+		cancel:  cancel,
+		done:    make(chan struct{}),
+		objects: map[object.Ref]map[string]any{},
+		members: map[*Following]bool{},
 	}
 }
 

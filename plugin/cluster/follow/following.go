@@ -27,8 +27,13 @@ type Following struct {
 
 func newFollowing(p *Pool, f *feed, l Listener) *Following {
 	m := &Following{
-		pool: p, feed: f, listener: l,
-		wake: make(chan struct{}, 1), quit: make(chan struct{}), done: make(chan struct{}), synced: make(chan struct{}),
+		pool:     p,
+		feed:     f,
+		listener: l,
+		wake:     make(chan struct{}, 1),
+		quit:     make(chan struct{}),
+		done:     make(chan struct{}),
+		synced:   make(chan struct{}),
 	}
 	go m.run()
 	return m

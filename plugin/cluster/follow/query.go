@@ -33,8 +33,14 @@ type key struct {
 
 func (q Query) key() key {
 	return key{
-		group: q.Mapping.GVR.Group, version: q.Mapping.GVR.Version, resource: q.Mapping.GVR.Resource,
-		namespace: q.Namespace, labels: q.Labels, name: q.Name, metadataOnly: q.MetadataOnly, without: strings.Join(q.Without, " "),
+		group:        q.Mapping.GVR.Group,
+		version:      q.Mapping.GVR.Version,
+		resource:     q.Mapping.GVR.Resource,
+		namespace:    q.Namespace,
+		labels:       q.Labels,
+		name:         q.Name,
+		metadataOnly: q.MetadataOnly,
+		without:      strings.Join(q.Without, " "),
 	}
 }
 
@@ -48,7 +54,9 @@ func (q Query) trim(body map[string]any) map[string]any {
 
 func (q Query) options() cluster.ListOptions {
 	o := cluster.ListOptions{
-		Namespace: q.Namespace, LabelSelector: q.Labels, MetadataOnly: q.MetadataOnly,
+		Namespace:     q.Namespace,
+		LabelSelector: q.Labels,
+		MetadataOnly:  q.MetadataOnly,
 	}
 	if q.Name != "" {
 		o.FieldSelector = "metadata.name=" + q.Name

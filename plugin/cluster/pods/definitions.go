@@ -52,7 +52,8 @@ func hasNoWebhook(definition *unstructured.Unstructured) bool {
 	isTracked := false
 	for _, manager := range fields.MapsAt(fields.MapAt(definition.Object, "metadata"), "managedFields") {
 		spec := fields.MapAt(manager, "fieldsV1", "f:spec")
-		hasWebhook := object.Field(spec, "f:conversion", "f:webhook") != nil || object.Field(spec, "f:conversion", "f:webhookClientConfig") != nil
+		hasWebhook := object.Field(spec, "f:conversion", "f:webhook") != nil ||
+			object.Field(spec, "f:conversion", "f:webhookClientConfig") != nil
 		if hasWebhook {
 			return false
 		}

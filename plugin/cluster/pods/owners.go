@@ -20,12 +20,17 @@ const MaxOwners = 10
 
 // FindOwner returns the metadata of the owner that a reference names, or nil if it doesn't exist.
 // namespace is that of the dependent. One list serves all owners of a kind.
-func (r *Reader) FindOwner(ctx context.Context, namespace string, ref metav1.OwnerReference) (*unstructured.Unstructured, error) {
+func (r *Reader) FindOwner(
+	ctx context.Context, namespace string, ref metav1.OwnerReference,
+) (*unstructured.Unstructured, error) {
 	m, owner, err := r.locate(ctx, namespace, ref)
 	if err != nil {
 		return nil, err
 	}
-	all, err := r.list(ctx, m, cluster.ListOptions{Namespace: owner.Namespace, MetadataOnly: owner.GroupKind() != kinds.Pod})
+	all, err := r.list(ctx, m, cluster.ListOptions{
+		Namespace:    owner.Namespace,
+		MetadataOnly: owner.GroupKind() != kinds.Pod,
+	})
 	found := all.byUID()[ref.UID]
 	if len(found) > 0 {
 		return found[0], nil
@@ -33,7 +38,9 @@ func (r *Reader) FindOwner(ctx context.Context, namespace string, ref metav1.Own
 	return nil, err
 }
 
-func (r *Reader) locate(ctx context.Context, namespace string, ref metav1.OwnerReference) (cluster.Mapping, object.Ref, error) {
+func (r *Reader) locate(
+	ctx context.Context, namespace string, ref metav1.OwnerReference,
+) (cluster.Mapping, object.Ref, error) {
 	m, err := r.client.Mapping(ctx, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), "")
 	if !m.Namespaced {
 		namespace = ""
@@ -43,7 +50,9 @@ func (r *Reader) locate(ctx context.Context, namespace string, ref metav1.OwnerR
 
 // FindChain returns an object and its owners, up to the first one that isRoot accepts. It returns nil if
 // there is none. isRoot first gets no labels, so that a root that is known by its name isn't read.
-func (r *Reader) FindChain(ctx context.Context, ref object.Ref, live metav1.Object, isRoot func(object.Ref, labels.Set) bool) ([]object.Ref, error) {
+func (r *Reader) FindChain(
+	ctx context.Context, ref object.Ref, live metav1.Object, isRoot func(object.Ref, labels.Set) bool,
+) ([]object.Ref, error) {
 	chain := []object.Ref{ref}
 	for current := live; !isRoot(ref, current.GetLabels()); {
 		references := current.GetOwnerReferences()

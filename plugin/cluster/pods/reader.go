@@ -100,7 +100,9 @@ func (r *Reader) list(ctx context.Context, m cluster.Mapping, options cluster.Li
 }
 
 // get returns nil for an object that doesn't exist.
-func (r *Reader) get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error) {
+func (r *Reader) get(
+	ctx context.Context, m cluster.Mapping, namespace, name string,
+) (*unstructured.Unstructured, error) {
 	ref := object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: namespace, Name: name}
 	return r.objects.Get(ref, func() (*unstructured.Unstructured, error) {
 		u, err := r.client.Get(ctx, m, namespace, name)
@@ -129,7 +131,11 @@ func Mapping() cluster.Mapping { return newMapping(kinds.Pod.WithVersion("v1")) 
 
 // newMapping returns the resource of a built-in kind, without the requests of a discovery.
 func newMapping(gvk schema.GroupVersionKind) cluster.Mapping {
-	return cluster.Mapping{GVR: gvk.GroupVersion().WithResource(strings.ToLower(gvk.Kind) + "s"), GVK: gvk, Namespaced: true}
+	return cluster.Mapping{
+		GVR:        gvk.GroupVersion().WithResource(strings.ToLower(gvk.Kind) + "s"),
+		GVK:        gvk,
+		Namespaced: true,
+	}
 }
 
 // List returns the Pods of a namespace. The label selector may be empty.
@@ -174,7 +180,9 @@ func (e *SecretError) Unwrap() error { return e.Err }
 
 // ReadSecrets returns the existing Secrets that the containers of a Pod can read. With a *SecretError, it
 // returns the readable ones.
-func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured) (secrets []*unstructured.Unstructured, readErr error) {
+func (r *Reader) ReadSecrets(
+	ctx context.Context, pod *unstructured.Unstructured,
+) (secrets []*unstructured.Unstructured, readErr error) {
 	for _, reference := range links.FindInPod(pod.Object) {
 		if reference.Target.Kind != kinds.Secret.Kind || !reference.IsContent() {
 			continue

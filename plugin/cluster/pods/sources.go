@@ -27,7 +27,9 @@ type optionalMapper interface {
 }
 
 // ListKind returns the objects of any kind, and none if the cluster doesn't serve it. An empty namespace means all.
-func (r *Reader) ListKind(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
+func (r *Reader) ListKind(
+	ctx context.Context, kind schema.GroupKind, namespace string,
+) ([]*unstructured.Unstructured, error) {
 	options := cluster.ListOptions{Namespace: namespace}
 	if kind == kinds.Secret {
 		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and nothing points to them
@@ -36,12 +38,16 @@ func (r *Reader) ListKind(ctx context.Context, kind schema.GroupKind, namespace 
 }
 
 // ListMetadata is like ListKind for a kind that the cluster probably has. It returns only metadata, and leaves no object out.
-func (r *Reader) ListMetadata(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
+func (r *Reader) ListMetadata(
+	ctx context.Context, kind schema.GroupKind, namespace string,
+) ([]*unstructured.Unstructured, error) {
 	options := cluster.ListOptions{Namespace: namespace, MetadataOnly: true}
 	return r.listServed(ctx, options, func() (cluster.Mapping, error) { return r.client.Mapping(ctx, kind, "") })
 }
 
-func (r *Reader) listServed(ctx context.Context, options cluster.ListOptions, findMapping func() (cluster.Mapping, error)) ([]*unstructured.Unstructured, error) {
+func (r *Reader) listServed(
+	ctx context.Context, options cluster.ListOptions, findMapping func() (cluster.Mapping, error),
+) ([]*unstructured.Unstructured, error) {
 	m, err := findMapping()
 	if err != nil {
 		return nil, dropAnswer(err)
@@ -77,7 +83,9 @@ func (r *Reader) findMapping(ctx context.Context, kind schema.GroupKind) (cluste
 
 // ListSources returns the objects in the scopes whose links count, and the errors of the lists that failed.
 // Terminating objects and the hooks of charts don't count.
-func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) (map[object.Ref]*unstructured.Unstructured, []error) {
+func (r *Reader) ListSources(
+	ctx context.Context, scopes sets.Set[links.Scope],
+) (map[object.Ref]*unstructured.Unstructured, []error) {
 	var running errgroup.Group
 	running.SetLimit(maxParallelLists)
 	for scope := range scopes {
@@ -102,16 +110,25 @@ func (r *Reader) ListSources(ctx context.Context, scopes sets.Set[links.Scope]) 
 		for _, u := range items {
 			isHook := fields.TextAt(u.Object, "metadata", "annotations", links.HookAnnotation) != ""
 			if u.GetDeletionTimestamp() == nil && !isHook {
-				sources[object.Ref{Group: scope.Kind.Group, Kind: scope.Kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = u
+				sources[object.Ref{
+					Group:     scope.Kind.Group,
+					Kind:      scope.Kind.Kind,
+					Namespace: u.GetNamespace(),
+					Name:      u.GetName(),
+				}] = u
 			}
 		}
 	}
-	slices.SortFunc(failures, func(firstErr, secondErr error) int { return cmp.Compare(firstErr.Error(), secondErr.Error()) })
+	slices.SortFunc(failures, func(firstErr, secondErr error) int {
+		return cmp.Compare(firstErr.Error(), secondErr.Error())
+	})
 	return sources, failures
 }
 
 // listScope looks beyond the namespace of a scope if that may find more, and the user may do it.
-func (r *Reader) listScope(ctx context.Context, s links.Scope) (items []*unstructured.Unstructured, listed links.Scope, err error) {
+func (r *Reader) listScope(
+	ctx context.Context, s links.Scope,
+) (items []*unstructured.Unstructured, listed links.Scope, err error) {
 	if s.Kind == kinds.CustomResourceDefinition {
 		items, err = r.listLinkedDefinitions(ctx)
 		return items, links.Scope{Kind: s.Kind}, err

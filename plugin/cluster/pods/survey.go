@@ -19,7 +19,9 @@ func NewSurvey(c Client, namespaces int) *Reader {
 }
 
 // fetch sends the request for a list, unless a list of the whole cluster has its objects.
-func (r *Reader) fetch(ctx context.Context, m cluster.Mapping, options cluster.ListOptions) ([]*unstructured.Unstructured, error) {
+func (r *Reader) fetch(
+	ctx context.Context, m cluster.Mapping, options cluster.ListOptions,
+) ([]*unstructured.Unstructured, error) {
 	if !r.isWide || options.Namespace == "" {
 		return r.client.List(ctx, m, options)
 	}

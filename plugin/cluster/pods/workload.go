@@ -41,7 +41,9 @@ func (r *Reader) Find(ctx context.Context, live *unstructured.Unstructured) ([]r
 		return nil, err
 	}
 	w := workload{kinds.FindWorkload(gk), live}
-	selected := slices.DeleteFunc(all.byLabel().Find(selector), func(pod *unstructured.Unstructured) bool { return readController(pod) == "" })
+	selected := slices.DeleteFunc(all.byLabel().Find(selector), func(pod *unstructured.Unstructured) bool {
+		return readController(pod) == ""
+	})
 	var children *list
 	if !w.Child.Empty() && !w.hasOnlyNewPods(selected) {
 		options.MetadataOnly = true
@@ -86,7 +88,8 @@ func (w workload) place(pod *unstructured.Unstructured, children *list) (age rea
 		}
 		revised = owners[0]
 	}
-	hasOtherRevision := len(w.Revision) > 0 && fields.TextAt(revised.Object, w.ChildRevision...) != kinds.DesiredRevision(w.live.Object, pod.GetName())
+	hasOtherRevision := len(w.Revision) > 0 &&
+		fields.TextAt(revised.Object, w.ChildRevision...) != kinds.DesiredRevision(w.live.Object, pod.GetName())
 	if hasOtherRevision {
 		age = readiness.Old
 	}
@@ -98,12 +101,17 @@ func readController(u *unstructured.Unstructured) types.UID {
 }
 
 // ListApplicationWorkloads returns the workloads of an Application. With an error, it returns the readable ones.
-func (r *Reader) ListApplicationWorkloads(ctx context.Context, app object.Ref) (all []*unstructured.Unstructured, readErr error) {
+func (r *Reader) ListApplicationWorkloads(
+	ctx context.Context, app object.Ref,
+) (all []*unstructured.Unstructured, readErr error) {
 	for _, kind := range append(kinds.ListLastingWorkloads(), kinds.Job) {
 		if !kinds.IsBuiltIn(kind.Group) { // the health of an Application doesn't depend on them
 			continue
 		}
-		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{Namespace: app.Namespace, LabelSelector: kinds.InstanceLabel + "=" + app.Name})
+		found, err := r.list(ctx, newMapping(kind.WithVersion("v1")), cluster.ListOptions{
+			Namespace:     app.Namespace,
+			LabelSelector: kinds.InstanceLabel + "=" + app.Name,
+		})
 		all = append(all, found.items...)
 		if readErr == nil {
 			readErr = err
