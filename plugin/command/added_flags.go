@@ -26,7 +26,8 @@ func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 }
 
 func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
-	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects"+defaultText).NoOptDefVal = "true"
+	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "",
+		"Remove the fields that people added to recorded objects"+defaultText).NoOptDefVal = "true"
 }
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
@@ -36,7 +37,8 @@ func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 
 // addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
 func addFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
-	cmd.Flags().Var(failOnValue{values, []string{plan.FailOnAdded, failOnNone}}, failOnFlag, "Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)")
+	cmd.Flags().Var(failOnValue{values, []string{plan.FailOnAdded, failOnNone}}, failOnFlag,
+		"Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)")
 }
 
 // optionalBool is a boolean flag that is nil unless it is given.

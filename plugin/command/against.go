@@ -14,9 +14,12 @@ const againstFlags = "--against, --against-ref or --against-environment"
 // addBaselineFlags adds the flags that compare with another build instead of a cluster.
 func addBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
 	f := cmd.Flags()
-	f.StringSliceVar(&b.Files, "against", nil, "Compare with these files, a kustomization or a tazuna.yaml instead of a cluster")
-	f.Var((*requiredText)(&b.Ref), "against-ref", "Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD")
-	f.Var((*requiredText)(&b.Environment), "against-environment", "Compare with this environment of the tazuna.yaml instead of a cluster")
+	f.StringSliceVar(&b.Files, "against", nil,
+		"Compare with these files, a kustomization or a tazuna.yaml instead of a cluster")
+	f.Var((*requiredText)(&b.Ref), "against-ref",
+		"Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD")
+	f.Var((*requiredText)(&b.Environment), "against-environment",
+		"Compare with this environment of the tazuna.yaml instead of a cluster")
 }
 
 // requiredText is a flag that refuses an empty value. Otherwise an unset variable in a pipeline would

@@ -55,7 +55,9 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	}
 	o.addApplyFlags(cmd)
 	cmd.Flags().StringVar(&planFile, "plan", "", "Apply exactly this plan, written by plan --save")
-	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error { return o.applyEach(ctx, env, names) }, "plan")
+	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
+		return o.applyEach(ctx, env, names)
+	}, "plan")
 	return cmd
 }
 
@@ -72,7 +74,8 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	o.addUpdateFlags(cmd)
 	addValidateFlag(cmd, &o.run.Source)
 	f := cmd.Flags()
-	f.BoolVar(&o.run.Atomic, "atomic", false, "Refuse a plan that can't be applied completely, and roll back a failed run")
+	f.BoolVar(&o.run.Atomic, "atomic", false,
+		"Refuse a plan that can't be applied completely, and roll back a failed run")
 	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects")
 	f.Bool("sync", false, "Accepted for old scripts: apply always writes only changes")
 	hideFlags(cmd, "sync")
@@ -83,7 +86,8 @@ func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
-	f.BoolVar(&o.failFast, "fail-fast", false, "End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap")
+	f.BoolVar(&o.failFast, "fail-fast", false,
+		"End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap")
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
 	addChangeNamespaceFlag(cmd, &o.run.Plan)

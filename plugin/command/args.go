@@ -42,7 +42,8 @@ func noArgs(cmd *cobra.Command, args []string) error {
 func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {
-			return fmt.Errorf("wanted \"%s %s\", found %s", cmd.Parent().CommandPath(), cmd.Use, wording.Count(len(args), "argument"))
+			return fmt.Errorf("wanted \"%s %s\", found %s",
+				cmd.Parent().CommandPath(), cmd.Use, wording.Count(len(args), "argument"))
 		}
 		return nil
 	}
@@ -88,7 +89,8 @@ func isForgottenFlag(cmd *cobra.Command, word string) bool {
 	}
 	kustomize := cmd.Flag("kustomize")
 	needsFiles := kustomize != nil && !kustomize.Hidden
-	hasFiles := slices.ContainsFunc([]string{"filename", "kustomize", "chart"}, cmd.Flags().Changed) || !input.Source{}.IsEmpty()
+	hasFiles := slices.ContainsFunc([]string{"filename", "kustomize", "chart"}, cmd.Flags().Changed) ||
+		!input.Source{}.IsEmpty()
 	return needsFiles && !hasFiles
 }
 

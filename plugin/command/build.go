@@ -37,7 +37,8 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 	addBuildOverrideFlags(cmd, &o.source)
 	cmd.Flags().String("cluster-name", "", "Accepted for old scripts")
 	hideFlags(cmd, "cluster-name")
-	cmd.Flags().BoolVar(&o.print.IncludeHooks, "include-hooks", false, "Also print the hooks of charts, after the other objects")
+	cmd.Flags().BoolVar(&o.print.IncludeHooks, "include-hooks", false,
+		"Also print the hooks of charts, after the other objects")
 	cmd.Flags().BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets")
 	return cmd
 }

@@ -68,8 +68,14 @@ func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
 	items := make([]info.ChartItem, len(uses))
 	for i, u := range uses {
 		items[i] = info.ChartItem{
-			Manifest: u.Manifest, Release: u.Release, Namespace: u.Namespace, Chart: u.Chart,
-			Repository: u.Repository, Version: u.Version, File: u.File, Line: u.Line,
+			Manifest:   u.Manifest,
+			Release:    u.Release,
+			Namespace:  u.Namespace,
+			Chart:      u.Chart,
+			Repository: u.Repository,
+			Version:    u.Version,
+			File:       u.File,
+			Line:       u.Line,
 		}
 	}
 	failed := 0

@@ -82,7 +82,8 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 	for _, m := range manifests {
 		objects += len(m.Objects)
 	}
-	fmt.Fprintf(env.Out, "%s, %s: built without errors\n", wording.Count(len(manifests), "manifest"), wording.Count(objects, "object"))
+	fmt.Fprintf(env.Out, "%s, %s: built without errors\n",
+		wording.Count(len(manifests), "manifest"), wording.Count(objects, "object"))
 	return nil
 }
 
@@ -103,7 +104,9 @@ func (o *checkOptions) fixNames(env *cli.Env) error {
 		return fmt.Errorf("--fix needs a tazuna.yaml, but %s isn't one", path)
 	}
 	fixed, err := config.Fix(path, config.LoadOptions{
-		Version: env.Version, Environment: o.source.Environment, Types: build.ConfigTypes(),
+		Version:     env.Version,
+		Environment: o.source.Environment,
+		Types:       build.ConfigTypes(),
 	})
 	if err != nil {
 		return err

@@ -117,7 +117,9 @@ const (
 )
 
 // arguments completes the next argument by its word in the usage line.
-func (c completer) arguments(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func (c completer) arguments(
+	cmd *cobra.Command, args []string, word string,
+) ([]cobra.Completion, cobra.ShellCompDirective) {
 	usage := strings.Fields(strings.NewReplacer("[", "", "]", "").Replace(cmd.Use))[1:]
 	position := len(args)
 	if usage[0] == manifestArg && cmd.Flags().Changed("manifest") {
@@ -137,7 +139,9 @@ func (c completer) arguments(cmd *cobra.Command, args []string, word string) ([]
 	case next == objectArg:
 		values = c.objects(cmd, c.source(cmd, args), word)
 	}
-	return slices.DeleteFunc(values, func(value string) bool { return slices.Contains(args, value) }), cobra.ShellCompDirectiveNoFileComp
+	return slices.DeleteFunc(values, func(value string) bool {
+		return slices.Contains(args, value)
+	}), cobra.ShellCompDirectiveNoFileComp
 }
 
 // manifestArguments completes NAME, and after a slash its environments and installations.
@@ -220,12 +224,16 @@ func (c completer) tags(cmd *cobra.Command, _ []string, _ string) ([]cobra.Compl
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-func (c completer) environments(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func (c completer) environments(
+	cmd *cobra.Command, _ []string, _ string,
+) ([]cobra.Completion, cobra.ShellCompDirective) {
 	all, _ := declaredEnvironments(cmd) // empty after an error
 	return config.Names(all), cobra.ShellCompDirectiveNoFileComp
 }
 
-func (c completer) environmentsOrAll(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func (c completer) environmentsOrAll(
+	cmd *cobra.Command, args []string, word string,
+) ([]cobra.Completion, cobra.ShellCompDirective) {
 	names, directive := c.environments(cmd, args, word)
 	if len(names) > 0 && !slices.Contains(names, allEnvironments) {
 		names = append(names, allEnvironments)
@@ -247,7 +255,10 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 	}
 	environment, _ := cmd.Flags().GetString("environment") // "" if the command has no such flag
 	file, err := config.Load(path, config.LoadOptions{
-		Version: c.env.Version, Environment: environment, Lenient: true, Types: build.ConfigTypes(),
+		Version:     c.env.Version,
+		Environment: environment,
+		Lenient:     true,
+		Types:       build.ConfigTypes(),
 	})
 	if err != nil {
 		return nil
@@ -269,6 +280,9 @@ func (c completer) listHeaders(ctx context.Context) []state.Header {
 	if err != nil {
 		return nil
 	}
-	headers, _ := (&state.Store{Client: client, Home: state.NewHome(c.env.Host().RecordNamespace)}).NewReader().List(ctx) // empty after an error
+	headers, _ := (&state.Store{
+		Client: client,
+		Home:   state.NewHome(c.env.Host().RecordNamespace),
+	}).NewReader().List(ctx) // empty after an error
 	return headers
 }

@@ -74,7 +74,9 @@ func (c completer) objects(cmd *cobra.Command, source input.Source, word string)
 
 // kinds completes the recorded kinds. If none begins with the word, it completes the served kinds,
 // since the files may have new objects.
-func (c completer) kinds(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func (c completer) kinds(
+	cmd *cobra.Command, args []string, word string,
+) ([]cobra.Completion, cobra.ShellCompDirective) {
 	set, refs := c.listRecorded(cmd, c.source(cmd, args))
 	var kinds []string
 	add := func(kind string) {
@@ -101,7 +103,9 @@ func (c completer) names(cmd *cobra.Command, args []string, _ string) ([]cobra.C
 	kinds, _ := cmd.Flags().GetStringSlice("kind")
 	var names []string
 	for _, ref := range refs {
-		isKind := func(kind string) bool { return inventory.IsNamedBy(cmd.Context(), set.Client, kind+"/"+ref.Name, ref) }
+		isKind := func(kind string) bool {
+			return inventory.IsNamedBy(cmd.Context(), set.Client, kind+"/"+ref.Name, ref)
+		}
 		if len(kinds) == 0 || slices.ContainsFunc(kinds, isKind) {
 			names = append(names, ref.Name)
 		}
@@ -110,7 +114,9 @@ func (c completer) names(cmd *cobra.Command, args []string, _ string) ([]cobra.C
 }
 
 // revisions completes the revisions of the only selected manifest, the newest first.
-func (c completer) revisions(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func (c completer) revisions(
+	cmd *cobra.Command, args []string, _ string,
+) ([]cobra.Completion, cobra.ShellCompDirective) {
 	set, err := inspect.Find(cmd.Context(), c.env.Loader(), c.source(cmd, args), inspect.Scope{})
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp

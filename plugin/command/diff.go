@@ -186,20 +186,25 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 }
 
 func addDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
-	cmd.Flags().BoolVar(&p.PruneProtected, "prune-protected", false, "Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims")
-	cmd.Flags().BoolVar(&p.PruneDependents, "prune-dependents", false, "Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps")
+	cmd.Flags().BoolVar(&p.PruneProtected, "prune-protected", false,
+		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims")
+	cmd.Flags().BoolVar(&p.PruneDependents, "prune-dependents", false,
+		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps")
 }
 
 // addPlanFlags adds the flags that decide what a plan may change.
 func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f := cmd.Flags()
 	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
-	f.BoolVar(&p.Recreate, "recreate", false, "Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions")
+	f.BoolVar(&p.Recreate, "recreate", false,
+		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions")
 	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files")
 	addDeletionFlags(cmd, p)
 	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
-	f.BoolVar(&p.AdoptApplied, "adopt", false, "Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
-	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
+	f.BoolVar(&p.AdoptApplied, "adopt", false,
+		"Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
+	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
+		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
 	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }
 

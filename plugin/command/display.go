@@ -73,8 +73,13 @@ func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
 	for i, r := range report.Objects {
 		if r.Op != plan.OpNone {
 			w.write(progress.Event{
-				Time: d.env.Clock.Now(), Type: progress.EventPlanned, Manifest: r.Manifest, Total: len(p.Objects),
-				Object: eventObject(p.Objects[i].Ref), Op: r.Op, Reason: r.Reason,
+				Time:     d.env.Clock.Now(),
+				Type:     progress.EventPlanned,
+				Manifest: r.Manifest,
+				Total:    len(p.Objects),
+				Object:   eventObject(p.Objects[i].Ref),
+				Op:       r.Op,
+				Reason:   r.Reason,
 			})
 		}
 	}
@@ -130,5 +135,6 @@ func (d *display) reportInterruptedRollback(p *plan.Plan, manifest string) {
 		}
 	}
 	list := func(all []string) string { return cmp.Or(strings.Join(all, ", "), "none") }
-	d.env.Note("Manifest %s: the rollback of an earlier run was interrupted.\n  With the version of the files: %s\n  With another version: %s", manifest, list(names[true]), list(names[false]))
+	d.env.Note("Manifest %s: the rollback of an earlier run was interrupted.\n  With the version of the files: %s\n  With another version: %s",
+		manifest, list(names[true]), list(names[false]))
 }

@@ -28,7 +28,9 @@ const (
 
 // addEnvironmentsFlag adds --environments to a command. With the flag, the command calls several
 // instead of its own function. conflicts are the flags that need a single environment.
-func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, names []string) error, conflicts ...string) {
+func addEnvironmentsFlag(
+	cmd *cobra.Command, several func(ctx context.Context, names []string) error, conflicts ...string,
+) {
 	var asked []string
 	cmd.Flags().StringSliceVar(&asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all")
 	single := cmd.RunE
@@ -113,7 +115,8 @@ func pickEnvironments(declared []config.Environment, asked []string) ([]config.E
 	for n, name := range asked {
 		e, found := config.FindEnvironment(declared, name)
 		if !found {
-			return nil, fmt.Errorf("--environments names the unknown environment %q%s", name, wording.DidYouMean(name, names))
+			return nil, fmt.Errorf("--environments names the unknown environment %q%s",
+				name, wording.DidYouMean(name, names))
 		}
 		if slices.Index(asked, name) < n {
 			return nil, fmt.Errorf("--environments names %s twice", name)
@@ -152,7 +155,9 @@ func inEnvironments(env *cli.Env, names []string, do func(i int, env *cli.Env) e
 }
 
 // readEnvironments runs a command that only reads in each environment, and prints all results.
-func readEnvironments(ctx context.Context, env *cli.Env, names []string, output cli.Output, read func(env *cli.Env, name string) error) error {
+func readEnvironments(
+	ctx context.Context, env *cli.Env, names []string, output cli.Output, read func(env *cli.Env, name string) error,
+) error {
 	all := inEnvironments(env, names, func(i int, env *cli.Env) error { return read(env, names[i]) })
 	var sections []printers.Section
 	for i, o := range all {
@@ -171,7 +176,12 @@ func toResults(ctx context.Context, all []outcome) *printers.Environments {
 	out := &printers.Environments{APIVersion: plan.APIVersion, Kind: "Environments"}
 	for _, o := range all {
 		code, message := cli.ExitCode(ctx, o.err)
-		out.Environments = append(out.Environments, printers.EnvironmentResult{Environment: o.name, ExitCode: code, Error: o.env.Scrub(message), Report: o.report})
+		out.Environments = append(out.Environments, printers.EnvironmentResult{
+			Environment: o.name,
+			ExitCode:    code,
+			Error:       o.env.Scrub(message),
+			Report:      o.report,
+		})
 	}
 	return out
 }

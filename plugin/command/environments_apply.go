@@ -123,7 +123,8 @@ func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outc
 		if len(rest) == 0 {
 			break
 		}
-		return fmt.Errorf("%w\nnot started: %s. Run the command again to continue", joinFailures(ctx, all), strings.Join(rest, ", "))
+		return fmt.Errorf("%w\nnot started: %s. Run the command again to continue",
+			joinFailures(ctx, all), strings.Join(rest, ", "))
 	}
 	return joinFailures(ctx, all)
 }

@@ -58,7 +58,9 @@ func (o *viewOptions) printEach(ctx context.Context, env *cli.Env, all []outcome
 }
 
 // foldSections returns the common changes, and then the rest of each plan.
-func foldSections(all []outcome, plans []*report.Plan, printer func(*report.Plan, printers.Options) error) []printers.Section {
+func foldSections(
+	all []outcome, plans []*report.Plan, printer func(*report.Plan, printers.Options) error,
+) []printers.Section {
 	var sections []printers.Section
 	add := func(r *report.Plan, in ...int) {
 		var s printers.Section

@@ -68,7 +68,9 @@ func GroupFlags(cmd *cobra.Command) []FlagGroup {
 		names := []string{cmd.Name() + ":" + f.Name, f.Name, ""}
 		return names[slices.IndexFunc(names, func(name string) bool { return titles[name] != "" })]
 	}
-	slices.SortStableFunc(flags, func(a, b *pflag.Flag) int { return slices.Index(order, keyFor(a)) - slices.Index(order, keyFor(b)) })
+	slices.SortStableFunc(flags, func(a, b *pflag.Flag) int {
+		return slices.Index(order, keyFor(a)) - slices.Index(order, keyFor(b))
+	})
 	var groups []FlagGroup
 	for _, f := range flags {
 		title := titles[keyFor(f)]

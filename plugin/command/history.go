@@ -55,7 +55,8 @@ stay masked, because revisions have only their hashes. The command builds and wr
 	f := cmd.Flags()
 	o.view.addTextFlags(cmd)
 	o.selected.addFlags(cmd)
-	f.IntVar(&o.against, "against-revision", 0, "Compare --revision with this revision, instead of showing its own changes")
+	f.IntVar(&o.against, "against-revision", 0,
+		"Compare --revision with this revision, instead of showing its own changes")
 	f.VisitAll(func(flag *pflag.Flag) { o.diffFlags = append(o.diffFlags, flag.Name) })
 	f.IntVar(&o.revision, "revision", 0, "Show the changes of this revision")
 	o.view.output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
@@ -176,7 +177,8 @@ func (o *historyOptions) explainDiff(r history.Revision, changes *plan.Plan) []s
 	case r.Result == history.Running, r.Result == history.Interrupted:
 		return []string{"The diff may have changes that the run planned but didn't write."}
 	case omitted > 0 && r.Imported == "":
-		return []string{fmt.Sprintf("The diff omits %s with unchanged files, which the run adopted or restored.", wording.Count(omitted, "object"))}
+		return []string{fmt.Sprintf("The diff omits %s with unchanged files, which the run adopted or restored.",
+			wording.Count(omitted, "object"))}
 	}
 	return nil
 }

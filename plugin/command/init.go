@@ -128,7 +128,8 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 		env.Note("manifest %s: %s %s", m.Name, m.Type, m.Path)
 	}
 	if doubt != "" {
-		env.Warn(fmt.Sprintf("the manifests are only comments: %s\nChoose those that you need. For environments, see %s", doubt, manual.Environments))
+		env.Warn(fmt.Sprintf("the manifests are only comments: %s\nChoose those that you need. For environments, see %s",
+			doubt, manual.Environments))
 	}
 	fmt.Fprintf(env.Out, "created: %s\n", o.file)
 	return nil

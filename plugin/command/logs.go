@@ -58,8 +58,10 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags")
 	addFileFlags(cmd, &o.source)
 	f.StringVarP(&o.selection.Container, "container", "c", "", "Select the containers with this name")
-	f.BoolVarP(&o.follow, "follow", "f", false, "Print new lines until Ctrl-C, also of new Pods and restarted containers")
-	f.BoolVarP(&o.selection.Log.Previous, "previous", "p", false, "Print the logs of restarted containers from before their last restart")
+	f.BoolVarP(&o.follow, "follow", "f", false,
+		"Print new lines until Ctrl-C, also of new Pods and restarted containers")
+	f.BoolVarP(&o.selection.Log.Previous, "previous", "p", false,
+		"Print the logs of restarted containers from before their last restart")
 	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m; 0 is no limit")
 	f.Int64Var(&o.selection.Log.Tail, "tail", -1, "Number of last lines of each container, or -1 for all")
 	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time")
@@ -104,16 +106,23 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		noteNoRecords(env, set)
 		return nil
 	}
-	selectsNothing := o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == ""
+	selectsNothing := o.source.IsEmpty() &&
+		len(o.source.Manifests) == 0 &&
+		o.selection.Object == "" &&
+		env.Namespace() == ""
 	if len(set.Records) > 1 && selectsNothing {
 		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
 	}
 	set.Filter.Namespace = "" // the reader selects the Pods, and masks with the Secrets of all namespaces
 	reader := &logs.Reader{
-		Selection: o.selection, Client: set.Client, Clock: env.Clock, Masker: env.Masker(false),
-		Entries: func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
-		Print:   o.printer(env, printers.NewPalette(colors)),
-		Note:    func(text string) { env.Note("%s", text) }, Warn: env.Warn,
+		Selection: o.selection,
+		Client:    set.Client,
+		Clock:     env.Clock,
+		Masker:    env.Masker(false),
+		Entries:   func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
+		Print:     o.printer(env, printers.NewPalette(colors)),
+		Note:      func(text string) { env.Note("%s", text) },
+		Warn:      env.Warn,
 	}
 	reader.Namespace = env.Namespace()
 	reader.Masker.Show = o.show
@@ -138,7 +147,8 @@ func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *inspec
 			return nil, err
 		}
 		if !rec.Exists && o.source.Names(at.Manifest) {
-			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests. For a Pod, use pod/%s", at, env.Name, at.Manifest)
+			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests. For a Pod, use pod/%s",
+				at, env.Name, at.Manifest)
 		}
 		entries = append(entries, rec.Entries...)
 	}

@@ -114,7 +114,8 @@ func readOldFlags(env *cli.Env, cmd *cobra.Command) {
 }
 
 func takeOldLevel(env *cli.Env, flag, level string) {
-	env.Note("note: %s is the original tool's flag for -v, so %s is read as -v %d", flag, level, oldVerbosity(env, level))
+	env.Note("note: %s is the original tool's flag for -v, so %s is read as -v %d",
+		flag, level, oldVerbosity(env, level))
 }
 
 // oldVerbosity applies an old log level, unless -v is set. It returns the resulting

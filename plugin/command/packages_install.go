@@ -42,7 +42,11 @@ func (a *packagesApplier) DryRun() string { return a.dryRun }
 func (a *packagesApplier) Apply(ctx context.Context, manifests []packages.Manifest) error {
 	a.run.Source.Generated = []input.Generated{}
 	for _, m := range manifests {
-		a.run.Source.Generated = append(a.run.Source.Generated, input.Generated{Name: m.Name, Origin: "packages install", YAML: m.YAML})
+		a.run.Source.Generated = append(a.run.Source.Generated, input.Generated{
+			Name:   m.Name,
+			Origin: "packages install",
+			YAML:   m.YAML,
+		})
 	}
 	return a.applyFiles(ctx, a.env)
 }

@@ -104,7 +104,8 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		}
 		// Plans of older versions have complete URLs.
 		if was := maskURLs(f.Flags[name]); !slices.Equal(value, was) {
-			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, was))
+			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan",
+				name, value, was))
 		}
 	}
 	known := planFlagNames()
@@ -116,7 +117,8 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 			continue
 		}
 		if slices.ContainsFunc(value, mask.IsMaskedURL) {
-			return nil, fmt.Errorf("%s doesn't store the login or the query of a URL: pass --%s again, with the complete form of %q", path, name, value)
+			return nil, fmt.Errorf("%s doesn't store the login or the query of a URL: pass --%s again, with the complete form of %q",
+				path, name, value)
 		}
 		if err := setFlag(cmd.Flags().Lookup(name), value); err != nil {
 			return nil, fmt.Errorf("%s: flag %s: %w", path, name, err)

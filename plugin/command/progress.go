@@ -139,14 +139,29 @@ func (w *progressWriter) scrubLines(lines []string) []string {
 // toProgressEvent converts an event of package apply for printers.
 func toProgressEvent(ev apply.Event) progress.Event {
 	out := progress.Event{
-		Time: ev.Time, Type: string(ev.Type), Manifest: ev.Manifest, Op: ev.Op, Reason: ev.Reason, Details: ev.Details, Inspect: ev.Inspect,
-		Summary: ev.Summary, Stuck: ev.Stuck, Seconds: seconds(ev.Elapsed), Settled: ev.Settled, Total: ev.Total, Verdict: string(ev.Verdict),
+		Time:     ev.Time,
+		Type:     string(ev.Type),
+		Manifest: ev.Manifest,
+		Op:       ev.Op,
+		Reason:   ev.Reason,
+		Details:  ev.Details,
+		Inspect:  ev.Inspect,
+		Summary:  ev.Summary,
+		Stuck:    ev.Stuck,
+		Seconds:  seconds(ev.Elapsed),
+		Settled:  ev.Settled,
+		Total:    ev.Total,
+		Verdict:  string(ev.Verdict),
 	}
 	if ev.Kind != "" {
 		out.Object = eventObject(ev.Ref())
 	}
 	for _, p := range ev.Pending {
-		out.Pending = append(out.Pending, progress.Pending{Object: *eventObject(p.Ref), Reason: p.Reason, Seconds: seconds(p.Elapsed)})
+		out.Pending = append(out.Pending, progress.Pending{
+			Object:  *eventObject(p.Ref),
+			Reason:  p.Reason,
+			Seconds: seconds(p.Elapsed),
+		})
 	}
 	if ev.Counts != nil {
 		out.Counts = countsOf(*ev.Counts)

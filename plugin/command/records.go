@@ -32,7 +32,8 @@ func (o *recordOptions) addFlags(cmd *cobra.Command) {
 }
 
 func addAllNamespaces(cmd *cobra.Command, all *bool) {
-	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false, "Show the objects of all namespaces, even with -n. This is the default without -n")
+	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false,
+		"Show the objects of all namespaces, even with -n. This is the default without -n")
 }
 
 func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*inspect.Set, error) {
@@ -40,7 +41,10 @@ func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*inspect.Set, e
 }
 
 func (o *recordOptions) findWith(ctx context.Context, loader *input.Loader) (*inspect.Set, error) {
-	scope := inspect.Scope{IgnoresNamespace: o.allNamespaces, HasTeams: o.findsTeams && (o.allNamespaces || loader.TypedNamespace != "")}
+	scope := inspect.Scope{
+		IgnoresNamespace: o.allNamespaces,
+		HasTeams:         o.findsTeams && (o.allNamespaces || loader.TypedNamespace != ""),
+	}
 	scope.HasObjects = o.readsObjects
 	set, err := inspect.Find(ctx, loader, o.source, scope)
 	if err == nil && !o.allNamespaces {
@@ -88,7 +92,8 @@ func isChangesView(env *cli.Env, view string) (bool, error) {
 func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *inspect.Set) (found bool) {
 	for _, name := range set.Unrecorded {
 		if o.source.Names(name) {
-			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
+			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.",
+				name, env.Name))
 			found = true
 		}
 	}
@@ -109,7 +114,8 @@ func noteNoRecords(env *cli.Env, set *inspect.Set) {
 type stateOptions struct{ source input.Source }
 
 func addEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
-	cmd.Flags().VarP(environmentValue{s}, "environment", "e", "Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace")
+	cmd.Flags().VarP(environmentValue{s}, "environment", "e",
+		"Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace")
 }
 
 // connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
@@ -128,7 +134,9 @@ func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*
 }
 
 // findExisting returns the record that an argument names, and fails if it doesn't exist.
-func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, use target.Use, word string) (*records.Lookup, *state.Record, error) {
+func (o stateOptions) findExisting(
+	ctx context.Context, env *cli.Env, use target.Use, word string,
+) (*records.Lookup, *state.Record, error) {
 	k, err := o.connect(ctx, env, word)
 	if err != nil {
 		return nil, nil, err

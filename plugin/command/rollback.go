@@ -62,9 +62,12 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	o.addHistoryFlags(cmd)
 	f := cmd.Flags()
 	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
-	f.BoolVar(&o.run.Interrupts, "interrupt", false, "Stop a run that holds the lock, if it only waits for its objects to be ready")
-	f.BoolVar(&back.RestoreSecrets, "restore-secrets", false, "Also restore the secret values of the revision. Check first that they weren't revoked")
-	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false, "Keep the secret values that differ from the revision, and roll back everything else")
+	f.BoolVar(&o.run.Interrupts, "interrupt", false,
+		"Stop a run that holds the lock, if it only waits for its objects to be ready")
+	f.BoolVar(&back.RestoreSecrets, "restore-secrets", false,
+		"Also restore the secret values of the revision. Check first that they weren't revoked")
+	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false,
+		"Keep the secret values that differ from the revision, and roll back everything else")
 	for name, usage := range map[string]string{
 		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the manifest has several",
 		"filename": "Path of a tazuna.yaml that selects and limits the context (default ./tazuna.yaml, if it exists)",

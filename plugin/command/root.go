@@ -42,7 +42,11 @@ Manual: ` + manual.Start,
 	root.AddCommand(newBuild(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env), newVersion(env), newOptions(env))
 	addOldLevelLetter(root)
 	// After addOldLevelLetter, because the original tool has no such command.
-	root.AddCommand(packages.New(env, packages.Engine{PlanView: &planView{env: env}, Applier: newPackagesApplier(env), Remover: newPackagesRemover(env)}))
+	root.AddCommand(packages.New(env, packages.Engine{
+		PlanView: &planView{env: env},
+		Applier:  newPackagesApplier(env),
+		Remover:  newPackagesRemover(env),
+	}))
 	env.NewClaimsPreview = packages.NewClaimsPreview
 	for _, path := range []string{"diff", "plan", "apply", "destroy", "history", "build", "check", "chart list", "state list", "state diff", "state drift", "state sync"} {
 		cmd, _, _ := root.Find(strings.Fields(path)) // a test checks the paths

@@ -92,7 +92,8 @@ func (d *display) printResult(r *run.Result) {
 			_, _ = io.WriteString(env.Out, t.Text) // the reader of a pipe may close it early
 			continue
 		}
-		env.Note("note: manifest %s prints %s, with --show-secrets", t.Manifest, wording.Count(strings.Count(t.Text, "\n"), "secret value"))
+		env.Note("note: manifest %s prints %s, with --show-secrets",
+			t.Manifest, wording.Count(strings.Count(t.Text, "\n"), "secret value"))
 	}
 }
 
@@ -100,15 +101,18 @@ func (d *display) describeUnchanged(r *run.Result) string {
 	left := len(r.Plan.Leftover)
 	switch {
 	case left > 0 && d.prunes:
-		return fmt.Sprintf("Nothing was written. %s left over and not pruned: see above.", wording.Count(left, "object"))
+		return fmt.Sprintf("Nothing was written. %s left over and not pruned: see above.",
+			wording.Count(left, "object"))
 	case len(r.Plan.Omitted) > 0:
 		return "Nothing to do for the selected objects."
 	case d.view.destroys:
 		return "Nothing to do: no object was deleted."
 	case r.Destination > 0:
-		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match revision %d. To go further back, use --to.", r.Destination)
+		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match revision %d. To go further back, use --to.",
+			r.Destination)
 	case left > 0:
-		return fmt.Sprintf("Nothing to do: the objects of the files are up to date. %s left over: see above.", wording.Count(left, "object"))
+		return fmt.Sprintf("Nothing to do: the objects of the files are up to date. %s left over: see above.",
+			wording.Count(left, "object"))
 	}
 	return "Nothing to do: everything is up to date."
 }

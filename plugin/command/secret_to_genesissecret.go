@@ -44,7 +44,8 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 	f.StringVar(&o.Selector, "label-selector", "", "Accepted for old scripts: the same as --selector")
 	_ = f.MarkHidden("label-selector")
 	f.StringVar(&o.NameRegex, "name-regex", "", "Regular expression for Secret names (Go, not anchored)")
-	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Export from all namespaces, to files named NAMESPACE.NAME.yaml")
+	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false,
+		"Export from all namespaces, to files named NAMESPACE.NAME.yaml")
 	f.StringVar(&o.Dir, "dump-dir", ".", "Directory for the files")
 	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. With --vault, op still lists the item titles")
 	cli.AddYesFlag(cmd, &o.yes)

@@ -23,7 +23,8 @@ type selectOptions struct {
 
 func (o *selectOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringSliceVar(&o.only, "only", nil, "Select operations: create, update, adopt, replace, delete, refuse, blocked, error")
+	f.StringSliceVar(&o.only, "only", nil,
+		"Select operations: create, update, adopt, replace, delete, refuse, blocked, error")
 	f.StringSliceVar(&o.kinds, "kind", nil, "Select kinds (deployment, deployment.apps)")
 	f.StringSliceVar(&o.names, "name", nil, "Select objects by name. * matches any text")
 	f.StringVarP(&o.selector, "selector", "l", "", "Label selector for objects, as in kubectl")
@@ -35,7 +36,8 @@ func (o *selectOptions) addFlags(cmd *cobra.Command) {
 // use plan -l debug.
 func (o *selectOptions) narrow(env *cli.Env, r *report.Plan, s report.Selection) (*report.Plan, error) {
 	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(report.Selection{Labels: s.Labels}).Objects) == 0 {
-		env.Note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)", o.selector)
+		env.Note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)",
+			o.selector)
 		s.Labels = nil
 	}
 	return r.Narrow(s)

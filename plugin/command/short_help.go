@@ -31,7 +31,9 @@ func listDaily(cmd *cobra.Command) []string {
 
 // addHelpAllFlag adds --help-all to a command and to those below it.
 func addHelpAllFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolFunc(helpAllFlag, "Show all flags and commands", func(string) error { return cmd.Flags().Set("help", "true") })
+	cmd.Flags().BoolFunc(helpAllFlag, "Show all flags and commands", func(string) error {
+		return cmd.Flags().Set("help", "true")
+	})
 	hideFlags(cmd, helpAllFlag)
 	for _, sub := range cmd.Commands() {
 		addHelpAllFlag(sub)
@@ -48,7 +50,9 @@ func shortenDescription(text string) string {
 func selectDailyFlags(groups []FlagGroup, daily []string) []FlagGroup {
 	kept := FlagGroup{Title: "Common flags"}
 	for _, group := range groups {
-		kept.Flags = append(kept.Flags, slices.DeleteFunc(group.Flags, func(f *pflag.Flag) bool { return !slices.Contains(daily, f.Name) })...)
+		kept.Flags = append(kept.Flags, slices.DeleteFunc(group.Flags, func(f *pflag.Flag) bool {
+			return !slices.Contains(daily, f.Name)
+		})...)
 	}
 	return []FlagGroup{kept}
 }

@@ -85,7 +85,12 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 }
 
 func toStateManifest(rec *state.Record) record.StateManifest {
-	m := record.StateManifest{Manifest: rec.Manifest, Project: rec.Project, GitCommitHash: rec.GitCommitHash, Notes: rec.Notes}
+	m := record.StateManifest{
+		Manifest:      rec.Manifest,
+		Project:       rec.Project,
+		GitCommitHash: rec.GitCommitHash,
+		Notes:         rec.Notes,
+	}
 	if !rec.LastSyncedAt.IsZero() {
 		m.LastSyncedAt = rec.LastSyncedAt.UTC().Format(time.RFC3339)
 	}
@@ -133,7 +138,10 @@ func stateDiff(ctx context.Context, env *cli.Env, s *input.Source, output cli.Ou
 		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {
 			m.Changes = append(m.Changes, record.StateChange{
-				Resource: facts.NewResource(c.Key), Status: string(c.Type), ContentHash: c.Hash, Was: c.Was,
+				Resource:    facts.NewResource(c.Key),
+				Status:      string(c.Type),
+				ContentHash: c.Hash,
+				Was:         c.Was,
 			})
 		}
 		differs = differs || len(m.Changes) > 0
@@ -149,7 +157,8 @@ const maxOrphanNames = 5
 // noteOrphans prints the records whose manifests aren't in the file.
 func noteOrphans(env *cli.Env, names []state.Address) {
 	if len(names) > 0 {
-		env.Note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", wording.List(names, maxOrphanNames))
+		env.Note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects",
+			wording.List(names, maxOrphanNames))
 	}
 }
 

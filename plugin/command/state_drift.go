@@ -45,7 +45,8 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	o.output.AddFlag(cmd, &record.StateDrift{})
 	f := cmd.Flags()
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
-	f.StringVar(&o.view, "view", "", "Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default")
+	f.StringVar(&o.view, "view", "",
+		"Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
 	addFailOnAddedFlag(cmd, &o.failOn)
 	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
@@ -97,7 +98,13 @@ func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *inspect.S
 	if hasher.IsKeyLost {
 		keyErr = nil
 	}
-	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: hasher, ToolVersion: env.Version, ShowAdded: o.show}
+	comparison := inventory.Comparison{
+		Client:      set.Client,
+		Rules:       &set.Rules,
+		Hasher:      hasher,
+		ToolVersion: env.Version,
+		ShowAdded:   o.show,
+	}
 	var list []facts.ManifestDrift
 	var failed []error
 	for _, at := range set.Records {

@@ -116,10 +116,13 @@ func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[
 	if len(there) == 0 || o.keepObjects {
 		return nil
 	}
-	return cli.Exit(cli.ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", "), why))
+	return cli.Exit(cli.ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written",
+		strings.Join(there, ", "), why))
 }
 
-func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, words []string) error {
+func (o *forgetOptions) forgetDamaged(
+	ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, words []string,
+) error {
 	if len(words) > 0 {
 		return errors.New("--damaged removes all unreadable entries, so it can't be used with names")
 	}
@@ -130,7 +133,8 @@ func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *reco
 	for _, d := range rec.Damaged {
 		env.Note("%s", d)
 	}
-	err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), k.Client.Context().Context)
+	err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s",
+		rec.Manifest), k.Client.Context().Context)
 	if err != nil {
 		return err
 	}

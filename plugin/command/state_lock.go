@@ -76,7 +76,8 @@ lock that its run still renews.`,
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
-	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
+	cmd.Flags().BoolVar(&force, "force", false,
+		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
 	return cmd
 }
 

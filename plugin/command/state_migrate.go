@@ -78,7 +78,9 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 		name, environment, _ := strings.Cut(word, "/")
 		environment = cmp.Or(environment, o.source.Environment)
 		all, err := inspect.ListNewestFirst(ctx, k, name)
-		all = slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Qualifier != environment })
+		all = slices.DeleteFunc(all, func(at state.Address) bool {
+			return environment != "" && at.Qualifier != environment
+		})
 		if err == nil && len(all) == 0 && isNamed {
 			err = explainMissing(&state.Record{Manifest: name})
 		}
@@ -104,7 +106,8 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 			move = edit.FinishMove
 			to = rec.Address()
 		}
-		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Qualifier, at.Manifest, at.Home, state.StateName(to.Name()))
+		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:",
+			at.Qualifier, at.Manifest, at.Home, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())
 		question := "Move the record with " + wording.Count(len(rec.Entries), "object")
 		if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {
@@ -123,7 +126,9 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.L
 	return o.rewrite(ctx, env, k, rec, moves)
 }
 
-func (o *migrateOptions) rewrite(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, isQuiet bool) error {
+func (o *migrateOptions) rewrite(
+	ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, isQuiet bool,
+) error {
 	for _, d := range rec.Damaged {
 		env.Warn(fmt.Sprintf("left unchanged: %s", d))
 	}

@@ -82,7 +82,9 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 }
 
 // search returns a record and the objects that it lacks. The label tells which name a lost record had.
-func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *records.Lookup, manifest string) (*state.Record, []state.Found, error) {
+func (o *rebuildOptions) search(
+	ctx context.Context, env *cli.Env, k *records.Lookup, manifest string,
+) (*state.Record, []state.Found, error) {
 	rec, err := k.FindByName(ctx, target.Examine, manifest)
 	if err != nil {
 		return nil, nil, err

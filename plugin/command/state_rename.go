@@ -53,7 +53,8 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if err := config.CheckName(manifest); err != nil {
 		return err
 	}
-	sameNameErr := fmt.Errorf("wanted two different names, found %s twice. To change the environment, use %s/ENVIRONMENT", from, manifest)
+	sameNameErr := fmt.Errorf("wanted two different names, found %s twice. To change the environment, use %s/ENVIRONMENT",
+		from, manifest)
 	if from == to {
 		return o.move(ctx, env, from, yes, sameNameErr)
 	}
@@ -79,7 +80,8 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	}
 	hasOldName := func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }
 	if slices.ContainsFunc(old.Renderings, hasOldName) {
-		env.Warn(fmt.Sprintf("release %s is named after its manifest: set helm.release: %[1]s, or the next apply installs a new release", old.Manifest))
+		env.Warn(fmt.Sprintf("release %s is named after its manifest: set helm.release: %[1]s, or the next apply installs a new release",
+			old.Manifest))
 	}
 	question := fmt.Sprintf("Rename manifest %s with %s to %s", from, wording.Count(len(old.Entries), "object"), to)
 	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
@@ -92,10 +94,12 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 // objects of the old one. An environment may also take left-over entries in its own namespaces.
 func refuseOtherRecord(old, next *state.Record) error {
 	isOwn := func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }
-	isRest := old.Manifest == next.Manifest && (old.IsUnclear || sets.New(next.Namespaces()...).HasAll(old.Namespaces()...))
+	isRest := old.Manifest == next.Manifest &&
+		(old.IsUnclear || sets.New(next.Namespaces()...).HasAll(old.Namespaces()...))
 	isInUse := next.Qualifier == "" && old.Manifest != next.Manifest && len(next.Siblings) > 0
 	if isInUse || (!isRest && slices.ContainsFunc(next.Entries, isOwn)) {
-		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name", next.Address()))
+		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name",
+			next.Address()))
 	}
 	return nil
 }
@@ -107,7 +111,10 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 		return err
 	}
 	manifest, environment, _ := strings.Cut(name, "/")
-	old, err := k.FindElsewhere(ctx, state.Address{Manifest: manifest, Qualifier: cmp.Or(environment, o.source.Environment)}, "")
+	old, err := k.FindElsewhere(ctx, state.Address{
+		Manifest:  manifest,
+		Qualifier: cmp.Or(environment, o.source.Environment),
+	}, "")
 	if old == nil {
 		if err != nil {
 			return err
@@ -119,9 +126,11 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 		return err
 	}
 	if slices.ContainsFunc(next.Entries, func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }) {
-		return host.Refuse("manifest %s already has a record with other objects in namespace %s", next.Address(), next.Home)
+		return host.Refuse("manifest %s already has a record with other objects in namespace %s",
+			next.Address(), next.Home)
 	}
-	question := fmt.Sprintf("Move the record of manifest %s from namespace %s to %s", old.Address(), old.Home, next.Home)
+	question := fmt.Sprintf("Move the record of manifest %s from namespace %s to %s",
+		old.Address(), old.Home, next.Home)
 	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}

@@ -43,7 +43,9 @@ output of "state list". The command writes nothing.`,
 	return cmd
 }
 
-func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool) error {
+func (o stateOptions) show(
+	ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool,
+) error {
 	namespace := env.Namespace()
 	if allNamespaces {
 		namespace = ""
@@ -78,8 +80,12 @@ func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, w
 
 func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.ShownEntry {
 	out := record.ShownEntry{
-		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{Resource: facts.NewResource(e.Key), ContentHash: e.ContentHash},
-		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
+		Manifest:        e.Key.Manifest,
+		StateEntry:      record.StateEntry{Resource: facts.NewResource(e.Key), ContentHash: e.ContentHash},
+		UID:             e.UID,
+		ResourceVersion: e.ResourceVersion,
+		Order:           e.Order,
+		Live:            "missing",
 	}
 	body := e.LastApplied()
 	if body != nil {

@@ -71,7 +71,8 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	f := cmd.Flags()
 	o.output.AddFlag(cmd, &record.Status{}, outputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
 	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal")
-	f.StringVar(&o.view, "view", "", "Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default")
+	f.StringVar(&o.view, "view", "",
+		"Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default")
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)

@@ -15,7 +15,9 @@ import (
 func (o *statusOptions) isOver(s *record.Status) bool { return !o.follow && s.Ready == s.Total }
 
 // watchLines prints the status, and then its changes. It returns the last status.
-func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *inspect.Set, last *record.Status) (*record.Status, error) {
+func (o *statusOptions) watchLines(
+	ctx context.Context, env *cli.Env, set *inspect.Set, last *record.Status,
+) (*record.Status, error) {
 	err := o.print(env, set, last)
 	wasLost := false
 	set.Drift = false
@@ -52,7 +54,9 @@ func noteConnection(env *cli.Env, wasLost bool, connectionErr error) {
 
 // watchScreen redraws the status until the watch is over or the user quits. Then it prints and returns the
 // last status.
-func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *inspect.Set, last *record.Status) (*record.Status, error) {
+func (o *statusOptions) watchScreen(
+	ctx context.Context, env *cli.Env, set *inspect.Set, last *record.Status,
+) (*record.Status, error) {
 	if o.isOver(last) {
 		return last, o.print(env, set, last)
 	}

@@ -28,7 +28,8 @@ func setHelp(root *cobra.Command, env *cli.Env) {
 		page := newHelpPage(env)
 		text := cmp.Or(cmd.Long, cmd.Short)
 		flags := GroupFlags(cmd)
-		next := fmt.Sprintf("Use %q for the flags of every command: the connection, --color, -v and --profile.", env.Name+" options")
+		next := fmt.Sprintf("Use %q for the flags of every command: the connection, --color, -v and --profile.",
+			env.Name+" options")
 		daily := listDaily(cmd)
 		if len(daily) > 0 && cmd.HasParent() {
 			text = shortenDescription(text)

@@ -85,7 +85,9 @@ its own version and fails. Without a configured cluster, it contacts no server.`
 
 func (o *versionOptions) run(ctx context.Context, env *cli.Env) error {
 	result := info.NewVersions(info.ClientVersion{
-		Version: env.Version, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
+		Version:    env.Version,
+		Go:         runtime.Version(),
+		Platform:   runtime.GOOS + "/" + runtime.GOARCH,
 		Kubernetes: cluster.ReleaseOfLibrary(o.linked("k8s.io/client-go")),
 	})
 	var serverErr error
@@ -164,7 +166,11 @@ func addControllerVersion(ctx context.Context, env *cli.Env, client *cluster.Cli
 		return nil
 	}
 	leader := leaders[0]
-	result.Controller = &info.ControllerVersion{Version: leader.Version, Namespace: leader.Namespace, Holder: leader.Holder}
+	result.Controller = &info.ControllerVersion{
+		Version:   leader.Version,
+		Namespace: leader.Namespace,
+		Holder:    leader.Holder,
+	}
 	if !leader.Renewed.IsZero() {
 		result.Controller.Renewed = leader.Renewed.UTC().Format(time.RFC3339)
 	}

@@ -60,7 +60,8 @@ type viewOptions struct {
 func (o *viewOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	o.output.AddFlag(cmd, &report.Plan{})
-	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets, and of fields that were added by hand")
+	f.BoolVar(&o.showSecrets, "show-secrets", false,
+		"Don't mask the values of Secrets, and of fields that were added by hand")
 	o.addTextFlags(cmd)
 }
 
@@ -68,13 +69,16 @@ func (o *viewOptions) addFlags(cmd *cobra.Command) {
 func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	o.given = f.Changed
-	f.StringVar(&o.view, "view", "", "Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default")
+	f.StringVar(&o.view, "view", "",
+		"Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default")
 	_ = f.SetAnnotation("view", hasAllViews, nil) // the flag exists
-	f.IntVar(&o.context, "context-lines", 2, "Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1")
+	f.IntVar(&o.context, "context-lines", 2,
+		"Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1")
 	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
 	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
 	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported")
-	f.BoolVar(&o.showIgnored, "show-ignored", false, "Also show differences that the server would undo, or that rules leave to the cluster")
+	f.BoolVar(&o.showIgnored, "show-ignored", false,
+		"Also show differences that the server would undo, or that rules leave to the cluster")
 	f.StringVar(&o.pager, "pager", "auto", "Paging: auto (use $TAZUNA_PAGER or $PAGER on a terminal), never")
 }
 
@@ -170,7 +174,10 @@ func noteRefusals(env *cli.Env, r *report.Plan) {
 
 // reviews reports whether the output has the content of the view "changes".
 func (o *viewOptions) reviews(env *cli.Env) bool {
-	return o.view == viewChanges || (o.view == "" && cli.IsTerminal(env.Out)) || o.output.Value == outputMarkdown || o.output.Value == outputHTML
+	return o.view == viewChanges ||
+		(o.view == "" && cli.IsTerminal(env.Out)) ||
+		o.output.Value == outputMarkdown ||
+		o.output.Value == outputHTML
 }
 
 // brief reports whether the output only lists the objects.
@@ -178,7 +185,10 @@ func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || (o.table &&
 
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
 func (o *viewOptions) showsReasons(env *cli.Env) bool {
-	return env.Environment == "" && o.output.Value == "" && o.view != viewFields && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
+	return env.Environment == "" &&
+		o.output.Value == "" &&
+		o.view != viewFields &&
+		env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
 		env.PagerCommand(env.Out, o.pager, "") == "" && cli.SameFile(env.Out, env.ErrOut)
 }
 

@@ -48,5 +48,6 @@ func checkView(source, view string) error {
 	case "", viewChanges, viewText, viewFields, viewServer:
 		return nil
 	}
-	return fmt.Errorf("%s: wanted %s, %s, %s or %s, found %q", source, viewChanges, viewText, viewFields, viewServer, view)
+	return fmt.Errorf("%s: wanted %s, %s, %s or %s, found %q",
+		source, viewChanges, viewText, viewFields, viewServer, view)
 }

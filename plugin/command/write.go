@@ -40,9 +40,11 @@ func newWriteOptions(operation string) *writeOptions {
 	return &writeOptions{
 		run: run.Options{
 			Operation: operation,
-			Plan:      planner.ManifestPolicy(), Apply: apply.DefaultPolicy(false),
+			Plan:      planner.ManifestPolicy(),
+			Apply:     apply.DefaultPolicy(false),
 		},
-		wait: true, dryRun: "none",
+		wait:   true,
+		dryRun: "none",
 	}
 }
 
@@ -50,15 +52,18 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	r := &o.run
 	cli.AddYesFlag(cmd, &r.Agreed)
-	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
+	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute,
+		"Time limit for each object to be accepted, and then to be ready or deleted")
 	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests")
 	o.progress.addFlags(cmd, &o.view.output)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
 	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for the whole run; 0 is no limit")
-	f.BoolVar(&r.Apply.CollectLogs, "logs", true, "Show the last log lines of a failing Pod, whatever they contain. On a terminal, or if you type the flag, also follow the logs of hooks")
+	f.BoolVar(&r.Apply.CollectLogs, "logs", true,
+		"Show the last log lines of a failing Pod, whatever they contain. On a terminal, or if you type the flag, also follow the logs of hooks")
 	o.logs = f.Lookup("logs")
-	f.DurationVar(&r.LockTimeout, "lock-timeout", 0, "Time to wait for other runs on the same record; 0 fails if another run is active")
+	f.DurationVar(&r.LockTimeout, "lock-timeout", 0,
+		"Time to wait for other runs on the same record; 0 fails if another run is active")
 }
 
 // addHistoryFlags adds the flags for the revision that a run stores.
@@ -66,7 +71,8 @@ func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.run.Message, "message", "", "Text to store with the revision, which history shows")
 	f.IntVar(&o.run.MaxRevisions, "history-max", 0,
-		fmt.Sprintf("Number of revisions to keep, also in later runs (default: the last value, at first %d)", history.DefaultMaxRevisions))
+		fmt.Sprintf("Number of revisions to keep, also in later runs (default: the last value, at first %d)",
+			history.DefaultMaxRevisions))
 	f.VarPF(optionalBool{&o.run.SecretHistory}, "secret-history", "",
 		"Keep replaced secret values in their namespace, for rollback --restore-secrets. false also deletes the kept ones (default spec.secretHistory, or true)").NoOptDefVal = "true"
 }
@@ -219,5 +225,7 @@ func (o *writeOptions) applyFiles(ctx context.Context, env *cli.Env) error {
 // destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
 	o.view.destroys = true
-	return o.start(ctx, env, func(loader *input.Loader) (*run.Run, error) { return run.PlanDestroy(ctx, loader, o.run, noHooks) })
+	return o.start(ctx, env, func(loader *input.Loader) (*run.Run, error) {
+		return run.PlanDestroy(ctx, loader, o.run, noHooks)
+	})
 }

@@ -76,7 +76,12 @@ func SystemEnv(version string, exit func(code int)) *Env {
 	return &Env{
 		IOStreams: genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr},
 		Exit:      exit,
-		Getenv:    os.Getenv, Environ: os.Environ, LookupEnv: os.LookupEnv, Clock: clock.RealClock{}, Version: version, Name: invokedAs(os.Args[0], os.Getenv),
+		Getenv:    os.Getenv,
+		Environ:   os.Environ,
+		LookupEnv: os.LookupEnv,
+		Clock:     clock.RealClock{},
+		Version:   version,
+		Name:      invokedAs(os.Args[0], os.Getenv),
 	}
 }
 
@@ -107,10 +112,25 @@ func (e *Env) Loader() *input.Loader {
 // Host returns the external dependencies of a command.
 func (e *Env) Host() *host.Host {
 	return &host.Host{
-		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Masker: e.Masker, Clock: e.Clock, Version: e.Version, Program: e.Name,
-		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
-		Connect: e.connectTo, HasCluster: e.HasCluster, Namespace: e.namespaceFor, Registries: e.registries, ClusterFlags: e.clusterFlags,
-		TypedNamespace: e.Namespace(), RecordNamespace: cmp.Or(e.RecordNamespace, e.Getenv("TAZUNA_RECORD_NAMESPACE")),
+		In:              e.In,
+		Out:             e.Out,
+		Notify:          e.notify,
+		Hide:            e.hide,
+		Masker:          e.Masker,
+		Clock:           e.Clock,
+		Version:         e.Version,
+		Program:         e.Name,
+		Getenv:          e.Getenv,
+		LookupEnv:       e.lookupEnv,
+		Identity:        e.identity(),
+		CacheDir:        cacheDir(),
+		Connect:         e.connectTo,
+		HasCluster:      e.HasCluster,
+		Namespace:       e.namespaceFor,
+		Registries:      e.registries,
+		ClusterFlags:    e.clusterFlags,
+		TypedNamespace:  e.Namespace(),
+		RecordNamespace: cmp.Or(e.RecordNamespace, e.Getenv("TAZUNA_RECORD_NAMESPACE")),
 	}
 }
 
@@ -127,8 +147,15 @@ func (e *Env) connectTo(t host.Defaults, requests int) (*cluster.Client, error) 
 		return nil, err
 	}
 	client, err := cluster.Connect(cluster.Options{
-		Getter: e.flagsFor(t), Plugins: plugins, UserAgent: e.UserAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
-		Warn: e.Warn, Clock: e.Clock, MaxRequests: requests, Scrub: e.scrubAnswer,
+		Getter:       e.flagsFor(t),
+		Plugins:      plugins,
+		UserAgent:    e.UserAgent(),
+		FieldManager: "tazuna",
+		CacheDir:     cacheDir(),
+		Warn:         e.Warn,
+		Clock:        e.Clock,
+		MaxRequests:  requests,
+		Scrub:        e.scrubAnswer,
 	})
 	e.unconfigured.Store(err == nil && !client.IsConfigured())
 	return client, err

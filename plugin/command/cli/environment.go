@@ -13,9 +13,20 @@ type Result struct {
 // PrintResult only stores its Result. Several of them may be used at the same time.
 func (e *Env) For(environment string) *Env {
 	return &Env{
-		IOStreams: e.IOStreams, Getenv: e.Getenv, Environ: e.Environ, LookupEnv: e.LookupEnv, Exit: e.Exit, Clock: e.Clock,
-		Version: e.Version, Name: e.Name, Flags: copyFlags(e.Flags), color: e.color, Verbosity: e.Verbosity,
-		Environment: environment, parent: e, RecordNamespace: e.RecordNamespace,
+		IOStreams:       e.IOStreams,
+		Getenv:          e.Getenv,
+		Environ:         e.Environ,
+		LookupEnv:       e.LookupEnv,
+		Exit:            e.Exit,
+		Clock:           e.Clock,
+		Version:         e.Version,
+		Name:            e.Name,
+		Flags:           copyFlags(e.Flags),
+		color:           e.color,
+		Verbosity:       e.Verbosity,
+		Environment:     environment,
+		parent:          e,
+		RecordNamespace: e.RecordNamespace,
 	}
 }
 

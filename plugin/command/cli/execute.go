@@ -63,7 +63,8 @@ func (e *Env) AddFlags(root *cobra.Command) {
 	e.Flags = cluster.Flags()
 	e.Flags.AddFlags(root.PersistentFlags())
 	root.PersistentFlags().StringVar(&e.color, "color", "auto", "Colour the output: auto, always or never")
-	root.PersistentFlags().IntVarP(&e.Verbosity, "v", "v", 0, "Log level: 6 (requests and durations), 7 and 8 (headers), 9 (curl commands). Bodies that may hold secrets are never logged")
+	root.PersistentFlags().IntVarP(&e.Verbosity, "v", "v", 0,
+		"Log level: 6 (requests and durations), 7 and 8 (headers), 9 (curl commands). Bodies that may hold secrets are never logged")
 	e.profile.addFlags(root.PersistentFlags())
 	e.tracing.addFlags(root.PersistentFlags())
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {

@@ -18,7 +18,9 @@ var commandWord = regexp.MustCompile(`"[^"]*"|\S+`)
 // Page returns the writer for a long text. It starts the pager command. Without one,
 // it returns the stream. The caller passes the result of writing to wait. wait returns when
 // the pager has ended. If the user quits the pager early, that isn't an error.
-func (e *Env) Page(ctx context.Context, stream io.Writer, command string) (out io.Writer, wait func(error) error, err error) {
+func (e *Env) Page(
+	ctx context.Context, stream io.Writer, command string,
+) (out io.Writer, wait func(error) error, err error) {
 	if command == "" {
 		return stream, func(err error) error { return err }, nil
 	}

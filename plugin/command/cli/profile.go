@@ -24,8 +24,10 @@ type profile struct {
 
 // addFlags adds the flags with the same names as in kubectl.
 func (p *profile) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&p.kind, "profile", "none", "Write a profile of this run: "+strings.Join(ProfileKinds[1:], ", ")+" or none")
-	f.StringVar(&p.output, "profile-output", "profile.pprof", "Output file of --profile, for go tool pprof or go tool trace")
+	f.StringVar(&p.kind, "profile", "none",
+		"Write a profile of this run: "+strings.Join(ProfileKinds[1:], ", ")+" or none")
+	f.StringVar(&p.output, "profile-output", "profile.pprof",
+		"Output file of --profile, for go tool pprof or go tool trace")
 }
 
 // start opens the file and starts the profile.

@@ -23,7 +23,8 @@ type tracing struct {
 }
 
 func (t *tracing) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&t.endpoint, "otlp-endpoint", "", "Send traces of the run to this OpenTelemetry collector (OTLP/gRPC): HOST:PORT")
+	f.StringVar(&t.endpoint, "otlp-endpoint", "",
+		"Send traces of the run to this OpenTelemetry collector (OTLP/gRPC): HOST:PORT")
 	f.BoolVar(&t.insecure, "otlp-insecure", true, "Disable TLS for OTLP")
 }
 
@@ -76,8 +77,10 @@ func (t *tracing) finish(env *Env, code int, message string) error {
 	t.run.Set(trace.Attribute{Key: "exit.code", Value: code})
 	t.run.End(runErr)
 	return t.recorder.Export(context.Background(), trace.Collector{
-		Endpoint: t.endpoint, Insecure: t.insecure, Version: env.Version,
-		Headers: cmp.Or(env.Getenv("OTEL_EXPORTER_OTLP_TRACES_HEADERS"), env.Getenv("OTEL_EXPORTER_OTLP_HEADERS")),
+		Endpoint: t.endpoint,
+		Insecure: t.insecure,
+		Version:  env.Version,
+		Headers:  cmp.Or(env.Getenv("OTEL_EXPORTER_OTLP_TRACES_HEADERS"), env.Getenv("OTEL_EXPORTER_OTLP_HEADERS")),
 	})
 }
 

@@ -42,13 +42,16 @@ func (o *askOptions) addFlags(cmd *cobra.Command, sample any) {
 func (o *askOptions) addControllerFlags(cmd *cobra.Command) {
 	o.addSocketFlag(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.via, "via", "", "Controller to query: socket (on this machine), exec (in a Pod of the cluster), deckhouse (default: the first one found)")
-	f.StringVar(&o.systemNamespace, "system-namespace", "", "Namespace of the controller, if not "+controller.DefaultSystemNamespace)
+	f.StringVar(&o.via, "via", "",
+		"Controller to query: socket (on this machine), exec (in a Pod of the cluster), deckhouse (default: the first one found)")
+	f.StringVar(&o.systemNamespace, "system-namespace", "",
+		"Namespace of the controller, if not "+controller.DefaultSystemNamespace)
 	completeFlag(cmd, "via", cobra.FixedCompletions(remote.Names(), cobra.ShellCompDirectiveNoFileComp))
 }
 
 func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.socket, "socket", "", "Socket of the controller (default: the local socket for this cluster)")
+	cmd.Flags().StringVar(&o.socket, "socket", "",
+		"Socket of the controller (default: the local socket for this cluster)")
 }
 
 // given reports whether a flag selects the controller.
@@ -108,7 +111,9 @@ func locateDevSockets(env *cli.Env) (debug.DevSockets, error) {
 }
 
 // askAll joins the answers of several processes. entries selects the map in an answer.
-func askAll[T, E any](clients []debug.Client, ask func(debug.Client) (*T, error), entries func(*T) *map[string]E) (*T, error) {
+func askAll[T, E any](
+	clients []debug.Client, ask func(debug.Client) (*T, error), entries func(*T) *map[string]E,
+) (*T, error) {
 	var last *T
 	all := map[string]E{}
 	for _, client := range slices.Backward(clients) { // the controller's other fields count
@@ -154,8 +159,11 @@ func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transpo
 	}
 	config.UserAgent = env.UserAgent()
 	return remote.Finder{
-		Client: client, Runner: remote.Streams{Config: config}, SystemNamespace: o.systemNamespace, Masker: env.Masker(false),
-		Socket: func(ctx context.Context) (string, error) { return socketPath(ctx, env) },
+		Client:          client,
+		Runner:          remote.Streams{Config: config},
+		SystemNamespace: o.systemNamespace,
+		Masker:          env.Masker(false),
+		Socket:          func(ctx context.Context) (string, error) { return socketPath(ctx, env) },
 	}.Find(ctx, way)
 }
 

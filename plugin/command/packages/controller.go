@@ -88,19 +88,31 @@ func (o *controllerOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	timing := controller.DefaultTiming()
 	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Manage Applications only in these namespaces (default all)")
-	f.StringVar(&o.platformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
-	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace, "Namespace of the leader's Lease, the key of release records, and the ConfigMap platform")
-	f.BoolVar(&o.leaderElect, "leader-elect", true, "Use leader election, so that only one controller in the cluster is active")
-	f.BoolVar(&o.definitions, "install-crds", true, "Install the controller's CustomResourceDefinitions. If false, they must already exist")
+	f.StringVar(&o.platformVersion, "platform-version", "",
+		"Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
+	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace,
+		"Namespace of the leader's Lease, the key of release records, and the ConfigMap platform")
+	f.BoolVar(&o.leaderElect, "leader-elect", true,
+		"Use leader election, so that only one controller in the cluster is active")
+	f.BoolVar(&o.definitions, "install-crds", true,
+		"Install the controller's CustomResourceDefinitions. If false, they must already exist")
 	f.StringVar(&o.metrics, "metrics-bind-address", "", "Address for /metrics, such as 127.0.0.1:8080 (default off)")
-	f.StringVar(&o.health, "health-probe-bind-address", "", "Address for /healthz and /readyz, such as :8081 (default off)")
-	f.StringVar(&o.dir, "packages-dir", "", "Directory for bundles (default: one per cluster in the user's cache directory)")
-	f.StringVar(&o.socket, "socket", "", "Socket to serve requests on (default: one per cluster in the user's runtime directory)")
-	f.DurationVar(&o.applyTimeout, "apply-timeout", release.DefaultLimit, "Time limit for one apply of an application (also set by "+timeoutVariable+")")
-	f.DurationVar(&o.drift, "drift-interval", drift.Period, "Minimum time between checks for missing objects of applications. Up to 25% is added at random")
-	f.DurationVar(&o.election.Lease, "leader-elect-lease-duration", timing.Lease, "Time that a standby controller waits after the leader's last renewal before it takes over")
-	f.DurationVar(&o.election.Renew, "leader-elect-renew-deadline", timing.Renew, "Time that the leader tries to renew its Lease before it exits")
-	f.DurationVar(&o.election.RetryLease, "leader-elect-retry-period", timing.RetryLease, "Time between attempts to become or stay the leader")
+	f.StringVar(&o.health, "health-probe-bind-address", "",
+		"Address for /healthz and /readyz, such as :8081 (default off)")
+	f.StringVar(&o.dir, "packages-dir", "",
+		"Directory for bundles (default: one per cluster in the user's cache directory)")
+	f.StringVar(&o.socket, "socket", "",
+		"Socket to serve requests on (default: one per cluster in the user's runtime directory)")
+	f.DurationVar(&o.applyTimeout, "apply-timeout", release.DefaultLimit,
+		"Time limit for one apply of an application (also set by "+timeoutVariable+")")
+	f.DurationVar(&o.drift, "drift-interval", drift.Period,
+		"Minimum time between checks for missing objects of applications. Up to 25% is added at random")
+	f.DurationVar(&o.election.Lease, "leader-elect-lease-duration", timing.Lease,
+		"Time that a standby controller waits after the leader's last renewal before it takes over")
+	f.DurationVar(&o.election.Renew, "leader-elect-renew-deadline", timing.Renew,
+		"Time that the leader tries to renew its Lease before it exits")
+	f.DurationVar(&o.election.RetryLease, "leader-elect-retry-period", timing.RetryLease,
+		"Time between attempts to become or stay the leader")
 	f.StringVar(&o.logFormat, "log-format", "text", "Log format: text or json")
 	f.StringVar(&o.logLevel, "log-level", "info", "Minimum log level: debug, info, warn or error")
 	o.webhook.addFlags(cmd)
@@ -178,9 +190,11 @@ func (o *controllerOptions) checkElection() error {
 	case e.RetryLease < 100*time.Millisecond:
 		return fmt.Errorf("--leader-elect-retry-period: wanted at least 100ms, found %s", e.RetryLease)
 	case e.Renew < 2*e.RetryLease:
-		return fmt.Errorf("--leader-elect-renew-deadline: wanted at least twice the retry period of %s, found %s", e.RetryLease, e.Renew)
+		return fmt.Errorf("--leader-elect-renew-deadline: wanted at least twice the retry period of %s, found %s",
+			e.RetryLease, e.Renew)
 	case e.Lease <= e.Renew:
-		return fmt.Errorf("--leader-elect-lease-duration: wanted more than the renew deadline of %s, found %s", e.Renew, e.Lease)
+		return fmt.Errorf("--leader-elect-lease-duration: wanted more than the renew deadline of %s, found %s",
+			e.Renew, e.Lease)
 	case e.Lease%time.Second != 0:
 		return fmt.Errorf("--leader-elect-lease-duration: wanted whole seconds (the unit of a Lease), found %s", e.Lease)
 	}
@@ -224,14 +238,34 @@ func (o *controllerOptions) options(ctx context.Context, env *cli.Env, log *slog
 		return serve.Options{}, err
 	}
 	return serve.Options{
-		Client: client, Config: config, Dir: o.dir, CacheDir: cache, Socket: o.socket,
-		Namespaces: o.namespaces, PlatformVersion: o.platformVersion, SystemNamespace: o.systemNamespace,
-		LeaderElection: o.leaderElect, InstallDefinitions: o.definitions, MetricsAddress: o.metrics, HealthAddress: o.health,
-		DriftInterval: o.drift, Timing: o.election,
-		Admission: admission, ApplyLimit: o.applyTimeout, UserAgent: env.UserAgent(), Version: env.Version, Pod: env.Getenv(controller.PodVariable), Log: log,
-		Render: o.resources.renderer(), SettingsLimit: o.resources.settings.Value(), Masker: env.Masker(false),
+		Client:             client,
+		Config:             config,
+		Dir:                o.dir,
+		CacheDir:           cache,
+		Socket:             o.socket,
+		Namespaces:         o.namespaces,
+		PlatformVersion:    o.platformVersion,
+		SystemNamespace:    o.systemNamespace,
+		LeaderElection:     o.leaderElect,
+		InstallDefinitions: o.definitions,
+		MetricsAddress:     o.metrics,
+		HealthAddress:      o.health,
+		DriftInterval:      o.drift,
+		Timing:             o.election,
+		Admission:          admission,
+		ApplyLimit:         o.applyTimeout,
+		UserAgent:          env.UserAgent(),
+		Version:            env.Version,
+		Pod:                env.Getenv(controller.PodVariable),
+		Log:                log,
+		Render:             o.resources.renderer(),
+		SettingsLimit:      o.resources.settings.Value(),
+		Masker:             env.Masker(false),
 		Hooks: instance.HookOptions{
-			Namespaces: rule, Env: hook.BaseEnv(env.Environ()), LogLevel: o.logLevel, Limits: limits,
+			Namespaces: rule,
+			Env:        hook.BaseEnv(env.Environ()),
+			LogLevel:   o.logLevel,
+			Limits:     limits,
 		},
 	}, nil
 }

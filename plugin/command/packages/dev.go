@@ -62,8 +62,9 @@ In a second terminal, dump, queue, snapshots, render, values, explain, status, l
 It ignores the package's requirements, and each save resets the values of hooks. It doesn't
 work in a cluster that protects the objects of applications (--protect). A controller leaves
 the instance alone. To remove a kept instance, run the command again and press Ctrl-C.`,
-		Example: fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
-		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
+		Example:           fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
+		Args:              oneArg("DIR"),
+		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.sources = args[0]
 			o.lint.sources = args[0]
@@ -110,7 +111,8 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 		return err
 	}
 	if len(sockets.Find(ctx, o.instance.String())) > 0 {
-		return fmt.Errorf(`another "packages dev" runs the instance %s: stop it, or choose another --instance`, o.instance)
+		return fmt.Errorf(`another "packages dev" runs the instance %s: stop it, or choose another --instance`,
+			o.instance)
 	}
 	dir, err := os.MkdirTemp("", "tazuna-dev-")
 	if err != nil {
@@ -119,11 +121,18 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	lines := journal.New(journal.Limits{})
 	limits := newLimitOptions()
-	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
+	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.",
+		o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
-		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(), Masker: env.Masker(false),
-		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines, Socket: sockets.Path(o.instance.String()),
-		Hooks: instance.HookOptions{Namespaces: loader.Namespaces, Env: loader.Env, Limits: loader.Limits},
+		Client:     client,
+		Dir:        dir,
+		Namespaces: []string{o.instance.Namespace},
+		Render:     limits.renderer(),
+		Masker:     env.Masker(false),
+		Log:        slog.New(lines.Handler(slog.DiscardHandler)),
+		Lines:      lines,
+		Socket:     sockets.Path(o.instance.String()),
+		Hooks:      instance.HookOptions{Namespaces: loader.Namespaces, Env: loader.Env, Limits: loader.Limits},
 	}, env.Warn, func(g *serve.Guest) error { return o.watch(ctx, env, client, g) })
 }
 
@@ -147,7 +156,9 @@ func (o *devOptions) watch(ctx context.Context, env *cli.Env, client *cluster.Cl
 		if err != nil && ctx.Err() == nil {
 			env.Note("Not applied: %v", err)
 		}
-	}, slices.DeleteFunc([]string{o.sources, o.lint.in.settings, o.lint.platform.file}, func(path string) bool { return path == "" })...)
+	}, slices.DeleteFunc([]string{o.sources, o.lint.in.settings, o.lint.platform.file}, func(path string) bool {
+		return path == ""
+	})...)
 	if o.keep {
 		return nil
 	}
@@ -212,7 +223,9 @@ func (o *devOptions) check(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if found.Errors > 0 || !slices.Equal(found.Items, o.findings) {
-		err = env.PrintResult(cli.Output{}, found, func(to printers.Options) error { return packageprinters.Findings(found, to) })
+		err = env.PrintResult(cli.Output{}, found, func(to printers.Options) error {
+			return packageprinters.Findings(found, to)
+		})
 	}
 	o.findings = found.Items
 	if found.Errors > 0 {
@@ -237,7 +250,11 @@ func (o *devOptions) install(ctx context.Context, env *cli.Env, g *serve.Guest) 
 	}
 	g.SetPlatform(runtime.Platform{Values: request.Platform})
 	return g.Install(runtime.Desired{
-		Namespace: o.instance.Namespace, Name: o.instance.Name, Package: p.Definition.Name, Version: cmp.Or(p.Definition.Version, "dev"),
-		Registry: api.RegistrySpec{Repo: request.Registry.Repository}, Settings: prepared.Settings,
+		Namespace: o.instance.Namespace,
+		Name:      o.instance.Name,
+		Package:   p.Definition.Name,
+		Version:   cmp.Or(p.Definition.Version, "dev"),
+		Registry:  api.RegistrySpec{Repo: request.Registry.Repository},
+		Settings:  prepared.Settings,
 	}, o.lint.of.bundle)
 }

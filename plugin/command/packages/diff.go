@@ -54,7 +54,8 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	o.view.AddFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.version, "version", "", "Package version (default: the Application's version)")
-	f.StringVar(&o.in.settings, "settings", "", "YAML or JSON file that replaces the Application's spec.settings; - is standard input")
+	f.StringVar(&o.in.settings, "settings", "",
+		"YAML or JSON file that replaces the Application's spec.settings; - is standard input")
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 	completeFlag(cmd, "version", completeVersions(env))
 	return cmd
@@ -106,11 +107,15 @@ func versionsOf(ctx context.Context, env *cli.Env, text string) ([]string, error
 	if err != nil {
 		return nil, err
 	}
-	m, err := apps.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplicationPackageVersion}, api.GroupVersion().Version)
+	m, err := apps.Client.Mapping(ctx, schema.GroupKind{
+		Group: api.Group,
+		Kind:  api.KindApplicationPackageVersion,
+	}, api.GroupVersion().Version)
 	if err != nil {
 		return nil, err
 	}
-	selector := fmt.Sprintf("%s=%s,%s=%s", api.LabelPackage, app.Spec.PackageName, api.LabelRepository, app.Spec.Repository())
+	selector := fmt.Sprintf("%s=%s,%s=%s",
+		api.LabelPackage, app.Spec.PackageName, api.LabelRepository, app.Spec.Repository())
 	found, err := apps.Client.List(ctx, m, cluster.ListOptions{LabelSelector: selector})
 	if err != nil {
 		return nil, err

@@ -32,7 +32,9 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			all := &report.Events{Items: events}
-			return env.PrintResult(output, all, func(p printers.Options) error { return packageprinters.Events(app.Namespace, events, p) })
+			return env.PrintResult(output, all, func(p printers.Options) error {
+				return packageprinters.Events(app.Namespace, events, p)
+			})
 		},
 		ValidArgsFunction: completeApplications(env),
 	}

@@ -19,7 +19,9 @@ func findApplications(ctx context.Context, env *cli.Env) (*objects.Applications,
 
 // findApplication returns the Application that an argument names, or a substitute for an instance of
 // "packages dev".
-func (o *askOptions) findApplication(ctx context.Context, env *cli.Env, text string) (*objects.Applications, *api.Application, error) {
+func (o *askOptions) findApplication(
+	ctx context.Context, env *cli.Env, text string,
+) (*objects.Applications, *api.Application, error) {
 	name, err := instanceName(env, text)
 	if err != nil {
 		return nil, nil, err
@@ -33,7 +35,9 @@ func (o *askOptions) findApplication(ctx context.Context, env *cli.Env, text str
 }
 
 // findApplicationsWith returns the reader for one application.
-func (o *askOptions) findApplicationsWith(ctx context.Context, env *cli.Env, name string) (*objects.Applications, error) {
+func (o *askOptions) findApplicationsWith(
+	ctx context.Context, env *cli.Env, name string,
+) (*objects.Applications, error) {
 	devs, err := o.findDevClients(ctx, env, name)
 	if err != nil {
 		return nil, err

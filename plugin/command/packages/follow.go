@@ -29,9 +29,10 @@ func newFollow(env *cli.Env) *cobra.Command {
 changed values, changed objects, the revision, and the objects that the apply waits for.
 It continues after a restart of the controller. Times are in UTC. Secrets are masked.
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf("  %s packages follow demo.shop --since 10m", env.Name),
-		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
-		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
+		Example:           fmt.Sprintf("  %s packages follow demo.shop --since 10m", env.Name),
+		Args:              oneArg(nameUsage),
+		ValidArgsFunction: completeApplications(env),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
 	o.ask.addControllerFlags(cmd)
 	cmd.Flags().DurationVar(&o.since, "since", time.Minute, "Include steps newer than this duration, such as 10m")
@@ -64,5 +65,7 @@ func (o *followOptions) run(ctx context.Context, env *cli.Env, text string) erro
 }
 
 func printTimeline(env *cli.Env, logs *report.Logs) error {
-	return env.PrintResult(cli.Output{}, logs, func(p printers.Options) error { return packageprinters.Timeline(logs.Items, p) })
+	return env.PrintResult(cli.Output{}, logs, func(p printers.Options) error {
+		return packageprinters.Timeline(logs.Items, p)
+	})
 }

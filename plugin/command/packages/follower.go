@@ -31,7 +31,11 @@ type follower struct {
 }
 
 func newFollower(env *cli.Env, o *askOptions, name string, client debug.Client) *follower {
-	return &follower{env: env, client: client, find: func(ctx context.Context) (debug.Client, error) { return o.client(ctx, env, name) }}
+	return &follower{
+		env:    env,
+		client: client,
+		find:   func(ctx context.Context) (debug.Client, error) { return o.client(ctx, env, name) },
+	}
 }
 
 // pause reports whether the context is still active after followPause.
@@ -74,7 +78,9 @@ func (f *follower) awaitController(ctx context.Context, askErr error, ask func()
 }
 
 // lines prints the lines after those in last.
-func (f *follower) lines(ctx context.Context, name string, last *report.Logs, show func(*cli.Env, *report.Logs) error) error {
+func (f *follower) lines(
+	ctx context.Context, name string, last *report.Logs, show func(*cli.Env, *report.Logs) error,
+) error {
 	query := journal.Query{After: last.Next}
 	id := last.Journal
 	for {
@@ -121,7 +127,11 @@ func (f *follower) dumps(ctx context.Context, name string) error {
 	for err == nil && ctx.Err() == nil {
 		logs := &report.Logs{}
 		for _, change := range overview.Changes(before, now) {
-			logs.Items = append(logs.Items, report.LogLine{Time: f.env.Clock.Now().UTC().Format(time.RFC3339), Source: "controller", Message: change})
+			logs.Items = append(logs.Items, report.LogLine{
+				Time:    f.env.Clock.Now().UTC().Format(time.RFC3339),
+				Source:  "controller",
+				Message: change,
+			})
 		}
 		if err := printTimeline(f.env, logs); err != nil || !f.pause(ctx) {
 			return err

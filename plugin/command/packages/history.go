@@ -23,8 +23,9 @@ command that sets the earlier version. It reads the release's Secrets, and needs
 It doesn't verify their signatures. A version that changed no object has no revision.
 
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf("  %s packages history demo.shop", env.Name),
-		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
+		Example:           fmt.Sprintf("  %s packages history demo.shop", env.Name),
+		Args:              oneArg(nameUsage),
+		ValidArgsFunction: completeApplications(env),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			apps, app, err := new(askOptions).findApplication(cmd.Context(), env, args[0])
 			if err != nil {
@@ -46,10 +47,21 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func describeHistory(app *api.Application, revisions []*release.Revision, clusterFlags string) *packageprinters.History {
-	h := &packageprinters.History{Name: api.InstanceName(app.Namespace, app.Name), Items: []packageprinters.Revision{}, UpdatesItself: app.Spec.Update.Automatic()}
+func describeHistory(
+	app *api.Application, revisions []*release.Revision, clusterFlags string,
+) *packageprinters.History {
+	h := &packageprinters.History{
+		Name:          api.InstanceName(app.Namespace, app.Name),
+		Items:         []packageprinters.Revision{},
+		UpdatesItself: app.Spec.Update.Automatic(),
+	}
 	for _, r := range revisions {
-		h.Items = append(h.Items, packageprinters.Revision{Number: r.Number, Version: r.Version, Time: r.Last, Result: string(r.Status)})
+		h.Items = append(h.Items, packageprinters.Revision{
+			Number:  r.Number,
+			Version: r.Version,
+			Time:    r.Last,
+			Result:  string(r.Status),
+		})
 		wasDeployed := r.Deployed() || r.Status == "superseded"
 		if wasDeployed && r.Package == app.Spec.PackageName && kinds.IsHigherVersion(app.TargetVersion(), r.Version) {
 			h.EarlierVersion = r.Version
@@ -62,6 +74,7 @@ func describeHistory(app *api.Application, revisions []*release.Revision, cluste
 	if h.UpdatesItself {
 		spec += fmt.Sprintf(`,"update":{"mode":%q}`, api.UpdateManual)
 	}
-	h.Command = fmt.Sprintf("kubectl patch applications.%s %s -n %s%s --type merge -p %s", api.Group, app.Name, app.Namespace, clusterFlags, host.QuoteArgument(`{"spec":{`+spec+`}}`))
+	h.Command = fmt.Sprintf("kubectl patch applications.%s %s -n %s%s --type merge -p %s",
+		api.Group, app.Name, app.Namespace, clusterFlags, host.QuoteArgument(`{"spec":{`+spec+`}}`))
 	return h
 }

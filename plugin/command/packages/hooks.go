@@ -80,14 +80,16 @@ type hookOptions struct {
 
 func (o *hookOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.namespaces, "hook-namespaces", string(binding.Instance), "Namespaces that hooks may access: instance (the instance's namespace) or any")
+	f.StringVar(&o.namespaces, "hook-namespaces", string(binding.Instance),
+		"Namespaces that hooks may access: instance (the instance's namespace) or any")
 	completeFlag(cmd, "hook-namespaces", cobra.FixedCompletions(
 		[]string{string(binding.Instance), string(binding.Any)}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // addTimeout adds the time limit for hook runs. Loading hooks has its own limit.
 func (o *hookOptions) addTimeout(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&o.timeout, "hook-timeout", hook.DefaultLimits().Run, "Time limit for one run of a hook; 0 is no limit")
+	cmd.Flags().DurationVar(&o.timeout, "hook-timeout", hook.DefaultLimits().Run,
+		"Time limit for one run of a hook; 0 is no limit")
 }
 
 func (o *hookOptions) rule() (binding.Rule, error) {
@@ -118,12 +120,20 @@ func (o *hookOptions) loader(env *cli.Env, of *packageOptions) (hook.Loader, err
 		return hook.Loader{}, err
 	}
 	limits, err := o.limits()
-	return hook.Loader{Instance: instance, Namespaces: rule, Kinds: build.Builtin{}.Namespaced, Env: hook.BaseEnv(env.Environ()), Limits: limits}, err
+	return hook.Loader{
+		Instance:   instance,
+		Namespaces: rule,
+		Kinds:      build.Builtin{}.Namespaced,
+		Env:        hook.BaseEnv(env.Environ()),
+		Limits:     limits,
+	}, err
 }
 
 // load loads the hooks of a package and prints warnings. If some hooks can't be loaded,
 // it returns an error and a set with the others.
-func (o *hookOptions) load(ctx context.Context, env *cli.Env, of *packageOptions, p *source.Package) (*hook.Set, hook.Loader, error) {
+func (o *hookOptions) load(
+	ctx context.Context, env *cli.Env, of *packageOptions, p *source.Package,
+) (*hook.Set, hook.Loader, error) {
 	loader, err := o.loader(env, of)
 	if err != nil {
 		return nil, loader, err
@@ -217,10 +227,12 @@ The command ignores settings.executionMinInterval.`,
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.snapshots, "snapshots", "", "File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)")
+	f.StringVar(&o.snapshots, "snapshots", "",
+		"File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)")
 	f.StringVar(&o.binding, "binding", "", "Stage, schedule or kubernetes binding to run")
 	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set")
-	f.StringArrayVar(&o.events, "event", nil, "Simulate an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
+	f.StringArrayVar(&o.events, "event", nil,
+		"Simulate an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
 	completeFlag(cmd, "binding", completeBinding)
 	o.output.AddFlag(cmd, &report.HookRuns{})
 	_ = cmd.MarkFlagFilename("snapshots", "yaml", "yml", "json") // only fails if the flag doesn't exist
@@ -311,7 +323,9 @@ func newProgressPrinter(env *cli.Env, id string) func(hook.Line) {
 }
 
 // trial creates the simulated environment in which the hooks run.
-func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Prepared, set *hook.Set, l hook.Loader) (*trial.Hooks, error) {
+func (o *hooksRunOptions) trial(
+	ctx context.Context, env *cli.Env, p *render.Prepared, set *hook.Set, l hook.Loader,
+) (*trial.Hooks, error) {
 	var data []byte
 	if o.snapshots != "" {
 		var err error
@@ -329,10 +343,22 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 		return nil, err
 	}
 	hooks := &trial.Hooks{
-		Output: func(id string) func(hook.Line) { return newProgressPrinter(env, id) }, Given: given,
+		Output:  func(id string) func(hook.Line) { return newProgressPrinter(env, id) },
+		Given:   given,
 		Package: p.Bundle.Definition.Name,
-		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits, Masker: env.Masker(false)},
-		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: env.Masker(o.in.showSecrets),
+		Runner: &hook.Runner{
+			Instance:   l.Instance,
+			Namespaces: l.Namespaces,
+			Env:        l.Env,
+			Limits:     l.Limits,
+			Masker:     env.Masker(false),
+		},
+		Cluster:  cluster,
+		Settings: p.Settings,
+		Values:   p.Values,
+		Schemas:  p.Sources.Schemas,
+		Guessed:  p.Guessed,
+		Masker:   env.Masker(o.in.showSecrets),
 	}
 	hooks.CheckValues = func(values map[string]any) error {
 		return p.Sources.Check(ctx, values, schema.Check{Old: hooks.Values})
@@ -346,7 +372,9 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 }
 
 func (o *hooksRunOptions) print(env *cli.Env, runs *report.HookRuns) error {
-	err := env.PrintResult(o.output, runs, func(to printers.Options) error { return packageprinters.HookRuns(runs, to) })
+	err := env.PrintResult(o.output, runs, func(to printers.Options) error {
+		return packageprinters.HookRuns(runs, to)
+	})
 	if err != nil {
 		return err
 	}
@@ -359,5 +387,6 @@ func (o *hooksRunOptions) print(env *cli.Env, runs *report.HookRuns) error {
 			failed++
 		}
 	}
-	return cli.Exit(cli.ExitFailed, fmt.Errorf("%d of %d runs failed, %d were skipped", failed, len(runs.Runs)+len(runs.NotRun), len(runs.NotRun)))
+	return cli.Exit(cli.ExitFailed, fmt.Errorf("%d of %d runs failed, %d were skipped",
+		failed, len(runs.Runs)+len(runs.NotRun), len(runs.NotRun)))
 }

@@ -62,7 +62,8 @@ Publish it with "packages push". "d8 package build" drops Chart.yaml and values.
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.dir, "dir", "", "Target directory (default ./NAME)")
-	f.StringVar(&o.chart, "from-chart", "", "Chart to wrap: a directory, an archive or its URL, oci://HOST/REPOSITORY, REPO/NAME of Helm, or a name in --repo")
+	f.StringVar(&o.chart, "from-chart", "",
+		"Chart to wrap: a directory, an archive or its URL, oci://HOST/REPOSITORY, REPO/NAME of Helm, or a name in --repo")
 	f.StringVar(&o.repository, "repo", "", "URL of the chart repository")
 	f.StringVar(&o.version, "version", "", "Version of the chart, or a constraint (default: the highest)")
 	o.registry.addFlags(cmd)
@@ -88,7 +89,8 @@ func (o *initOptions) writeExample(env *cli.Env) error {
 	if err := o.write(env, files); err != nil {
 		return err
 	}
-	env.Note("  %s packages hooks run --bundle %s --snapshots %s", env.Name, o.dir, filepath.Join(o.dir, "examples", "objects.yaml"))
+	env.Note("  %s packages hooks run --bundle %s --snapshots %s",
+		env.Name, o.dir, filepath.Join(o.dir, "examples", "objects.yaml"))
 	return nil
 }
 

@@ -108,20 +108,28 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 	o.output.AddFlag(cmd, nil, "yaml", "json").Usage += " instead of the diff. It needs --dry-run=client"
 	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)")
 	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "Image pull Secret in the controller's namespace")
-	f.IntVar(&i.Replicas, "replicas", i.Replicas, "Number of controllers. One leads, the others stand by. Several spread over nodes and get a disruption budget")
+	f.IntVar(&i.Replicas, "replicas", i.Replicas,
+		"Number of controllers. One leads, the others stand by. Several spread over nodes and get a disruption budget")
 	f.StringToStringVar(&i.Requests, "requests", i.Requests, "Container resource requests")
 	f.StringToStringVar(&i.Limits, "limits", i.Limits, "Container resource limits, including hooks")
 	f.StringToStringVar(&i.Annotations, "pod-annotation", nil, "Annotations of the Pods")
 	addSystemNamespace(cmd)
-	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace, "Create the namespace. If false, it must exist, and uninstall keeps it")
-	f.StringSliceVar(&i.Namespaces, "namespaces", nil, "Limit the controller and its permissions to these namespaces (recommended; default all)")
-	f.StringVar(&o.rights, "rbac", string(i.Rights), "Controller permissions in application namespaces: common (kinds that packages usually contain), minimal (only what the controller itself needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
-	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, new applications with such a requirement wait")
+	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace,
+		"Create the namespace. If false, it must exist, and uninstall keeps it")
+	f.StringSliceVar(&i.Namespaces, "namespaces", nil,
+		"Limit the controller and its permissions to these namespaces (recommended; default all)")
+	f.StringVar(&o.rights, "rbac", string(i.Rights),
+		"Controller permissions in application namespaces: common (kinds that packages usually contain), minimal (only what the controller itself needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
+	f.StringVar(&i.PlatformVersion, "platform-version", "",
+		"Version to check deckhouse requirements against. If unset, new applications with such a requirement wait")
 	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
-	f.BoolVar(&i.Protect, "protect", i.Protect, "Install admission policies that let only the controller change objects of applications")
+	f.BoolVar(&i.Protect, "protect", i.Protect,
+		"Install admission policies that let only the controller change objects of applications")
 	addOperatorsFlag(cmd, &i.Operators)
-	f.BoolVar(&i.FixedUser, "fixed-user", i.FixedUser, "Run the Pod as user and group 65532. If omitted, it is false on a cluster that serves security.openshift.io, but not with -o")
-	f.StringVar(&o.monitors, "prometheus", "auto", "Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
+	f.BoolVar(&i.FixedUser, "fixed-user", i.FixedUser,
+		"Run the Pod as user and group 65532. If omitted, it is false on a cluster that serves security.openshift.io, but not with -o")
+	f.StringVar(&o.monitors, "prometheus", "auto",
+		"Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
 	completeFlag(cmd, "rbac", cobra.FixedCompletions(install.AllRights(), cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "prometheus", cobra.FixedCompletions([]string{"auto", "true", "false"}, cobra.ShellCompDirectiveNoFileComp))
 }
@@ -129,7 +137,8 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 const systemNamespaceFlag = "system-namespace"
 
 func addSystemNamespace(cmd *cobra.Command) {
-	cmd.Flags().String(systemNamespaceFlag, controller.DefaultSystemNamespace, "Namespace of the controller (same as -n)")
+	cmd.Flags().String(systemNamespaceFlag, controller.DefaultSystemNamespace,
+		"Namespace of the controller (same as -n)")
 }
 
 // systemNamespace returns the value of --system-namespace. If that flag isn't set, it
@@ -185,15 +194,19 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env, isGiven func(fla
 		return err
 	}
 	if o.applier.DryRun() == "none" {
-		env.Note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See %s", o.install.Namespace, manual.RunPackages)
+		env.Note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See %s",
+			o.install.Namespace, manual.RunPackages)
 	}
 	return nil
 }
 
 // warn names the risks of an installation before the question.
-func (o *installOptions) warn(ctx context.Context, env *cli.Env, client *cluster.Client, isGiven func(flag string) bool) {
+func (o *installOptions) warn(
+	ctx context.Context, env *cli.Env, client *cluster.Client, isGiven func(flag string) bool,
+) {
 	if o.install.Rights == install.RightsNone {
-		env.Note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
+		env.Note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s",
+			o.install.User())
 	}
 	text := o.install.Reach()
 	if text != "" {
@@ -254,10 +267,14 @@ func (o *installOptions) findMonitoring(ctx context.Context, client *cluster.Cli
 		return nil
 	}
 	for kind, wanted := range map[string]*bool{install.KindRule: &o.install.Rules, install.KindMonitor: &o.install.Monitor} {
-		_, err := client.Mapping(ctx, schema.GroupKind{Group: install.MonitoringGroup, Kind: kind}, install.MonitoringVersion)
+		_, err := client.Mapping(ctx, schema.GroupKind{
+			Group: install.MonitoringGroup,
+			Kind:  kind,
+		}, install.MonitoringVersion)
 		var none *cluster.ErrNoKind
 		if err != nil && !errors.As(err, &none) {
-			return fmt.Errorf("check whether the cluster serves %s: %w (use --prometheus=false to skip this check)", kind, err)
+			return fmt.Errorf("check whether the cluster serves %s: %w (use --prometheus=false to skip this check)",
+				kind, err)
 		}
 		*wanted = err == nil
 	}

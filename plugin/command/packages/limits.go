@@ -26,8 +26,10 @@ type limitOptions struct {
 
 func newLimitOptions() limitOptions {
 	return limitOptions{
-		renderMemory: binary(apart.DefaultMemory), renderTimeout: apart.DefaultTime, hookMemory: binary(defaultHookMemory),
-		settings: binary(controller.DefaultSettingsLimit),
+		renderMemory:  binary(apart.DefaultMemory),
+		renderTimeout: apart.DefaultTime,
+		hookMemory:    binary(defaultHookMemory),
+		settings:      binary(controller.DefaultSettingsLimit),
 	}
 }
 
@@ -37,10 +39,14 @@ func binary(bytes int64) resource.QuantityValue {
 
 func (o *limitOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Var(&o.renderMemory, "render-memory", "Memory limit of each process that renders an application's templates. Up to two run at a time")
-	f.DurationVar(&o.renderTimeout, "render-timeout", o.renderTimeout, "Time limit for rendering the templates of an application")
-	f.Var(&o.hookMemory, "hook-memory", "Memory limit for all hooks that run in a namespace, with the processes that they start (Linux only); 0 is no limit")
-	f.Var(&o.settings, "settings-limit", "Limit for the settings of all Applications in a namespace together, as JSON; 0 is no limit")
+	f.Var(&o.renderMemory, "render-memory",
+		"Memory limit of each process that renders an application's templates. Up to two run at a time")
+	f.DurationVar(&o.renderTimeout, "render-timeout", o.renderTimeout,
+		"Time limit for rendering the templates of an application")
+	f.Var(&o.hookMemory, "hook-memory",
+		"Memory limit for all hooks that run in a namespace, with the processes that they start (Linux only); 0 is no limit")
+	f.Var(&o.settings, "settings-limit",
+		"Limit for the settings of all Applications in a namespace together, as JSON; 0 is no limit")
 }
 
 // check refuses limits that are too small to work.
@@ -48,7 +54,8 @@ func (o *limitOptions) check() error {
 	var faults []error
 	if o.renderMemory.Value() < apart.LeastMemory {
 		least := binary(apart.LeastMemory)
-		faults = append(faults, fmt.Errorf("--render-memory: wanted at least %s, found %s", least.String(), o.renderMemory.String()))
+		faults = append(faults, fmt.Errorf("--render-memory: wanted at least %s, found %s",
+			least.String(), o.renderMemory.String()))
 	}
 	if o.renderTimeout <= 0 {
 		faults = append(faults, fmt.Errorf("--render-timeout: wanted more than 0, found %s", o.renderTimeout))

@@ -86,7 +86,8 @@ Rules: ` + manual.PackageReference,
 	o.platform.addFlags(cmd)
 	o.hooks.addFlags(cmd)
 	cmd.Flags().BoolVar(&o.strict, "strict", false, "Fail on warnings too")
-	cmd.Flags().StringVar(&o.config, "lint-config", "", "File that lowers or switches off rules (default: the nearest "+lint.ConfigFile+")")
+	cmd.Flags().StringVar(&o.config, "lint-config", "",
+		"File that lowers or switches off rules (default: the nearest "+lint.ConfigFile+")")
 	o.output.AddFlag(cmd, &report.Findings{})
 	return cmd
 }
@@ -114,8 +115,15 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 		return nil, fmt.Errorf("read the lint configuration: %w", err)
 	}
 	result, err := lint.Inspect(ctx, p.Bundle, lint.Inspection{
-		Dir: p.Dir, Findings: findings, Settings: settings, Format: o.in.format, Loader: loader, Request: request,
-		Config: config, ConfigFindings: configFindings, Placeholders: o.sources == "",
+		Dir:            p.Dir,
+		Findings:       findings,
+		Settings:       settings,
+		Format:         o.in.format,
+		Loader:         loader,
+		Request:        request,
+		Config:         config,
+		ConfigFindings: configFindings,
+		Placeholders:   o.sources == "",
 	})
 	if err != nil {
 		return nil, err
@@ -153,7 +161,9 @@ func (o *lintOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	err = env.PrintResult(o.output, result, func(to printers.Options) error { return packageprinters.Findings(result, to) })
+	err = env.PrintResult(o.output, result, func(to printers.Options) error {
+		return packageprinters.Findings(result, to)
+	})
 	if err != nil {
 		return err
 	}

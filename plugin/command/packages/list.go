@@ -52,7 +52,10 @@ func (o *askOptions) list(ctx context.Context, env *cli.Env, all bool) error {
 	lines := &report.Applications{Items: []report.ApplicationLine{}}
 	instances, queues, err := o.instancesAndQueues(ctx, env)
 	if err != nil && len(found) > 0 {
-		why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Clock.Now())
+		why := (remote.Finder{
+			Client:          apps.Client,
+			SystemNamespace: o.systemNamespace,
+		}).Unattended(ctx, err, env.Clock.Now())
 		if why != "" {
 			env.Warn(why)
 		} else if o.given() {
@@ -60,10 +63,16 @@ func (o *askOptions) list(ctx context.Context, env *cli.Env, all bool) error {
 		}
 	}
 	for _, a := range found {
-		f := overview.Input{Application: a, Queues: queues, Instance: new(instances[api.InstanceName(a.Namespace, a.Name)])}
+		f := overview.Input{
+			Application: a,
+			Queues:      queues,
+			Instance:    new(instances[api.InstanceName(a.Namespace, a.Name)]),
+		}
 		lines.Items = append(lines.Items, overview.Line(f, env.Clock.Now()))
 	}
-	return env.PrintResult(o.output, lines, func(p printers.Options) error { return packageprinters.Applications(lines, p) })
+	return env.PrintResult(o.output, lines, func(p printers.Options) error {
+		return packageprinters.Applications(lines, p)
+	})
 }
 
 // optionalTimeout is the timeout for requests whose responses only add detail to the output.
@@ -71,7 +80,9 @@ const optionalTimeout = 5 * time.Second
 
 // instancesAndQueues returns the applications and queues of the controller. It doesn't ask
 // Deckhouse, which reports neither running hooks nor warnings.
-func (o *askOptions) instancesAndQueues(ctx context.Context, env *cli.Env) (map[string]report.Instance, *report.Queues, error) {
+func (o *askOptions) instancesAndQueues(
+	ctx context.Context, env *cli.Env,
+) (map[string]report.Instance, *report.Queues, error) {
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
 	transport, err := o.transport(ctx, env)

@@ -132,5 +132,7 @@ func (o *logsOptions) printWorkloads(ctx context.Context, env *cli.Env, name str
 }
 
 func (o *logsOptions) print(env *cli.Env, logs *report.Logs) error {
-	return env.PrintResult(o.output, logs, func(p printers.Options) error { return packageprinters.Logs(logs.Items, p) })
+	return env.PrintResult(o.output, logs, func(p printers.Options) error {
+		return packageprinters.Logs(logs.Items, p)
+	})
 }

@@ -49,7 +49,8 @@ module, are uninstalled. The command then names them and asks, as "disable" does
 			})
 		},
 	}
-	cmd.Flags().StringVar(&version, "version", "", "Module version, such as v1.2.3. Without it, new applications that need a version wait")
+	cmd.Flags().StringVar(&version, "version", "",
+		"Module version, such as v1.2.3. Without it, new applications that need a version wait")
 	o.addFlags(cmd)
 	return cmd
 }
@@ -91,7 +92,13 @@ func (o *moduleOptions) addFlags(cmd *cobra.Command) {
 
 // run shows what a change of a module uninstalls, asks, and writes it. Scripts of released versions
 // have no --yes, so it only asks on a terminal.
-func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, change func(*controller.ClusterInfo), write func(*module.Modules) (string, error)) error {
+func (o *moduleOptions) run(
+	ctx context.Context,
+	env *cli.Env,
+	name string,
+	change func(*controller.ClusterInfo),
+	write func(*module.Modules) (string, error),
+) error {
 	if o.dryRun != "none" && o.dryRun != "client" {
 		return fmt.Errorf("--dry-run: wanted none or client, found %q", o.dryRun)
 	}
@@ -121,7 +128,9 @@ func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, chan
 
 // warnOfSuspensions names the applications and claims that a change of the facts removes. It reports
 // whether there may be any.
-func warnOfSuspensions(ctx context.Context, env *cli.Env, client *cluster.Client, change func(*controller.ClusterInfo)) bool {
+func warnOfSuspensions(
+	ctx context.Context, env *cli.Env, client *cluster.Client, change func(*controller.ClusterInfo),
+) bool {
 	found, err := install.FindSuspensions(ctx, client, change)
 	if err != nil {
 		env.Warn("not checked: which applications this uninstalls: " + err.Error())

@@ -24,7 +24,8 @@ type platformOptions struct {
 
 func (o *platformOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.file, "platform", "", "YAML or JSON file with values to add to the .Platform defaults; - is standard input")
+	f.StringVar(&o.file, "platform", "",
+		"YAML or JSON file with values to add to the .Platform defaults; - is standard input")
 	f.StringVar(&o.kubeVersion, "kube-version", chart.DefaultKubeVersion, "Kubernetes version that templates see")
 	f.StringVar(&o.repository, "repository", "", "Image repository (default registry.example.com/packages)")
 	_ = cmd.MarkFlagFilename("platform", "yaml", "yml", "json") // only fails if the flag doesn't exist

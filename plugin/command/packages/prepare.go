@@ -40,8 +40,10 @@ func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
 }
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.settings, "settings", "", "YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)")
-	cmd.Flags().IntVar(&o.format, "settings-version", 1, "Convert --settings from this settingsVersion, as the controller does with spec.settingsVersion; 0 is the latest")
+	cmd.Flags().StringVar(&o.settings, "settings", "",
+		"YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)")
+	cmd.Flags().IntVar(&o.format, "settings-version", 1,
+		"Convert --settings from this settingsVersion, as the controller does with spec.settingsVersion; 0 is the latest")
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 
@@ -89,7 +91,11 @@ func (o *inputOptions) prepare(ctx context.Context, env *cli.Env, p *source.Pack
 	if err != nil {
 		return nil, err
 	}
-	prepared, findings, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Format: o.format, Complete: o.complete})
+	prepared, findings, err := render.Prepare(ctx, p.Bundle, render.Inputs{
+		Settings: settings,
+		Format:   o.format,
+		Complete: o.complete,
+	})
 	warnFindings(env, bundle.Warnings(findings))
 	if err != nil {
 		return nil, err
@@ -99,14 +105,17 @@ func (o *inputOptions) prepare(ctx context.Context, env *cli.Env, p *source.Pack
 	}
 	latest := len(p.Conversions) + 1
 	if !prepared.Guessed && o.format > 0 && o.format < latest {
-		env.Note("--settings is read as settingsVersion %d and converted to %d: use --settings-version for another format", o.format, latest)
+		env.Note("--settings is read as settingsVersion %d and converted to %d: use --settings-version for another format",
+			o.format, latest)
 	}
 	return prepared, nil
 }
 
 // prepareAndValidate does the same as prepare and also validates the values. It is for values that
 // include the results of hooks.
-func (o *inputOptions) prepareAndValidate(ctx context.Context, env *cli.Env, p *source.Package) (*render.Prepared, error) {
+func (o *inputOptions) prepareAndValidate(
+	ctx context.Context, env *cli.Env, p *source.Package,
+) (*render.Prepared, error) {
 	prepared, err := o.prepare(ctx, env, p)
 	if err != nil {
 		return nil, err

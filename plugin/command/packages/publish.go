@@ -100,9 +100,12 @@ func (o *publishOptions) addFlags(cmd *cobra.Command) {
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist
 }
 
-func (o *publishOptions) run(ctx context.Context, env *cli.Env, from string, judge func(registry.Reference) error) error {
+func (o *publishOptions) run(
+	ctx context.Context, env *cli.Env, from string, judge func(registry.Reference) error,
+) error {
 	to, err := registry.ParseReference(o.tag)
-	lacksLayoutPrefix := strings.HasPrefix(o.form, registry.LayoutPrefix) && !strings.HasPrefix(o.tag, registry.LayoutPrefix)
+	lacksLayoutPrefix := strings.HasPrefix(o.form, registry.LayoutPrefix) &&
+		!strings.HasPrefix(o.tag, registry.LayoutPrefix)
 	if err != nil && lacksLayoutPrefix {
 		return fmt.Errorf("-t: wanted %s, such as oci:store:v1.0.0", o.form) // err describes the form for registries
 	}
@@ -138,7 +141,9 @@ func (o *publishOptions) run(ctx context.Context, env *cli.Env, from string, jud
 }
 
 // build creates the images of a directory or layout. It prints the skipped files.
-func (o *publishOptions) build(ctx context.Context, env *cli.Env, client *registry.Client, from, version string) (*pack.Images, error) {
+func (o *publishOptions) build(
+	ctx context.Context, env *cli.Env, client *registry.Client, from, version string,
+) (*pack.Images, error) {
 	p, err := source.Opener{Client: client}.Open(ctx, from)
 	if err != nil {
 		return nil, err
@@ -170,7 +175,8 @@ func checkBuilt(ctx context.Context, env *cli.Env, b *bundle.Bundle) error {
 		}
 	}
 	if len(missing) > 0 {
-		return fmt.Errorf("package %s is incomplete, so nothing was written:\n  %s", b.Definition.Name, strings.Join(missing, "\n  "))
+		return fmt.Errorf("package %s is incomplete, so nothing was written:\n  %s",
+			b.Definition.Name, strings.Join(missing, "\n  "))
 	}
 	return nil
 }
@@ -192,7 +198,11 @@ func rootOf(to registry.Reference, name string) (registry.Reference, error) {
 func (o *publishOptions) print(env *cli.Env, images *pack.Images, published []pack.Published) error {
 	result := report.NewPublished(images.Name, images.Version)
 	for _, p := range published {
-		result.Images = append(result.Images, report.Image{Reference: p.Reference.String(), Digest: p.Digest, Unchanged: p.Unchanged})
+		result.Images = append(result.Images, report.Image{
+			Reference: p.Reference.String(),
+			Digest:    p.Digest,
+			Unchanged: p.Unchanged,
+		})
 	}
 	if o.output.Value != "" {
 		return env.PrintResult(o.output, result, nil)

@@ -88,7 +88,8 @@ packages.deckhouse.io/application-endpoint-description.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.maintenance, "maintenance", false, "Add the maintenance mode label")
 	f.BoolVar(&o.upgrade, "upgrade", false, "Render as an upgrade (.Release.IsUpgrade), not an install")
-	f.BoolVar(&o.debug, "debug-templates", false, "Print the output of dump_debug, printf_debug, include_debug and tpl_debug to standard error")
+	f.BoolVar(&o.debug, "debug-templates", false,
+		"Print the output of dump_debug, printf_debug, include_debug and tpl_debug to standard error")
 	o.output.AddFlag(cmd, &report.Objects{}).Usage += " (default: a stream of YAML documents)"
 	return cmd
 }
@@ -151,7 +152,8 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 		env.Warn(w.String())
 	}
 	for _, l := range result.Lookups {
-		env.Warn(fmt.Sprintf("lookup of %s %s %s/%s: returns nothing, because rendering uses no cluster", l.APIVersion, l.Kind, l.Namespace, l.Name))
+		env.Warn(fmt.Sprintf("lookup of %s %s %s/%s: returns nothing, because rendering uses no cluster",
+			l.APIVersion, l.Kind, l.Namespace, l.Name))
 	}
 	for _, e := range result.Endpoints {
 		env.Note("endpoint: %s  %s", e.URL, e.Description)
@@ -176,7 +178,8 @@ func runningName(cmd *cobra.Command, env *cli.Env, text string) (string, error) 
 	var otherErr error
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains(asked, f.Name) && cmd.InheritedFlags().Lookup(f.Name) == nil {
-			otherErr = fmt.Errorf("--%s only applies to a package, but %q is read as an application name: use --bundle to select a package", f.Name, text)
+			otherErr = fmt.Errorf("--%s only applies to a package, but %q is read as an application name: use --bundle to select a package",
+				f.Name, text)
 		}
 	})
 	if otherErr != nil {
@@ -195,7 +198,9 @@ func directoryError(arg string) error {
 
 // askAboutApplication runs a query about the application that an argument names. If the argument is
 // also the directory of a package, an error of the query gets a hint.
-func askAboutApplication(cmd *cobra.Command, env *cli.Env, arg string, query func(cmd *cobra.Command, env *cli.Env, name string) error) error {
+func askAboutApplication(
+	cmd *cobra.Command, env *cli.Env, arg string, query func(cmd *cobra.Command, env *cli.Env, name string) error,
+) error {
 	name, err := runningName(cmd, env, arg)
 	if err != nil {
 		return err

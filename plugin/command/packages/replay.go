@@ -28,8 +28,9 @@ func newHooksRuns(env *cli.Env) *cobra.Command {
 Stand-ins replace secrets. The controller keeps the last five runs of each hook and its last
 failed run in memory, for 24 hours.
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf("  %s packages hooks runs demo.shop", env.Name),
-		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: completeApplications(env),
+		Example:           fmt.Sprintf("  %s packages hooks runs demo.shop", env.Name),
+		Args:              cobra.RangeArgs(1, 2),
+		ValidArgsFunction: completeApplications(env),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, runs, err := o.runs(cmd.Context(), env, args)
 			if err != nil {
@@ -62,7 +63,8 @@ func (o *askOptions) runs(ctx context.Context, env *cli.Env, args []string) (str
 	}
 	runs, err := client.Runs(ctx, name, number)
 	if err == nil && number > 0 && len(runs.Items) == 0 {
-		err = fmt.Errorf(`run %d of %s not found: "packages hooks runs" lists the runs that are still kept`, number, name)
+		err = fmt.Errorf(`run %d of %s not found: "packages hooks runs" lists the runs that are still kept`,
+			number, name)
 	}
 	return name, runs, explainNotLoaded(ctx, env, name, err)
 }
@@ -83,9 +85,10 @@ func newHooksReplay(env *cli.Env) *cobra.Command {
 RUN defaults to the last failed run, or else the last run. The operations of the hook aren't applied.
 The exit code is 1 if the hook fails.
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf("  %s packages hooks replay demo.shop --bundle ./shop", env.Name),
-		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: completeApplications(env),
-		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
+		Example:           fmt.Sprintf("  %s packages hooks replay demo.shop --bundle ./shop", env.Name),
+		Args:              cobra.RangeArgs(1, 2),
+		ValidArgsFunction: completeApplications(env),
+		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
 	o.ask.addControllerFlags(cmd)
 	o.of.addPackageFlags(cmd)
@@ -105,7 +108,9 @@ func (o *replayOptions) run(ctx context.Context, env *cli.Env, args []string) er
 		return fmt.Errorf("the controller has no recorded hook run of %s", name)
 	}
 	slices.Reverse(runs.Items)
-	run := runs.Items[max(0, slices.IndexFunc(runs.Items, func(r report.RecordedRun) bool { return r.Result.Error != "" }))]
+	run := runs.Items[max(0, slices.IndexFunc(runs.Items, func(r report.RecordedRun) bool {
+		return r.Result.Error != ""
+	}))]
 	o.of.namespace, o.of.instance, _ = api.SplitInstanceName(name)
 	replay, err := o.replay(ctx, env, run)
 	if err != nil {
@@ -137,7 +142,16 @@ func (o *replayOptions) replay(ctx context.Context, env *cli.Env, run report.Rec
 		return nil, err
 	}
 	return recording.Replayer{
-		Runner: &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits, Masker: env.Masker(false)},
-		Hooks:  set, Schemas: schemas, Values: values, Output: newProgressPrinter(env, run.Hook),
+		Runner: &hook.Runner{
+			Instance:   l.Instance,
+			Namespaces: l.Namespaces,
+			Env:        l.Env,
+			Limits:     l.Limits,
+			Masker:     env.Masker(false),
+		},
+		Hooks:   set,
+		Schemas: schemas,
+		Values:  values,
+		Output:  newProgressPrinter(env, run.Hook),
 	}.Replay(ctx, run)
 }

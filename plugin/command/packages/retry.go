@@ -21,9 +21,12 @@ func newRetry(env *cli.Env) *cobra.Command {
 		Long: `Ends the pause before the next attempt of every failed task and hook. The command needs the
 permission to patch the Application, and doesn't wait for the result.
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf("  %s packages retry demo.shop", env.Name),
-		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
-		RunE: func(cmd *cobra.Command, args []string) error { return o.retry(cmd.Context(), env, args[0]) },
+		Example:           fmt.Sprintf("  %s packages retry demo.shop", env.Name),
+		Args:              oneArg(nameUsage),
+		ValidArgsFunction: completeApplications(env),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return o.retry(cmd.Context(), env, args[0])
+		},
 	}
 	o.addControllerFlags(cmd)
 	return cmd
@@ -48,7 +51,8 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 		return fmt.Errorf(`no controller is running: start one with "%s packages controller"`, env.Name)
 	}
 	if len(v.Conditions) == 0 {
-		return fmt.Errorf("no controller has started on %s: check that the controller's --namespaces include %s", name, v.Namespace)
+		return fmt.Errorf("no controller has started on %s: check that the controller's --namespaces include %s",
+			name, v.Namespace)
 	}
 	awaitsRetry := func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }
 	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, awaitsRetry) {

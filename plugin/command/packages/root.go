@@ -78,7 +78,8 @@ type registryOptions struct {
 
 func (o *registryOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.caFile, "registry-ca-file", "", "PEM file with CA certificates to trust for registries, besides the system's")
+	f.StringVar(&o.caFile, "registry-ca-file", "",
+		"PEM file with CA certificates to trust for registries, besides the system's")
 	f.BoolVar(&o.plainHTTP, "registry-plain-http", false, "Connect to registries without TLS")
 	f.BoolVar(&o.insecure, "registry-insecure", false, "Don't check the certificates of registries")
 }
@@ -190,7 +191,8 @@ func noArg(_ *cobra.Command, args []string) error {
 // commands need no cluster.
 func (o *packageOptions) identity(env *cli.Env) (hook.Instance, error) {
 	if len(o.instance) > maxInstanceName || o.instance == "" {
-		return hook.Instance{}, fmt.Errorf("--instance: wanted 1 to %d characters, found %d in %q", maxInstanceName, len(o.instance), o.instance)
+		return hook.Instance{}, fmt.Errorf("--instance: wanted 1 to %d characters, found %d in %q",
+			maxInstanceName, len(o.instance), o.instance)
 	}
 	if reasons := validation.IsDNS1123Label(o.instance); len(reasons) > 0 {
 		return hook.Instance{}, fmt.Errorf("--instance %q: %s", o.instance, reasons[0])

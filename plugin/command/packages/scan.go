@@ -25,14 +25,16 @@ func newScan(env *cli.Env) *cobra.Command {
 The controller also scans a new repository, after each spec.scanInterval, and when the access
 settings change. It retries a failed scan after 15 s, and then with longer pauses.
 A scan skips a tag that isn't a version, or whose name REPOSITORY-PACKAGE-VERSION is taken.`,
-		Example: fmt.Sprintf("  %s packages scan main", env.Name),
-		Args:    oneArg("REPOSITORY"), ValidArgsFunction: cobra.NoFileCompletions,
+		Example:           fmt.Sprintf("  %s packages scan main", env.Name),
+		Args:              oneArg("REPOSITORY"),
+		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
 			defer cancel()
 			err := scan(ctx, env, args[0])
 			if errors.Is(err, context.DeadlineExceeded) {
-				return fmt.Errorf("the scan of %s didn't finish within %s: check that a controller is running, or raise --timeout", args[0], timeout)
+				return fmt.Errorf("the scan of %s didn't finish within %s: check that a controller is running, or raise --timeout",
+					args[0], timeout)
 			}
 			return err
 		},
@@ -56,7 +58,8 @@ func scan(ctx context.Context, env *cli.Env, repository string) error {
 		if p.FoundVersions == 1 {
 			noun = "version"
 		}
-		fmt.Fprintln(env.Out, printers.Message(fmt.Sprintf("%s: %d %s, %d new", p.Name, p.FoundVersions, noun, p.NewVersions)))
+		fmt.Fprintln(env.Out, printers.Message(fmt.Sprintf("%s: %d %s, %d new",
+			p.Name, p.FoundVersions, noun, p.NewVersions)))
 	}
 	var failures []error
 	for _, c := range o.Status.Conditions {

@@ -144,8 +144,11 @@ func (o *schedulerOptions) put(ctx context.Context, env *cli.Env, s *schedule.Sc
 		namespace = "default"
 	}
 	_, err = s.Put(schedule.Node{
-		Kind: schedule.Application, Name: api.InstanceName(namespace, p.Definition.Name), Version: p.Definition.Version,
-		Order: schedule.ApplicationOrder, Requirements: p.Definition.Requirements,
+		Kind:         schedule.Application,
+		Name:         api.InstanceName(namespace, p.Definition.Name),
+		Version:      p.Definition.Version,
+		Order:        schedule.ApplicationOrder,
+		Requirements: p.Definition.Requirements,
 	})
 	return err
 }

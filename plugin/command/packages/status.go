@@ -106,7 +106,9 @@ func (o *askOptions) overview(ctx context.Context, env *cli.Env, name string) (*
 	return o.collectOverview(ctx, env, apps, app), nil
 }
 
-func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *objects.Applications, app *api.Application) *report.Overview {
+func (o *askOptions) collectOverview(
+	ctx context.Context, env *cli.Env, apps *objects.Applications, app *api.Application,
+) *report.Overview {
 	name := api.InstanceName(app.Namespace, app.Name)
 	f := overview.Input{Application: app, IsDev: apps.IsDev()}
 	var err error
@@ -120,7 +122,10 @@ func (o *askOptions) collectOverview(ctx context.Context, env *cli.Env, apps *ob
 	}
 	if err != nil {
 		f.Without = append(f.Without, err.Error())
-		f.Unattended = remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}.Unattended(ctx, err, env.Clock.Now())
+		f.Unattended = remote.Finder{
+			Client:          apps.Client,
+			SystemNamespace: o.systemNamespace,
+		}.Unattended(ctx, err, env.Clock.Now())
 	}
 	return overview.Of(f, env.Clock.Now())
 }

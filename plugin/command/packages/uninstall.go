@@ -97,7 +97,8 @@ func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) 
 	if o.crds == crdsKeep {
 		n := len(left.Applications)
 		if n > 0 {
-			env.Note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, wording.List(left.Applications, maxNames))
+			env.Note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.",
+				n, wording.List(left.Applications, maxNames))
 		}
 		return nil
 	}
@@ -123,7 +124,9 @@ const maxNames = 5
 // finish deletes the objects that aren't in the controller's record. namespace is the
 // namespace of the controller. agreed is set if the user has already confirmed the
 // deletion.
-func (o *uninstallOptions) finish(ctx context.Context, env *cli.Env, client *cluster.Client, namespace string, agreed bool) error {
+func (o *uninstallOptions) finish(
+	ctx context.Context, env *cli.Env, client *cluster.Client, namespace string, agreed bool,
+) error {
 	_, defined, err := o.remover.Recorded(ctx, install.DefinitionsManifest)
 	if err != nil {
 		return err
@@ -164,7 +167,8 @@ func (o *uninstallOptions) cleanUp(ctx context.Context, client *cluster.Client, 
 	}
 	n := len(left.Applications)
 	if n > 0 {
-		return fmt.Errorf("the controller is removed, but %d Application(s) were created in the meantime: %s. The CRDs are kept. To remove the Applications, install the controller again", n, wording.List(left.Applications, maxNames))
+		return fmt.Errorf("the controller is removed, but %d Application(s) were created in the meantime: %s. The CRDs are kept. To remove the Applications, install the controller again",
+			n, wording.List(left.Applications, maxNames))
 	}
 	if err := install.ForgetReleases(ctx, client, namespace); err != nil {
 		return fmt.Errorf("remove the key of the release records: %w", err)

@@ -41,7 +41,8 @@ When the format of the settings changes, add openapi/conversions/v2.yaml, then v
 The controller converts spec.settings from spec.settingsVersion, whose default is 1, and
 never changes the spec. So a conversion must leave settings in the new format unchanged.
 This command converts --settings in the same way.`,
-		Args: atMostName, ValidArgsFunction: completeInstances(env, &o.ask),
+		Args:              atMostName,
+		ValidArgsFunction: completeInstances(env, &o.ask),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
 				return askAboutApplication(cmd, env, args[0], o.running)

@@ -20,7 +20,8 @@ type watchOptions struct {
 }
 
 func (w *watchOptions) addFlags(cmd *cobra.Command, when string, interval time.Duration) {
-	cmd.Flags().BoolVarP(&w.on, "watch", "w", false, "Print again whenever "+when+", until Ctrl-C or the application's deletion")
+	cmd.Flags().BoolVarP(&w.on, "watch", "w", false,
+		"Print again whenever "+when+", until Ctrl-C or the application's deletion")
 	cmd.Flags().DurationVar(&w.interval, "interval", interval, "Interval for --watch")
 }
 
@@ -36,7 +37,9 @@ type answer struct {
 // changed answer. If ask fails, it prints a warning once and tries again, because the
 // controller may be restarting. It returns without an error if the application is
 // deleted or the user interrupts it.
-func (w *watchOptions) run(ctx context.Context, env *cli.Env, format string, ask func(context.Context) (answer, error)) error {
+func (w *watchOptions) run(
+	ctx context.Context, env *cli.Env, format string, ask func(context.Context) (answer, error),
+) error {
 	if w.on && w.interval <= 0 {
 		return fmt.Errorf("--interval: wanted more than 0, found %s", w.interval)
 	}

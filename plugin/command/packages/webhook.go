@@ -23,15 +23,19 @@ type webhookOptions struct {
 
 func (o *webhookOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.address, "webhook-bind-address", "", "Address of the webhook that validates Applications: HOST:PORT or :PORT (default off)")
-	f.StringVar(&o.url, "webhook-url", "", "Webhook URL for the API server: https://HOST:PORT (default: from the bind address)")
+	f.StringVar(&o.address, "webhook-bind-address", "",
+		"Address of the webhook that validates Applications: HOST:PORT or :PORT (default off)")
+	f.StringVar(&o.url, "webhook-url", "",
+		"Webhook URL for the API server: https://HOST:PORT (default: from the bind address)")
 	f.StringVar(&o.service, "webhook-service", "", "Service in front of the webhook: NAMESPACE/NAME")
-	f.BoolVar(&o.protect, "protect", false, "Install policies that let only the controller change objects of applications")
+	f.BoolVar(&o.protect, "protect", false,
+		"Install policies that let only the controller change objects of applications")
 	addOperatorsFlag(cmd, &o.operators)
 }
 
 func addOperatorsFlag(cmd *cobra.Command, operators *admission.Operators) {
-	cmd.Flags().StringSliceVar((*[]string)(operators), "trusted-operator", nil, "ServiceAccounts that may change objects of applications despite --protect, as NAMESPACE/NAME")
+	cmd.Flags().StringSliceVar((*[]string)(operators), "trusted-operator", nil,
+		"ServiceAccounts that may change objects of applications despite --protect, as NAMESPACE/NAME")
 }
 
 func (o *webhookOptions) admission() (serve.Admission, error) {
@@ -47,7 +51,8 @@ func (o *webhookOptions) admission() (serve.Admission, error) {
 	case o.url != "" && o.service != "":
 		return a, errors.New("--webhook-url and --webhook-service can't be used together")
 	case o.url == "" && o.service == "" && net.ParseIP(hostOf(o.address)) == nil:
-		return a, fmt.Errorf("--webhook-bind-address %q: needs an IP address that the API server can reach, unless you use --webhook-url or --webhook-service", o.address)
+		return a, fmt.Errorf("--webhook-bind-address %q: needs an IP address that the API server can reach, unless you use --webhook-url or --webhook-service",
+			o.address)
 	case o.url == "" && o.service == "":
 		return a, nil
 	case o.url != "":
