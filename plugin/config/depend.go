@@ -77,7 +77,9 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 		if circle != nil {
 			first := known[circle[0]]
 			l.findings = append(l.findings, yamlio.Finding{
-				File: first.File, Line: first.Line, Key: first.at + ".dependsOn",
+				File: first.File,
+				Line: first.Line,
+				Key:  first.at + ".dependsOn",
 				Text: "these manifests form a dependency cycle: " + strings.Join(circle, " -> "),
 			})
 			return

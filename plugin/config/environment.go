@@ -49,7 +49,10 @@ func (l *loader) previewEnvironments(data []byte, path string) []Environment {
 	if !bytes.Contains(data, []byte("environments")) {
 		return nil
 	}
-	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: true}, Dir: filepath.Dir(path)}, loader: l}
+	d := &document{
+		Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: true}, Dir: filepath.Dir(path)},
+		loader: l,
+	}
 	lookUp := noLookUp
 	if l.file.States != nil {
 		lookUp = l.lookUp
@@ -105,7 +108,9 @@ func (d *document) environments(n *yamlio.Node, at string) []Environment {
 				}},
 				d.rootField("context", func(v *yamlio.Node, at string) { e.Context = d.Text(v, at) }),
 				d.rootField("namespace", func(v *yamlio.Node, at string) { e.Namespace = readNamespace(v, at) }),
-				d.rootField("recordNamespace", func(v *yamlio.Node, at string) { e.RecordNamespace = readNamespace(v, at) }),
+				d.rootField("recordNamespace", func(v *yamlio.Node, at string) {
+					e.RecordNamespace = readNamespace(v, at)
+				}),
 				d.rootField("cluster", func(v *yamlio.Node, at string) { e.Cluster = d.Filled(v, at) }),
 				d.rootField("vars", func(v *yamlio.Node, at string) { e.Vars = d.vars(v, at) }),
 			}...)

@@ -100,14 +100,19 @@ func inserted(text string, all []insertion) (string, error) {
 	for n := len(all) - 1; n >= 0; n-- {
 		i := all[n]
 		if i.line < 1 || i.line > len(lines) {
-			return "", fmt.Errorf("%d: can't edit an entry that a template produces: add name: %s by hand", i.line, i.name)
+			return "", fmt.Errorf("%d: can't edit an entry that a template produces: add name: %s by hand",
+				i.line, i.name)
 		}
 		line := lines[i.line-1]
 		at := i.column - 1
-		isFromTemplate := at < 0 || at > len(line) || strings.Contains(line[:at], "{{") || strings.HasPrefix(line[at:], "{{") ||
+		isFromTemplate := at < 0 ||
+			at > len(line) ||
+			strings.Contains(line[:at], "{{") ||
+			strings.HasPrefix(line[at:], "{{") ||
 			!strings.HasPrefix(strings.TrimLeft(line[at:], `"'`), i.key)
 		if isFromTemplate {
-			return "", fmt.Errorf("%d: can't edit an entry that a template produces: add name: %s by hand", i.line, i.name)
+			return "", fmt.Errorf("%d: can't edit an entry that a template produces: add name: %s by hand",
+				i.line, i.name)
 		}
 		switch {
 		case i.flow && strings.TrimSpace(line[at+1:]) != "" && strings.TrimSpace(line[at+1:])[0] == '}':

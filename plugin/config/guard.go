@@ -84,8 +84,12 @@ func (g guard) check(selected string) error {
 		return nil
 	}
 	return &ContextError{
-		File: g.File, Line: g.Line, Environment: g.Environment, Selected: selected,
-		Patterns: g.Patterns, Mode: g.Mode,
+		File:        g.File,
+		Line:        g.Line,
+		Environment: g.Environment,
+		Selected:    selected,
+		Patterns:    g.Patterns,
+		Mode:        g.Mode,
 	}
 }
 
@@ -97,8 +101,11 @@ func (f *File) Unanchored() []yamlio.Finding {
 		for _, p := range g.Patterns {
 			if !strings.ContainsAny(p, "^$") && !strings.Contains(p, `\b`) && !strings.Contains(p, `\A`) {
 				all = append(all, yamlio.Finding{
-					File: g.File, Line: g.Line, Key: "context_matches",
-					Text: fmt.Sprintf("the pattern %s matches any part of a name, as in %q: add ^ and $ to match the whole name", p, "non"+p),
+					File: g.File,
+					Line: g.Line,
+					Key:  "context_matches",
+					Text: fmt.Sprintf("the pattern %s matches any part of a name, as in %q: add ^ and $ to match the whole name",
+						p, "non"+p),
 				})
 			}
 		}

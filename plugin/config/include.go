@@ -35,7 +35,8 @@ func (d *document) includeAll(n *yamlio.Node, at string, p *parts) {
 		switch {
 		case i.path == "":
 		case d.within != nil:
-			d.Found(i.node, yamlio.Join(i.at, "path"), "%s is included by an included file: include it from %s", i.path, d.within.File)
+			d.Found(i.node, yamlio.Join(i.at, "path"), "%s is included by an included file: include it from %s",
+				i.path, d.within.File)
 		default:
 			d.include(i)
 		}

@@ -43,7 +43,10 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 // load reads a file and then checks names and dependencies, which needs the whole
 // content.
 func load(data []byte, path string, o LoadOptions) (*loader, error) {
-	l := &loader{options: o.withDefaults(), file: &File{Path: path, Traits: newFileTraits(path), Environment: Environment{Name: o.Environment}}}
+	l := &loader{
+		options: o.withDefaults(),
+		file:    &File{Path: path, Traits: newFileTraits(path), Environment: Environment{Name: o.Environment}},
+	}
 	l.readVars(data, path)
 	l.readStates(data, path)
 	if l.file.States != nil {
@@ -92,7 +95,8 @@ type loader struct {
 func (l *loader) document(data []byte, path string, within *document) {
 	d := &document{
 		Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)},
-		loader: l, within: within,
+		loader: l,
+		within: within,
 	}
 	root := d.expand(data)
 	if root != nil {
@@ -141,7 +145,9 @@ func (l *loader) variables() variables {
 }
 
 // expand executes the text as a template. ok is false if there is a finding.
-func (r Reader) expand(data []byte, base *template.Template, variables any, rewrites ...rewrite) (text string, ok bool) {
+func (r Reader) expand(
+	data []byte, base *template.Template, variables any, rewrites ...rewrite,
+) (text string, ok bool) {
 	text, lines, err := expand(string(yamlio.Text(data)), base, variables, rewrites...)
 	if err != nil {
 		line, text := templateError(err)

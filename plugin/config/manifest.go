@@ -135,7 +135,9 @@ func (d *document) typeOptions(at string, p *parts) {
 	if !known {
 		names := typeNames(d.loader.options.Types)
 		d.Reader.Faults = append(d.Reader.Faults, yamlio.Finding{
-			File: d.File, Line: p.Line, Key: yamlio.Join(at, "type"),
+			File: d.File,
+			Line: p.Line,
+			Key:  yamlio.Join(at, "type"),
 			Text: "type " + p.Type + " of manifest " + strconv.Quote(p.Name) + " is unknown" +
 				wording.Near(p.Type, names) + "; supported: " + strings.Join(names, ", "),
 		})
@@ -185,7 +187,8 @@ func (d *document) manifestPath(n *yamlio.Node, at string) string {
 		d.Warn(n, at, "using %s, relative to this file. Older versions would use %s", path, older)
 		return path
 	}
-	d.Warn(n, at, "using %s, relative to %s as in older versions: make the path relative to this file", older, d.within.File)
+	d.Warn(n, at, "using %s, relative to %s as in older versions: make the path relative to this file",
+		older, d.within.File)
 	return older
 }
 

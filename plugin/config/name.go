@@ -30,7 +30,8 @@ func CheckName(name string) error {
 	case len(name) > MaxNameLength:
 		return fmt.Errorf("the name has %d characters, at most %d are allowed", len(name), MaxNameLength)
 	case !wellFormed(name):
-		return fmt.Errorf("the name %q must consist of a-z, 0-9 and '-', starting and ending with a letter or digit%s", name, suggestName(name))
+		return fmt.Errorf("the name %q must consist of a-z, 0-9 and '-', starting and ending with a letter or digit%s",
+			name, suggestName(name))
 	}
 	return nil
 }
@@ -73,7 +74,9 @@ func (l *loader) names() {
 				place = fmt.Sprintf("in %s, line %d", before.File, before.Line)
 			}
 			l.findings = append(l.findings, yamlio.Finding{
-				File: m.File, Line: m.Line, Key: yamlio.Join(m.at, "name"),
+				File: m.File,
+				Line: m.Line,
+				Key:  yamlio.Join(m.at, "name"),
 				Text: fmt.Sprintf("manifest %q is defined twice, first %s", m.Name, place),
 			})
 			continue

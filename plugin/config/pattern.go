@@ -34,7 +34,8 @@ func FindEnvironment(all []Environment, name string) (Environment, bool) {
 
 // IsPreview reports whether only a pattern declares an environment.
 func (f *File) IsPreview(name string) bool {
-	return slices.ContainsFunc(f.Declared, func(e Environment) bool { return e.matches(name) }) && !slices.Contains(Names(f.Declared), name)
+	return slices.ContainsFunc(f.Declared, func(e Environment) bool { return e.matches(name) }) &&
+		!slices.Contains(Names(f.Declared), name)
 }
 
 // ExampleName returns a value of -e for the name of an environment or a pattern.

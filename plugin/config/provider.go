@@ -68,7 +68,8 @@ func (d *document) checkProvider(n *yamlio.Node, at string, p Provider, blocks m
 	}
 	for of, block := range blocks {
 		if of != p.Type {
-			d.Found(block, yamlio.Join(at, string(of)), "these options belong to type %s, but the provider has type %s", of, p.Type)
+			d.Found(block, yamlio.Join(at, string(of)), "these options belong to type %s, but the provider has type %s",
+				of, p.Type)
 		}
 	}
 	err := p.States.Check(p.State, "output.any")

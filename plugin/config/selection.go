@@ -72,7 +72,8 @@ func (f *File) allKnown(what string, words, known []string) error {
 	var all []error
 	for _, w := range words {
 		if !slices.Contains(known, w) {
-			all = append(all, fmt.Errorf("%s: no %s %s%s", f.Path, what, strconv.Quote(w), wording.DidYouMean(w, known)))
+			all = append(all, fmt.Errorf("%s: no %s %s%s",
+				f.Path, what, strconv.Quote(w), wording.DidYouMean(w, known)))
 		}
 	}
 	return errors.Join(all...)

@@ -27,7 +27,9 @@ type rewrite func(root *parse.ListNode, text string)
 // expand executes the text as a Go template. base provides the functions and options.
 // lines maps each line of the result to the line of the template. It is nil if the text
 // contains no template. The error names a line of the text.
-func expand(text string, base *template.Template, data any, rewrites ...rewrite) (expanded string, lines []int, err error) {
+func expand(
+	text string, base *template.Template, data any, rewrites ...rewrite,
+) (expanded string, lines []int, err error) {
 	if !strings.Contains(text, "{{") {
 		return text, nil, nil
 	}

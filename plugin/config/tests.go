@@ -50,7 +50,8 @@ func (r Reader) arguments(n *yamlio.Node, at string, t *Test, blocks map[TestTyp
 	}
 	for of, block := range blocks {
 		if of != t.Type {
-			r.Loose(block, yamlio.Join(at, keys[of]), "these arguments belong to type %s, but the test has type %s", of, t.Type)
+			r.Loose(block, yamlio.Join(at, keys[of]), "these arguments belong to type %s, but the test has type %s",
+				of, t.Type)
 		}
 	}
 	block := blocks[t.Type]
@@ -71,9 +72,15 @@ func (r Reader) arguments(n *yamlio.Node, at string, t *Test, blocks map[TestTyp
 		{Key: "name", Read: func(v *yamlio.Node, at string) { t.Name = r.Text(v, at) }},
 	}
 	if t.Type == WaitUntil {
-		fields = append(fields, yamlio.Field{Key: "condition", Read: func(v *yamlio.Node, at string) { t.Condition = r.Text(v, at) }})
+		fields = append(fields, yamlio.Field{
+			Key:  "condition",
+			Read: func(v *yamlio.Node, at string) { t.Condition = r.Text(v, at) },
+		})
 	} else {
-		fields = append(fields, yamlio.Field{Key: "shouldExist", Read: func(v *yamlio.Node, at string) { t.ShouldExist = r.Bool(v, at) }})
+		fields = append(fields, yamlio.Field{
+			Key:  "shouldExist",
+			Read: func(v *yamlio.Node, at string) { t.ShouldExist = r.Bool(v, at) },
+		})
 	}
 	r.Mapping(block, at, fields...)
 	if r.Findings() == before {

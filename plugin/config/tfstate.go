@@ -20,7 +20,9 @@ const stateTime = 2 * time.Minute
 
 // stateFunctions returns the functions of templates. It calls inserted for each string that tfstate
 // inserts as it is.
-func stateFunctions(lookUp func(name, address string) (any, error), inserted func(address, text string)) template.FuncMap {
+func stateFunctions(
+	lookUp func(name, address string) (any, error), inserted func(address, text string),
+) template.FuncMap {
 	return template.FuncMap{
 		"tfstate": func(name, address any) (string, error) {
 			value, err := lookUp(fmt.Sprint(name), fmt.Sprint(address))
@@ -61,7 +63,10 @@ func (l *loader) readStates(data []byte, path string) {
 	if !bytes.Contains(data, []byte("tfstates")) {
 		return
 	}
-	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
+	d := &document{Reader: Reader{
+		Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient},
+		Dir:    filepath.Dir(path),
+	}}
 	empty := stateFunctions(noLookUp, func(string, string) {})
 	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), l.variables(), allowMissingVars)
 	states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates")
@@ -88,7 +93,10 @@ func (d *document) states(n *yamlio.Node, at string) []tfstate.Source {
 	d.List(n, at, func(n *yamlio.Node, at string) {
 		s := tfstate.Source{}
 		of := ""
-		d.Mapping(n, at, d.TextField("name", &s.Name), yamlio.Field{Key: "backend", Read: func(v *yamlio.Node, at string) { of = d.backend(v, at, &s) }})
+		d.Mapping(n, at, d.TextField("name", &s.Name), yamlio.Field{
+			Key:  "backend",
+			Read: func(v *yamlio.Node, at string) { of = d.backend(v, at, &s) },
+		})
 		switch {
 		case s.Name == "" || slices.ContainsFunc(all, func(other tfstate.Source) bool { return other.Name == s.Name }):
 			d.Found(n, at, "wanted a unique name")

@@ -22,7 +22,8 @@ func (d *document) checkInserted(text string, inserted map[string]string) (ok bo
 	for _, value := range slices.Sorted(maps.Keys(inserted)) {
 		if !survivesYAML(text, value) {
 			before, _, _ := strings.Cut(text, value)
-			d.FoundAt(1+strings.Count(before, "\n"), "", "YAML would change the text of %s: insert it with tfstateJSON, without quotes", inserted[value])
+			d.FoundAt(1+strings.Count(before, "\n"), "", "YAML would change the text of %s: insert it with tfstateJSON, without quotes",
+				inserted[value])
 			ok = false
 		}
 	}

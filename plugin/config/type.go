@@ -44,7 +44,12 @@ type Reader struct {
 
 // MissingFrom reports a required block that the manifest doesn't have.
 func (r Reader) MissingFrom(m *Manifest, at, key string) {
-	r.Reader.Faults = append(r.Reader.Faults, yamlio.Finding{File: m.File, Line: m.Line, Key: yamlio.Join(at, key), Text: "missing"})
+	r.Reader.Faults = append(r.Reader.Faults, yamlio.Finding{
+		File: m.File,
+		Line: m.Line,
+		Key:  yamlio.Join(at, key),
+		Text: "missing",
+	})
 }
 
 // TextField returns a field that stores its text.
@@ -68,7 +73,9 @@ func (r Reader) join(path string) string {
 // ReadDocument reads another YAML file than tazuna.yaml with the same strict rules.
 // read receives the root of its only document. expected describes the content
 // for messages. The error is a *yamlio.Error.
-func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yamlio.Node)) ([]yamlio.Finding, error) {
+func ReadDocument(
+	data []byte, path, expected string, lenient bool, read func(r Reader, root *yamlio.Node),
+) ([]yamlio.Finding, error) {
 	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	root := r.document(data, expected)
 	if root != nil {

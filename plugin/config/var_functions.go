@@ -133,7 +133,10 @@ func calls(c *parse.CommandNode, functions ...string) bool {
 }
 
 func newCall(function string, arguments ...parse.Node) *parse.PipeNode {
-	command := &parse.CommandNode{NodeType: parse.NodeCommand, Args: append([]parse.Node{parse.NewIdentifier(function)}, arguments...)}
+	command := &parse.CommandNode{
+		NodeType: parse.NodeCommand,
+		Args:     append([]parse.Node{parse.NewIdentifier(function)}, arguments...),
+	}
 	return &parse.PipeNode{NodeType: parse.NodePipe, Cmds: []*parse.CommandNode{command}}
 }
 

@@ -40,7 +40,8 @@ func (v *varUses) instrument(root *parse.ListNode, text string) {
 	}
 	visitNodes(root, func(n *parse.Node) {
 		visitArguments(findPipe(*n), func(pipe *parse.PipeNode, c *parse.CommandNode, argument *parse.Node) {
-			isTested := calls(c, "not", "and", "or") || (len(c.Args) == 1 && len(pipe.Cmds) == 1 && pipe == findPipe(*n))
+			isTested := calls(c, "not", "and", "or") ||
+				(len(c.Args) == 1 && len(pipe.Cmds) == 1 && pipe == findPipe(*n))
 			if (*n).Type() == parse.NodeIf && isTested && (*argument).Type() != parse.NodeIdentifier {
 				*argument = wrap(*argument, true)
 			}

@@ -76,7 +76,8 @@ func (l *loader) explainMissingVar(message string) string {
 	if _, ok := FindEnvironment(l.declared, asked); !ok {
 		return describeUnknown(asked, l.declared)
 	}
-	return fmt.Sprintf("environment %s has no variable %s%s", asked, m[1], wording.DidYouMean(m[1], slices.Sorted(maps.Keys(l.vars))))
+	return fmt.Sprintf("environment %s has no variable %s%s",
+		asked, m[1], wording.DidYouMean(m[1], slices.Sorted(maps.Keys(l.vars))))
 }
 
 // dropVars removes the parts of a template that depend on .Vars. The variables are in the same file, so it
@@ -124,7 +125,8 @@ func (f *File) CheckVar(name string) error {
 	value, isDeclared := f.Environment.Vars[name]
 	switch {
 	case !isDeclared:
-		return fmt.Errorf("environment %s doesn't declare it in vars%s", f.Environment.Name, wording.DidYouMean(name, slices.Sorted(maps.Keys(f.Environment.Vars))))
+		return fmt.Errorf("environment %s doesn't declare it in vars%s",
+			f.Environment.Name, wording.DidYouMean(name, slices.Sorted(maps.Keys(f.Environment.Vars))))
 	case isCollection(value):
 		return errors.New("the variable is a list or a mapping: set it in the file")
 	}

@@ -23,7 +23,8 @@ func checkVersion(minimum, running string) error {
 		return nil
 	}
 	if own.LessThan(lowest) && !lowest.LessThan(semver.MustParse(firstUnknown)) {
-		return fmt.Errorf("this file needs version %s or newer, but this is %s: install a newer kubectl-tazuna", minimum, running)
+		return fmt.Errorf("this file needs version %s or newer, but this is %s: install a newer kubectl-tazuna",
+			minimum, running)
 	}
 	return nil
 }
