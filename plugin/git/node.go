@@ -43,10 +43,22 @@ const (
 	maxLinks      = 40
 )
 
-var gitModes = map[string]fs.FileMode{"40000": fs.ModeDir, "040000": fs.ModeDir, submoduleMode: fs.ModeDir, "120000": fs.ModeSymlink, "100755": 0o100}
+var gitModes = map[string]fs.FileMode{
+	"40000":       fs.ModeDir,
+	"040000":      fs.ModeDir,
+	submoduleMode: fs.ModeDir,
+	"120000":      fs.ModeSymlink,
+	"100755":      0o100,
+}
 
 func (n *node) newChild(name string, mode fs.FileMode) *node {
-	return &node{path: filepath.Join(n.path, name), mode: mode, parent: n, repository: n.repository, name: path.Join(n.name, name)}
+	return &node{
+		path:       filepath.Join(n.path, name),
+		mode:       mode,
+		parent:     n,
+		repository: n.repository,
+		name:       path.Join(n.name, name),
+	}
 }
 
 // walk returns the node for a path from a directory, and follows all links. It returns nil for a missing path.

@@ -38,7 +38,11 @@ func Open(ctx context.Context, path, ref string) (*Tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Tree{root: &node{path: r.root, mode: fs.ModeDir, repository: r}, repositories: []*repository{r}, shared: map[string]bool{}}
+	t := &Tree{
+		root:         &node{path: r.root, mode: fs.ModeDir, repository: r},
+		repositories: []*repository{r},
+		shared:       map[string]bool{},
+	}
 	t.Commit, err = r.resolve(ref)
 	if err == nil {
 		t.root.id, err = r.readLine("rev-parse", t.Commit)
