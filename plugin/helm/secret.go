@@ -51,7 +51,8 @@ func Encode(release any) (string, error) {
 	}
 	data := base64.StdEncoding.AppendEncode(nil, packed.Bytes())
 	if len(data) > maxSecretBytes {
-		return "", fmt.Errorf("the compressed revision has %d bytes, and the limit of a Secret is %d", len(data), maxSecretBytes)
+		return "", fmt.Errorf("the compressed revision has %d bytes, and the limit of a Secret is %d",
+			len(data), maxSecretBytes)
 	}
 	return base64.StdEncoding.EncodeToString(data), nil
 }

@@ -69,8 +69,12 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 	}
 	for _, status := range []string{"deployed", "failed"} {
 		list, err := c.List(ctx, m, cluster.ListOptions{
-			Namespace:     key.Namespace,
-			LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: key.Name, helm.StatusLabel: status}.String(),
+			Namespace: key.Namespace,
+			LabelSelector: labels.Set{
+				helm.OwnerLabel:  helm.Owner,
+				helm.NameLabel:   key.Name,
+				helm.StatusLabel: status,
+			}.String(),
 		})
 		if apierrors.IsForbidden(err) {
 			return Release{}, errors.New("no permission to read its Secret")
@@ -109,8 +113,13 @@ func decode(stored map[string]any) (Release, error) {
 	}
 	deployed, _ := time.Parse(time.RFC3339, release.Info.LastDeployed) // zero if Helm left it empty
 	return Release{
-		Objects: objects, ServerSide: release.ApplyMethod == "ssa", Chart: release.Chart.Metadata, Values: release.Config,
-		Revision: release.Version, IsDeployed: release.Info.Status != "failed", Time: deployed.UTC().Truncate(time.Second),
+		Objects:    objects,
+		ServerSide: release.ApplyMethod == "ssa",
+		Chart:      release.Chart.Metadata,
+		Values:     release.Config,
+		Revision:   release.Version,
+		IsDeployed: release.Info.Status != "failed",
+		Time:       deployed.UTC().Truncate(time.Second),
 	}, nil
 }
 
@@ -175,13 +184,19 @@ func Unlist(ctx context.Context, c *cluster.Client, key helm.Key) error {
 
 // listRevisions lists the metadata of the releases' Secrets, or of their ConfigMaps if there are no
 // such Secrets.
-func listRevisions(ctx context.Context, c Reader, namespace string, names []string, owners ...string) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
+func listRevisions(
+	ctx context.Context, c Reader, namespace string, names []string, owners ...string,
+) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
 	selector := "owner in (" + strings.Join(owners, ",") + "),name in (" + strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ",") + ")"
 	var failures []error
 	for _, kind := range []string{"Secret", "ConfigMap"} {
 		m, err = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
 		if err == nil {
-			found, err = c.List(ctx, m, cluster.ListOptions{Namespace: namespace, LabelSelector: selector, MetadataOnly: true})
+			found, err = c.List(ctx, m, cluster.ListOptions{
+				Namespace:     namespace,
+				LabelSelector: selector,
+				MetadataOnly:  true,
+			})
 		}
 		failures = append(failures, err)
 		if len(found) > 0 {
