@@ -10,7 +10,10 @@ import (
 // QuoteArgument returns a value as a shell reads it.
 func QuoteArgument(value string) string {
 	needsQuotes := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_./:@", r) && r != filepath.Separator
+		return !unicode.IsLetter(r) &&
+			!unicode.IsDigit(r) &&
+			!strings.ContainsRune("-_./:@", r) &&
+			r != filepath.Separator
 	}
 	if !strings.ContainsFunc(value, needsQuotes) {
 		return value
