@@ -196,11 +196,20 @@ const unnamedContext = "(none)"
 func (loader *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	loader.repositories = cmp.Or(loader.repositories, &chartsource.Repositories{})
 	b := build.Builder{
-		Files: l.Source.revision, Stdin: &standardInput{loader: loader}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: loader.LookupEnv,
-		Unresolved: o.Unresolved, Remote: l.Source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.Source.HelmfileProgram,
-		Repositories:  loader.repositories,
-		SkipCRDs:      l.Source.SkipCRDs,
-		FindGenerated: l.Source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
+		Files:           l.Source.revision,
+		Stdin:           &standardInput{loader: loader},
+		Environment:     l.Source.Environment,
+		Lenient:         l.Source.Lenient,
+		LookupEnv:       loader.LookupEnv,
+		Unresolved:      o.Unresolved,
+		Remote:          l.Source.RemoteBases,
+		Run:             secretsource.RunCommand,
+		HelmfileProgram: l.Source.HelmfileProgram,
+		Repositories:    loader.repositories,
+		SkipCRDs:        l.Source.SkipCRDs,
+		FindGenerated:   l.Source.FindGenerated,
+		Constants:       o.isComparison,
+		AllowsUnread:    o.allowsUnread,
 	}
 	b.States = l.File.States
 	b.Providers = secretsource.NewProviders(l.File.Tazuna.Spec.Providers, secretsource.RunCommand)

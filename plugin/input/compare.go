@@ -28,7 +28,9 @@ const unknownWithoutCluster = "Not checked: drift, conflicts, immutable fields, 
 
 // Compare builds a source and its baseline, and plans the changes between them without a cluster.
 // The effects are those of the selected objects.
-func (loader *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.Selection) (_ *plan.Plan, err error) {
+func (loader *Loader) Compare(
+	ctx context.Context, s Source, b Baseline, only report.Selection,
+) (_ *plan.Plan, err error) {
 	l, err := loader.Load(s)
 	if err != nil {
 		return nil, err
@@ -102,7 +104,12 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 	if err != nil {
 		return side{}, err
 	}
-	out := side{rules: built.Rules, secrets: build.SecretsOf(results), manifests: map[object.Ref]string{}, isTazunaFile: l.File.DescribesProject}
+	out := side{
+		rules:        built.Rules,
+		secrets:      build.SecretsOf(results),
+		manifests:    map[object.Ref]string{},
+		isTazunaFile: l.File.DescribesProject,
+	}
 	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
 	out.warnings = ListUnusedValues(results)
 	out.lacksUnselected = len(built.Failed) > 0
@@ -148,7 +155,8 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 		desired.objects = append(desired.objects, desired.hooks...)
 		old.objects = append(old.objects, old.hooks...)
 	}
-	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s", b.name, unknownWithoutCluster)}, b.notes...)
+	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s",
+		b.name, unknownWithoutCluster)}, b.notes...)
 	if desired.hasCharts || old.hasCharts {
 		notes = append(notes, "charts are rendered as a first installation with Helm's default APIs. Random values and times are constants")
 	}

@@ -103,7 +103,8 @@ func (b Baseline) open(ctx context.Context, desired *Loaded) (*baseline, error) 
 	}
 	if b.Environment == "" && out.lacksEnvironment() {
 		out.isEmpty = true
-		out.notes = append(out.notes, fmt.Sprintf("environment %s is new: commit %s doesn't have it", s.Environment, out.revision.Commit))
+		out.notes = append(out.notes, fmt.Sprintf("environment %s is new: commit %s doesn't have it",
+			s.Environment, out.revision.Commit))
 	}
 	out.name = strings.Join(names, ", ")
 	return out, nil
@@ -133,7 +134,8 @@ func (b *baseline) useRevision(ctx context.Context, ref string, isTazunaFile boo
 	s.AllowEmpty = true
 	s.hasNewFile = isTazunaFile && s.isNew(paths[0])
 	if s.hasNewFile {
-		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files", b.revision.Commit, paths[0]))
+		b.notes = append(b.notes, fmt.Sprintf("commit %s has no %s, so the new one is used for its files",
+			b.revision.Commit, paths[0]))
 	} else {
 		paths = slice.Reject(paths, b.noteIfNew)
 		if len(s.Files) > 0 {
@@ -199,7 +201,8 @@ func (b *baseline) checkRevision(ctx context.Context, old side, buildErr error) 
 	if buildErr == nil || build.IsUnavailable(buildErr) {
 		return buildErr
 	}
-	b.warnings = append(b.warnings, fmt.Sprintf("%s doesn't build, so all objects are shown as new: %v", b.name, buildErr))
+	b.warnings = append(b.warnings, fmt.Sprintf("%s doesn't build, so all objects are shown as new: %v",
+		b.name, buildErr))
 	return nil
 }
 
@@ -228,7 +231,8 @@ func (loader *Loader) buildBaseline(ctx context.Context, b *baseline, desired *L
 	tags := desired.Source.Tags
 	if desired.File.DescribesProject && l.File.DescribesProject && len(names)+len(tags) > 0 {
 		for _, m := range l.FileManifests() {
-			l.Selected[m.Name] = desired.Selected[m.Name] || slices.ContainsFunc(m.Tags, func(tag string) bool { return slices.Contains(tags, tag) })
+			l.Selected[m.Name] = desired.Selected[m.Name] ||
+				slices.ContainsFunc(m.Tags, func(tag string) bool { return slices.Contains(tags, tag) })
 		}
 	}
 	return loader.buildSide(ctx, l, o)

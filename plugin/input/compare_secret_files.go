@@ -69,7 +69,12 @@ func (b *baseline) nameFile(path string) string {
 
 func describeUnreadFile(name, content string) object.Object {
 	return object.Object{
-		Body:   map[string]any{"apiVersion": plan.APIVersion, "kind": unreadFileKind, "metadata": map[string]any{"name": name}, "content": content},
+		Body: map[string]any{
+			"apiVersion": plan.APIVersion,
+			"kind":       unreadFileKind,
+			"metadata":   map[string]any{"name": name},
+			"content":    content,
+		},
 		Origin: object.Origin{File: name},
 	}
 }

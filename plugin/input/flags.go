@@ -50,7 +50,9 @@ func (s Source) loadGenerated() *Loaded {
 	l := s.WithoutFiles()
 	for _, m := range s.Generated {
 		l.add(m.Name, build.Manifest{
-			Type: "yaml", Path: m.Origin, Inline: bytes.NewReader(m.YAML),
+			Type:             "yaml",
+			Path:             m.Origin,
+			Inline:           bytes.NewReader(m.YAML),
 			DefaultNamespace: "default", // the objects have namespaces, but otherwise the record would have the namespace of the context
 		})
 	}

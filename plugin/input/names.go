@@ -20,7 +20,8 @@ func (s Source) SplitNames() (Source, error) {
 		qualifiers.Insert(word[len(names[i]):])
 	}
 	if qualifiers.Len() > 1 {
-		return s, fmt.Errorf("%s name different environments: use one command for each", strings.Join(s.Manifests, " and "))
+		return s, fmt.Errorf("%s name different environments: use one command for each",
+			strings.Join(s.Manifests, " and "))
 	}
 	ending, _ := qualifiers.PopAny()
 	qualifier, hasQualifier := strings.CutPrefix(ending, "/")
@@ -28,7 +29,8 @@ func (s Source) SplitNames() (Source, error) {
 	case !hasQualifier:
 		return s, nil
 	case s.Environment != "" && s.Environment != qualifier:
-		return s, fmt.Errorf("%s and -e %s name different environments: omit one of them", s.Manifests[0], s.Environment)
+		return s, fmt.Errorf("%s and -e %s name different environments: omit one of them",
+			s.Manifests[0], s.Environment)
 	case s.Environment != "" || s.Declares(qualifier):
 		s.Environment = qualifier
 	default:
@@ -47,5 +49,7 @@ func (s Source) Declares(environment string) bool {
 
 // Names reports whether the user has named a manifest.
 func (s Source) Names(manifest string) bool {
-	return slices.ContainsFunc(s.Manifests, func(word string) bool { return word == manifest || strings.HasPrefix(word, manifest+"/") })
+	return slices.ContainsFunc(s.Manifests, func(word string) bool {
+		return word == manifest || strings.HasPrefix(word, manifest+"/")
+	})
 }

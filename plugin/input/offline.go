@@ -54,7 +54,8 @@ func (loader *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]ma
 	if o.IncludeHooks {
 		results = append(results, hooks...)
 	} else if len(hooks) > 0 {
-		loader.Note("the output leaves out %s: use --include-hooks to print the hooks of charts", wording.Count(len(hooks), "hook"))
+		loader.Note("the output leaves out %s: use --include-hooks to print the hooks of charts",
+			wording.Count(len(hooks), "hook"))
 	}
 	masker := loader.Masker(o.ShowSecrets)
 	var out []map[string]any
@@ -85,7 +86,9 @@ func finishHooks(ctx context.Context, results []build.Result) (all []build.Resul
 
 // FinishOffline sets the default namespaces of objects: that of their manifest, or the given one.
 // It only knows the scopes of built-in kinds. An object in two manifests is an error.
-func (loader *Loader) FinishOffline(ctx context.Context, results []build.Result, namespace string) ([]build.Result, error) {
+func (loader *Loader) FinishOffline(
+	ctx context.Context, results []build.Result, namespace string,
+) ([]build.Result, error) {
 	results, err := build.Finish(ctx, results, build.Builtin{}, namespace)
 	if err != nil {
 		return nil, err

@@ -20,7 +20,9 @@ const maxImageNames = 10
 
 // loadOverrides parses the overrides of the source and reads their files.
 func (loader *Loader) loadOverrides(l *Loaded) (err error) {
-	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) { return loader.readValuesFile(l.Source, path) })
+	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) {
+		return loader.readValuesFile(l.Source, path)
+	})
 	for _, item := range l.Overrides.Vars.Items() {
 		varErr := l.File.CheckVar(item.Key)
 		if varErr != nil && !l.Source.isBaseline {
@@ -105,7 +107,9 @@ func (l *Loaded) checkOverrides(results []build.Result) error {
 		case len(charts) == 0:
 			errs = append(errs, fmt.Errorf("%s matches nothing: no selected manifest has a chart", item))
 		default:
-			reason := results[slices.IndexFunc(results, func(r build.Result) bool { return r.HasCharts })].UnusedOverrides[item]
+			reason := results[slices.IndexFunc(results, func(r build.Result) bool {
+				return r.HasCharts
+			})].UnusedOverrides[item]
 			errs = append(errs, fmt.Errorf("%s matches nothing: %s", item, reason))
 		}
 	}
@@ -116,5 +120,6 @@ func explainUnmatchedImage(item override.Item, names []string) error {
 	if len(names) == 0 {
 		return fmt.Errorf("%s matches nothing: the selected manifests have no containers", item)
 	}
-	return fmt.Errorf("%s matches nothing: wanted the name of an image without its tag. The selected manifests have %s", item, wording.List(names, maxImageNames))
+	return fmt.Errorf("%s matches nothing: wanted the name of an image without its tag. The selected manifests have %s",
+		item, wording.List(names, maxImageNames))
 }

@@ -246,7 +246,13 @@ func (loader *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 
 // LoadOptions returns the options for reading the tazuna.yaml of a source.
 func (loader *Loader) LoadOptions(s Source) config.LoadOptions {
-	options := config.LoadOptions{Files: s.revision, Version: loader.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+	options := config.LoadOptions{
+		Files:       s.revision,
+		Version:     loader.Version,
+		Environment: s.Environment,
+		Lenient:     s.Lenient,
+		Types:       build.ConfigTypes(),
+	}
 	options.Vars, _ = override.ParseVars(s.Overrides.Vars) // Load reports the error
 	if s.hasNewFile {
 		options.ReadFile = s.readOldOrNew

@@ -72,7 +72,8 @@ func Run(ctx context.Context, h *host.Host, client *cluster.Client, o Options) e
 	if len(list) == 0 || o.DryRun {
 		return errors.Join(failed...)
 	}
-	err = o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets", o.Vault, wording.Count(len(list), "file")))
+	err = o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets",
+		o.Vault, wording.Count(len(list), "file")))
 	if err != nil {
 		return err
 	}
@@ -115,12 +116,16 @@ func (o Options) secrets(ctx context.Context, client *cluster.Client) ([]*unstru
 // valid in this cluster.
 func isGeneratedSecret(u *unstructured.Unstructured) bool {
 	kind, _, _ := unstructured.NestedString(u.Object, "type")
-	return metav1.GetControllerOf(u) != nil || u.GetNamespace() == state.Namespace || state.IsReserved(object.Ref{Kind: "Secret", Name: u.GetName()}) ||
+	return metav1.GetControllerOf(u) != nil ||
+		u.GetNamespace() == state.Namespace ||
+		state.IsReserved(object.Ref{Kind: "Secret", Name: u.GetName()}) ||
 		kind == "kubernetes.io/service-account-token" || kind == "bootstrap.kubernetes.io/token" || strings.HasPrefix(kind, "helm.sh/release")
 }
 
 // prepareExports creates the export of each Secret and reports the planned steps.
-func prepareExports(h *host.Host, o Options, e *secretsource.Exporter, titles map[string]int, found []*unstructured.Unstructured) (list []exportedSecret, failed []error) {
+func prepareExports(
+	h *host.Host, o Options, e *secretsource.Exporter, titles map[string]int, found []*unstructured.Unstructured,
+) (list []exportedSecret, failed []error) {
 	for _, u := range found {
 		x, err := e.Prepare(u.Object, titles)
 		if err != nil {
