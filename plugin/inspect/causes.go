@@ -117,9 +117,17 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 	advice := cause.Advice{Next: "nothing to do"}
 	switch {
 	case o.Status == inventory.Missing:
-		advice = cause.Advice{Step: exists, Failed: true, Next: commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
+		advice = cause.Advice{
+			Step:   exists,
+			Failed: true,
+			Next:   commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it",
+		}
 	case o.Status == inventory.Unknown:
-		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
+		advice = cause.Advice{
+			Step:   exists,
+			Failed: true,
+			Next:   "fix this error. For the required rights, see " + manual.RBAC,
+		}
 	case c != nil:
 		o.Cause = c.Brief
 		o.Details = c.Details

@@ -63,7 +63,12 @@ func isSameSpec(a, b *unstructured.Unstructured) bool {
 // compareRecord only sends requests for objects that were written since the record found them unchanged.
 func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
 	out := &foundDrift{objects: map[object.Ref]facts.ObjectDrift{}}
-	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.Loader.Version, ShowAdded: r.ShowAdded}
+	comparison := inventory.Comparison{
+		Client:      r.Client,
+		Rules:       &r.Rules,
+		ToolVersion: r.Loader.Version,
+		ShowAdded:   r.ShowAdded,
+	}
 	decided := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref := e.Key.Ref()
@@ -98,7 +103,9 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 	return out
 }
 
-func toDrifts(drift facts.ManifestDrift, live map[state.Key]inventory.Found, manager string) map[object.Ref]facts.ObjectDrift {
+func toDrifts(
+	drift facts.ManifestDrift, live map[state.Key]inventory.Found, manager string,
+) map[object.Ref]facts.ObjectDrift {
 	out := map[object.Ref]facts.ObjectDrift{}
 	for _, o := range drift.Objects {
 		switch {

@@ -55,7 +55,8 @@ func (r *Set) findUnlisted(ctx context.Context, t target.Target, all []state.Hea
 	hasFirst := len(all) > 0 && all[0].Qualifier == "" && (len(all) == 1 || hasFile)
 	switch {
 	case hasFirst && !r.Store.IsPreview(t.Qualifier) && r.mayHaveEnvironment(ctx, all[0].Address):
-		r.Loader.Note("the record of manifest %s doesn't name the environment of these objects yet: the next apply -e does that", t.Manifest)
+		r.Loader.Note("the record of manifest %s doesn't name the environment of these objects yet: the next apply -e does that",
+			t.Manifest)
 		return all[0].Address
 	case len(all) > 0 && hasFile:
 		r.Loader.Note("manifest %s isn't applied in environment %s", t.Manifest, t.Qualifier)
@@ -71,7 +72,8 @@ func (r *Set) findUnlisted(ctx context.Context, t target.Target, all []state.Hea
 // record without one.
 func (r *Set) mayHaveEnvironment(ctx context.Context, at state.Address) bool {
 	rec, err := r.Reader.Read(ctx, at)
-	return err != nil || (rec.MayMixEnvironments() && (len(r.withoutOthers(rec).Namespaces()) > 0 || (len(rec.Namespaces()) == 0 && !rec.IsUnclear)))
+	return err != nil ||
+		(rec.MayMixEnvironments() && (len(r.withoutOthers(rec).Namespaces()) > 0 || (len(rec.Namespaces()) == 0 && !rec.IsUnclear)))
 }
 
 // withoutOthers removes the objects in the namespaces of other environments from a record without one.

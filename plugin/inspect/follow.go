@@ -18,7 +18,11 @@ const debounceTime = 200 * time.Millisecond
 // FollowStatus calls show with the current status, and again after each change of an object or a
 // record. It ends when show returns done or an error, or after the timeout. A timeout of 0 means no
 // limit. While the cluster can't be read, show gets that error instead of a status.
-func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func(found []facts.ManifestStatus, connectionErr error) (done bool, err error)) error {
+func (r *Set) FollowStatus(
+	ctx context.Context,
+	timeout time.Duration,
+	show func(found []facts.ManifestStatus, connectionErr error) (done bool, err error),
+) error {
 	timedOut := make(<-chan time.Time)
 	if timeout > 0 {
 		timer := r.Loader.Clock.NewTimer(timeout)
@@ -93,7 +97,13 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	next := &followedRecords{versions: map[state.Key]string{}, stop: cancel}
 	var entries []state.Entry
 	for _, at := range r.Records {
-		key := state.Key{Manifest: at.Manifest, Version: "v1", Kind: "ConfigMap", Namespace: at.Home.String(), Name: state.StateName(at.Name())}
+		key := state.Key{
+			Manifest:  at.Manifest,
+			Version:   "v1",
+			Kind:      "ConfigMap",
+			Namespace: at.Home.String(),
+			Name:      state.StateName(at.Name()),
+		}
 		next.versions[key] = ""
 		entries = append(entries, state.Entry{Key: key})
 	}

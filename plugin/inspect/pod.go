@@ -64,11 +64,19 @@ func (r *Set) findOwnedPod(ctx context.Context, records []*state.Record) (found 
 		body, err := reader.Get(ctx, ref)
 		var chain []object.Ref
 		if body != nil {
-			chain, err = reader.FindChain(ctx, ref, &unstructured.Unstructured{Object: body}, func(o object.Ref, _ labels.Set) bool { return owners[o] != nil })
+			chain, err = reader.FindChain(ctx, ref, &unstructured.Unstructured{Object: body}, func(o object.Ref, _ labels.Set) bool {
+				return owners[o] != nil
+			})
 		}
 		if chain != nil {
 			owner := chain[len(chain)-1]
-			key := state.Key{Manifest: owners[owner].Manifest, Version: "v1", Kind: ref.Kind, Namespace: ref.Namespace, Name: name}
+			key := state.Key{
+				Manifest:  owners[owner].Manifest,
+				Version:   "v1",
+				Kind:      ref.Kind,
+				Namespace: ref.Namespace,
+				Name:      name,
+			}
 			return &ownedPod{key, owner, owners[owner].Address()}, nil
 		}
 		if readErr == nil {

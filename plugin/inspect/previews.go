@@ -22,7 +22,8 @@ func loadAsPreview(loader *input.Loader, s input.Source, loadErr error) ([]strin
 	if err != nil {
 		return nil, nil, loadErr
 	}
-	loader.Note("%s needs an environment, so this shows the manifests of %s, in the current context", l.Path, declared[i].Name)
+	loader.Note("%s needs an environment, so this shows the manifests of %s, in the current context",
+		l.Path, declared[i].Name)
 	l.Source.Environment = ""
 	l.File = l.File.WithoutEnvironment()
 	return names, l, nil

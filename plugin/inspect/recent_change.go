@@ -35,7 +35,9 @@ type foundChange struct {
 
 // addChanges names the recent change of each workload in trouble.
 func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
-	readHistory := sync.OnceValues(func() (*history.History, error) { return r.readHistory(ctx, m.Record.Address(), mask.Hasher{}) })
+	readHistory := sync.OnceValues(func() (*history.History, error) {
+		return r.readHistory(ctx, m.Record.Address(), mask.Hasher{})
+	})
 	own := cmp.Or(m.Record.FieldManager, plan.DefaultFieldManager)
 	searches := 0
 	for _, o := range listObjects(m) {
@@ -71,9 +73,13 @@ func (r *Set) listChanges(ctx context.Context, l look, live *unstructured.Unstru
 			workload = owner
 		}
 	}
-	all := listWrites(workload, func(a compare.Author) bool { return a.Manager == own || r.Rules.IsByHand(a.Manager, a.Operation) })
+	all := listWrites(workload, func(a compare.Author) bool {
+		return a.Manager == own || r.Rules.IsByHand(a.Manager, a.Operation)
+	})
 	isConfiguration := func(link links.Link) bool {
-		return link.IsContent() && link.Target.GroupKind() != kinds.PersistentVolumeClaim && !kinds.IsInjected(link.Target)
+		return link.IsContent() &&
+			link.Target.GroupKind() != kinds.PersistentVolumeClaim &&
+			!kinds.IsInjected(link.Target)
 	}
 	for _, ref := range links.ListTargets(object.RefOf(live.Object), live.Object, isConfiguration) {
 		if body, err := l.pods.Get(ctx, ref); err == nil {
@@ -88,9 +94,17 @@ func listWrites(body map[string]any, counts func(compare.Author) bool) (all []fa
 	owners, _ := compare.Owners(body) // the search for added fields reports an error
 	ref := object.RefOf(body)
 	for _, o := range owners {
-		hasContent := slices.ContainsFunc([]string{"spec", "data", "binaryData"}, func(key string) bool { return !o.Fields.WithPrefix(fields.Name(key)).Empty() })
+		hasContent := slices.ContainsFunc([]string{"spec", "data", "binaryData"}, func(key string) bool {
+			return !o.Fields.WithPrefix(fields.Name(key)).Empty()
+		})
 		if hasContent && o.Author.Time != nil && counts(o.Author) {
-			all = append(all, facts.Change{Object: ref, Kind: ref.Kind, Name: ref.Name, Time: *o.Author.Time, Manager: o.Author.Manager})
+			all = append(all, facts.Change{
+				Object:  ref,
+				Kind:    ref.Kind,
+				Name:    ref.Name,
+				Time:    *o.Author.Time,
+				Manager: o.Author.Manager,
+			})
 		}
 	}
 	return all

@@ -40,7 +40,8 @@ func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Has
 	h, err := history.Read(ctx, r.Store.At(rec.Home), rec, hasher)
 	switch {
 	case apierrors.IsForbidden(err):
-		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s state list` shows the last run without it", err, manual.RBAC, r.Loader.Program)
+		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s state list` shows the last run without it",
+			err, manual.RBAC, r.Loader.Program)
 	case errors.Is(err, history.ErrDamaged):
 		err = fmt.Errorf("%w\nthe next apply that changes an object starts a new history", err)
 	}
@@ -49,7 +50,9 @@ func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Has
 
 // CompareRevisions returns a revision, and the changes from another revision to it. If against is 0,
 // they are the changes that the revision's own run made.
-func (r *Set) CompareRevisions(ctx context.Context, at state.Address, number, against int) (history.Revision, *plan.Plan, error) {
+func (r *Set) CompareRevisions(
+	ctx context.Context, at state.Address, number, against int,
+) (history.Revision, *plan.Plan, error) {
 	key, err := r.Store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) && !apierrors.IsForbidden(err) {
 		return history.Revision{}, nil, err
@@ -111,7 +114,11 @@ func toObjects(entries []state.Entry, isUnknown func(object.Ref) bool) []object.
 	for i, e := range entries {
 		objects[i].Body = e.Body
 		if isUnknown(e.Key.Ref()) {
-			objects[i].Body = map[string]any{"apiVersion": e.Key.APIVersion(), "kind": e.Key.Kind, "metadata": map[string]any{"name": e.Key.Name}}
+			objects[i].Body = map[string]any{
+				"apiVersion": e.Key.APIVersion(),
+				"kind":       e.Key.Kind,
+				"metadata":   map[string]any{"name": e.Key.Name},
+			}
 			objects[i].Unstructured().SetNamespace(e.Key.Namespace)
 		}
 	}

@@ -65,7 +65,8 @@ func (r *Set) preferNamespace(ctx context.Context, records []*state.Record) {
 		return
 	}
 	delete(namespaces, preferred)
-	r.Loader.Note("%s is also recorded in namespace %s: use -n or -A", r.Filter.Object, wording.List(slices.Sorted(maps.Keys(namespaces)), maxNamespaces))
+	r.Loader.Note("%s is also recorded in namespace %s: use -n or -A",
+		r.Filter.Object, wording.List(slices.Sorted(maps.Keys(namespaces)), maxNamespaces))
 	r.Filter.Namespace = preferred
 	for i, rec := range records {
 		records[i] = r.Filter.Of(ctx, r.Client, rec)
@@ -75,7 +76,9 @@ func (r *Set) preferNamespace(ctx context.Context, records []*state.Record) {
 // maxNamespaces limits the namespaces in a message.
 const maxNamespaces = 5
 
-func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []facts.ManifestStatus {
+func (r *Set) judge(
+	ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found,
+) []facts.ManifestStatus {
 	var out []facts.ManifestStatus
 	for _, rec := range slice.Reject(records, r.IsFilteredOut) {
 		out = append(out, r.judgeRecord(ctx, rec, live))
@@ -84,7 +87,11 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	l := r.findWarnings(ctx, all)
 	r.findCauses(ctx, l, all)
 	for _, m := range out {
-		commands := cause.Commands{Plugin: r.Loader.Program, Flags: r.Loader.ClusterFlags(r.Loaded.Defaults()), PluginFlags: r.clusterFlagsAt(m.Record.Address())}
+		commands := cause.Commands{
+			Plugin:      r.Loader.Program,
+			Flags:       r.Loader.ClusterFlags(r.Loaded.Defaults()),
+			PluginFlags: r.clusterFlagsAt(m.Record.Address()),
+		}
 		for _, o := range listObjects(m) {
 			explainObject(o, r.causes[o.Key], commands)
 			r.addWarnings(o, commands)
@@ -98,9 +105,18 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 }
 
 // judgeRecord returns the readiness and the drift of a record's objects, without causes and warnings.
-func (r *Set) judgeRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) facts.ManifestStatus {
+func (r *Set) judgeRecord(
+	ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found,
+) facts.ManifestStatus {
 	at := rec.Address()
-	m := facts.ManifestStatus{Manifest: at.Manifest, Environment: r.ShownEnvironment(at), Name: r.Name(at), Flags: r.Flags(at), Record: rec, Locked: rec.Freeze}
+	m := facts.ManifestStatus{
+		Manifest:    at.Manifest,
+		Environment: r.ShownEnvironment(at),
+		Name:        r.Name(at),
+		Flags:       r.Flags(at),
+		Record:      rec,
+		Locked:      rec.Freeze,
+	}
 	if r.IsOfTeam(at) {
 		m.RecordNamespace = at.Home.String()
 	}
@@ -114,8 +130,14 @@ func (r *Set) judgeRecord(ctx context.Context, rec *state.Record, live map[state
 	for i, e := range rec.Entries {
 		v := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
 		m.Objects[i] = facts.ObjectStatus{
-			Resource: facts.NewResource(e.Key), Key: e.Key, Live: live[e.Key].Object,
-			Status: v.Status, Reason: v.Reason, Failed: v.Failed, Note: scaled[e.Key], Drift: drift.objects[e.Key.Ref()],
+			Resource: facts.NewResource(e.Key),
+			Key:      e.Key,
+			Live:     live[e.Key].Object,
+			Status:   v.Status,
+			Reason:   v.Reason,
+			Failed:   v.Failed,
+			Note:     scaled[e.Key],
+			Drift:    drift.objects[e.Key.Ref()],
 		}
 		o := &m.Objects[i]
 		if r.pod != nil {

@@ -71,7 +71,12 @@ func (r *Set) addWarnings(o *facts.ObjectStatus, commands cause.Commands) {
 	}
 	found := r.survey.Warnings[object.RefOf(o.Live.Object)]
 	for _, w := range found {
-		o.Warnings = append(o.Warnings, facts.Warning{Type: w.Type, Message: w.Message, Time: w.Time, Next: w.Advise(commands)})
+		o.Warnings = append(o.Warnings, facts.Warning{
+			Type:    w.Type,
+			Message: w.Message,
+			Time:    w.Time,
+			Next:    w.Advise(commands),
+		})
 	}
 	if len(o.Warnings) > 0 {
 		o.Details = found[0].Details

@@ -16,7 +16,8 @@ func (r *Set) addTeams(ctx context.Context, namespace string, names []string) er
 	headers, err := r.ListOtherHomes(ctx, namespace)
 	current, _ := r.Client.Namespace()
 	if apierrors.IsForbidden(err) && namespace == "" {
-		r.Loader.Note("not checked: the records that teams keep outside the namespaces %s and %s. Use -n for each namespace", r.Store.Home, current)
+		r.Loader.Note("not checked: the records that teams keep outside the namespaces %s and %s. Use -n for each namespace",
+			r.Store.Home, current)
 		headers, err = r.ListOtherHomes(ctx, current)
 	}
 	if err != nil && !apierrors.IsForbidden(err) {

@@ -20,7 +20,9 @@ import (
 
 // Which returns the manifests that record the object KIND/NAME of the client's namespace, or else
 // one of its owners. chain leads from the object to that owner. It is an error if there is no manifest.
-func Which(ctx context.Context, k *records.Lookup, environment, word string) (manifests []state.Address, chain []object.Ref, err error) {
+func Which(
+	ctx context.Context, k *records.Lookup, environment, word string,
+) (manifests []state.Address, chain []object.Ref, err error) {
 	names, err := k.Reader.Manifests(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -36,7 +38,10 @@ func Which(ctx context.Context, k *records.Lookup, environment, word string) (ma
 		all = append(all, found...)
 		readErr = errors.Join(readErr, err)
 	}
-	for _, at := range slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Qualifier != environment }) {
+	for _, at := range slices.DeleteFunc(all, func(at state.Address) bool {
+		return environment != "" &&
+			at.Qualifier != environment
+	}) {
 		rec, err := k.Reader.Read(ctx, at)
 		if err != nil {
 			readErr = errors.Join(readErr, err)
@@ -54,7 +59,9 @@ func Which(ctx context.Context, k *records.Lookup, environment, word string) (ma
 	}
 	ref, live, err := findLive(ctx, c, word, namespace)
 	if err == nil {
-		chain, err = pods.NewReader(c).FindChain(ctx, ref, live, func(ref object.Ref, _ labels.Set) bool { return recorded[ref] != nil })
+		chain, err = pods.NewReader(c).FindChain(ctx, ref, live, func(ref object.Ref, _ labels.Set) bool {
+			return recorded[ref] != nil
+		})
 	}
 	switch {
 	case len(chain) > 0:
@@ -62,13 +69,16 @@ func Which(ctx context.Context, k *records.Lookup, environment, word string) (ma
 	case err != nil:
 		return nil, nil, fmt.Errorf("the manifest of %s is unknown: %w", word, errors.Join(err, readErr))
 	case readErr != nil:
-		return nil, nil, fmt.Errorf("no manifest records %s or one of its owners, unless an unreadable record does: %w", ref, readErr)
+		return nil, nil, fmt.Errorf("no manifest records %s or one of its owners, unless an unreadable record does: %w",
+			ref, readErr)
 	}
 	return nil, nil, fmt.Errorf("no manifest records %s or one of its owners", ref)
 }
 
 // findLive reads the object KIND/NAME. If several groups have the kind, the core group wins.
-func findLive(ctx context.Context, c *cluster.Client, word, namespace string) (object.Ref, *unstructured.Unstructured, error) {
+func findLive(
+	ctx context.Context, c *cluster.Client, word, namespace string,
+) (object.Ref, *unstructured.Unstructured, error) {
 	kind, name, _ := strings.Cut(word, "/")
 	kinds, _, err := c.Kinds(ctx)
 	if err != nil {
@@ -79,7 +89,8 @@ func findLive(ctx context.Context, c *cluster.Client, word, namespace string) (o
 	}
 	i := slices.IndexFunc(kinds, func(m cluster.Mapping) bool { return inventory.IsNamedBy(ctx, c, word, toRef(m)) })
 	if i < 0 {
-		return object.Ref{}, nil, fmt.Errorf("no record lists it, and %q isn't a kind whose owners can be read", strings.TrimSuffix(kind, "."))
+		return object.Ref{}, nil, fmt.Errorf("no record lists it, and %q isn't a kind whose owners can be read",
+			strings.TrimSuffix(kind, "."))
 	}
 	ref := toRef(kinds[i])
 	if kinds[i].Namespaced {

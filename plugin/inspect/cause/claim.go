@@ -50,7 +50,9 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 	events, err := f.Pods.ListEvents(ctx, claim)
 	telling := slices.IndexFunc(events, readiness.Event.IsWarning)
 	if telling < 0 {
-		telling = slices.IndexFunc(events, func(e readiness.Event) bool { return e.Reason == "FailedBinding" || e.Reason == "ExternalProvisioning" })
+		telling = slices.IndexFunc(events, func(e readiness.Event) bool {
+			return e.Reason == "FailedBinding" || e.Reason == "ExternalProvisioning"
+		})
 	}
 	if err != nil || telling < 0 {
 		return Root{}

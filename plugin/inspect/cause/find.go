@@ -101,7 +101,9 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 	}
 	c.Details = append(own, c.Details...)
 	if c.Headline == "" {
-		c.Summary = slices.Concat(c.Brief, slice.Filter(own, func(line string) bool { return !slices.Contains(c.Brief, line) }))
+		c.Summary = slices.Concat(c.Brief, slice.Filter(own, func(line string) bool {
+			return !slices.Contains(c.Brief, line)
+		}))
 	}
 	f.addRoot(&c, f.findRoot(ctx, live, troubles, all))
 	c.Observations = append(observed, c.Observations...)
@@ -167,7 +169,9 @@ func findUnreported(body map[string]any, reported string) []readiness.Condition 
 }
 
 // listWarnings returns the last warnings about an object, unless they are part of the reported text.
-func (f Finder) listWarnings(ctx context.Context, about *unstructured.Unstructured, reported string, showsOutput bool) (lines []string) {
+func (f Finder) listWarnings(
+	ctx context.Context, about *unstructured.Unstructured, reported string, showsOutput bool,
+) (lines []string) {
 	events, err := f.Pods.ListEvents(ctx, about)
 	if err != nil {
 		return []string{"events can't be read: " + err.Error()}

@@ -109,7 +109,11 @@ func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr erro
 	if !f.ShowsLogs || !t.HasLog() {
 		return nil, nil
 	}
-	lines, err := f.Logs.Tail(ctx, podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}, t.Previous, logLines)
+	lines, err := f.Logs.Tail(ctx, podlog.Source{
+		Namespace: t.Pod.GetNamespace(),
+		Pod:       t.Pod.GetName(),
+		Container: t.Container,
+	}, t.Previous, logLines)
 	if err != nil {
 		if unlockErr != nil {
 			err = unlockErr

@@ -59,7 +59,9 @@ func SpellDescribe(u *unstructured.Unstructured) string {
 }
 
 // findRoot looks behind the troubles of an object. all are its Pods.
-func (f Finder) findRoot(ctx context.Context, live *unstructured.Unstructured, troubles []readiness.Trouble, all []readiness.Pod) Root {
+func (f Finder) findRoot(
+	ctx context.Context, live *unstructured.Unstructured, troubles []readiness.Trouble, all []readiness.Pod,
+) Root {
 	switch {
 	case len(troubles) > 0:
 		return f.findBehindPod(ctx, troubles[0], all)
@@ -103,7 +105,9 @@ func (f Finder) findBehindPod(ctx context.Context, t readiness.Trouble, siblings
 }
 
 // findBrokenLink returns the first of some required links of a workload that doesn't work.
-func (f Finder) findBrokenLink(ctx context.Context, live *unstructured.Unstructured, accepts func(links.Link) bool) Root {
+func (f Finder) findBrokenLink(
+	ctx context.Context, live *unstructured.Unstructured, accepts func(links.Link) bool,
+) Root {
 	for _, l := range links.Find(object.RefOf(live.Object), live.Object) {
 		if l.IsOptional || !accepts(l) {
 			continue

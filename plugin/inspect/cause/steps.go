@@ -86,7 +86,8 @@ func (c Cause) spellLogs(with Commands, follows bool) string {
 	if kinds.IsApplication(object.RefOf(app.Object)) { // it may have no record
 		return with.Plugin + " packages logs " + app.GetNamespace() + "." + app.GetName() + " --workloads" + with.Flags
 	}
-	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
+	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs",
+		c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
 	}

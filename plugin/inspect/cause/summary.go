@@ -55,7 +55,8 @@ func isRepetition(e readiness.Event, reported string) bool {
 		end := strings.Join(parts[min(len(parts)-1, max(1, len(parts)-2)):], ": ")
 		return strings.Contains(reported, end) || end == "ErrImagePull" || end == "ImagePullBackOff"
 	}
-	return (e.Kind == kinds.Pod.Kind && e.Reason == "BackOff") || (e.Message != "" && strings.Contains(reported, e.Message))
+	return (e.Kind == kinds.Pod.Kind && e.Reason == "BackOff") ||
+		(e.Message != "" && strings.Contains(reported, e.Message))
 }
 
 // Summarize returns Summary with the state of the object, such as "0 of 1 Pods ready". A known cause comes first.

@@ -27,7 +27,15 @@ func NewLastRun(program, flags, manifest string, r history.Revision) *LastRun {
 	if r.Time.IsZero() {
 		return nil
 	}
-	run := &LastRun{Revision: r.Number, Time: r.Time, Result: r.Result, Operation: r.Operation, User: r.User, Commit: r.Commit, Uncommitted: r.Uncommitted}
+	run := &LastRun{
+		Revision:    r.Number,
+		Time:        r.Time,
+		Result:      r.Result,
+		Operation:   r.Operation,
+		User:        r.User,
+		Commit:      r.Commit,
+		Uncommitted: r.Uncommitted,
+	}
 	if !r.IsGood() && r.Number > 0 {
 		run.Next = fmt.Sprintf("%s history --manifest %s --revision %d%s", program, manifest, r.Number, flags)
 	}

@@ -26,12 +26,18 @@ func (c Comparison) Added(ctx context.Context, rec *state.Record, e state.Entry,
 		return nil, fmt.Errorf("%s: fields added by hand are not checked: %w", e.Key.Ref(), err)
 	}
 	return c.maskAdded(&plan.Object{
-		Manifest: rec.Manifest, Ref: e.Key.Ref(), Key: e.Key, Live: f.Object.Object, Added: list,
-		Masking: plan.Masking{Recorded: e.MaskRules(), Unknown: e.Secrecy == state.HiddenUnknown},
+		Manifest: rec.Manifest,
+		Ref:      e.Key.Ref(),
+		Key:      e.Key,
+		Live:     f.Object.Object,
+		Added:    list,
+		Masking:  plan.Masking{Recorded: e.MaskRules(), Unknown: e.Secrecy == state.HiddenUnknown},
 	}), nil
 }
 
-func (c Comparison) findAdded(ctx context.Context, rec *state.Record, e state.Entry, f Found) ([]plan.AddedField, error) {
+func (c Comparison) findAdded(
+	ctx context.Context, rec *state.Record, e state.Entry, f Found,
+) ([]plan.AddedField, error) {
 	search := added.Search{Live: f.Object.Object, Rules: c.Rules, Manager: fieldManager(rec), RecordedUID: e.UID}
 	body := e.LastApplied()
 	if body != nil {

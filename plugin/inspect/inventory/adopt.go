@@ -46,11 +46,13 @@ func KappApp(ctx context.Context, c Client, namespace, app string) (Search, erro
 	}
 	err = json.Unmarshal([]byte(text), &spec)
 	if err != nil || spec.LabelKey == "" || spec.LabelValue == "" {
-		return Search{}, fmt.Errorf("ConfigMap %s/%s: wanted a kapp app with labelKey and labelValue in .data.spec", namespace, u.GetName())
+		return Search{}, fmt.Errorf("ConfigMap %s/%s: wanted a kapp app with labelKey and labelValue in .data.spec",
+			namespace, u.GetName())
 	}
 	selector := labels.Set{spec.LabelKey: spec.LabelValue}
 	if _, err := labels.ValidatedSelectorFromSet(selector); err != nil {
-		return Search{}, fmt.Errorf("ConfigMap %s/%s: labelKey and labelValue in .data.spec aren't a valid label: %w", namespace, u.GetName(), err)
+		return Search{}, fmt.Errorf("ConfigMap %s/%s: labelKey and labelValue in .data.spec aren't a valid label: %w",
+			namespace, u.GetName(), err)
 	}
 	return Search{
 		Selector: selector.String(),
@@ -63,7 +65,8 @@ func KappApp(ctx context.Context, c Client, namespace, app string) (Search, erro
 // ApplySet returns a search for the members of an ApplySet.
 func ApplySet(id string) (Search, error) {
 	if !strings.HasPrefix(id, "applyset-") {
-		return Search{}, fmt.Errorf("ApplySet %q: wanted an ID that begins with applyset-, the value of the label %s", id, state.ParentIDLabel)
+		return Search{}, fmt.Errorf("ApplySet %q: wanted an ID that begins with applyset-, the value of the label %s",
+			id, state.ParentIDLabel)
 	}
 	selector := labels.Set{state.PartOfLabel: id}
 	if _, err := labels.ValidatedSelectorFromSet(selector); err != nil {
@@ -100,7 +103,9 @@ func byKubectl(u *unstructured.Unstructured) bool {
 var ErrNoRelease = errors.New("the release doesn't exist or isn't deployed")
 
 // OfRelease returns the keys of the objects of a Helm release.
-func OfRelease(ctx context.Context, c Client, manifest, namespace string, rendered []object.Object) ([]state.Key, error) {
+func OfRelease(
+	ctx context.Context, c Client, manifest, namespace string, rendered []object.Object,
+) ([]state.Key, error) {
 	if len(rendered) == 0 {
 		return nil, ErrNoRelease
 	}

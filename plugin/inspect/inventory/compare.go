@@ -51,7 +51,8 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.Manifes
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Resource.String(), b.Resource.String()))
 	})
 	if drift.HashOnly > 0 {
-		note := fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object"))
+		note := fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash",
+			wording.Count(drift.HashOnly, "object"))
 		drift.Notes = slices.Concat(rec.Notes, []string{note}, drift.Notes)
 	}
 	scaled := c.FindScaled(ctx, rec, live)
@@ -65,7 +66,9 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.Manifes
 }
 
 // DriftFrom compares a record with live objects that the caller has read. Its result isn't sorted.
-func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (facts.ManifestDrift, error) {
+func (c Comparison) DriftFrom(
+	ctx context.Context, rec *state.Record, live map[state.Key]Found,
+) (facts.ManifestDrift, error) {
 	desired, hashed := Wanted(rec, live, c.Hasher)
 	var out facts.ManifestDrift
 	compareErr := c.compareBodies(ctx, rec, desired, live, &out)
@@ -100,7 +103,13 @@ func HasHashedValues(e state.Entry) bool {
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if
 // the plan would change it. The error lists objects that couldn't be compared.
-func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *facts.ManifestDrift) error {
+func (c Comparison) compareBodies(
+	ctx context.Context,
+	rec *state.Record,
+	desired []object.Object,
+	live map[state.Key]Found,
+	out *facts.ManifestDrift,
+) error {
 	policy := planner.ManifestPolicy()
 	policy.Rules = c.Rules
 	policy.Refresh = true
@@ -110,7 +119,12 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 	for _, e := range rec.Entries {
 		settings.Live[e.Key.Ref()] = live[e.Key].Object
 	}
-	current, err := settings.Plan(ctx, []planner.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
+	current, err := settings.Plan(ctx, []planner.Input{{
+		Manifest:         rec.Manifest,
+		Objects:          desired,
+		Record:           c.asApplied(rec, desired),
+		DefaultNamespace: rec.DefaultNamespace,
+	}})
 	if err != nil {
 		return err
 	}
@@ -124,7 +138,14 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
-		found := facts.DriftedObject{Key: o.Key, Resource: facts.NewResource(o.Key), Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added}
+		found := facts.DriftedObject{
+			Key:        o.Key,
+			Resource:   facts.NewResource(o.Key),
+			Status:     status,
+			StoredHash: entry.ContentHash,
+			Planned:    shown,
+			Added:      added,
+		}
 		found.LiveHash = c.liveHash(entry, o.Live)
 		if isUnrecordedWrite(rec, o) {
 			found.Status = Undecided
@@ -146,7 +167,9 @@ func isUnrecordedWrite(rec *state.Record, o *plan.Object) bool {
 		return rec.LastRun.Result == state.ResultRunning
 	}
 	isChange := func(d plan.Difference) bool { return d.Verdict == plan.VerdictChange }
-	return rec.LastRun.MayHideWrites() && slices.ContainsFunc(o.Differences, isChange) && !slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
+	return rec.LastRun.MayHideWrites() &&
+		slices.ContainsFunc(o.Differences, isChange) &&
+		!slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
 }
 
 // asApplied returns a copy of the record whose hashes match the desired objects. These have
@@ -169,11 +192,22 @@ func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state
 }
 
 // compareHashes compares the objects for which the record only has a hash.
-func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found, out *facts.ManifestDrift) error {
+func (c Comparison) compareHashes(
+	ctx context.Context,
+	rec *state.Record,
+	entries []state.Entry,
+	live map[state.Key]Found,
+	out *facts.ManifestDrift,
+) error {
 	hashed := c.newHashed(rec)
 	for _, e := range entries {
 		found := live[e.Key]
-		o := facts.DriftedObject{Key: e.Key, Resource: facts.NewResource(e.Key), Status: Undecided, StoredHash: e.ContentHash}
+		o := facts.DriftedObject{
+			Key:        e.Key,
+			Resource:   facts.NewResource(e.Key),
+			Status:     Undecided,
+			StoredHash: e.ContentHash,
+		}
 		switch {
 		case found.Err != nil:
 			o.Reason = found.Err.Error()

@@ -19,7 +19,9 @@ import (
 // masked. If the live value has the same hash, Wanted inserts the live value. Otherwise
 // it inserts a value that differs from the live value, so that the plan shows a
 // difference.
-func Wanted(rec *state.Record, live map[state.Key]Found, h mask.Hasher) (wanted []object.Object, unknown []state.Entry) {
+func Wanted(
+	rec *state.Record, live map[state.Key]Found, h mask.Hasher,
+) (wanted []object.Object, unknown []state.Entry) {
 	seen := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref := e.Key.Ref()
@@ -34,7 +36,10 @@ func Wanted(rec *state.Record, live map[state.Key]Found, h mask.Hasher) (wanted 
 			continue
 		}
 		body = hiddenRevealed(best, revealHashes(body, live[e.Key], h), live[e.Key], h)
-		wanted = append(wanted, object.Object{Body: body, Origin: object.Origin{File: "the record of manifest " + rec.Manifest}})
+		wanted = append(wanted, object.Object{
+			Body:   body,
+			Origin: object.Origin{File: "the record of manifest " + rec.Manifest},
+		})
 	}
 	return wanted, unknown
 }

@@ -29,7 +29,9 @@ func (f Filter) Of(ctx context.Context, c Client, rec *state.Record) *state.Reco
 
 func (f Filter) selects(ctx context.Context, c Client, k state.Key) bool {
 	if f.Object == "" {
-		return f.Namespace == "" || k.Namespace == f.Namespace || k.Ref() == object.Ref{Kind: "Namespace", Name: f.Namespace}
+		return f.Namespace == "" ||
+			k.Namespace == f.Namespace ||
+			k.Ref() == object.Ref{Kind: "Namespace", Name: f.Namespace}
 	}
 	return names(ctx, c, f.Object, k, f.Namespace)
 }

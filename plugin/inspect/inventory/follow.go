@@ -41,7 +41,9 @@ type Follower struct {
 // Follow watches the objects of entries until ctx ends. first is their initial state.
 // Objects that the user may not list or watch, and objects of kinds that aren't served,
 // are read periodically. While a watch is broken, its objects have that error.
-func Follow(ctx context.Context, c Watcher, clk clock.Clock, entries []state.Entry, first map[state.Key]Found) *Follower {
+func Follow(
+	ctx context.Context, c Watcher, clk clock.Clock, entries []state.Entry, first map[state.Key]Found,
+) *Follower {
 	f := &Follower{client: c, clock: clk, changed: make(chan struct{}, 1), live: maps.Clone(first)}
 	kinds, unserved := byKind(ctx, c, entries)
 	for _, k := range kinds {

@@ -51,7 +51,9 @@ func Live(ctx context.Context, c Client, entries []state.Entry) (map[state.Key]F
 	for key, err := range unserved {
 		out[key] = Found{Err: err}
 	}
-	err := readKinds(ctx, kinds, func(inner context.Context, k *kind) map[state.Key]Found { return k.read(inner, c) }, out)
+	err := readKinds(ctx, kinds, func(inner context.Context, k *kind) map[state.Key]Found {
+		return k.read(inner, c)
+	}, out)
 	if err != nil {
 		return nil, fmt.Errorf("read the recorded objects: %w", err)
 	}
@@ -60,7 +62,9 @@ func Live(ctx context.Context, c Client, entries []state.Entry) (map[state.Key]F
 
 // byKind groups entries by resource. unserved contains the errors for entries whose
 // kind isn't served.
-func byKind(ctx context.Context, c Client, entries []state.Entry) (kinds map[schema.GroupVersionResource]*kind, unserved map[state.Key]error) {
+func byKind(
+	ctx context.Context, c Client, entries []state.Entry,
+) (kinds map[schema.GroupVersionResource]*kind, unserved map[state.Key]error) {
 	kinds = map[schema.GroupVersionResource]*kind{}
 	unserved = map[state.Key]error{}
 	for _, e := range entries {
@@ -79,7 +83,12 @@ func byKind(ctx context.Context, c Client, entries []state.Entry) (kinds map[sch
 
 // readKinds calls read for several kinds concurrently and adds the results to out. It
 // only fails if the context ends.
-func readKinds(ctx context.Context, kinds map[schema.GroupVersionResource]*kind, read func(context.Context, *kind) map[state.Key]Found, out map[state.Key]Found) error {
+func readKinds(
+	ctx context.Context,
+	kinds map[schema.GroupVersionResource]*kind,
+	read func(context.Context, *kind) map[state.Key]Found,
+	out map[state.Key]Found,
+) error {
 	var mu sync.Mutex
 	g, inner := errgroup.WithContext(ctx)
 	g.SetLimit(concurrency)
@@ -165,7 +174,12 @@ func (k *kind) list(ctx context.Context, c Client, metadataOnly bool) (map[state
 	}
 	live := make(map[object.Ref]*unstructured.Unstructured, len(list))
 	for _, u := range list {
-		live[object.Ref{Group: k.mapping.GVK.Group, Kind: k.mapping.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = u
+		live[object.Ref{
+			Group:     k.mapping.GVK.Group,
+			Kind:      k.mapping.GVK.Kind,
+			Namespace: u.GetNamespace(),
+			Name:      u.GetName(),
+		}] = u
 	}
 	out := make(map[state.Key]Found, len(k.keys))
 	for _, key := range k.keys {

@@ -51,7 +51,11 @@ func Find(ctx context.Context, c Client, s Search) (Members, error) {
 			continue
 		}
 		g.Go(func() error {
-			list, err := c.List(ctx, m, cluster.ListOptions{Namespace: s.Namespace, LabelSelector: s.Selector, MetadataOnly: true})
+			list, err := c.List(ctx, m, cluster.ListOptions{
+				Namespace:     s.Namespace,
+				LabelSelector: s.Selector,
+				MetadataOnly:  true,
+			})
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -77,8 +81,12 @@ func Find(ctx context.Context, c Client, s Search) (Members, error) {
 
 func keyOf(manifest string, m cluster.Mapping, u *unstructured.Unstructured) state.Key {
 	return state.Key{
-		Manifest: manifest, Group: m.GVK.Group, Version: m.GVK.Version, Kind: m.GVK.Kind,
-		Namespace: u.GetNamespace(), Name: u.GetName(),
+		Manifest:  manifest,
+		Group:     m.GVK.Group,
+		Version:   m.GVK.Version,
+		Kind:      m.GVK.Kind,
+		Namespace: u.GetNamespace(),
+		Name:      u.GetName(),
 	}
 }
 
@@ -86,6 +94,8 @@ func keyOf(manifest string, m cluster.Mapping, u *unstructured.Unstructured) sta
 // without server-side apply, an update counts too.
 func AppliedBy(manager string, m cluster.Mapping, u *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(u.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager == manager && e.Subresource == "" && (e.Operation == metav1.ManagedFieldsOperationApply || m.SupportsOnlyPut())
+		return e.Manager == manager &&
+			e.Subresource == "" &&
+			(e.Operation == metav1.ManagedFieldsOperationApply || m.SupportsOnlyPut())
 	})
 }

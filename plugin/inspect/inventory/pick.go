@@ -31,7 +31,8 @@ func Pick(ctx context.Context, c Client, rec *state.Record, words []string, name
 			}
 		}
 		if !found {
-			return nil, fmt.Errorf("the record of manifest %s lists no %q: wanted KIND/NAME of an object that `state list` shows", rec.Manifest, word)
+			return nil, fmt.Errorf("the record of manifest %s lists no %q: wanted KIND/NAME of an object that `state list` shows",
+				rec.Manifest, word)
 		}
 	}
 	return out, nil
@@ -58,5 +59,10 @@ func names(ctx context.Context, c Client, word string, k state.Key, namespace st
 
 // IsNamedBy reports whether a KIND/NAME, as for Pick, names an object.
 func IsNamedBy(ctx context.Context, c Client, word string, ref object.Ref) bool {
-	return names(ctx, c, word, state.Key{Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}, "")
+	return names(ctx, c, word, state.Key{
+		Group:     ref.Group,
+		Kind:      ref.Kind,
+		Namespace: ref.Namespace,
+		Name:      ref.Name,
+	}, "")
 }

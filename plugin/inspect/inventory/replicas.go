@@ -19,7 +19,8 @@ import (
 )
 
 func isScalable(k state.Key) bool {
-	return (k.Group == "apps" && (k.Kind == kinds.Deployment.Kind || k.Kind == kinds.StatefulSet.Kind)) || k.Ref().GroupKind() == kinds.Rollout
+	return (k.Group == "apps" && (k.Kind == kinds.Deployment.Kind || k.Kind == kinds.StatefulSet.Kind)) ||
+		k.Ref().GroupKind() == kinds.Rollout
 }
 
 // describeIdle returns "0 replicas" for a workload without Pods, or "".
@@ -54,7 +55,9 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 			continue
 		}
 		if lists[k.Namespace] == nil {
-			lists[k.Namespace] = sync.OnceValues(func() ([]*unstructured.Unstructured, error) { return c.listAutoscalers(ctx, k.Namespace) })
+			lists[k.Namespace] = sync.OnceValues(func() ([]*unstructured.Unstructured, error) {
+				return c.listAutoscalers(ctx, k.Namespace)
+			})
 		}
 		autoscalers, err := lists[k.Namespace]()
 		how := "by hand"
@@ -62,7 +65,8 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 			how = "by hand or by an autoscaler"
 		}
 		if !slices.ContainsFunc(autoscalers, func(a *unstructured.Unstructured) bool { return canScale(a, k, count) }) {
-			notes[k] = fmt.Sprintf("scaled to %s %s: the files have no count, so apply keeps it", wording.Count(int(count), "replica"), how)
+			notes[k] = fmt.Sprintf("scaled to %s %s: the files have no count, so apply keeps it",
+				wording.Count(int(count), "replica"), how)
 		}
 	}
 	return notes
@@ -71,13 +75,16 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 // canScale reports whether an autoscaler explains a count. Only one with a controller, such as KEDA, reaches 0.
 func canScale(autoscaler *unstructured.Unstructured, k state.Key, count int64) bool {
 	target := fields.MapAt(autoscaler.Object, "spec", "scaleTargetRef")
-	return target["kind"] == k.Kind && target["name"] == k.Name && (count > 0 || len(autoscaler.GetOwnerReferences()) > 0)
+	return target["kind"] == k.Kind &&
+		target["name"] == k.Name &&
+		(count > 0 || len(autoscaler.GetOwnerReferences()) > 0)
 }
 
 func (c Comparison) isCountedByProgram(live *unstructured.Unstructured) bool {
 	owners, _ := compare.Owners(live.Object) // the search for added fields reports an error
 	return slices.ContainsFunc(owners, func(o compare.Owner) bool {
-		return compare.Holds(o.Fields, fieldpath.MakePathOrDie("spec", "replicas")) && !c.Rules.IsByHand(o.Author.Manager, o.Author.Operation)
+		return compare.Holds(o.Fields, fieldpath.MakePathOrDie("spec", "replicas")) &&
+			!c.Rules.IsByHand(o.Author.Manager, o.Author.Operation)
 	})
 }
 

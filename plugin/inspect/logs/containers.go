@@ -93,7 +93,11 @@ func (c *container) read(ctx context.Context, from *podlog.Reader, follow bool) 
 		options.Since = last
 		options.Tail = -1
 	}
-	return from.Lines(ctx, podlog.Source{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name}, options)
+	return from.Lines(ctx, podlog.Source{
+		Namespace: c.pod.Namespace,
+		Pod:       c.pod.Name,
+		Container: c.status.Name,
+	}, options)
 }
 
 // fail reports why a log can't be read. A Pod that was deleted meanwhile isn't a failure.

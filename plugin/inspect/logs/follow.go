@@ -131,7 +131,9 @@ func (f *follower) sync(ctx context.Context) error {
 		f.workers.Go(func() { f.watch(ctx, namespace) })
 	}
 	f.watched = len(f.namespaces)
-	maps.DeleteFunc(f.containers, func(key containerKey, c *container) bool { return f.pods[key.pod] == nil && !c.isOpen })
+	maps.DeleteFunc(f.containers, func(key containerKey, c *container) bool {
+		return f.pods[key.pod] == nil && !c.isOpen
+	})
 	found := f.findContainers(f.selectPods(ctx), cluster.LogOptions{Since: f.Log.Since, Tail: -1})
 	var due []*container
 	planned := maps.Clone(f.streams)
@@ -144,7 +146,8 @@ func (f *follower) sync(ctx context.Context) error {
 			due = append(due, c)
 			c.opened = &now
 		case now.isRunning:
-			f.warn(ctx, "limit", fmt.Errorf("only %d containers are followed: select fewer with KIND/NAME or -c, or raise --max-log-requests", f.maxStreams))
+			f.warn(ctx, "limit", fmt.Errorf("only %d containers are followed: select fewer with KIND/NAME or -c, or raise --max-log-requests",
+				f.maxStreams))
 		}
 	}
 	for _, c := range f.keepMasked(ctx, due) {

@@ -103,7 +103,9 @@ func (r *Reader) selectPods(ctx context.Context) []*corev1.Pod {
 		if r.earlier.Has(pod.UID) {
 			continue
 		}
-		chain, err := r.owners.FindChain(ctx, podRef(pod), pod, func(ref object.Ref, _ labels.Set) bool { return r.recorded[ref] })
+		chain, err := r.owners.FindChain(ctx, podRef(pod), pod, func(ref object.Ref, _ labels.Set) bool {
+			return r.recorded[ref]
+		})
 		if err != nil {
 			r.hasOwnerError = r.hasOwnerError || !apierrors.IsForbidden(err)
 			r.warn(ctx, "owners in "+pod.Namespace+string(apierrors.ReasonForError(err)), fmt.Errorf("Pods with an unreadable owner are omitted: %w", err))
@@ -135,7 +137,8 @@ func (r *Reader) checkSelection(ctx context.Context, pods []*corev1.Pod) error {
 	case len(pods) == 0 && r.Object != "" && !slices.ContainsFunc(slices.Collect(maps.Keys(r.recorded)), isWorkload):
 		return fmt.Errorf("%q isn't a recorded workload or a Pod of one", r.Object)
 	case len(pods) > 0 && r.Container != "" && !slices.ContainsFunc(pods, hasContainer):
-		return fmt.Errorf("no Pod has the container %q. %s has: %s", r.Container, podRef(pods[0]), podcmd.AllContainerNames(pods[0]))
+		return fmt.Errorf("no Pod has the container %q. %s has: %s",
+			r.Container, podRef(pods[0]), podcmd.AllContainerNames(pods[0]))
 	}
 	return nil
 }

@@ -46,7 +46,9 @@ func (r *Reader) keepMasked(ctx context.Context, containers []*container) []*con
 // hideRecorded reads the recorded objects with secret values. As in status, it is no error if the user may
 // not read one.
 func (r *Reader) hideRecorded(ctx context.Context) error {
-	entries := slice.Filter(r.entries, func(e state.Entry) bool { return !r.Masker.Show && inventory.HasHashedValues(e) })
+	entries := slice.Filter(r.entries, func(e state.Entry) bool {
+		return !r.Masker.Show && inventory.HasHashedValues(e)
+	})
 	live, err := inventory.Live(ctx, r.Client, entries)
 	var rules []mask.Rule
 	var objects []*unstructured.Unstructured

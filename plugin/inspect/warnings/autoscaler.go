@@ -31,10 +31,16 @@ func checkAutoscaler(_ context.Context, ref object.Ref, live *unstructured.Unstr
 		case c.Type == "ScalingActive" && strings.Contains(c.Message, "missing request"):
 			cure = cause.Cure{Advice: "give each container of its workload a request for that resource"}
 		case c.Type == "ScalingActive" && c.Status == "False" && c.Reason != "ScalingDisabled": // that is a workload without replicas
-			cure = cause.Cure{Advice: "check that a server for its metrics is installed and available", Command: "kubectl get apiservices"}
+			cure = cause.Cure{
+				Advice:  "check that a server for its metrics is installed and available",
+				Command: "kubectl get apiservices",
+			}
 		case isAtMaximum && spec["minReplicas"] != spec["maxReplicas"]:
 			text = fmt.Sprintf("it can't scale: the load needs more than its maxReplicas of %v", spec["maxReplicas"])
-			cure = cause.Cure{Advice: "raise maxReplicas, or find the reason of the load", Command: cause.SpellDescribe(live)}
+			cure = cause.Cure{
+				Advice:  "raise maxReplicas, or find the reason of the load",
+				Command: cause.SpellDescribe(live),
+			}
 		default:
 			continue
 		}

@@ -28,7 +28,9 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 	if selector == nil {
 		return nil
 	}
-	index, err := s.selectable.Get(ref.Namespace, func() (*labelIndex, error) { return s.indexPods(ctx, ref.Namespace) })
+	index, err := s.selectable.Get(ref.Namespace, func() (*labelIndex, error) {
+		return s.indexPods(ctx, ref.Namespace)
+	})
 	if s.hasFailed(kinds.Pod.Kind, err) {
 		return nil
 	}
@@ -52,7 +54,9 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 
 // isAccountedFor reports whether a Pod serves, or its workload is a subject that reports why it doesn't.
 func (s *search) isAccountedFor(service map[string]any, pod *unstructured.Unstructured) bool {
-	return readiness.IsPodReady(pod.Object) || object.Field(service, "spec", "publishNotReadyAddresses") == true || s.subjects[kinds.GuessOwner(pod)].Live != nil
+	return readiness.IsPodReady(pod.Object) ||
+		object.Field(service, "spec", "publishNotReadyAddresses") == true ||
+		s.subjects[kinds.GuessOwner(pod)].Live != nil
 }
 
 type labelIndex = kinds.LabelIndex[*unstructured.Unstructured]
@@ -69,10 +73,13 @@ func (s *search) indexPods(ctx context.Context, namespace string) (*labelIndex, 
 }
 
 // checkSelector reports a selector without Pods, unless they are absent on purpose, or another subject explains it.
-func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[string]any, selector labels.Selector) []finding {
+func (s *search) checkSelector(
+	ctx context.Context, ref object.Ref, service map[string]any, selector labels.Selector,
+) []finding {
 	wanted := kinds.ReadLabels(fields.MapAt(service, "spec", "selector"))
 	// Managed clusters hide the Pods of their control plane, which monitoring charts select.
-	isHeadlessSystemService := ref.Namespace == metav1.NamespaceSystem && object.Field(service, "spec", "clusterIP") == "None"
+	isHeadlessSystemService := ref.Namespace == metav1.NamespaceSystem &&
+		object.Field(service, "spec", "clusterIP") == "None"
 	if isHeadlessSystemService || s.awaitsOperator(ref.Namespace, wanted) {
 		return nil
 	}
@@ -85,7 +92,10 @@ func (s *search) checkSelector(ctx context.Context, ref object.Ref, service map[
 	if own != nil && len(own.Find(wanted.AsSelectorPreValidated())) > 0 {
 		return nil
 	}
-	cure := cause.Cure{Advice: "compare its selector with the labels of the Pods", Command: "kubectl get pods --show-labels -n " + ref.Namespace}
+	cure := cause.Cure{
+		Advice:  "compare its selector with the labels of the Pods",
+		Command: "kubectl get pods --show-labels -n " + ref.Namespace,
+	}
 	found := finding{kind: "link", text: "it selects no Pod: none has " + selector.String(), cure: cure}
 	for _, kind := range kinds.ListLastingWorkloads() {
 		all, err := s.Pods.ListKind(ctx, kind, ref.Namespace)

@@ -124,7 +124,11 @@ func (s *search) complete(ctx context.Context, found []finding) []Warning {
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(found), func(i int) {
 		finder, err := s.NewCauseFinder()
 		if err != nil {
-			all[i] = Warning{Type: found[i].kind, Message: "a warning can't be masked: " + err.Error(), Advise: cause.Cure{Advice: "try again"}.Spell}
+			all[i] = Warning{
+				Type:    found[i].kind,
+				Message: "a warning can't be masked: " + err.Error(),
+				Advise:  cause.Cure{Advice: "try again"}.Spell,
+			}
 			return
 		}
 		finder.ShowsLogs = finder.ShowsLogs && i < maxLogs

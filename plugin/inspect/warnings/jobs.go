@@ -26,7 +26,9 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 		return nil
 	}
 	jobs := slice.Filter(all, func(job *unstructured.Unstructured) bool {
-		return slices.ContainsFunc(job.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == live.GetUID() })
+		return slices.ContainsFunc(job.GetOwnerReferences(), func(o metav1.OwnerReference) bool {
+			return o.UID == live.GetUID()
+		})
 	})
 	slices.SortStableFunc(jobs, func(a, b *unstructured.Unstructured) int {
 		return b.GetCreationTimestamp().Compare(a.GetCreationTimestamp().Time)
@@ -43,7 +45,9 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 }
 
 // findFailingJob looks at the Jobs since the last success, the newest first.
-func (s *search) findFailingJob(ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
+func (s *search) findFailingJob(
+	ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured,
+) []finding {
 	for _, job := range jobs {
 		verdict := readiness.Of(job)
 		switch {
@@ -80,7 +84,8 @@ func (s *search) isStuck(ctx context.Context, job *unstructured.Unstructured) bo
 	}
 	return !slices.ContainsFunc(all, func(pod readiness.Pod) bool {
 		pod.Events = s.listEvents(ctx, pod.Unstructured)
-		return !readiness.JudgePod(pod).IsBroken() && readiness.FindCondition(pod.Object, "PodScheduled").Status != "False"
+		return !readiness.JudgePod(pod).IsBroken() &&
+			readiness.FindCondition(pod.Object, "PodScheduled").Status != "False"
 	})
 }
 
@@ -91,7 +96,9 @@ func (s *search) listEvents(ctx context.Context, about *unstructured.Unstructure
 }
 
 // findSkippedRun reports why the controller has created no Job since the newest one.
-func (s *search) findSkippedRun(ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
+func (s *search) findSkippedRun(
+	ctx context.Context, cron *unstructured.Unstructured, jobs []*unstructured.Unstructured,
+) []finding {
 	started := readTime(cron, "lastScheduleTime")
 	if len(jobs) > 0 {
 		started = jobs[0].GetCreationTimestamp().Time
@@ -115,7 +122,8 @@ func (s *search) findSkippedRun(ctx context.Context, cron *unstructured.Unstruct
 // controller may miss a success too.
 func findDeletedFailure(cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
 	scheduled := readTime(cron, "lastScheduleTime")
-	hasJob := (len(jobs) > 0 && !jobs[0].GetCreationTimestamp().Time.Before(scheduled)) || object.Field(cron.Object, "status", "active") != nil
+	hasJob := (len(jobs) > 0 && !jobs[0].GetCreationTimestamp().Time.Before(scheduled)) ||
+		object.Field(cron.Object, "status", "active") != nil
 	isDeletedAtOnce := object.Field(cron.Object, "spec", "jobTemplate", "spec", "ttlSecondsAfterFinished") == int64(0)
 	if hasJob || isDeletedAtOnce || !scheduled.After(readTime(cron, "lastSuccessfulTime")) {
 		return nil

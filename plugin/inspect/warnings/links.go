@@ -18,7 +18,11 @@ import (
 func listNeeded(ref object.Ref, live *unstructured.Unstructured) []links.Link {
 	startsNoPod := ref.GroupKind() == kinds.Pod || ref.GroupKind() == kinds.Job || kinds.IsIdle(live.Object)
 	return slices.DeleteFunc(links.Find(ref, live.Object), func(l links.Link) bool {
-		return l.NameAt == "" || l.IsOptional || l.MayDangle || (l.IsOfPod() && startsNoPod) || kinds.IsInjected(l.Target)
+		return l.NameAt == "" ||
+			l.IsOptional ||
+			l.MayDangle ||
+			(l.IsOfPod() && startsNoPod) ||
+			kinds.IsInjected(l.Target)
 	})
 }
 
@@ -83,7 +87,10 @@ func (s *search) findTarget(ctx context.Context, ref object.Ref) (map[string]any
 	if live != nil {
 		return live.Object, nil
 	}
-	byName, err := s.lists.Get(links.Scope{Kind: ref.GroupKind(), Namespace: ref.Namespace}, func() (map[string]map[string]any, error) {
+	byName, err := s.lists.Get(links.Scope{
+		Kind:      ref.GroupKind(),
+		Namespace: ref.Namespace,
+	}, func() (map[string]map[string]any, error) {
 		list := s.Pods.ListMetadata
 		if s.needsContent.Has(ref.GroupKind()) {
 			list = s.Pods.ListKind

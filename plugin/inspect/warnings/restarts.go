@@ -32,7 +32,9 @@ func (s *search) checkRestarts(ctx context.Context, ref object.Ref, live *unstru
 	if !kinds.MayOwnPods(ref) || kinds.FindWorkload(ref.GroupKind()).Ends {
 		return nil
 	}
-	all, err := s.troubled.Get(ref.Namespace, func() ([]pastTrouble, error) { return s.listTroubled(ctx, ref.Namespace) })
+	all, err := s.troubled.Get(ref.Namespace, func() ([]pastTrouble, error) {
+		return s.listTroubled(ctx, ref.Namespace)
+	})
 	if s.hasFailed(kinds.Pod.Kind, err) {
 		return nil
 	}
@@ -66,6 +68,8 @@ func (s *search) owns(ctx context.Context, ref object.Ref, t pastTrouble) bool {
 	if kinds.IsWorkload(ref) {
 		return ref == t.owner || ref == object.RefOf(t.pod.Object)
 	}
-	chain, err := s.Pods.FindChain(ctx, object.RefOf(t.pod.Object), t.pod, func(owner object.Ref, _ labels.Set) bool { return owner == ref })
+	chain, err := s.Pods.FindChain(ctx, object.RefOf(t.pod.Object), t.pod, func(owner object.Ref, _ labels.Set) bool {
+		return owner == ref
+	})
 	return !s.hasFailed("the owners of Pods", err) && chain != nil
 }
