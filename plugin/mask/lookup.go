@@ -36,5 +36,6 @@ func FindInLookups(bodies []map[string]any, visibleNames []string) (values []str
 const minUncommonBytes = 12
 
 func isPasswordLike(key, value string) bool {
-	return len(value) >= minPieceBytes || (len(value) >= minSecretBytes && (IsSecretName(key) || hasLettersAndDigits(value)))
+	return len(value) >= minPieceBytes ||
+		(len(value) >= minSecretBytes && (IsSecretName(key) || hasLettersAndDigits(value)))
 }

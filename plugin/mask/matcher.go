@@ -97,7 +97,9 @@ func (m *matcher) at(text string, i int) int {
 
 // isWordByte reports whether the byte at i is part of a word.
 func isWordByte(text string, i int) bool {
-	return i >= 0 && i < len(text) && (isLetter(text[i]) || ('0' <= text[i] && text[i] <= '9') || strings.IndexByte("-_./", text[i]) >= 0)
+	return i >= 0 &&
+		i < len(text) &&
+		(isLetter(text[i]) || ('0' <= text[i] && text[i] <= '9') || strings.IndexByte("-_./", text[i]) >= 0)
 }
 
 // isIn reports whether a layer of a text contains one of the runs.

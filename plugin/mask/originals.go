@@ -101,7 +101,9 @@ func (o Originals) Reveal(recorded map[string]any) map[string]any {
 		return value, err == nil
 	})
 	if isSecretObject(out) {
-		o.revealData(out, "data", func(input []byte) (string, bool) { return base64.StdEncoding.EncodeToString(input), true })
+		o.revealData(out, "data", func(input []byte) (string, bool) {
+			return base64.StdEncoding.EncodeToString(input), true
+		})
 		o.revealData(out, "stringData", func(input []byte) (string, bool) { return string(input), utf8.Valid(input) })
 	}
 	return out

@@ -37,7 +37,8 @@ func secretRules() []Rule {
 			Open:  []string{"apiVersion", "kind", "metadata", "type", "immutable"},
 		},
 		{
-			Group: "*", Kind: "Secret",
+			Group: "*",
+			Kind:  "Secret",
 			Paths: append(formerObjects(), object.Path{"data"}, object.Path{"stringData"}),
 		},
 	}

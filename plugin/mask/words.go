@@ -17,7 +17,11 @@ func hasLettersAndDigits(word string) bool {
 
 // isCommon reports whether a text only consists of common words, short numbers and punctuation.
 func isCommon(text string) bool {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return r < utf8.RuneSelf && !isLetter(byte(r)) && (r < '0' || r > '9') }) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
+		return r < utf8.RuneSelf &&
+			!isLetter(byte(r)) &&
+			(r < '0' || r > '9')
+	}) {
 		if len(word) >= minSecretBytes && !slices.Contains(commonWords(), strings.ToLower(word)) {
 			return false
 		}
