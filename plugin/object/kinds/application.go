@@ -26,7 +26,12 @@ func IsApplication(ref object.Ref) bool { return ref.GroupKind() == Application 
 
 // FindApplication returns the Application that the label of an object names.
 func FindApplication(o metav1.Object) (ref object.Ref, found bool) {
-	ref = object.Ref{Group: Application.Group, Kind: Application.Kind, Namespace: o.GetNamespace(), Name: o.GetLabels()[InstanceLabel]}
+	ref = object.Ref{
+		Group:     Application.Group,
+		Kind:      Application.Kind,
+		Namespace: o.GetNamespace(),
+		Name:      o.GetLabels()[InstanceLabel],
+	}
 	return ref, ref.Name != ""
 }
 

@@ -77,14 +77,21 @@ func ListClaimUses(ref object.Ref, body map[string]any) (uses []ClaimUse) {
 		volume := fields.TextAt(template, "metadata", "name")
 		isTemplate[volume] = true
 		for _, ordinal := range ListOrdinals(body) {
-			uses = append(uses, ClaimUse{Name: fmt.Sprintf("%s-%s-%d", volume, ref.Name, ordinal), Writes: isWritten[volume], Template: template})
+			uses = append(uses, ClaimUse{
+				Name:     fmt.Sprintf("%s-%s-%d", volume, ref.Name, ordinal),
+				Writes:   isWritten[volume],
+				Template: template,
+			})
 		}
 	}
 	for _, volume := range fields.MapsAt(pod, "volumes") {
 		name := fields.TextAt(volume, "name")
 		source := fields.MapAt(volume, "persistentVolumeClaim")
 		if source != nil && !isTemplate[name] {
-			uses = append(uses, ClaimUse{Name: fields.TextAt(source, "claimName"), Writes: isWritten[name] && source["readOnly"] != true})
+			uses = append(uses, ClaimUse{
+				Name:   fields.TextAt(source, "claimName"),
+				Writes: isWritten[name] && source["readOnly"] != true,
+			})
 		}
 	}
 	return uses

@@ -37,5 +37,8 @@ var (
 	Lease                     = schema.GroupKind{Group: "coordination.k8s.io", Kind: "Lease"}
 	PodDisruptionBudget       = schema.GroupKind{Group: "policy", Kind: "PodDisruptionBudget"}
 	StorageClass              = schema.GroupKind{Group: "storage.k8s.io", Kind: "StorageClass"}
-	ValidatingAdmissionPolicy = schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "ValidatingAdmissionPolicy"}
+	ValidatingAdmissionPolicy = schema.GroupKind{
+		Group: "admissionregistration.k8s.io",
+		Kind:  "ValidatingAdmissionPolicy",
+	}
 )

@@ -47,7 +47,9 @@ func MayListenOn(spec map[string]any, port string) bool {
 
 // NamesPort reports whether an argument, a variable or a probe in the spec of a Pod has a number.
 func NamesPort(spec map[string]any, port string) bool {
-	numbers := strings.FieldsFunc(fmt.Sprint(kinds.ListArguments(spec)), func(r rune) bool { return r < '0' || r > '9' })
+	numbers := strings.FieldsFunc(fmt.Sprint(kinds.ListArguments(spec)), func(r rune) bool {
+		return r < '0' || r > '9'
+	})
 	return slices.Contains(numbers, port) ||
 		slices.ContainsFunc(FindInPod(map[string]any{"spec": spec}), func(l Link) bool { return l.Port == port })
 }

@@ -28,7 +28,9 @@ func findDryRunKinds(paths map[string]pathItem) []groupVersionKind {
 		if item.Put == nil || item.Put.Kind.Kind == "" {
 			continue
 		}
-		named := slices.ContainsFunc(append(item.Parameters, item.Put.Parameters...), func(p parameter) bool { return p.Name == "dryRun" })
+		named := slices.ContainsFunc(append(item.Parameters, item.Put.Parameters...), func(p parameter) bool {
+			return p.Name == "dryRun"
+		})
 		before, seen := takes[item.Put.Kind]
 		takes[item.Put.Kind] = named && (before || !seen)
 	}
