@@ -52,7 +52,8 @@ func (r *bundleReader) conversions() error {
 	slices.SortFunc(all, func(a, b Conversion) int { return cmp.Compare(a.Version, b.Version) })
 	for i, c := range all {
 		if c.Version != i+2 {
-			r.add(Error, conversionsDir, "wanted a file with version %d, found version %d: each version from 2 on needs one file", i+2, c.Version)
+			r.add(Error, conversionsDir, "wanted a file with version %d, found version %d: each version from 2 on needs one file",
+				i+2, c.Version)
 			return nil
 		}
 	}

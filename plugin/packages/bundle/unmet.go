@@ -113,7 +113,9 @@ func (f ClusterInfo) noneFits(g ModuleGroup) *Unmet {
 	}
 	return &Unmet{
 		Requirement: fmt.Sprintf("modules of the group %q", g.Name),
-		Wanted:      "one of " + membersOf(g), Found: orNothing(found), Unchecked: unchecked,
+		Wanted:      "one of " + membersOf(g),
+		Found:       orNothing(found),
+		Unchecked:   unchecked,
 	}
 }
 
@@ -129,7 +131,8 @@ func (f ClusterInfo) someFits(g ModuleGroup) *Unmet {
 	}
 	return &Unmet{
 		Requirement: fmt.Sprintf("modules of the group %q", g.Name),
-		Wanted:      "none of " + membersOf(g), Found: orNothing(found),
+		Wanted:      "none of " + membersOf(g),
+		Found:       orNothing(found),
 	}
 }
 

@@ -138,10 +138,18 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 	}
 	s := app.Spec
 	d := Desired{
-		Namespace: app.Namespace, Name: app.Name, Repository: s.Repository(), Package: s.PackageName, Version: r.versionToRun(app),
-		Format: max(s.SettingsVersion, 1), AppliedFormat: published[app.InstalledVersion()].SettingsVersion(), Sizes: s.DeepCopy().ResourceRequests,
-		Maintenance: s.Maintenance == api.NoResourceReconciliation, Retry: app.Annotations[api.AnnotationRetry],
-		UID: app.UID, IsAutomatic: r.versionToRun(app) != s.PackageVersion,
+		Namespace:     app.Namespace,
+		Name:          app.Name,
+		Repository:    s.Repository(),
+		Package:       s.PackageName,
+		Version:       r.versionToRun(app),
+		Format:        max(s.SettingsVersion, 1),
+		AppliedFormat: published[app.InstalledVersion()].SettingsVersion(),
+		Sizes:         s.DeepCopy().ResourceRequests,
+		Maintenance:   s.Maintenance == api.NoResourceReconciliation,
+		Retry:         app.Annotations[api.AnnotationRetry],
+		UID:           app.UID,
+		IsAutomatic:   r.versionToRun(app) != s.PackageVersion,
 	}
 	if s.Settings != nil && len(s.Settings.Raw) > 0 {
 		settings, err := object.DecodeJSON(s.Settings.Raw)
@@ -155,7 +163,8 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 	if c != nil && last != nil {
 		applied, err := object.DecodeJSON(last.Raw)
 		if err != nil {
-			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: not a JSON object", app.Namespace, app.Name)
+			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: not a JSON object",
+				app.Namespace, app.Name)
 		}
 		d.Applied = applied
 		d.AppliedVersion = c.Version
@@ -172,7 +181,8 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 	d.Registry = repository.Spec.Registry
 	missing, err := r.checkAvailable(ctx, d)
 	if missing != nil && hasScanFailed(repository) {
-		missing.Message = fmt.Sprintf(`the last scan of the repository failed (see "kubectl describe packagerepository %s"): %s`, d.Repository, missing.Message)
+		missing.Message = fmt.Sprintf(`the last scan of the repository failed (see "kubectl describe packagerepository %s"): %s`,
+			d.Repository, missing.Message)
 		missing.Tip = "Fix the PackageRepository. Its status has the error of the last scan."
 	}
 	return d, missing, err
@@ -212,14 +222,18 @@ func (r *applications) checkAvailable(ctx context.Context, d Desired) (*status.C
 	if err != nil {
 		return nil, err
 	}
-	return pendingCondition(status.ReasonVersionNotFound, "repository %s has no version %s of package %s%s", d.Repository, d.Version, d.Package, hint), nil
+	return pendingCondition(status.ReasonVersionNotFound, "repository %s has no version %s of package %s%s",
+		d.Repository, d.Version, d.Package, hint), nil
 }
 
 // otherVersions returns the end of a message about a missing version. It suggests the same version
 // with a "v", or the version of a package directory.
 func (r *applications) otherVersions(ctx context.Context, d Desired) (string, error) {
 	all := &api.ApplicationPackageVersionList{}
-	err := r.client.List(ctx, all, client.MatchingLabels{api.LabelRepository: d.Repository, api.LabelPackage: d.Package})
+	err := r.client.List(ctx, all, client.MatchingLabels{
+		api.LabelRepository: d.Repository,
+		api.LabelPackage:    d.Package,
+	})
 	if err != nil {
 		return "", fmt.Errorf("list the versions of package %s: %w", d.Package, err)
 	}

@@ -27,8 +27,12 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 		return fmt.Errorf("status of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	existing := status.Reported{
-		Name: name, Conditions: app.Status.Conditions, WantedVersion: app.TargetVersion(), Deleting: !app.DeletionTimestamp.IsZero(),
-		Generation: app.Generation, Now: r.clock.Now(),
+		Name:          name,
+		Conditions:    app.Status.Conditions,
+		WantedVersion: app.TargetVersion(),
+		Deleting:      !app.DeletionTimestamp.IsZero(),
+		Generation:    app.Generation,
+		Now:           r.clock.Now(),
 	}
 	if app.Status.CurrentVersion != nil {
 		existing.CurrentVersion = app.Status.CurrentVersion.Version
@@ -73,7 +77,8 @@ func (r *applications) write(ctx context.Context, app, base *api.Application) er
 // isTooLarge reports whether the API server or its database rejected an object because of
 // its size.
 func isTooLarge(err error) bool {
-	return apierrors.IsRequestEntityTooLargeError(err) || (err != nil && strings.Contains(err.Error(), "request is too large"))
+	return apierrors.IsRequestEntityTooLargeError(err) ||
+		(err != nil && strings.Contains(err.Error(), "request is too large"))
 }
 
 // describe copies the applied version, its settings and the progress of the apply into the

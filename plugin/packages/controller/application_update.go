@@ -20,7 +20,9 @@ import (
 const heldPause = 15 * time.Second
 
 // listVersions returns the versions of an Application's package by name. Don't change them.
-func (r *applications) listVersions(ctx context.Context, app *api.Application) (map[string]*api.ApplicationPackageVersion, error) {
+func (r *applications) listVersions(
+	ctx context.Context, app *api.Application,
+) (map[string]*api.ApplicationPackageVersion, error) {
 	list := &api.ApplicationPackageVersionList{}
 	out := map[string]*api.ApplicationPackageVersion{}
 	err := r.client.List(ctx, list, client.MatchingFields{packageIndex: app.Spec.PackageName}, client.UnsafeDisableDeepCopy)
@@ -81,7 +83,9 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 
 // skipRefusing removes the versions that an automatic update must not choose, because they refuse
 // the settings. refusalErr is about the first of them, or "".
-func (r *applications) skipRefusing(ctx context.Context, app *api.Application, all update.Versions) (_ update.Versions, refusal string, err error) {
+func (r *applications) skipRefusing(
+	ctx context.Context, app *api.Application, all update.Versions,
+) (_ update.Versions, refusal string, err error) {
 	if r.hasUpdateStarted(app) { // choosing again could be a downgrade
 		return all, "", nil
 	}
@@ -107,18 +111,23 @@ func (r *applications) skipRefusing(ctx context.Context, app *api.Application, a
 func (r *applications) hasUpdateStarted(app *api.Application) bool {
 	known, _ := r.store.Get(api.InstanceName(app.Namespace, app.Name))
 	target := app.TargetVersion()
-	return target != app.InstalledVersion() && (known.Version == target || status.UpdateHasStarted(app.Status.Conditions))
+	return target != app.InstalledVersion() &&
+		(known.Version == target || status.UpdateHasStarted(app.Status.Conditions))
 }
 
 // isSettled reports whether an automatic update may choose its next version.
 func isSettled(app *api.Application) bool {
 	c := meta.FindStatusCondition(app.Status.Conditions, status.ExternalUpdateInstalled)
 	isUpdating := c != nil && c.Status == metav1.ConditionFalse && c.Reason != status.ReasonIncompatibleSettings
-	return meta.IsStatusConditionTrue(app.Status.Conditions, status.ExternalReady) && !isUpdating && app.Spec.Maintenance == ""
+	return meta.IsStatusConditionTrue(app.Status.Conditions, status.ExternalReady) &&
+		!isUpdating &&
+		app.Spec.Maintenance == ""
 }
 
 // findUpdateObstacle returns why an update must not start. An update that has started continues.
-func (r *applications) findUpdateObstacle(app *api.Application, from, to *api.ApplicationPackageVersion) (reason, message string) {
+func (r *applications) findUpdateObstacle(
+	app *api.Application, from, to *api.ApplicationPackageVersion,
+) (reason, message string) {
 	name := api.InstanceName(app.Namespace, app.Name)
 	known, _ := r.store.Get(name)
 	if from == nil || to == nil || from == to || known.Version == to.Spec.PackageVersion {

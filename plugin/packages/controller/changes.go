@@ -32,7 +32,10 @@ func (c *Changes) Changed(name string) {
 	pause := c.pause
 	c.mu.Unlock()
 	if queue != nil {
-		queue.AddAfter(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: instance}}, pause)
+		queue.AddAfter(reconcile.Request{NamespacedName: types.NamespacedName{
+			Namespace: namespace,
+			Name:      instance,
+		}}, pause)
 	}
 }
 

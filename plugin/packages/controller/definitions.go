@@ -33,7 +33,10 @@ func refuseDeckhouse(ctx context.Context, c client.Client) error {
 	deployment := &unstructured.Unstructured{}
 	deployment.SetAPIVersion("apps/v1")
 	deployment.SetKind("Deployment")
-	return checkNoDeckhouse(c.Get(ctx, types.NamespacedName{Namespace: deckhouseNamespace, Name: deckhouseDeployment}, deployment))
+	return checkNoDeckhouse(c.Get(ctx, types.NamespacedName{
+		Namespace: deckhouseNamespace,
+		Name:      deckhouseDeployment,
+	}, deployment))
 }
 
 // establishTimeout limits how long the server may take to serve the

@@ -69,7 +69,9 @@ func (f *freshScans) findSearch(app *api.Application, now time.Time) *versionSea
 
 // searchVersion has the repository scanned for a missing version, and notes the state of that search in the condition.
 // It returns the time until the next look, or 0.
-func (r *applications) searchVersion(ctx context.Context, app *api.Application, d Desired, missing *status.Condition) (time.Duration, error) {
+func (r *applications) searchVersion(
+	ctx context.Context, app *api.Application, d Desired, missing *status.Condition,
+) (time.Duration, error) {
 	if missing.Reason != status.ReasonVersionNotFound && missing.Reason != status.ReasonPackageNotFound {
 		return 0, nil
 	}

@@ -154,7 +154,12 @@ func findHolder(live *unstructured.Unstructured) (Leader, bool, error) {
 	if lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "" {
 		return Leader{}, false, nil
 	}
-	l := Leader{Version: lease.Labels[versionLabel], Namespace: lease.Namespace, Holder: *lease.Spec.HolderIdentity, Pod: lease.Labels[podLabel]}
+	l := Leader{
+		Version:   lease.Labels[versionLabel],
+		Namespace: lease.Namespace,
+		Holder:    *lease.Spec.HolderIdentity,
+		Pod:       lease.Labels[podLabel],
+	}
 	if lease.Spec.RenewTime != nil {
 		l.Renewed = lease.Spec.RenewTime.Time
 	}

@@ -108,17 +108,20 @@ func newManager(o Options, scheme *runtime.Scheme, k *definitionRestorer) (manag
 		return address
 	}
 	m, err := manager.New(o.Config, manager.Options{
-		Scheme: scheme, Logger: libraryLog(o.Log),
+		Scheme:                        scheme,
+		Logger:                        libraryLog(o.Log),
 		Cache:                         newCache(o, k),
 		LeaderElection:                o.LeaderElection,
 		LeaderElectionNamespace:       o.SystemNamespace,
 		LeaderElectionID:              LeaseName,
 		LeaderElectionLabels:          leaseLabels(o.Version, o.Pod),
 		LeaderElectionReleaseOnCancel: true, // the process ends after Run
-		LeaseDuration:                 &o.Timing.Lease, RenewDeadline: &o.Timing.Renew, RetryPeriod: &o.Timing.RetryLease,
-		Metrics:                 metricsserver.Options{BindAddress: off(o.MetricsAddress)},
-		HealthProbeBindAddress:  off(o.HealthAddress),
-		GracefulShutdownTimeout: &o.Timing.Shutdown,
+		LeaseDuration:                 &o.Timing.Lease,
+		RenewDeadline:                 &o.Timing.Renew,
+		RetryPeriod:                   &o.Timing.RetryLease,
+		Metrics:                       metricsserver.Options{BindAddress: off(o.MetricsAddress)},
+		HealthProbeBindAddress:        off(o.HealthAddress),
+		GracefulShutdownTimeout:       &o.Timing.Shutdown,
 	})
 	if err != nil {
 		return nil, err
@@ -152,7 +155,11 @@ func newCache(o Options, k *definitionRestorer) cache.Options {
 		}
 		of[&api.Application{}] = cache.ByObject{Namespaces: namespaces}
 	}
-	return cache.Options{ByObject: of, DefaultTransform: cache.TransformStripManagedFields(), DefaultWatchErrorHandler: k.watchFailed}
+	return cache.Options{
+		ByObject:                 of,
+		DefaultTransform:         cache.TransformStripManagedFields(),
+		DefaultWatchErrorHandler: k.watchFailed,
+	}
 }
 
 // withoutSchemas removes large fields that the controller doesn't read from cached objects.
@@ -184,7 +191,9 @@ func addIndexes(ctx context.Context, m manager.Manager) error {
 		application(versionIndex, indexByVersions),
 		application(packageIndex, func(a *api.Application) []string { return []string{a.Spec.PackageName} }),
 		application(repositoryIndex, func(a *api.Application) []string { return []string{a.Spec.Repository()} }),
-		indexer.IndexField(ctx, &api.ApplicationPackageVersion{}, packageIndex, func(o client.Object) []string { return []string{indexByPackage(o)} }),
+		indexer.IndexField(ctx, &api.ApplicationPackageVersion{}, packageIndex, func(o client.Object) []string {
+			return []string{indexByPackage(o)}
+		}),
 		indexer.IndexField(ctx, &api.PackageRepositoryOperation{}, repositoryIndex, func(o client.Object) []string {
 			if operation, ok := o.(*api.PackageRepositoryOperation); ok {
 				return []string{operation.Spec.PackageRepositoryName}

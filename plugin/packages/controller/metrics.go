@@ -23,7 +23,8 @@ type maintenanceGauge struct {
 // newMaintenanceGauge registers the gauge, or resets and reuses a registered one.
 func newMaintenanceGauge(registry prometheus.Registerer) (*maintenanceGauge, error) {
 	gauge := prometheus.NewGaugeVec(prometheus.GaugeOpts{
-		Name: MaintenanceMetric, Help: "1 for each Application in maintenance mode.",
+		Name: MaintenanceMetric,
+		Help: "1 for each Application in maintenance mode.",
 	}, []string{"namespace", "name", "state"})
 	if err := registry.Register(gauge); err != nil {
 		var there prometheus.AlreadyRegisteredError

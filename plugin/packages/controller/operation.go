@@ -65,7 +65,8 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	err := r.client.Get(ctx, types.NamespacedName{Name: o.Spec.PackageRepositoryName}, repository)
 	if apierrors.IsNotFound(err) {
 		return reconcile.Result{}, r.end(ctx, o, outcome{
-			reason: api.ReasonRepositoryNotFound, message: "PackageRepository " + o.Spec.PackageRepositoryName + " not found",
+			reason:  api.ReasonRepositoryNotFound,
+			message: "PackageRepository " + o.Spec.PackageRepositoryName + " not found",
 		})
 	}
 	if err != nil {
@@ -76,7 +77,8 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 	if !repository.DeletionTimestamp.IsZero() {
 		return reconcile.Result{}, r.end(ctx, o, outcome{
-			reason: api.ReasonRepositoryNotFound, message: "PackageRepository " + repository.Name + " is being deleted",
+			reason:  api.ReasonRepositoryNotFound,
+			message: "PackageRepository " + repository.Name + " is being deleted",
 		})
 	}
 	scanned, err := r.scan(ctx, repository, o.Spec.Update)
@@ -117,7 +119,10 @@ func (r *operations) begin(ctx context.Context, o *api.PackageRepositoryOperatio
 	base := o.DeepCopy()
 	o.Status.StartTime = &metav1.Time{Time: r.clock.Now()}
 	meta.SetStatusCondition(&o.Status.Conditions, metav1.Condition{
-		Type: api.ConditionCompleted, Status: metav1.ConditionFalse, Reason: "Scanning", ObservedGeneration: o.Generation,
+		Type:               api.ConditionCompleted,
+		Status:             metav1.ConditionFalse,
+		Reason:             "Scanning",
+		ObservedGeneration: o.Generation,
 	})
 	return r.write(ctx, o, base)
 }
@@ -129,7 +134,10 @@ func (r *operations) end(ctx context.Context, o *api.PackageRepositoryOperation,
 		o.Status.Packages = scanned.result.Report.DeepCopy()
 	}
 	c := metav1.Condition{
-		Type: api.ConditionProcessed, Status: metav1.ConditionTrue, Reason: api.ConditionProcessed, ObservedGeneration: o.Generation,
+		Type:               api.ConditionProcessed,
+		Status:             metav1.ConditionTrue,
+		Reason:             api.ConditionProcessed,
+		ObservedGeneration: o.Generation,
 	}
 	if scanned.reason != "" {
 		c.Status = metav1.ConditionFalse
@@ -138,7 +146,10 @@ func (r *operations) end(ctx context.Context, o *api.PackageRepositoryOperation,
 	}
 	meta.SetStatusCondition(&o.Status.Conditions, c)
 	meta.SetStatusCondition(&o.Status.Conditions, metav1.Condition{
-		Type: api.ConditionCompleted, Status: metav1.ConditionTrue, Reason: api.ConditionCompleted, ObservedGeneration: o.Generation,
+		Type:               api.ConditionCompleted,
+		Status:             metav1.ConditionTrue,
+		Reason:             api.ConditionCompleted,
+		ObservedGeneration: o.Generation,
 	})
 	return r.write(ctx, o, base)
 }
@@ -153,7 +164,9 @@ func (r *operations) write(ctx context.Context, o, base *api.PackageRepositoryOp
 
 // scan scans a repository and creates objects for new versions. The error is about this cluster.
 // Errors of the repository are in the outcome.
-func (r *operations) scan(ctx context.Context, p *api.PackageRepository, options *api.OperationOptions) (outcome, error) {
+func (r *operations) scan(
+	ctx context.Context, p *api.PackageRepository, options *api.OperationOptions,
+) (outcome, error) {
 	c, err := r.open(p.Spec.Registry)
 	if err != nil {
 		return outcome{reason: api.ReasonRegistryClientFailed, message: err.Error()}, nil
@@ -220,7 +233,9 @@ func (r *operations) listKnown(ctx context.Context, p *api.PackageRepository) (s
 }
 
 // report writes the result of the scan to the status of the repository.
-func (r *operations) report(ctx context.Context, p *api.PackageRepository, options *api.OperationOptions, scanned outcome) error {
+func (r *operations) report(
+	ctx context.Context, p *api.PackageRepository, options *api.OperationOptions, scanned outcome,
+) error {
 	full := options != nil && options.FullScan
 	if scanned.result != nil && full {
 		if err := r.recordChecksum(ctx, p); err != nil {
@@ -242,8 +257,11 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 		p.Status.PartialScanAvailable = p.Status.PartialScanAvailable || full
 	}
 	c := metav1.Condition{
-		Type: api.ConditionLastScanSucceeded, Status: metav1.ConditionTrue, Reason: api.ConditionLastScanSucceeded,
-		ObservedGeneration: p.Generation, LastTransitionTime: now,
+		Type:               api.ConditionLastScanSucceeded,
+		Status:             metav1.ConditionTrue,
+		Reason:             api.ConditionLastScanSucceeded,
+		ObservedGeneration: p.Generation,
+		LastTransitionTime: now,
 	}
 	if scanned.reason != "" {
 		c.Status = metav1.ConditionFalse
@@ -280,7 +298,9 @@ func (r *operations) recordChecksum(ctx context.Context, p *api.PackageRepositor
 
 // createResults creates and labels the objects that result from a scan. It returns the versions that can't
 // have an object in refused. The error contains only failures that a retry may fix.
-func (r *operations) createResults(ctx context.Context, p *api.PackageRepository, result scan.Result) (refused map[scan.Version]string, err error) {
+func (r *operations) createResults(
+	ctx context.Context, p *api.PackageRepository, result scan.Result,
+) (refused map[scan.Version]string, err error) {
 	var faults []error
 	refused = map[scan.Version]string{}
 	made := map[string]bool{}

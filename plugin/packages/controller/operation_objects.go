@@ -57,7 +57,11 @@ func (r *operations) makeVersion(ctx context.Context, p *api.PackageRepository, 
 			// deleted.
 			OwnerReferences: []metav1.OwnerReference{ownerReference(p)},
 		},
-		Spec: api.ApplicationPackageVersionSpec{PackageName: v.Package, PackageRepositoryName: p.Name, PackageVersion: v.Version},
+		Spec: api.ApplicationPackageVersionSpec{
+			PackageName:           v.Package,
+			PackageRepositoryName: p.Name,
+			PackageVersion:        v.Version,
+		},
 	})
 	if apierrors.IsAlreadyExists(err) {
 		return r.checkSameVersion(ctx, name, p.Name, v)

@@ -84,10 +84,16 @@ type Timing struct {
 // DefaultTiming returns the timing of Deckhouse: retries after 15 s to 2 h.
 func DefaultTiming() Timing {
 	return Timing{
-		RetryMin: 15 * time.Second, RetryMax: 2 * time.Hour,
-		StatusPause: 300 * time.Millisecond, ScanTimeout: 5 * time.Minute, Youth: 10 * time.Second,
-		Look: 4 * time.Minute, Shutdown: 30 * time.Second,
-		Lease: 15 * time.Second, Renew: 10 * time.Second, RetryLease: 2 * time.Second,
+		RetryMin:    15 * time.Second,
+		RetryMax:    2 * time.Hour,
+		StatusPause: 300 * time.Millisecond,
+		ScanTimeout: 5 * time.Minute,
+		Youth:       10 * time.Second,
+		Look:        4 * time.Minute,
+		Shutdown:    30 * time.Second,
+		Lease:       15 * time.Second,
+		Renew:       10 * time.Second,
+		RetryLease:  2 * time.Second,
 	}
 }
 

@@ -70,7 +70,10 @@ func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (re
 }
 
 func newPackage(name string) *api.ApplicationPackage {
-	return &api.ApplicationPackage{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{api.LabelHeritage: api.HeritageDeckhouse}}}
+	return &api.ApplicationPackage{ObjectMeta: metav1.ObjectMeta{
+		Name:   name,
+		Labels: map[string]string{api.LabelHeritage: api.HeritageDeckhouse},
+	}}
 }
 
 // listRepositories lists the repositories whose registry has a version of the package.
@@ -101,7 +104,11 @@ func (r *packages) listApplications(ctx context.Context, name string) ([]api.Pac
 	for i := range list.Items {
 		a := &list.Items[i]
 		all = append(all, api.PackageUser{
-			Namespace: a.Namespace, Name: a.Name, Version: a.TargetVersion(), RepositoryName: a.Spec.Repository(), Instances: []string{a.Name},
+			Namespace:      a.Namespace,
+			Name:           a.Name,
+			Version:        a.TargetVersion(),
+			RepositoryName: a.Spec.Repository(),
+			Instances:      []string{a.Name},
 		})
 	}
 	slices.SortFunc(all, func(a, b api.PackageUser) int {

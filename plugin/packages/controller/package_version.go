@@ -70,7 +70,9 @@ func (r *versions) updateFinalizer(ctx context.Context, v *api.ApplicationPackag
 }
 
 // load loads the metadata of a draft. An error is also written to the condition.
-func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.ApplicationPackageVersion, users []api.InstanceRef) error {
+func (r *versions) load(
+	ctx context.Context, request reconcile.Request, v *api.ApplicationPackageVersion, users []api.InstanceRef,
+) error {
 	base := v.DeepCopy()
 	v.Status.UsedBy = users
 	v.Status.UsedByCount = len(users)
@@ -116,8 +118,11 @@ func (r *versions) reportTooLarge(ctx context.Context, v, base *api.ApplicationP
 	v.Status.PackageMetadata = base.Status.PackageMetadata
 	v.Status.PackageSchemas = base.Status.PackageSchemas
 	meta.SetStatusCondition(&v.Status.Conditions, metav1.Condition{
-		Type: api.ConditionMetadataLoaded, Status: metav1.ConditionFalse, Reason: api.ReasonFetchingRelease, ObservedGeneration: v.Generation,
-		Message: "the descriptions, changelog and schemas are too large for a Kubernetes object",
+		Type:               api.ConditionMetadataLoaded,
+		Status:             metav1.ConditionFalse,
+		Reason:             api.ReasonFetchingRelease,
+		ObservedGeneration: v.Generation,
+		Message:            "the descriptions, changelog and schemas are too large for a Kubernetes object",
 	})
 	return r.client.Status().Patch(ctx, v, client.MergeFrom(base))
 }
@@ -126,7 +131,12 @@ func (r *versions) reportTooLarge(ctx context.Context, v, base *api.ApplicationP
 // succeeded.
 func (r *versions) fetch(ctx context.Context, v *api.ApplicationPackageVersion) error {
 	reason, err := r.loadMetadata(ctx, v)
-	c := metav1.Condition{Type: api.ConditionMetadataLoaded, Status: metav1.ConditionTrue, Reason: api.ConditionMetadataLoaded, ObservedGeneration: v.Generation}
+	c := metav1.Condition{
+		Type:               api.ConditionMetadataLoaded,
+		Status:             metav1.ConditionTrue,
+		Reason:             api.ConditionMetadataLoaded,
+		ObservedGeneration: v.Generation,
+	}
 	if err != nil {
 		c.Status = metav1.ConditionFalse
 		c.Reason = reason
@@ -149,7 +159,8 @@ func (r *versions) loadMetadata(ctx context.Context, v *api.ApplicationPackageVe
 	if err != nil {
 		return api.ReasonGetRegistryClient, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, r.limit, fmt.Errorf("repository %s didn't return the metadata within %s", repository.Name, r.limit))
+	ctx, cancel := context.WithTimeoutCause(ctx, r.limit, fmt.Errorf("repository %s didn't return the metadata within %s",
+		repository.Name, r.limit))
 	defer cancel()
 	m, err := c.Metadata(ctx, v.Spec.PackageName, v.Spec.PackageVersion)
 	if err != nil {

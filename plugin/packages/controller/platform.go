@@ -42,7 +42,8 @@ func (r *clusterInfoReconciler) readPlatform(ctx context.Context) (Platform, err
 func parsePlatform(data map[string]string) (map[string]any, error) {
 	text, found := data[PlatformKey]
 	if !found && len(data) > 0 {
-		return nil, fmt.Errorf("wanted the key %s, found %s", PlatformKey, wording.List(slices.Sorted(maps.Keys(data)), 3))
+		return nil, fmt.Errorf("wanted the key %s, found %s",
+			PlatformKey, wording.List(slices.Sorted(maps.Keys(data)), 3))
 	}
 	return yamlio.DecodeMap([]byte(text), PlatformKey, yamlio.Data)
 }

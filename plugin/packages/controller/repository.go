@@ -51,7 +51,8 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 	if controllerutil.AddFinalizer(p, api.FinalizerRepository) {
 		err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
 		if err != nil {
-			return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to PackageRepository %s: %w", p.Name, err))
+			return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to PackageRepository %s: %w",
+				p.Name, err))
 		}
 	}
 	if err := r.setPhase(ctx, p, api.PhaseActive, p.Status.Message); err != nil {
@@ -150,7 +151,9 @@ func (r *repositories) scan(ctx context.Context, name string) (reconcile.Result,
 }
 
 // createScan returns the name of the operation.
-func createScan(ctx context.Context, c client.Client, p *api.PackageRepository, now time.Time, full bool) (string, error) {
+func createScan(
+	ctx context.Context, c client.Client, p *api.PackageRepository, now time.Time, full bool,
+) (string, error) {
 	o := &api.PackageRepositoryOperation{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: p.Name + "-" + strconv.FormatInt(now.UnixMilli(), 36),
@@ -160,7 +163,9 @@ func createScan(ctx context.Context, c client.Client, p *api.PackageRepository, 
 			OwnerReferences: []metav1.OwnerReference{ownerReference(p)},
 		},
 		Spec: api.PackageRepositoryOperationSpec{
-			PackageRepositoryName: p.Name, Type: api.OperationUpdate, Update: &api.OperationOptions{FullScan: full},
+			PackageRepositoryName: p.Name,
+			Type:                  api.OperationUpdate,
+			Update:                &api.OperationOptions{FullScan: full},
 		},
 	}
 	err := c.Create(ctx, o)
@@ -171,7 +176,12 @@ func createScan(ctx context.Context, c client.Client, p *api.PackageRepository, 
 }
 
 func ownerReference(p *api.PackageRepository) metav1.OwnerReference {
-	return metav1.OwnerReference{APIVersion: api.GroupVersion().String(), Kind: api.KindPackageRepository, Name: p.Name, UID: p.UID}
+	return metav1.OwnerReference{
+		APIVersion: api.GroupVersion().String(),
+		Kind:       api.KindPackageRepository,
+		Name:       p.Name,
+		UID:        p.UID,
+	}
 }
 
 // listOperations lists the operations of a repository, newest first.
@@ -246,7 +256,8 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 	message := fmt.Sprintf("deleting %d versions", len(list.Items))
 	if len(used) > 0 {
 		slices.Sort(used)
-		message = fmt.Sprintf("Applications still use versions from this repository: %s", wording.List(slices.Compact(used), 5))
+		message = fmt.Sprintf("Applications still use versions from this repository: %s",
+			wording.List(slices.Compact(used), 5))
 	}
 	return r.setPhase(ctx, p, api.PhaseTerminating, message)
 }

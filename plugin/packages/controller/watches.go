@@ -45,18 +45,47 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 	c := m.GetClient()
 	o.Changes.pause = o.Timing.StatusPause
 	o.Quota.reader = c
-	l.apps = &applications{client: c, uncached: m.GetAPIReader(), runtime: o.Runtime, store: o.Store, gauge: gauge, quota: o.Quota, findInstalled: o.FindInstalled, masker: o.Masker, clock: o.Clock, log: o.Log}
+	l.apps = &applications{
+		client:        c,
+		uncached:      m.GetAPIReader(),
+		runtime:       o.Runtime,
+		store:         o.Store,
+		gauge:         gauge,
+		quota:         o.Quota,
+		findInstalled: o.FindInstalled,
+		masker:        o.Masker,
+		clock:         o.Clock,
+		log:           o.Log,
+	}
 	l.clusterInfo = &clusterInfoReconciler{
-		client: c, discovery: asked, runtime: o.Runtime, platform: o.PlatformVersion, namespace: o.SystemNamespace,
-		every: o.Timing.Look, forgetKinds: o.ForgetKinds, log: o.Log,
+		client:      c,
+		discovery:   asked,
+		runtime:     o.Runtime,
+		platform:    o.PlatformVersion,
+		namespace:   o.SystemNamespace,
+		every:       o.Timing.Look,
+		forgetKinds: o.ForgetKinds,
+		log:         o.Log,
 	}
 	return errors.Join(
 		watchApplications(m, o, l.apps),
-		watchVersions(m, o, &versions{client: c, open: o.Open, gate: newWorkerLimit(workersOfOne), limit: o.Timing.ScanTimeout, log: o.Log}),
+		watchVersions(m, o, &versions{
+			client: c,
+			open:   o.Open,
+			gate:   newWorkerLimit(workersOfOne),
+			limit:  o.Timing.ScanTimeout,
+			log:    o.Log,
+		}),
 		watchPackages(m, &packages{client: c, clock: o.Clock, timing: o.Timing}),
 		watchRepositories(m, &repositories{client: c, reader: m.GetAPIReader(), clock: o.Clock, timing: o.Timing}),
 		watchOperations(m, o, &operations{
-			client: c, reader: m.GetAPIReader(), open: o.Open, gate: newWorkerLimit(1), clock: o.Clock, timing: o.Timing, log: o.Log,
+			client: c,
+			reader: m.GetAPIReader(),
+			open:   o.Open,
+			gate:   newWorkerLimit(1),
+			clock:  o.Clock,
+			timing: o.Timing,
+			log:    o.Log,
 		}),
 		watchClusterInfo(m, l.clusterInfo),
 	)
@@ -66,8 +95,9 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 func (o Options) controllerOptions(concurrent int) controller.Options {
 	unnamed := true
 	return controller.Options{
-		MaxConcurrentReconciles: concurrent, SkipNameValidation: &unnamed,
-		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](o.Timing.RetryMin, o.Timing.RetryMax),
+		MaxConcurrentReconciles: concurrent,
+		SkipNameValidation:      &unnamed,
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](o.Timing.RetryMin, o.Timing.RetryMax),
 	}
 }
 
@@ -192,13 +222,17 @@ func haveUsersChanged(before, after client.Object) bool {
 func haveLabelsChanged(before, after client.Object) bool {
 	a := before.GetLabels()
 	b := after.GetLabels()
-	return a[api.LabelExistInRegistry] != b[api.LabelExistInRegistry] || before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
+	return a[api.LabelExistInRegistry] != b[api.LabelExistInRegistry] ||
+		before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
 }
 
 func hasUsageChanged(before, after client.Object) bool {
 	a, isApplication := before.(*api.Application)
 	b, isToo := after.(*api.Application)
-	return !isApplication || !isToo || a.Spec.PackageName != b.Spec.PackageName || !slices.Equal(indexByVersions(a), indexByVersions(b))
+	return !isApplication ||
+		!isToo ||
+		a.Spec.PackageName != b.Spec.PackageName ||
+		!slices.Equal(indexByVersions(a), indexByVersions(b))
 }
 
 // toNames enqueues cluster-scoped objects by name.
@@ -221,7 +255,10 @@ func applicationsBy(c client.Client, field string, key func(client.Object) strin
 		}
 		var all []reconcile.Request
 		for _, u := range users {
-			all = append(all, reconcile.Request{NamespacedName: types.NamespacedName{Namespace: u.Namespace, Name: u.Name}})
+			all = append(all, reconcile.Request{NamespacedName: types.NamespacedName{
+				Namespace: u.Namespace,
+				Name:      u.Name,
+			}})
 		}
 		return all
 	})

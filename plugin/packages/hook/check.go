@@ -16,7 +16,9 @@ import (
 // prints its verdict to standard error. CheckSettings reads that verdict whatever the exit code
 // is, since a program also exits with code 1 for valid settings with warnings. CheckSettings
 // returns an error if the program fails without a verdict.
-func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string]any) (validation output.Validation, err error) {
+func (r *Runner) CheckSettings(
+	ctx context.Context, c Check, settings map[string]any,
+) (validation output.Validation, err error) {
 	const doing = "hook check"
 	limits := r.Limits.orDefault()
 	f, err := newFiles(r.TempDir, limits.File)
@@ -28,10 +30,15 @@ func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string
 		return validation, &Error{Hook: c.File, Doing: doing, Err: err}
 	}
 	ran, err := process.Run(ctx, process.Command{
-		Path: c.Path, Args: []string{"hook", "check"}, Dir: filepath.Dir(c.Path),
+		Path:      c.Path,
+		Args:      []string{"hook", "check"},
+		Dir:       filepath.Dir(c.Path),
 		Env:       mergeEnvironments(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(checkFile)),
-		TimeLimit: limits.Load, Grace: limits.Grace, MaxOutput: limits.Output,
-		Memory: limits.Memory, Owner: r.Instance.Namespace,
+		TimeLimit: limits.Load,
+		Grace:     limits.Grace,
+		MaxOutput: limits.Output,
+		Memory:    limits.Memory,
+		Owner:     r.Instance.Namespace,
 	})
 	var exit *process.ExitError
 	if err != nil && !errors.As(err, &exit) {

@@ -45,8 +45,10 @@ func (h *Hook) contexts(ctx context.Context, triggers []Trigger, source Source) 
 		return nil, errors.New("the run has no trigger")
 	}
 	c := &contexts{
-		hook: h, triggers: h.compact(triggers),
-		snapshots: map[string]snapshot.Snapshot{}, encoded: map[string]json.RawMessage{},
+		hook:      h,
+		triggers:  h.compact(triggers),
+		snapshots: map[string]snapshot.Snapshot{},
+		encoded:   map[string]json.RawMessage{},
 	}
 	var names []string
 	for _, t := range c.triggers {
@@ -127,7 +129,9 @@ func (c *contexts) write(w io.Writer) error {
 	_, _ = out.WriteString("[")
 	all := slices.Clone(c.recorded)
 	for _, t := range c.triggers {
-		all = append(all, c.fields(t, func(name string) any { return c.encoded[name] }, func(_ string, e snapshot.Entry) map[string]any { return e.Fields() }))
+		all = append(all, c.fields(t, func(name string) any {
+			return c.encoded[name]
+		}, func(_ string, e snapshot.Entry) map[string]any { return e.Fields() }))
 	}
 	for i, fields := range all {
 		data, err := object.EncodeJSON(fields)
@@ -144,7 +148,9 @@ func (c *contexts) write(w io.Writer) error {
 
 // fields returns the fields of one binding context. list returns a snapshot, and entry the
 // object of an event.
-func (c *contexts) fields(t Trigger, list func(name string) any, entry func(name string, e snapshot.Entry) map[string]any) map[string]any {
+func (c *contexts) fields(
+	t Trigger, list func(name string) any, entry func(name string, e snapshot.Entry) map[string]any,
+) map[string]any {
 	fields := map[string]any{"binding": t.String()}
 	if names, with := c.hook.snapshotsOf(t); with {
 		all := make(map[string]any, len(names))

@@ -173,7 +173,10 @@ func (f *finder) file(file, full string, entry fs.DirEntry) error {
 	switch {
 	case info.IsDir():
 		f.skip(file, "link to a directory")
-		f.warnings = append(f.warnings, yamlio.Finding{File: file, Text: "is a link to a directory, which isn't followed, so hooks in it are ignored"})
+		f.warnings = append(f.warnings, yamlio.Finding{
+			File: file,
+			Text: "is a link to a directory, which isn't followed, so hooks in it are ignored",
+		})
 		return nil
 	case !info.Mode().IsRegular():
 		f.fail(file, "wanted a file, found a "+kindOf(info.Mode()))
@@ -188,7 +191,10 @@ func (f *finder) regular(file, full string, info fs.FileInfo) error {
 	if info.Mode().Perm()&0o111 == 0 {
 		f.skip(file, "not executable")
 		if err == nil && (script || isProgram(start)) {
-			f.warnings = append(f.warnings, yamlio.Finding{File: file, Text: "looks like a hook but is not executable, so it is ignored (use chmod +x)"})
+			f.warnings = append(f.warnings, yamlio.Finding{
+				File: file,
+				Text: "looks like a hook but is not executable, so it is ignored (use chmod +x)",
+			})
 		}
 		return nil
 	}

@@ -36,7 +36,11 @@ func (l Limits) orDefault() Limits {
 // DefaultLimits returns the limits that apply unless the user sets others.
 func DefaultLimits() Limits {
 	return Limits{
-		Run: 10 * time.Minute, Load: 30 * time.Second, Grace: 5 * time.Second,
-		Output: 256 << 10, Config: 1 << 20, File: 32 << 20,
+		Run:    10 * time.Minute,
+		Load:   30 * time.Second,
+		Grace:  5 * time.Second,
+		Output: 256 << 10,
+		Config: 1 << 20,
+		File:   32 << 20,
 	}
 }

@@ -201,8 +201,14 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 	}
 	for i, b := range batch.Hooks {
 		set.Hooks = append(set.Hooks, &Hook{
-			ID: batchID(c.file, b.Name, i), Kind: Batch, File: c.file, Path: c.path, Name: b.Name, Index: i,
-			Config: b.Config, args: []string{"hook", "run", strconv.Itoa(i)},
+			ID:     batchID(c.file, b.Name, i),
+			Kind:   Batch,
+			File:   c.file,
+			Path:   c.path,
+			Name:   b.Name,
+			Index:  i,
+			Config: b.Config,
+			args:   []string{"hook", "run", strconv.Itoa(i)},
 		})
 	}
 	if batch.SettingsCheck {
@@ -211,8 +217,14 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 	r := batch.Readiness
 	if r != nil {
 		set.Ready = append(set.Ready, &Hook{
-			ID: c.file + ":ready", Kind: Batch, File: c.file, Path: c.path, Name: r.Name,
-			Config: withDefaultSchedule(r.Config), args: []string{"hook", "ready"}, ready: true,
+			ID:     c.file + ":ready",
+			Kind:   Batch,
+			File:   c.file,
+			Path:   c.path,
+			Name:   r.Name,
+			Config: withDefaultSchedule(r.Config),
+			args:   []string{"hook", "ready"},
+			ready:  true,
 		})
 	}
 	set.warn(c.file, warnings)
@@ -250,10 +262,15 @@ func (l Loader) query(ctx context.Context, c candidate, args ...string) ([]byte,
 	doing := strings.Join(args, " ")
 	limits := l.Limits.orDefault()
 	result, err := process.Run(ctx, process.Command{
-		Path: c.path, Args: args, Dir: filepath.Dir(c.path),
+		Path:      c.path,
+		Args:      args,
+		Dir:       filepath.Dir(c.path),
 		Env:       mergeEnvironments(l.Env, identityEnv(l.Instance, l.LogLevel)),
-		TimeLimit: limits.Load, Grace: limits.Grace, MaxOutput: limits.Config,
-		Memory: limits.Memory, Owner: l.Instance.Namespace,
+		TimeLimit: limits.Load,
+		Grace:     limits.Grace,
+		MaxOutput: limits.Config,
+		Memory:    limits.Memory,
+		Owner:     l.Instance.Namespace,
 	})
 	if err != nil {
 		return nil, &Error{Hook: c.file, Doing: doing, Err: err, Stderr: lastLines(result)}

@@ -58,7 +58,8 @@ func (p *Pace) wait(ctx context.Context, h *Hook, triggers []Trigger) error {
 		return nil
 	case <-ctx.Done():
 		reserved.CancelAt(p.clock().Now())
-		return fmt.Errorf("delayed by settings.executionMinInterval (%s): %w", h.Config.Settings.MinInterval, context.Cause(ctx))
+		return fmt.Errorf("delayed by settings.executionMinInterval (%s): %w",
+			h.Config.Settings.MinInterval, context.Cause(ctx))
 	}
 }
 

@@ -155,7 +155,9 @@ func (r *Runner) prepare(f *files, input *contexts, q Request) error {
 	)
 }
 
-func (r *Runner) process(ctx context.Context, q Request, f *files, input *contexts, lines *stream) (process.Result, error) {
+func (r *Runner) process(
+	ctx context.Context, q Request, f *files, input *contexts, lines *stream,
+) (process.Result, error) {
 	h := q.Hook
 	limits := r.Limits.orDefault()
 	under := &Running{Hook: h.ID, Doing: Doing(q.Triggers), Since: r.now()}
@@ -165,11 +167,18 @@ func (r *Runner) process(ctx context.Context, q Request, f *files, input *contex
 	stderr := &lineWriter{to: lines, name: "stderr"}
 	defer func() { stdout.end(r.now()); stderr.end(r.now()) }()
 	return process.Run(ctx, process.Command{
-		Path: h.Path, Args: h.args, Dir: filepath.Dir(h.Path),
-		Env:       mergeEnvironments(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(variables...)),
-		TimeLimit: limits.Run, Grace: limits.Grace, MaxOutput: limits.Output,
-		Memory: limits.Memory, Owner: r.Instance.Namespace,
-		Stdout: stdout, Stderr: stderr, WatchEvery: lineDelay / 2,
+		Path:       h.Path,
+		Args:       h.args,
+		Dir:        filepath.Dir(h.Path),
+		Env:        mergeEnvironments(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(variables...)),
+		TimeLimit:  limits.Run,
+		Grace:      limits.Grace,
+		MaxOutput:  limits.Output,
+		Memory:     limits.Memory,
+		Owner:      r.Instance.Namespace,
+		Stdout:     stdout,
+		Stderr:     stderr,
+		WatchEvery: lineDelay / 2,
 		Watch: func() error {
 			if q.Output != nil && lines.due() {
 				// Lines are held back while a file is incomplete, because the file may hold a secret.

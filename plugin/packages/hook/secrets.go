@@ -58,7 +58,9 @@ func (q Request) secrets(masker mask.Masker, input *contexts, written Result) []
 // Contexts returns the binding contexts of the run, as the hook read them. hide replaces the
 // fields of each object. The result is nil if the hook didn't start, or if its snapshots
 // have more than limit bytes.
-func (r Result) Contexts(limit int, hide func(binding string, fields map[string]any, ofSecret bool) map[string]any) []any {
+func (r Result) Contexts(
+	limit int, hide func(binding string, fields map[string]any, ofSecret bool) map[string]any,
+) []any {
 	c := r.input
 	if c == nil {
 		return nil

@@ -74,7 +74,11 @@ func (s *stream) take(scrub func(string) string, early bool) []Line {
 	}
 	lines := slices.Clone(s.waiting[:n])
 	if s.dropped > 0 {
-		lines = slices.Insert(lines, 0, Line{Time: s.since, Stream: "stderr", Text: fmt.Sprintf("(%d lines are omitted)", s.dropped)})
+		lines = slices.Insert(lines, 0, Line{
+			Time:   s.since,
+			Stream: "stderr",
+			Text:   fmt.Sprintf("(%d lines are omitted)", s.dropped),
+		})
 	}
 	s.waiting = s.waiting[n:]
 	s.dropped = 0

@@ -79,7 +79,9 @@ func readDeployment(d *appsv1.Deployment) Options {
 	for _, s := range pod.Spec.ImagePullSecrets {
 		o.PullSecrets = append(o.PullSecrets, s.Name)
 	}
-	at := max(slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == containerName }), 0)
+	at := max(slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+		return c.Name == containerName
+	}), 0)
 	container := pod.Spec.Containers[at]
 	o.Image = container.Image
 	o.Requests = toTexts(container.Resources.Requests)
@@ -127,7 +129,9 @@ func readRights(ctx context.Context, c *cluster.Client) (Rights, error) {
 }
 
 // get returns nil if the object or its kind doesn't exist.
-func get(ctx context.Context, c *cluster.Client, kind schema.GroupKind, namespace, name string) (*unstructured.Unstructured, error) {
+func get(
+	ctx context.Context, c *cluster.Client, kind schema.GroupKind, namespace, name string,
+) (*unstructured.Unstructured, error) {
 	var live *unstructured.Unstructured
 	m, err := c.Mapping(ctx, kind, "v1")
 	if err == nil {

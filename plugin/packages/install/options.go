@@ -113,11 +113,18 @@ type Options struct {
 // DefaultOptions returns the default options for a version of this program.
 func DefaultOptions(version string) Options {
 	return Options{
-		Namespace: controller.DefaultSystemNamespace, CreateNamespace: true, Image: DefaultImage(version), Replicas: 1, Rights: RightsCommon,
-		Webhook: true, Protect: true, FixedUser: true,
+		Namespace:       controller.DefaultSystemNamespace,
+		CreateNamespace: true,
+		Image:           DefaultImage(version),
+		Replicas:        1,
+		Rights:          RightsCommon,
+		Webhook:         true,
+		Protect:         true,
+		FixedUser:       true,
 		// An idle controller uses 60 MiB, and 150 KiB more for each application. Hooks run in
 		// the same container.
-		Requests: map[string]string{"cpu": "50m", "memory": "128Mi"}, Limits: map[string]string{"memory": "1Gi"},
+		Requests: map[string]string{"cpu": "50m", "memory": "128Mi"},
+		Limits:   map[string]string{"memory": "1Gi"},
 	}
 }
 

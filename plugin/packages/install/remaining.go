@@ -64,7 +64,9 @@ func FindRemaining(ctx context.Context, c *cluster.Client) (Remaining, error) {
 	return left, nil
 }
 
-func listKind(ctx context.Context, c *cluster.Client, kind string, o cluster.ListOptions) (cluster.Mapping, []*unstructured.Unstructured, error) {
+func listKind(
+	ctx context.Context, c *cluster.Client, kind string, o cluster.ListOptions,
+) (cluster.Mapping, []*unstructured.Unstructured, error) {
 	m, err := c.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: kind}, api.Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
@@ -111,7 +113,10 @@ func removeFinalizers(ctx context.Context, c *cluster.Client, m cluster.Mapping,
 	}
 	// resourceVersion prevents the patch from removing a finalizer that another client adds in
 	// the meantime.
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"finalizers": kept, "resourceVersion": u.GetResourceVersion()}})
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
+		"finalizers":      kept,
+		"resourceVersion": u.GetResourceVersion(),
+	}})
 	if err != nil {
 		return err
 	}
@@ -157,8 +162,9 @@ func AwaitStop(ctx context.Context, c *cluster.Client, namespace string) error {
 // the installation didn't create.
 func ForgetLeader(ctx context.Context, c *cluster.Client, namespace string) error {
 	m := cluster.Mapping{
-		GVK: schema.GroupVersionKind{Group: "coordination.k8s.io", Version: "v1", Kind: "Lease"},
-		GVR: schema.GroupVersionResource{Group: "coordination.k8s.io", Version: "v1", Resource: "leases"}, Namespaced: true,
+		GVK:        schema.GroupVersionKind{Group: "coordination.k8s.io", Version: "v1", Kind: "Lease"},
+		GVR:        schema.GroupVersionResource{Group: "coordination.k8s.io", Version: "v1", Resource: "leases"},
+		Namespaced: true,
 	}
 	err := c.Delete(ctx, m, namespace, controller.LeaseName, cluster.DeleteOptions{})
 	if apierrors.IsNotFound(err) {
@@ -172,7 +178,9 @@ func ForgetLeader(ctx context.Context, c *cluster.Client, namespace string) erro
 // Applications.
 func ForgetReleases(ctx context.Context, c *cluster.Client, namespace string) error {
 	m := cluster.Mapping{
-		GVK: schema.GroupVersionKind{Version: "v1", Kind: "Secret"}, GVR: schema.GroupVersionResource{Version: "v1", Resource: "secrets"}, Namespaced: true,
+		GVK:        schema.GroupVersionKind{Version: "v1", Kind: "Secret"},
+		GVR:        schema.GroupVersionResource{Version: "v1", Resource: "secrets"},
+		Namespaced: true,
 	}
 	err := c.Delete(ctx, m, namespace, release.IndexName, cluster.DeleteOptions{})
 	if apierrors.IsNotFound(err) {

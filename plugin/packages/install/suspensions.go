@@ -31,7 +31,9 @@ type Suspension struct {
 
 // FindSuspensions returns the applications whose requirements are unmet after a change of the facts.
 // change gets the modules of the cluster. Versions that it doesn't set are unknown, and suspend nothing.
-func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*controller.ClusterInfo)) ([]Suspension, error) {
+func FindSuspensions(
+	ctx context.Context, c *cluster.Client, change func(*controller.ClusterInfo),
+) ([]Suspension, error) {
 	apps, err := listTyped[api.Application](ctx, c, api.KindApplication)
 	if err != nil {
 		return nil, err
@@ -52,7 +54,10 @@ func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*contro
 	var out []Suspension
 	for i := range apps {
 		app := &apps[i]
-		s := Suspension{Application: api.InstanceName(app.Namespace, app.Name), Reason: findReason(app, versions, clusterInfo)}
+		s := Suspension{
+			Application: api.InstanceName(app.Namespace, app.Name),
+			Reason:      findReason(app, versions, clusterInfo),
+		}
 		if s.Reason == "" {
 			continue
 		}
@@ -67,7 +72,9 @@ func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*contro
 
 // findReason returns the requirement that would suspend an application, or "". During an upgrade the
 // controller checks the new version.
-func findReason(app *api.Application, versions []api.ApplicationPackageVersion, clusterInfo controller.ClusterInfo) string {
+func findReason(
+	app *api.Application, versions []api.ApplicationPackageVersion, clusterInfo controller.ClusterInfo,
+) string {
 	installed := meta.FindStatusCondition(app.Status.Conditions, status.ExternalInstalled)
 	if installed == nil || installed.Reason == status.ExternalRequirementsUnmet {
 		return "" // it has no objects
@@ -109,7 +116,9 @@ func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releas
 
 // isOwnedByStatefulSet reports whether a claim goes with a StatefulSet of the release. An owner that
 // can't be read counts as one.
-func isOwnedByStatefulSet(ctx context.Context, c *cluster.Client, claim *unstructured.Unstructured, releaseName string) bool {
+func isOwnedByStatefulSet(
+	ctx context.Context, c *cluster.Client, claim *unstructured.Unstructured, releaseName string,
+) bool {
 	for _, owner := range claim.GetOwnerReferences() {
 		if owner.Kind != kinds.StatefulSet.Kind {
 			continue

@@ -75,7 +75,10 @@ func deployment(o Options) Object {
 				"replicas": int64(o.Replicas),
 				"selector": map[string]any{"matchLabels": selector()},
 				// If a new Pod doesn't become ready, the old one keeps running.
-				"strategy": map[string]any{"type": "RollingUpdate", "rollingUpdate": map[string]any{"maxSurge": int64(1), "maxUnavailable": int64(0)}},
+				"strategy": map[string]any{
+					"type":          "RollingUpdate",
+					"rollingUpdate": map[string]any{"maxSurge": int64(1), "maxUnavailable": int64(0)},
+				},
 				"template": map[string]any{"metadata": meta, "spec": pod(o)},
 			},
 		},

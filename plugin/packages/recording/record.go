@@ -32,7 +32,11 @@ type Run struct {
 func (r Run) Record() report.RecordedRun {
 	m := r.Result.Masker.With(r.Result.Secrets...)
 	hideValues := func(values map[string]any) map[string]any { return mask.ScrubValue(m, r.Schemas.Mask(values)) }
-	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: r.tail(r.Result.Stdout), Stderr: r.tail(r.Result.Stderr)}
+	result := report.RunResult{
+		ExitCode: exitCode(r.Err),
+		Stdout:   r.tail(r.Result.Stdout),
+		Stderr:   r.tail(r.Result.Stderr),
+	}
 	var failed *hook.Error
 	if errors.As(r.Err, &failed) {
 		result.Error = m.Scrub(failed.Err.Error())
@@ -47,8 +51,11 @@ func (r Run) Record() report.RecordedRun {
 		result.Operations = append(result.Operations, mask.ScrubValue(m, r.describeOperation(o)))
 	}
 	return report.RecordedRun{
-		Hook: r.Request.Hook.ID, Binding: hook.Doing(r.Request.Triggers), Took: r.Result.Took.Round(time.Millisecond).String(),
-		Input: r.input(m, hideValues), Result: result,
+		Hook:    r.Request.Hook.ID,
+		Binding: hook.Doing(r.Request.Triggers),
+		Took:    r.Result.Took.Round(time.Millisecond).String(),
+		Input:   r.input(m, hideValues),
+		Result:  result,
 	}
 }
 

@@ -37,11 +37,16 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 		return nil, context.Cause(ctx)
 	}
 	if err == nil {
-		_, err = result.Take(ctx, hook.Effects{Values: q.Values, Objects: discardSink{}, CheckValues: r.check(ctx, q.Values)})
+		_, err = result.Take(ctx, hook.Effects{
+			Values:      q.Values,
+			Objects:     discardSink{},
+			CheckValues: r.check(ctx, q.Values),
+		})
 	}
 	replay := &report.Replay{
-		Recorded: run, Replayed: Run{q, result, err, r.Schemas}.Record().Result,
-		Given: slices.Sorted(maps.Keys(report.Leaves(r.Values))),
+		Recorded: run,
+		Replayed: Run{q, result, err, r.Schemas}.Record().Result,
+		Given:    slices.Sorted(maps.Keys(report.Leaves(r.Values))),
 	}
 	replay.StandIns = slice.Filter(run.Input.StandIns, func(path string) bool {
 		where, path, _ := strings.Cut(path, ".")
@@ -59,7 +64,8 @@ func (r Replayer) request(run report.RecordedRun) (hook.Request, error) {
 	case at < 0:
 		return hook.Request{}, fmt.Errorf("the package has no hook %s: use --bundle to select the package's sources", run.Hook)
 	case run.Input == nil:
-		return hook.Request{}, fmt.Errorf(`the input of run %d wasn't recorded: the hook didn't start, or its input was larger than 1 MiB. Use "packages snapshots" and "packages hooks run"`, run.Number)
+		return hook.Request{}, fmt.Errorf(`the input of run %d wasn't recorded: the hook didn't start, or its input was larger than 1 MiB. Use "packages snapshots" and "packages hooks run"`,
+			run.Number)
 	}
 	// Decoding again gives numbers the types that they have in a controller.
 	in, err := object.DecodeJSON([]byte(report.ValueText(run.Input)))
@@ -71,8 +77,11 @@ func (r Replayer) request(run report.RecordedRun) (hook.Request, error) {
 	given := maps.Clone(r.Values)
 	maps.DeleteFunc(given, func(key string, _ any) bool { return settings[key] == nil })
 	return hook.Request{
-		Hook: all[at], Contexts: run.Input.Contexts, Output: r.Output,
-		Settings: values.Merge(settings, given), Values: values.Merge(recorded, r.Values),
+		Hook:     all[at],
+		Contexts: run.Input.Contexts,
+		Output:   r.Output,
+		Settings: values.Merge(settings, given),
+		Values:   values.Merge(recorded, r.Values),
 		// Masking the stand-in makes the output comparable with the recorded output.
 		Secrets: func(of map[string]any) []any { return append(r.Schemas.Secrets(of), standIn) },
 	}, nil

@@ -37,7 +37,9 @@ type arranged struct {
 
 // arrange reads the annotations of all objects and sets their namespaces. Objects that
 // belong to the release get its annotations. The error lists all faults at once.
-func (s *Service) arrange(ctx context.Context, id identity, objects []object.Object, hooks []helm.Hook) (arranged, error) {
+func (s *Service) arrange(
+	ctx context.Context, id identity, objects []object.Object, hooks []helm.Hook,
+) (arranged, error) {
 	var out arranged
 	var faults []error
 	add := func(o object.Object, rules nelm.Rules, hook *helm.Hook, err error) {

@@ -33,7 +33,9 @@ func (s *Service) HasClaims(ctx context.Context, namespace, instance string) (bo
 		_, hasTemplates, _ := unstructured.NestedFieldNoCopy(o.Body, "spec", "volumeClaimTemplates")
 		return o.Ref().Kind == claimKind || hasTemplates
 	}
-	return slices.ContainsFunc(possiblyLive(r.revisions), func(v *Revision) bool { return slices.ContainsFunc(v.Objects, isClaim) }), nil
+	return slices.ContainsFunc(possiblyLive(r.revisions), func(v *Revision) bool {
+		return slices.ContainsFunc(v.Objects, isClaim)
+	}), nil
 }
 
 // checkAPIs refuses an unattended upgrade whose objects rest on a guess. The retry finds out when the API is back.
@@ -65,7 +67,8 @@ func (u *upgrade) spareData(st *stage) {
 		case hooks[o.Ref] && (o.Op != plan.OpReplace || len(claims) == 0):
 			return false
 		case o.Op == plan.OpDelete && apis != "":
-			u.warn([]string{fmt.Sprintf("%s is kept, because the templates check for %s, which doesn't answer", o.Ref.Brief(), apis)})
+			u.warn([]string{fmt.Sprintf("%s is kept, because the templates check for %s, which doesn't answer",
+				o.Ref.Brief(), apis)})
 		case o.Op != plan.OpUpdate && slices.ContainsFunc(claims, isKept):
 			u.keptClaims = append(u.keptClaims, claims...)
 		default:
@@ -81,7 +84,9 @@ func (u *upgrade) spareData(st *stage) {
 
 func (u *upgrade) findRecorded(ref object.Ref) (newest object.Object) {
 	for _, r := range possiblyLive(u.record.revisions) {
-		i := slices.IndexFunc(r.Objects, func(o object.Object) bool { return o.Name() == ref.Name && o.Ref().GroupKind() == ref.GroupKind() })
+		i := slices.IndexFunc(r.Objects, func(o object.Object) bool {
+			return o.Name() == ref.Name && o.Ref().GroupKind() == ref.GroupKind()
+		})
 		if i >= 0 {
 			newest = r.Objects[i]
 		}
@@ -104,7 +109,8 @@ func (u *upgrade) isDeleted(ctx context.Context, claim string) bool {
 }
 
 func (u *upgrade) describeKept(claim string) string {
-	return fmt.Sprintf("%s %s/%s is kept, because an unattended update deletes no data. If you don't need it, delete it during maintenance", claimKind, u.Namespace, claim)
+	return fmt.Sprintf("%s %s/%s is kept, because an unattended update deletes no data. If you don't need it, delete it during maintenance",
+		claimKind, u.Namespace, claim)
 }
 
 // listKeptClaims describes the kept claims of a revision, unless they are known to be deleted.
@@ -122,9 +128,18 @@ func (u *upgrade) announceClaims(ctx context.Context, revision int) {
 	announce := func(reason, message string) {
 		now := u.clock().Now().UTC().Format(time.RFC3339)
 		_, err := u.Cluster.Create(ctx, newCoreMapping("Event"), map[string]any{
-			"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"namespace": u.Namespace, "name": u.Instance + "." + rand.String(16)},
-			"involvedObject": map[string]any{"apiVersion": api.GroupVersion().String(), "kind": api.KindApplication, "namespace": u.Namespace, "name": u.Instance, "uid": string(u.UID)},
-			"type":           "Warning", "reason": reason, "message": message, "firstTimestamp": now, "lastTimestamp": now, "source": map[string]any{"component": api.ControllerName},
+			"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{
+				"namespace": u.Namespace,
+				"name":      u.Instance + "." + rand.String(16),
+			},
+			"involvedObject": map[string]any{
+				"apiVersion": api.GroupVersion().String(),
+				"kind":       api.KindApplication,
+				"namespace":  u.Namespace,
+				"name":       u.Instance,
+				"uid":        string(u.UID),
+			},
+			"type": "Warning", "reason": reason, "message": message, "firstTimestamp": now, "lastTimestamp": now, "source": map[string]any{"component": api.ControllerName},
 		}, cluster.WriteOptions{})
 		if err != nil {
 			u.warn([]string{fmt.Sprintf("%s. The event can't be created: %v", message, err)})
@@ -134,6 +149,7 @@ func (u *upgrade) announceClaims(ctx context.Context, revision int) {
 		announce("ClaimKept", u.describeKept(claim))
 	}
 	for _, claim := range u.deletedClaims {
-		announce("DeletingClaim", fmt.Sprintf("revision %d (%s) deletes %s %s/%s", revision, u.Version, claimKind, u.Namespace, claim))
+		announce("DeletingClaim", fmt.Sprintf("revision %d (%s) deletes %s %s/%s",
+			revision, u.Version, claimKind, u.Namespace, claim))
 	}
 }

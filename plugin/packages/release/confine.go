@@ -65,7 +65,8 @@ func (r *record) dropOutside(ctx context.Context, one *Revision) error {
 	one.Objects = slices.DeleteFunc(one.Objects, leaves)
 	one.Hooks = slices.DeleteFunc(one.Hooks, func(h helm.Hook) bool { return leaves(h.Object) })
 	if len(outside) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d lists objects outside of namespace %s, which are left alone: %s", one.Number, r.id.namespace, joinRefs(outside, maxIgnoredNames)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d lists objects outside of namespace %s, which are left alone: %s",
+			one.Number, r.id.namespace, joinRefs(outside, maxIgnoredNames)))
 	}
 	return mappingErr
 }
@@ -85,7 +86,8 @@ func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 		return err
 	}
 	if len(unlisted) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and the controller may not list these kinds, so their objects are left alone: %s", one.Number, strings.Join(unlisted, ", ")))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and the controller may not list these kinds, so their objects are left alone: %s",
+			one.Number, strings.Join(unlisted, ", ")))
 	}
 	var foreign []object.Ref
 	one.Objects = slices.DeleteFunc(one.Objects, func(o object.Object) bool {
@@ -98,7 +100,8 @@ func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 		return !there || !r.id.has(u)
 	})
 	if len(foreign) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and lists objects without the release's annotations, which are left alone: %s", one.Number, joinRefs(foreign, maxIgnoredNames)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and lists objects without the release's annotations, which are left alone: %s",
+			one.Number, joinRefs(foreign, maxIgnoredNames)))
 	}
 	return nil
 }
@@ -109,7 +112,9 @@ func (r *record) byMarks(ctx context.Context, one *Revision) error {
 	if err != nil {
 		return err
 	}
-	live, _, err := r.listLive(ctx, slices.DeleteFunc(kinds, func(m cluster.Mapping) bool { return !m.Namespaced || !m.Can("list") || !m.Can("delete") }))
+	live, _, err := r.listLive(ctx, slices.DeleteFunc(kinds, func(m cluster.Mapping) bool {
+		return !m.Namespaced || !m.Can("list") || !m.Can("delete")
+	}))
 	if err != nil {
 		return err
 	}
@@ -118,7 +123,9 @@ func (r *record) byMarks(ctx context.Context, one *Revision) error {
 			one.Objects = append(one.Objects, object.Object{Body: u.Object})
 		}
 	}
-	slices.SortFunc(one.Objects, func(a, b object.Object) int { return strings.Compare(a.Ref().String(), b.Ref().String()) })
+	slices.SortFunc(one.Objects, func(a, b object.Object) int {
+		return strings.Compare(a.Ref().String(), b.Ref().String())
+	})
 	r.warnings = append(r.warnings, fmt.Sprintf(
 		"revision %d of the release is missing: it was deleted or changed, or the controller was killed before it wrote it. The %d live objects with the release's annotations are used instead", one.Number, len(one.Objects)))
 	return nil
@@ -126,12 +133,17 @@ func (r *record) byMarks(ctx context.Context, one *Revision) error {
 
 // listLive returns the metadata of all objects of the given kinds in the namespace. unlisted
 // are kinds that can't be listed.
-func (r *record) listLive(ctx context.Context, kinds []cluster.Mapping) (out map[object.Ref]*unstructured.Unstructured, unlisted []string, err error) {
+func (r *record) listLive(
+	ctx context.Context, kinds []cluster.Mapping,
+) (out map[object.Ref]*unstructured.Unstructured, unlisted []string, err error) {
 	out = map[object.Ref]*unstructured.Unstructured{}
 	for _, m := range kinds {
 		list, err := r.cluster.List(ctx, m, cluster.ListOptions{Namespace: r.id.namespace, MetadataOnly: true})
 		var unserved *cluster.ErrNoKind // its definition was deleted in the meantime
-		cannotList := errors.As(err, &unserved) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsMethodNotSupported(err)
+		cannotList := errors.As(err, &unserved) ||
+			apierrors.IsForbidden(err) ||
+			apierrors.IsNotFound(err) ||
+			apierrors.IsMethodNotSupported(err)
 		if cannotList {
 			unlisted = append(unlisted, m.GVK.Kind)
 			continue

@@ -90,10 +90,24 @@ func pack(r *Revision) (string, error) {
 		return "", err
 	}
 	return helm.Encode(&helmrelease.Release{
-		Name: r.Name, Namespace: r.Namespace, Version: r.Number, Manifest: manifest, Hooks: hooks,
+		Name:        r.Name,
+		Namespace:   r.Namespace,
+		Version:     r.Number,
+		Manifest:    manifest,
+		Hooks:       hooks,
 		ApplyMethod: string(helmrelease.ApplyMethodServerSideApply),
-		Info:        &helmrelease.Info{FirstDeployed: r.First, LastDeployed: r.Last, Status: r.Status, Description: r.Description},
-		Chart:       &helmchart.Chart{Metadata: &helmchart.Metadata{APIVersion: helmchart.APIVersionV2, Name: r.Package, Version: r.Version, AppVersion: r.Version}},
+		Info: &helmrelease.Info{
+			FirstDeployed: r.First,
+			LastDeployed:  r.Last,
+			Status:        r.Status,
+			Description:   r.Description,
+		},
+		Chart: &helmchart.Chart{Metadata: &helmchart.Metadata{
+			APIVersion: helmchart.APIVersionV2,
+			Name:       r.Package,
+			Version:    r.Version,
+			AppVersion: r.Version,
+		}},
 	})
 }
 
@@ -119,7 +133,11 @@ func helmHooks(hooks []helm.Hook) ([]*helmrelease.Hook, error) {
 			return nil, fmt.Errorf("write %s: %w", h.Object.Ref(), err)
 		}
 		one := &helmrelease.Hook{
-			Name: h.Object.Name(), Kind: h.Object.GVK().Kind, Path: h.Object.Origin.File, Manifest: string(text), Weight: h.Weight,
+			Name:     h.Object.Name(),
+			Kind:     h.Object.GVK().Kind,
+			Path:     h.Object.Origin.File,
+			Manifest: string(text),
+			Weight:   h.Weight,
 		}
 		for _, e := range h.Events {
 			one.Events = append(one.Events, helmrelease.HookEvent(e))
@@ -141,8 +159,14 @@ func outlineOf(secret *unstructured.Unstructured) *Revision {
 	}
 	labels := secret.GetLabels()
 	return &Revision{
-		Namespace: secret.GetNamespace(), Name: release, Number: number, Status: common.Status(labels[helm.StatusLabel]),
-		Checksum: labels[checksumLabel], Maintenance: labels[maintenanceLabel] == "true", stored: secret, rendering: readRendering(secret),
+		Namespace:   secret.GetNamespace(),
+		Name:        release,
+		Number:      number,
+		Status:      common.Status(labels[helm.StatusLabel]),
+		Checksum:    labels[checksumLabel],
+		Maintenance: labels[maintenanceLabel] == "true",
+		stored:      secret,
+		rendering:   readRendering(secret),
 	}
 }
 
@@ -187,7 +211,9 @@ const maxUnreadBytes = 500
 
 // setStatus changes the status and description of a stored revision and nothing else.
 // Revisions by Helm also have a chart and values, which Helm needs for a rollback.
-func setStatus(secret *unstructured.Unstructured, status common.Status, description string, modified int64) (*unstructured.Unstructured, error) {
+func setStatus(
+	secret *unstructured.Unstructured, status common.Status, description string, modified int64,
+) (*unstructured.Unstructured, error) {
 	stored := map[string]any{}
 	if err := helm.Decode(secret.Object, &stored, helm.MaxReleaseBytes); err != nil {
 		return nil, err

@@ -26,7 +26,8 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 	var warnings []string
 	for _, r := range revisions {
 		if r.Unread != "" {
-			warnings = append(warnings, fmt.Sprintf("revision %d can't be read completely, so its unreadable objects stay in the cluster: %s", r.Number, strings.TrimSuffix(r.Unread, "; ")))
+			warnings = append(warnings, fmt.Sprintf("revision %d can't be read completely, so its unreadable objects stay in the cluster: %s",
+				r.Number, strings.TrimSuffix(r.Unread, "; ")))
 		}
 		for _, o := range r.Objects {
 			o, err := s.withNamespace(ctx, id, o)

@@ -63,7 +63,9 @@ func (s *Service) kindOf(ctx context.Context, e nelm.External) (cluster.Mapping,
 		return cluster.Mapping{}, err
 	}
 	for _, m := range kinds {
-		called := strings.EqualFold(m.GVK.Kind, e.Kind) || strings.EqualFold(m.GVR.Resource, e.Kind) || slices.Contains(m.Names, strings.ToLower(e.Kind))
+		called := strings.EqualFold(m.GVK.Kind, e.Kind) ||
+			strings.EqualFold(m.GVR.Resource, e.Kind) ||
+			slices.Contains(m.Names, strings.ToLower(e.Kind))
 		if called && (e.Group == "" || e.Group == m.GVK.Group) && (e.Version == "" || e.Version == m.GVK.Version) {
 			return m, nil
 		}
@@ -73,7 +75,9 @@ func (s *Service) kindOf(ctx context.Context, e nelm.External) (cluster.Mapping,
 }
 
 // followExternal watches the object until it exists. last describes its current state.
-func (s *Service) followExternal(ctx context.Context, id identity, m cluster.Mapping, e nelm.External, last *string) error {
+func (s *Service) followExternal(
+	ctx context.Context, id identity, m cluster.Mapping, e nelm.External, last *string,
+) error {
 	namespace := ""
 	if m.Namespaced {
 		namespace = e.Namespace

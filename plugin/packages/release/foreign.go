@@ -18,7 +18,10 @@ import (
 // explainForeign returns why the release must not write an existing object, or "". Like helm install, a
 // release refuses the objects of others.
 func (id identity) explainForeign(o *plan.Object, r nelm.Rules) string {
-	deletes := o.Op == plan.OpReplace || r.Deletes(nelm.BeforeCreation) || r.Deletes(nelm.Succeeded) || r.Deletes(nelm.Failed)
+	deletes := o.Op == plan.OpReplace ||
+		r.Deletes(nelm.BeforeCreation) ||
+		r.Deletes(nelm.Succeeded) ||
+		r.Deletes(nelm.Failed)
 	if r.Ownership == nelm.Anyone && !r.Hook && !deletes {
 		return "" // the package declares it as shared
 	}
@@ -26,7 +29,10 @@ func (id identity) explainForeign(o *plan.Object, r nelm.Rules) string {
 	release := live.Annotation(helm.ReleaseNameAnnotation)
 	namespace := live.Annotation(helm.ReleaseNamespaceAnnotation)
 	ours := release == id.name && namespace == id.namespace
-	tool, mark := prune.TakenOver{Manager: fieldManager}.Owner(prune.Candidate{Live: o.Live, Entry: prune.Entry{Marks: id.marks()}})
+	tool, mark := prune.TakenOver{Manager: fieldManager}.Owner(prune.Candidate{
+		Live:  o.Live,
+		Entry: prune.Entry{Marks: id.marks()},
+	})
 	switch {
 	case release != "" && !ours:
 		return fmt.Sprintf("it exists and belongs to release %s: give one of the two objects another name", release)
@@ -47,7 +53,9 @@ func (id identity) hasApplied(live object.Object) bool {
 	if instance != "" && instance != id.instance {
 		return false
 	}
-	return slices.ContainsFunc(u.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Manager == fieldManager })
+	return slices.ContainsFunc(u.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Manager == fieldManager
+	})
 }
 
 // ownerGuards keep the objects that another release, a manifest or another tool has taken over.

@@ -97,11 +97,14 @@ func (u *upgrade) keepInstallPart(p part, rendered object.Object) {
 // leaveUnchanged leaves objects alone because it is unknown whether an installation renders them. They stay
 // in the record, so the next upgrade checks them again.
 func (u *upgrade) leaveUnchanged(objects map[object.Ref]object.Object, reasonErr error) {
-	refs := slices.SortedFunc(maps.Keys(objects), func(a, b object.Ref) int { return strings.Compare(a.String(), b.String()) })
+	refs := slices.SortedFunc(maps.Keys(objects), func(a, b object.Ref) int {
+		return strings.Compare(a.String(), b.String())
+	})
 	for _, ref := range refs {
 		u.spared = append(u.spared, objects[ref])
 	}
-	u.warn([]string{fmt.Sprintf("keeping %s, because the templates can't be rendered as an installation: %v", joinRefs(refs, maxNamedObjects), reasonErr)})
+	u.warn([]string{fmt.Sprintf("keeping %s, because the templates can't be rendered as an installation: %v",
+		joinRefs(refs, maxNamedObjects), reasonErr)})
 }
 
 // listKept returns the kept objects of a revision for the check for missing objects.

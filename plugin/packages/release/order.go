@@ -142,7 +142,12 @@ func (r *orderer) addDependencies() {
 					continue
 				}
 				found = true
-				e := order.Edge{On: j, Need: order.NeedApplied, Hard: r.rules[other.Ref].FailMode == nelm.FailAtOnce, Why: "deploy-dependency-" + d.ID}
+				e := order.Edge{
+					On:   j,
+					Need: order.NeedApplied,
+					Hard: r.rules[other.Ref].FailMode == nelm.FailAtOnce,
+					Why:  "deploy-dependency-" + d.ID,
+				}
 				if d.Ready {
 					e.Need = order.NeedDone
 				}

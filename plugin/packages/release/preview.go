@@ -53,7 +53,12 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	merged := &plan.Plan{Actor: plan.Controller, Context: u.Cluster.Context(), Warnings: slices.Clone(u.outcome.Warnings), OrderErr: planErr}
+	merged := &plan.Plan{
+		Actor:    plan.Controller,
+		Context:  u.Cluster.Context(),
+		Warnings: slices.Clone(u.outcome.Warnings),
+		OrderErr: planErr,
+	}
 	merged.Notes = append(merged.Notes, u.whyPreview(due))
 	for _, st := range stages {
 		u.merge(merged, st, due)

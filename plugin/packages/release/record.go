@@ -72,7 +72,14 @@ func (r *record) hasNewerIgnored(one *Revision) bool {
 
 // newPlaceholder returns a placeholder for a revision that can't be read.
 func (r *record) newPlaceholder(number int) *Revision {
-	return &Revision{Namespace: r.id.namespace, Name: r.id.name, Number: number, Status: statusMissing, trust: claimed, loaded: true}
+	return &Revision{
+		Namespace: r.id.namespace,
+		Name:      r.id.name,
+		Number:    number,
+		Status:    statusMissing,
+		trust:     claimed,
+		loaded:    true,
+	}
 }
 
 func (r *record) refuse(one *Revision) {
@@ -85,7 +92,9 @@ func (r *record) refuse(one *Revision) {
 // those that they must not change.
 func (r *record) load(ctx context.Context) error {
 	for !r.confined {
-		at := slices.IndexFunc(r.revisions, func(one *Revision) bool { return !one.loaded && slices.Contains(possiblyLive(r.revisions), one) })
+		at := slices.IndexFunc(r.revisions, func(one *Revision) bool {
+			return !one.loaded && slices.Contains(possiblyLive(r.revisions), one)
+		})
 		if at < 0 {
 			r.confined = true
 			return r.confine(ctx)

@@ -108,8 +108,12 @@ func (s *Service) createMissing(ctx context.Context, id identity, all arranged) 
 	parts := slices.DeleteFunc(all.parts, func(p part) bool { return !slices.Contains(missing, p.object.Ref()) })
 	for i, p := range parts {
 		parts[i].rules = nelm.Rules{
-			Ownership: p.rules.Ownership, ReplicasOnCreation: p.rules.ReplicasOnCreation, Propagation: p.rules.Propagation,
-			ResourcePolicies: []nelm.ResourcePolicy{nelm.SkipUpdate}, NonBlocking: true, FailMode: nelm.FailAtEnd,
+			Ownership:          p.rules.Ownership,
+			ReplicasOnCreation: p.rules.ReplicasOnCreation,
+			Propagation:        p.rules.Propagation,
+			ResourcePolicies:   []nelm.ResourcePolicy{nelm.SkipUpdate},
+			NonBlocking:        true,
+			FailMode:           nelm.FailAtEnd,
 		}
 	}
 	st, err := s.planStage(ctx, id, nelm.Main, parts, nil)

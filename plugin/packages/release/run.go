@@ -99,10 +99,21 @@ func (r *runner) executor(st *stage) *apply.Executor {
 		heartbeat = DefaultProgressEvery
 	}
 	return &apply.Executor{
-		Client: r.Cluster, Clock: r.clock(), Concurrency: r.Concurrency, Replan: st.replan, Heartbeat: heartbeat,
+		Client:      r.Cluster,
+		Clock:       r.clock(),
+		Concurrency: r.Concurrency,
+		Replan:      st.replan,
+		Heartbeat:   heartbeat,
 		Policy: apply.Policy{
-			FieldManager: fieldManager, Timeout: left, ObjectTimeout: r.limit(), Replan: true, RequireAllReady: st.requireAllReady, IgnoreUnchanged: true,
-			Propagation: "Foreground", Guards: newPolicy(r.id, st).Guards, OwnerLabel: api.LabelInstance,
+			FieldManager:    fieldManager,
+			Timeout:         left,
+			ObjectTimeout:   r.limit(),
+			Replan:          true,
+			RequireAllReady: st.requireAllReady,
+			IgnoreUnchanged: true,
+			Propagation:     "Foreground",
+			Guards:          newPolicy(r.id, st).Guards,
+			OwnerLabel:      api.LabelInstance,
 		},
 	}
 }
@@ -143,7 +154,8 @@ func (r *runner) collect(st *stage, result apply.Result) {
 			r.swept = append(r.swept, planned)
 		}
 		if failed && rules.FailMode == nelm.Ignore {
-			r.warnings = append(r.warnings, fmt.Sprintf("%s failed, but its annotation %s ignores the failure: %s", o.Ref, nelm.FailModeAnnotation, o.Reason))
+			r.warnings = append(r.warnings, fmt.Sprintf("%s failed, but its annotation %s ignores the failure: %s",
+				o.Ref, nelm.FailModeAnnotation, o.Reason))
 		}
 	}
 }
@@ -210,8 +222,17 @@ func (r *runner) deleteSwept(ctx context.Context) error {
 			continue // deleted, or the next run finds it
 		}
 		p.Objects = append(p.Objects, &plan.Object{
-			Manifest: r.id.name, Ref: o.Ref, Key: o.Key, Mapping: o.Mapping, MappingKnown: true, Live: live.Object,
-			UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(), Op: plan.OpDelete, Strategy: o.Strategy, Marks: r.id.marks(),
+			Manifest:        r.id.name,
+			Ref:             o.Ref,
+			Key:             o.Key,
+			Mapping:         o.Mapping,
+			MappingKnown:    true,
+			Live:            live.Object,
+			UID:             live.GetUID(),
+			ResourceVersion: live.GetResourceVersion(),
+			Op:              plan.OpDelete,
+			Strategy:        o.Strategy,
+			Marks:           r.id.marks(),
 		})
 	}
 	graph, err := order.ForPlan(p.Objects, nil)

@@ -49,7 +49,9 @@ func (u *upgrade) listFormerlyKept(ctx context.Context, statefulSet map[string]a
 	}
 	return slice.Filter(u.last().rendering.KeptClaims, func(claim string) bool {
 		prefix := kinds.TrimOrdinal(claim)
-		isUsed := slices.ContainsFunc(kinds.ListOrdinals(statefulSet), func(ordinal int) bool { return claim == prefix+strconv.Itoa(ordinal) })
+		isUsed := slices.ContainsFunc(kinds.ListOrdinals(statefulSet), func(ordinal int) bool {
+			return claim == prefix+strconv.Itoa(ordinal)
+		})
 		return !isUsed && slices.Contains(kinds.ListClaimPrefixes(statefulSet), prefix) && !u.isDeleted(ctx, claim)
 	})
 }

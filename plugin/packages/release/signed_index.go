@@ -156,7 +156,8 @@ func readSignedIndex(secret *unstructured.Unstructured) (map[string][]byte, erro
 		}
 	}
 	if err != nil || len(data[keyData]) != keySize {
-		return nil, fmt.Errorf("wanted %d bytes under %q, found something else: delete the Secret to create a new key", keySize, keyData)
+		return nil, fmt.Errorf("wanted %d bytes under %q, found something else: delete the Secret to create a new key",
+			keySize, keyData)
 	}
 	return data, nil
 }
@@ -183,7 +184,8 @@ func (b *signedIndex) open(ctx context.Context, release string) (seal, error) {
 		known, err = parseSeal(key, string(entry))
 	}
 	if err != nil {
-		return seal{}, fmt.Errorf("read the entry of release %s in Secret %s/%s: %w", release, b.namespace, IndexName, err)
+		return seal{}, fmt.Errorf("read the entry of release %s in Secret %s/%s: %w",
+			release, b.namespace, IndexName, err)
 	}
 	return known, nil
 }

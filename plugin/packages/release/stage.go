@@ -47,7 +47,9 @@ func newPolicy(id identity, st *stage) planner.Policy {
 
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
 // nil, nothing is deleted. It writes nothing.
-func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry) (*stage, error) {
+func (s *Service) planStage(
+	ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry,
+) (*stage, error) {
 	st, planErr, err := s.compareStage(ctx, id, stage{name: name}, parts, entries)
 	if err != nil {
 		return nil, err
@@ -57,15 +59,26 @@ func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, p
 
 // compareStage is planStage without the order. planErr names the objects that can't be
 // created or changed as desired.
-func (s *Service) compareStage(ctx context.Context, id identity, options stage, parts []part, entries []state.Entry) (st *stage, planErr, err error) {
+func (s *Service) compareStage(
+	ctx context.Context, id identity, options stage, parts []part, entries []state.Entry,
+) (st *stage, planErr, err error) {
 	st = &options
 	st.rules = map[object.Ref]nelm.Rules{}
-	input := planner.Input{Manifest: id.name, DefaultNamespace: id.namespace, Marks: id.marks(), Record: state.RecordOf(id.name, entries)}
+	input := planner.Input{
+		Manifest:         id.name,
+		DefaultNamespace: id.namespace,
+		Marks:            id.marks(),
+		Record:           state.RecordOf(id.name, entries),
+	}
 	for _, p := range parts {
 		st.rules[p.object.Ref()] = p.rules
 		input.Objects = append(input.Objects, p.object)
 	}
-	result, err := planner.Planner{Cluster: s.Cluster, Policy: newPolicy(id, st), Concurrency: s.Concurrency}.Plan(ctx, []planner.Input{input})
+	result, err := planner.Planner{
+		Cluster:     s.Cluster,
+		Policy:      newPolicy(id, st),
+		Concurrency: s.Concurrency,
+	}.Plan(ctx, []planner.Input{input})
 	if err != nil {
 		return nil, nil, err
 	}

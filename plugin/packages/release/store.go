@@ -40,7 +40,9 @@ func newCoreMapping(kind string) cluster.Mapping {
 // describes them. That costs a tenth of reading the complete Secrets.
 func (s store) list(ctx context.Context, id identity) ([]*Revision, error) {
 	list, err := s.cluster.List(ctx, secrets(), cluster.ListOptions{
-		Namespace: id.namespace, LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: nameLabelOf(id.name)}.String(), MetadataOnly: true,
+		Namespace:     id.namespace,
+		LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: nameLabelOf(id.name)}.String(),
+		MetadataOnly:  true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the history of release %s: %w", id.name, err)
@@ -165,7 +167,10 @@ func (s store) remove(ctx context.Context, r *Revision) error {
 	if r.stored == nil {
 		return nil
 	}
-	err := s.cluster.Delete(ctx, secrets(), r.Namespace, r.stored.GetName(), cluster.DeleteOptions{UID: r.stored.GetUID(), Propagation: metav1.DeletePropagationBackground})
+	err := s.cluster.Delete(ctx, secrets(), r.Namespace, r.stored.GetName(), cluster.DeleteOptions{
+		UID:         r.stored.GetUID(),
+		Propagation: metav1.DeletePropagationBackground,
+	})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("delete revision %d of release %s: %w", r.Number, r.Name, err)
 	}
@@ -193,8 +198,12 @@ func (s store) listInstalled(ctx context.Context, namespaces []string) ([]Found,
 	var list []*unstructured.Unstructured
 	for _, namespace := range namespaces {
 		some, err := s.cluster.List(ctx, secrets(), cluster.ListOptions{
-			Namespace: namespace, MetadataOnly: true,
-			LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, api.AnnotationManagedBy: api.ManagedByDeckhouse}.String(),
+			Namespace:    namespace,
+			MetadataOnly: true,
+			LabelSelector: labels.Set{
+				helm.OwnerLabel:         helm.Owner,
+				api.AnnotationManagedBy: api.ManagedByDeckhouse,
+			}.String(),
 		})
 		if err != nil {
 			return nil, fmt.Errorf("list the releases of applications: %w", err)
@@ -218,8 +227,12 @@ func (s store) listInstalled(ctx context.Context, namespaces []string) ([]Found,
 			continue
 		}
 		newest[name] = Found{
-			Namespace: namespace, Name: name, Instance: instance, Revision: number, Status: common.Status(u.GetLabels()[helm.StatusLabel]),
-			IsDev: u.GetLabels()[devLabel] == "true",
+			Namespace: namespace,
+			Name:      name,
+			Instance:  instance,
+			Revision:  number,
+			Status:    common.Status(u.GetLabels()[helm.StatusLabel]),
+			IsDev:     u.GetLabels()[devLabel] == "true",
 		}
 	}
 	out := make([]Found, 0, len(newest))

@@ -51,11 +51,26 @@ func newTracking(s *Service, id identity, number int, stages []*stage, tell func
 	if t.every == 0 {
 		t.every = DefaultProgressEvery
 	}
-	behind := t.add(api.Operation{Category: api.CategoryRelease, Type: opRecord, Kind: "Secret", Version: "v1", Namespace: id.namespace, Name: secretName(id.name, number)})
+	behind := t.add(api.Operation{
+		Category:  api.CategoryRelease,
+		Type:      opRecord,
+		Kind:      "Secret",
+		Version:   "v1",
+		Namespace: id.namespace,
+		Name:      secretName(id.name, number),
+	})
 	for _, st := range stages {
 		behind = t.addStage(st, behind)
 	}
-	t.add(api.Operation{Category: api.CategoryRelease, Type: opConclude, Kind: "Secret", Version: "v1", Namespace: id.namespace, Name: secretName(id.name, number), DependsOn: []string{behind}})
+	t.add(api.Operation{
+		Category:  api.CategoryRelease,
+		Type:      opConclude,
+		Kind:      "Secret",
+		Version:   "v1",
+		Namespace: id.namespace,
+		Name:      secretName(id.name, number),
+		DependsOn: []string{behind},
+	})
 	return t
 }
 
@@ -70,7 +85,12 @@ func (t *tracking) addStage(st *stage, before string) string {
 	}
 	s.connect()
 	t.stages = append(t.stages, s.steps)
-	return t.add(api.Operation{Category: api.CategoryMeta, Type: opStage, Name: string(st.name), DependsOn: append([]string{before}, s.last...)})
+	return t.add(api.Operation{
+		Category:  api.CategoryMeta,
+		Type:      opStage,
+		Name:      string(st.name),
+		DependsOn: append([]string{before}, s.last...),
+	})
 }
 
 // stageOperations builds the operations of one stage.
@@ -180,7 +200,13 @@ func typeOf(o *plan.Object) string {
 func (t *tracking) newOperation(o *plan.Object, c api.OperationCategory, typ string) api.Operation {
 	gvk := gvkOf(o)
 	return api.Operation{
-		Group: gvk.Group, Version: gvk.Version, Kind: gvk.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name, Category: c, Type: typ,
+		Group:     gvk.Group,
+		Version:   gvk.Version,
+		Kind:      gvk.Kind,
+		Namespace: o.Ref.Namespace,
+		Name:      o.Ref.Name,
+		Category:  c,
+		Type:      typ,
 	}
 }
 
@@ -309,7 +335,9 @@ func (t *tracking) settleMeta() {
 			if op.Category != api.CategoryMeta || hasEnded(op.Status) {
 				continue
 			}
-			done := !slices.ContainsFunc(op.DependsOn, func(id string) bool { return status[id] != api.OperationCompleted })
+			done := !slices.ContainsFunc(op.DependsOn, func(id string) bool {
+				return status[id] != api.OperationCompleted
+			})
 			if done && op.Type != opWaitExternal {
 				t.set(i, api.OperationCompleted)
 				status[op.ID] = api.OperationCompleted

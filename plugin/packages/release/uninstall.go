@@ -82,7 +82,8 @@ func (s *Service) startUninstall(ctx context.Context, r *record) (arranged, erro
 		}
 	}
 	if len(left) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, so its hooks don't run: %s", last.Number, joinRefs(left, maxIgnoredNames)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, so its hooks don't run: %s",
+			last.Number, joinRefs(left, maxIgnoredNames)))
 	}
 	return arranged{}, nil
 }
@@ -105,7 +106,9 @@ func readableHooks(hooks []helm.Hook) []helm.Hook {
 }
 
 // uninstallStage runs the hooks of a stage. The main stage also deletes the objects.
-func (s *Service) uninstallStage(ctx context.Context, run *runner, name nelm.Stage, parts []part, revisions []*Revision) error {
+func (s *Service) uninstallStage(
+	ctx context.Context, run *runner, name nelm.Stage, parts []part, revisions []*Revision,
+) error {
 	desired := map[object.Ref]bool{}
 	for _, p := range parts {
 		desired[p.object.Ref()] = true

@@ -28,7 +28,12 @@ func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
 	if err := r.check(); err != nil {
 		return Outcome{}, err
 	}
-	u := &upgrade{Service: s, Request: r, id: identity{r.Namespace, r.Instance, r.Name()}, deadline: s.clock().Now().Add(s.limit())}
+	u := &upgrade{
+		Service:  s,
+		Request:  r,
+		id:       identity{r.Namespace, r.Instance, r.Name()},
+		deadline: s.clock().Now().Add(s.limit()),
+	}
 	err := u.run(ctx)
 	last := u.last()
 	if last != nil {
@@ -198,7 +203,9 @@ func (u *upgrade) prepare(ctx context.Context, m Mode) (err error) {
 // action returns Install until a revision has been deployed, then Upgrade.
 func (u *upgrade) action() nelm.Action {
 	wasDeployed := func(r *Revision) bool {
-		return r.Status == common.StatusDeployed || r.Status == common.StatusSuperseded || (r.Status == statusMissing && len(r.Objects) > 0)
+		return r.Status == common.StatusDeployed ||
+			r.Status == common.StatusSuperseded ||
+			(r.Status == statusMissing && len(r.Objects) > 0)
 	}
 	if slices.ContainsFunc(u.record.revisions, wasDeployed) {
 		return nelm.Upgrade
@@ -209,7 +216,8 @@ func (u *upgrade) action() nelm.Action {
 // endsMaintenance reports whether people were allowed to change the objects until now. A preview
 // during maintenance shows what its end would change.
 func (u *upgrade) endsMaintenance() bool {
-	return (!u.Maintenance || u.isPreview) && slices.ContainsFunc(possiblyLive(u.record.revisions), func(r *Revision) bool { return r.Maintenance })
+	return (!u.Maintenance || u.isPreview) &&
+		slices.ContainsFunc(possiblyLive(u.record.revisions), func(r *Revision) bool { return r.Maintenance })
 }
 
 // plan plans all stages. It finds all problems that can be known before anything is
@@ -291,8 +299,12 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 		u.Begun(revision.Number, u.deadline, all)
 	}
 	run := &runner{
-		Service: u.Service, id: u.id, deadline: u.deadline, warnings: u.outcome.Warnings, watchMissing: u.watchMissing,
-		tracking: newTracking(u.Service, u.id, revision.Number, stages, u.Progress),
+		Service:      u.Service,
+		id:           u.id,
+		deadline:     u.deadline,
+		warnings:     u.outcome.Warnings,
+		watchMissing: u.watchMissing,
+		tracking:     newTracking(u.Service, u.id, revision.Number, stages, u.Progress),
 	}
 	run.tracking.begin()
 	runErr := run.runStages(ctx, stages)
@@ -306,7 +318,8 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 	err = errors.Join(runErr, err, u.conclude(after, revision, runErr))
 	u.outcome.Tracking = run.tracking.end(err == nil)
 	if run.tracking.panicked != nil {
-		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s", mask.PanicText(run.tracking.panicked)))
+		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s",
+			mask.PanicText(run.tracking.panicked)))
 	}
 	return err
 }
@@ -316,10 +329,21 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	now := u.clock().Now()
 	revision := &Revision{
-		Namespace: u.Namespace, Name: u.id.name, Number: 1, Status: common.StatusPendingInstall, Description: "Initial install underway",
-		Package: u.Package, Version: u.Version, Checksum: u.checksum, Maintenance: u.Maintenance, First: now, Last: now,
-		Objects: append(u.objectsToRecord(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept, KeptClaims: u.keptClaims},
-		isDev: u.IsDev,
+		Namespace:   u.Namespace,
+		Name:        u.id.name,
+		Number:      1,
+		Status:      common.StatusPendingInstall,
+		Description: "Initial install underway",
+		Package:     u.Package,
+		Version:     u.Version,
+		Checksum:    u.checksum,
+		Maintenance: u.Maintenance,
+		First:       now,
+		Last:        now,
+		Objects:     append(u.objectsToRecord(u.arranged, u.action()), u.spared...),
+		Hooks:       u.Hooks,
+		rendering:   rendering{Mode: u.outcome.Mode, Kept: u.kept, KeptClaims: u.keptClaims},
+		isDev:       u.IsDev,
 	}
 	if len(u.HookValues) <= maxHookValuesBytes {
 		revision.hookValues = u.HookValues
@@ -350,7 +374,8 @@ func (u *upgrade) conclude(ctx context.Context, revision *Revision, runErr error
 	if runErr != nil {
 		first, _, _ := strings.Cut(runErr.Error(), "\n")
 		return errors.Join(
-			u.record.setStatus(ctx, revision, common.StatusFailed, fmt.Sprintf("Release %q failed: %s", u.id.name, first)),
+			u.record.setStatus(ctx, revision, common.StatusFailed, fmt.Sprintf("Release %q failed: %s",
+				u.id.name, first)),
 			u.forget(ctx),
 		)
 	}

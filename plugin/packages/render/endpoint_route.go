@@ -51,7 +51,9 @@ func listenersOf(route object.Object, all []object.Object) []listener {
 	var out []listener
 	for _, parent := range mappings(object.Path{"spec", "parentRefs"}.In(route.Body)) {
 		i := slices.IndexFunc(all, func(o object.Object) bool {
-			return o.GVK().GroupKind().String() == "ListenerSet."+gatewayGroup && parent["kind"] == "ListenerSet" && parent["name"] == o.Name()
+			return o.GVK().GroupKind().String() == "ListenerSet."+gatewayGroup &&
+				parent["kind"] == "ListenerSet" &&
+				parent["name"] == o.Name()
 		})
 		if i < 0 {
 			continue

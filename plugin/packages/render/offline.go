@@ -56,7 +56,9 @@ func keepSharedFaults(err, withoutInventedErr error) error {
 		return err
 	}
 	own, _ := errors.AsType[*schema.InvalidError](withoutInventedErr)
-	invalid.Faults = slices.DeleteFunc(invalid.Faults, func(f schema.Fault) bool { return own == nil || !slices.Contains(own.Faults, f) })
+	invalid.Faults = slices.DeleteFunc(invalid.Faults, func(f schema.Fault) bool {
+		return own == nil || !slices.Contains(own.Faults, f)
+	})
 	if len(invalid.Faults) == 0 {
 		return nil
 	}

@@ -68,7 +68,8 @@ func (r Request) check() error {
 	if reasons := validation.IsDNS1123Label(r.Instance.Name); len(reasons) > 0 {
 		faults = append(faults, fmt.Errorf("instance name %q: %s", r.Instance.Name, strings.Join(reasons, "; ")))
 	} else if len(r.Instance.Name) > maxInstanceName {
-		faults = append(faults, fmt.Errorf("instance name %q has %d characters, wanted at most %d", r.Instance.Name, len(r.Instance.Name), maxInstanceName))
+		faults = append(faults, fmt.Errorf("instance name %q has %d characters, wanted at most %d",
+			r.Instance.Name, len(r.Instance.Name), maxInstanceName))
 	}
 	if reasons := validation.IsDNS1123Label(r.Instance.Namespace); len(reasons) > 0 {
 		faults = append(faults, fmt.Errorf("namespace %q: %s", r.Instance.Namespace, strings.Join(reasons, "; ")))

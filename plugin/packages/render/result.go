@@ -31,7 +31,11 @@ type Result struct {
 
 func newResult(rendered *chart.Result, labels map[string]string, unknownAPIs []string) (*Result, error) {
 	r := &Result{
-		Objects: rendered.Objects, Hooks: rendered.Hooks, Warnings: rendered.Warnings, Lookups: rendered.Lookups, UnknownAPIs: unknownAPIs,
+		Objects:     rendered.Objects,
+		Hooks:       rendered.Hooks,
+		Warnings:    rendered.Warnings,
+		Lookups:     rendered.Lookups,
+		UnknownAPIs: unknownAPIs,
 	}
 	if err := r.dropCopies(); err != nil {
 		return nil, err
@@ -63,7 +67,8 @@ func (r *Result) dropCopies() error {
 		if !exists {
 			seen[o.Ref()] = o
 		} else if !object.Equal(first.Body, o.Body) {
-			errs = append(errs, fmt.Errorf("%s is rendered twice with different content: %s; %s", o.Ref(), first.Origin, o.Origin))
+			errs = append(errs, fmt.Errorf("%s is rendered twice with different content: %s; %s",
+				o.Ref(), first.Origin, o.Origin))
 		}
 		return exists
 	}

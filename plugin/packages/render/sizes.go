@@ -25,7 +25,9 @@ func (r *Result) resize(requests []api.ResourceRequest) error {
 	for _, request := range requests {
 		at := fmt.Sprintf("spec.resourceRequests[%s %s]", request.Kind, request.Name)
 		ignore := func(text string) { r.Ignored = append(r.Ignored, at+text) }
-		i := slices.IndexFunc(r.Objects, func(o object.Object) bool { return o.GVK().Kind == request.Kind && o.Name() == request.Name })
+		i := slices.IndexFunc(r.Objects, func(o object.Object) bool {
+			return o.GVK().Kind == request.Kind && o.Name() == request.Name
+		})
 		if i < 0 {
 			ignore(" has no effect: the package renders no such object")
 			continue
@@ -50,7 +52,9 @@ func (r *Result) scale(workload object.Object, request api.ResourceRequest, igno
 	most := cmp.Or(request.Replicas, request.MaxReplicas)
 	i := slices.IndexFunc(r.Objects, func(o object.Object) bool {
 		target, _ := object.Path{"spec", "scaleTargetRef"}.In(o.Body).(map[string]any)
-		return o.GVK().Kind == kinds.HorizontalPodAutoscaler.Kind && target["kind"] == request.Kind && target["name"] == request.Name
+		return o.GVK().Kind == kinds.HorizontalPodAutoscaler.Kind &&
+			target["kind"] == request.Kind &&
+			target["name"] == request.Name
 	})
 	hasBothForms := request.Replicas != nil && cmp.Or(request.MinReplicas, request.MaxReplicas) != nil
 	switch {

@@ -36,7 +36,10 @@ func New(b *bundle.Bundle) (*Template, error) {
 		return nil, fmt.Errorf("package %s: %w", b.Definition.Name, bundle.NameLink(err))
 	}
 	t := &Template{
-		name: b.Definition.Name, version: b.Definition.Version, images: maps.Clone(b.Digests), files: files,
+		name:    b.Definition.Name,
+		version: b.Definition.Version,
+		images:  maps.Clone(b.Digests),
+		files:   files,
 	}
 	if t.version == "" {
 		t.version = "dev"
@@ -128,10 +131,19 @@ func (t *Template) render(ctx context.Context, r Request) (*Result, error) {
 	}
 	rendered, err := engine(ctx, made, chart.Request{
 		Release: chart.Release{
-			Name: r.Instance.String(), Namespace: r.Instance.Namespace, Revision: r.Revision, Upgrade: r.Upgrade,
+			Name:      r.Instance.String(),
+			Namespace: r.Instance.Namespace,
+			Revision:  r.Revision,
+			Upgrade:   r.Upgrade,
 		},
-		Values: withoutEmptySections(made, chart.Numbers(r.Values)), Capabilities: r.Capabilities, Roots: roots, Lookup: r.lookup,
-		SkipCRDs: true, LongNames: true, DebugFunctions: true, Debug: r.Debug,
+		Values:         withoutEmptySections(made, chart.Numbers(r.Values)),
+		Capabilities:   r.Capabilities,
+		Roots:          roots,
+		Lookup:         r.lookup,
+		SkipCRDs:       true,
+		LongNames:      true,
+		DebugFunctions: true,
+		Debug:          r.Debug,
 	})
 	if err != nil {
 		return nil, err
@@ -161,8 +173,11 @@ func scrubbed(err error, masker mask.Masker) error {
 		return output // has no values
 	case errors.As(err, &template):
 		return &chart.TemplateError{
-			File: template.File, Line: template.Line, Column: template.Column,
-			Text: masker.Scrub(template.Text), Callers: template.Callers,
+			File:    template.File,
+			Line:    template.Line,
+			Column:  template.Column,
+			Text:    masker.Scrub(template.Text),
+			Callers: template.Callers,
 		}
 	}
 	return masker.ScrubError(err)

@@ -44,9 +44,14 @@ type ApplicationLine struct {
 // LineOf returns the line of an application, with its age at the time now.
 func LineOf(a *api.Application, now time.Time) ApplicationLine {
 	line := ApplicationLine{
-		Namespace: a.Namespace, Name: a.Name, Package: a.Spec.PackageName, Version: a.TargetVersion(),
-		Repository: a.Spec.Repository(), State: "Unknown", Message: "no controller has processed the application yet",
-		Age: duration.HumanDuration(now.Sub(a.CreationTimestamp.Time)),
+		Namespace:  a.Namespace,
+		Name:       a.Name,
+		Package:    a.Spec.PackageName,
+		Version:    a.TargetVersion(),
+		Repository: a.Spec.Repository(),
+		State:      "Unknown",
+		Message:    "no controller has processed the application yet",
+		Age:        duration.HumanDuration(now.Sub(a.CreationTimestamp.Time)),
 	}
 	if a.Status.CurrentVersion != nil {
 		line.Installed = a.Status.CurrentVersion.Version

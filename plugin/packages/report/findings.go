@@ -71,7 +71,12 @@ func NewFindings(name string, items []Finding) *Findings {
 			strings.Compare(string(a.Severity), string(b.Severity)), strings.Compare(a.Rule, b.Rule), strings.Compare(a.Text, b.Text),
 		)
 	})
-	f := &Findings{APIVersion: APIVersion, Kind: "PackageFindings", Package: name, Items: append([]Finding{}, slices.Compact(sorted)...)}
+	f := &Findings{
+		APIVersion: APIVersion,
+		Kind:       "PackageFindings",
+		Package:    name,
+		Items:      append([]Finding{}, slices.Compact(sorted)...),
+	}
 	for _, item := range f.Items {
 		if item.Severity == Error {
 			f.Errors++

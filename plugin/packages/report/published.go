@@ -20,7 +20,13 @@ type Image struct {
 
 // NewPublished returns a result without images.
 func NewPublished(name, version string) *Published {
-	return &Published{APIVersion: APIVersion, Kind: "PublishedPackage", Package: name, Version: version, Images: []Image{}}
+	return &Published{
+		APIVersion: APIVersion,
+		Kind:       "PublishedPackage",
+		Package:    name,
+		Version:    version,
+		Images:     []Image{},
+	}
 }
 
 // Names lists the images by reference and digest, for -o name.

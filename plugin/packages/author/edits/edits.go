@@ -56,7 +56,8 @@ func walk(root string, visit func(path, name string, info fs.FileInfo) error) er
 			return err
 		}
 		base := info.Name()
-		hidden := path != root && ((base[0] == '.' && base != ".helmignore" && base != ".pkglint.yaml") || strings.HasSuffix(base, "~"))
+		hidden := path != root &&
+			((base[0] == '.' && base != ".helmignore" && base != ".pkglint.yaml") || strings.HasSuffix(base, "~"))
 		if hidden && info.IsDir() {
 			return filepath.SkipDir
 		}

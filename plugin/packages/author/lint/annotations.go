@@ -21,7 +21,8 @@ func checkAnnotations(p *Package, found func(report.Severity, string, string)) {
 			if note.Fault {
 				severity = report.Error
 			}
-			found(severity, templateOf(o), fmt.Sprintf("%s: annotation %s: %s", nameObject(o), note.Annotation, note.Text))
+			found(severity, templateOf(o), fmt.Sprintf("%s: annotation %s: %s",
+				nameObject(o), note.Annotation, note.Text))
 		}
 	}
 }

@@ -66,7 +66,8 @@ func FindConfig(dir string) (string, error) {
 func ParseConfig(data []byte, file string, isBuilt bool) (Config, []report.Finding) {
 	r := &configReader{yamlio.Reader{File: file, Dialect: yamlio.Data}}
 	r.Unknown = func(key *yamlio.Node, at string, known []string) {
-		r.Warn(key, at, "%q can't be configured here, and is ignored%s", key.Value, wording.DidYouMean(key.Value, known))
+		r.Warn(key, at, "%q can't be configured here, and is ignored%s",
+			key.Value, wording.DidYouMean(key.Value, known))
 	}
 	config := Config{}
 	static := Config{}

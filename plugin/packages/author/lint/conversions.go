@@ -34,7 +34,8 @@ func checkConversions(p *Package, found func(report.Severity, string, string)) {
 	}
 	if len(lost) > 0 {
 		paths := strings.Join(wording.Shorten(slices.Sorted(maps.Keys(lost)), 5), ", ")
-		found(report.Warning, dir, fmt.Sprintf("the conversions overwrite %s of settings in the current format; %s", paths, advice))
+		found(report.Warning, dir, fmt.Sprintf("the conversions overwrite %s of settings in the current format; %s",
+			paths, advice))
 	}
 }
 

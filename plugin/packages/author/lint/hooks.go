@@ -72,7 +72,8 @@ func isDelivered(c *binding.Config, k binding.Kubernetes) bool {
 		return slices.Contains(c.Snapshots(s.IncludeSnapshotsFrom, s.Group), k.Name)
 	}) || slices.ContainsFunc(c.Kubernetes, func(other binding.Kubernetes) bool {
 		runs := other.OnSynchronization || len(other.Events) > 0
-		return runs && (other.Name == k.Name || slices.Contains(c.Snapshots(other.IncludeSnapshotsFrom, other.Group), k.Name))
+		return runs &&
+			(other.Name == k.Name || slices.Contains(c.Snapshots(other.IncludeSnapshotsFrom, other.Group), k.Name))
 	})
 }
 

@@ -47,8 +47,12 @@ type Inspection struct {
 // returns an error only if the context ends.
 func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Findings, error) {
 	i := &inspector{in: in, found: slices.Clone(in.ConfigFindings), looked: &Package{
-		Files: b.FS, Instance: in.Request.Instance.Name, Kinds: in.Request.Kinds, Conversions: b.Conversions,
-		UncompiledHooks: b.UncompiledHooks(), Config: in.Config,
+		Files:           b.FS,
+		Instance:        in.Request.Instance.Name,
+		Kinds:           in.Request.Kinds,
+		Conversions:     b.Conversions,
+		UncompiledHooks: b.UncompiledHooks(),
+		Config:          in.Config,
 	}}
 	if in.Placeholders {
 		i.looked.UnbuiltImages = b.UnbuiltImages()
@@ -97,7 +101,11 @@ func convertFinding(f yamlio.Finding, severity report.Severity, rule string) rep
 
 // render computes settings and values, and renders the objects.
 func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
-	p, findings, err := render.Prepare(ctx, b, render.Inputs{Settings: i.in.Settings, Format: i.in.Format, Complete: true})
+	p, findings, err := render.Prepare(ctx, b, render.Inputs{
+		Settings: i.in.Settings,
+		Format:   i.in.Format,
+		Complete: true,
+	})
 	i.ofFiles(findings, "schema")
 	if bundle.AsError(findings) != nil {
 		return // the error has the same findings

@@ -17,7 +17,9 @@ func tplSettings(p *Package) []report.Finding {
 	var all []report.Finding
 	for _, call := range flow.Find(p.Files, p.SettingsProperties) {
 		all = append(all, report.Finding{
-			Severity: report.Warning, File: call.File, Line: call.Line,
+			Severity: report.Warning,
+			File:     call.File,
+			Line:     call.Line,
 			Text: "tpl runs " + call.Setting + " as a template: the author of the settings can read all data of the templates, " +
 				"including the registry credentials. Print the value without tpl, or pass tpl a dict with only the data that it needs",
 		})
@@ -41,7 +43,9 @@ func findUnstable(ctx context.Context, p *render.Prepared, r render.Request, fir
 		return nil
 	}
 	return slices.DeleteFunc(second.Objects, func(o object.Object) bool {
-		return slices.ContainsFunc(third.Objects, func(again object.Object) bool { return again.Ref() == o.Ref() && object.Equal(again.Body, o.Body) })
+		return slices.ContainsFunc(third.Objects, func(again object.Object) bool {
+			return again.Ref() == o.Ref() && object.Equal(again.Body, o.Body)
+		})
 	})
 }
 

@@ -37,7 +37,8 @@ func missingDigestText(name string) string {
 
 func uncompiledText(dir string) string {
 	up := strings.Repeat("../", strings.Count(dir, "/"))
-	return fmt.Sprintf("the Go hooks aren't compiled: run CGO_ENABLED=0 GOOS=linux go build -C %s -o %s", dir, up+path.Base(bundle.CompiledHooksFile))
+	return fmt.Sprintf("the Go hooks aren't compiled: run CGO_ENABLED=0 GOOS=linux go build -C %s -o %s",
+		dir, up+path.Base(bundle.CompiledHooksFile))
 }
 
 // CheckBuilt finds the parts that a package lacks for publishing: digests of images and compiled
@@ -93,10 +94,17 @@ func findEmptyImages(ctx context.Context, b *bundle.Bundle, masker mask.Masker) 
 	var rendered *render.Result
 	p, _, err := render.Prepare(ctx, b, render.Inputs{Complete: true})
 	if err == nil {
-		rendered, err = p.Render(ctx, render.Request{Instance: render.Instance{Namespace: "default", Name: "test"}, Masker: masker})
+		rendered, err = p.Render(ctx, render.Request{
+			Instance: render.Instance{Namespace: "default", Name: "test"},
+			Masker:   masker,
+		})
 	}
 	if rendered == nil { // the package may need real settings
-		return []report.Finding{{Severity: report.Warning, File: bundle.TemplatesDir, Text: "the images of containers aren't checked: " + err.Error()}}
+		return []report.Finding{{
+			Severity: report.Warning,
+			File:     bundle.TemplatesDir,
+			Text:     "the images of containers aren't checked: " + err.Error(),
+		}}
 	}
 	return rule{check: emptyImages}.run(&Package{Objects: rendered.All()})
 }

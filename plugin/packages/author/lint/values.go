@@ -58,7 +58,8 @@ func checkNulls(p *Package, found func(report.Severity, string, string)) {
 		paths := nullsIn(o.Body, "")
 		if len(paths) > 0 {
 			slices.Sort(paths)
-			found(report.Warning, templateOf(o), fmt.Sprintf("%s has null in %s: set a value, or omit the field", nameObject(o), strings.Join(paths, ", ")))
+			found(report.Warning, templateOf(o), fmt.Sprintf("%s has null in %s: set a value, or omit the field",
+				nameObject(o), strings.Join(paths, ", ")))
 		}
 	}
 }

@@ -37,7 +37,9 @@ func disruptionBudget(p *Package, found func(report.Severity, string, string)) {
 		pod, _, _ := unstructured.NestedStringMap(o.Body, "spec", "template", "metadata", "labels")
 		covers := func(b object.Object) bool {
 			selector, _, _ := unstructured.NestedStringMap(b.Body, "spec", "selector", "matchLabels")
-			return b.GVK().Kind == kinds.PodDisruptionBudget.Kind && len(selector) > 0 && labels.SelectorFromSet(selector).Matches(labels.Set(pod))
+			return b.GVK().Kind == kinds.PodDisruptionBudget.Kind &&
+				len(selector) > 0 &&
+				labels.SelectorFromSet(selector).Matches(labels.Set(pod))
 		}
 		if !slices.ContainsFunc(p.Objects, covers) {
 			found(report.Warning, templateOf(o), nameObject(o)+": wanted a PodDisruptionBudget that selects its Pods, found none")

@@ -24,10 +24,17 @@ import (
 //
 // An empty file creates a cluster without objects.
 func Load(ctx context.Context, set *hook.Set, data []byte, file, namespace string) (*Cluster, error) {
-	r := &recording{Reader: yamlio.Reader{File: file, Dialect: yamlio.Data}, set: set, all: map[string]map[string]snapshot.Snapshot{}}
+	r := &recording{
+		Reader: yamlio.Reader{File: file, Dialect: yamlio.Data},
+		set:    set,
+		all:    map[string]map[string]snapshot.Snapshot{},
+	}
 	// Unlike an object, a recording has neither apiVersion nor kind.
 	root := r.Document(data)
-	isPlainMapping := root != nil && root.Kind == yamlio.MappingNode && yamlio.IsNull(r.Lookup(root, "apiVersion")) && yamlio.IsNull(r.Lookup(root, "kind"))
+	isPlainMapping := root != nil &&
+		root.Kind == yamlio.MappingNode &&
+		yamlio.IsNull(r.Lookup(root, "apiVersion")) &&
+		yamlio.IsNull(r.Lookup(root, "kind"))
 	if isPlainMapping {
 		return r.load(ctx, root)
 	}

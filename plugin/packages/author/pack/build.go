@@ -52,8 +52,10 @@ func Build(fsys fs.FS, o Options) (*Images, []yamlio.Finding, error) {
 	own := b.Definition.Version
 	if own != "" && own != "dev" && own != version {
 		findings = append(findings, yamlio.Finding{
-			Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version",
-			Text: fmt.Sprintf("%s is replaced by %s, the version of this build", own, version),
+			Severity: bundle.Warning,
+			File:     bundle.DefinitionFile,
+			Key:      "version",
+			Text:     fmt.Sprintf("%s is replaced by %s, the version of this build", own, version),
 		})
 	}
 	images, err := build(fsys, b.Definition, version, o)

@@ -88,7 +88,12 @@ func directories(w *tar.Writer, dir string, made map[string]bool) error {
 
 func header(name string, kind byte, mode, size int64) *tar.Header {
 	return &tar.Header{
-		Name: name, Typeflag: kind, Mode: mode, Size: size, ModTime: time.Unix(0, 0).UTC(), Format: tar.FormatPAX,
+		Name:     name,
+		Typeflag: kind,
+		Mode:     mode,
+		Size:     size,
+		ModTime:  time.Unix(0, 0).UTC(),
+		Format:   tar.FormatPAX,
 	}
 }
 

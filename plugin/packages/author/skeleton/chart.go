@@ -46,7 +46,8 @@ func selectFiles(c *chart.Chart) (kept []File, omitted []Omitted, err error) {
 		top := strings.SplitAfter(f.Name, "/")[0]
 		switch {
 		case isReserved(top) && c.Mentions(`"`+top, nil):
-			return nil, nil, fmt.Errorf("chart %s reads %s, but packages reserve this name: rename it in the chart", c.Metadata().Name, top)
+			return nil, nil, fmt.Errorf("chart %s reads %s, but packages reserve this name: rename it in the chart",
+				c.Metadata().Name, top)
 		case isReserved(top):
 			omitted = append(omitted, Omitted{top, "packages reserve this name"})
 		case bundle.Hidden(f.Name):

@@ -28,7 +28,8 @@ var validName = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
 // and "-". It begins with a letter and doesn't end with "-".
 func CheckName(name string) error {
 	if len(name) > maxName || !validName.MatchString(name) {
-		return fmt.Errorf("name of a package: wanted at most %d lower-case letters, digits and '-' that begin with a letter and don't end with '-', found %q", maxName, name)
+		return fmt.Errorf("name of a package: wanted at most %d lower-case letters, digits and '-' that begin with a letter and don't end with '-', found %q",
+			maxName, name)
 	}
 	return nil
 }
@@ -57,7 +58,10 @@ func readEmbedded(dir, name string) (files []File, err error) {
 			return nil
 		}
 		data, err := embedded.ReadFile(from)
-		files = append(files, File{Name: from[len(dir)+1:], Data: bytes.ReplaceAll(data, []byte(placeholder), []byte(name))})
+		files = append(files, File{
+			Name: from[len(dir)+1:],
+			Data: bytes.ReplaceAll(data, []byte(placeholder), []byte(name)),
+		})
 		return err
 	})
 	return files, err

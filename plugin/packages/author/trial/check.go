@@ -12,7 +12,9 @@ import (
 // CheckSettings runs every program of the package that validates settings. It returns an error
 // if one of them rejects the settings or gives no verdict, and stops there. The warnings are
 // from programs that accept the settings.
-func CheckSettings(ctx context.Context, r *hook.Runner, set *hook.Set, settings map[string]any) (warnings []string, err error) {
+func CheckSettings(
+	ctx context.Context, r *hook.Runner, set *hook.Set, settings map[string]any,
+) (warnings []string, err error) {
 	for _, check := range set.Checks {
 		validation, err := r.CheckSettings(ctx, check, settings)
 		if err != nil {

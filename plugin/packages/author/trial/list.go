@@ -13,8 +13,13 @@ import (
 // List lists the hooks, checks and skipped files of a set.
 func List(name string, set *hook.Set) *report.HookList {
 	l := &report.HookList{
-		APIVersion: report.APIVersion, Kind: "HookList", Package: name,
-		Hooks: []report.Hook{}, Checks: []string{}, Ready: []string{}, Skipped: []report.Skipped{},
+		APIVersion: report.APIVersion,
+		Kind:       "HookList",
+		Package:    name,
+		Hooks:      []report.Hook{},
+		Checks:     []string{},
+		Ready:      []string{},
+		Skipped:    []report.Skipped{},
 	}
 	for _, h := range set.Hooks {
 		l.Hooks = append(l.Hooks, hookOf(h))
@@ -45,7 +50,10 @@ func hookOf(h *hook.Hook) report.Hook {
 	}
 	for _, s := range h.Config.Schedules {
 		out.Bindings = append(out.Bindings, report.Binding{
-			Type: string(binding.OnSchedule), Name: s.Name, Crontab: s.Crontab, Queue: s.Queue,
+			Type:    string(binding.OnSchedule),
+			Name:    s.Name,
+			Crontab: s.Crontab,
+			Queue:   s.Queue,
 		})
 	}
 	for _, k := range h.Config.Kubernetes {
@@ -56,7 +64,11 @@ func hookOf(h *hook.Hook) report.Hook {
 
 func kubernetesOf(k binding.Kubernetes) report.Binding {
 	b := report.Binding{
-		Type: string(binding.OnKubernetes), Name: k.Name, Objects: objectsOf(k), Queue: k.Queue, Resynchronization: period(k.Resynchronization),
+		Type:              string(binding.OnKubernetes),
+		Name:              k.Name,
+		Objects:           objectsOf(k),
+		Queue:             k.Queue,
+		Resynchronization: period(k.Resynchronization),
 	}
 	if k.Filter != nil {
 		b.Filter = k.Filter.String()

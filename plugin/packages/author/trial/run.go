@@ -46,8 +46,12 @@ type Hooks struct {
 // skipped, as in a cluster. Run returns an error only if the context ends.
 func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, error) {
 	all := &report.HookRuns{
-		APIVersion: report.APIVersion, Kind: "HookRuns", Package: t.Package, Instance: t.Runner.Instance.String(),
-		Runs: []report.HookRun{}, NotRun: []string{},
+		APIVersion: report.APIVersion,
+		Kind:       "HookRuns",
+		Package:    t.Package,
+		Instance:   t.Runner.Instance.String(),
+		Runs:       []report.HookRun{},
+		NotRun:     []string{},
 	}
 	if t.Guessed {
 		t.madeUp = append(t.Schemas.Secrets(t.Values), t.Schemas.Secrets(t.Settings)...)
@@ -73,7 +77,9 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 
 // Play plays events in their order, and adds the runs that they trigger to all. filter selects
 // runs. An event that triggers no run is listed in NotRun.
-func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline.Event, filter func(hook.Pending) bool) error {
+func (t *Hooks) Play(
+	ctx context.Context, all *report.HookRuns, events []offline.Event, filter func(hook.Pending) bool,
+) error {
 	for _, e := range events {
 		name := fmt.Sprintf("%s %s", e.Type, object.RefOf(e.Object))
 		if all.Failed() {
@@ -103,7 +109,13 @@ func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
 	before := t.Values
 	secrets := t.secrets()
 	done := len(t.Cluster.Steps())
-	q := hook.Request{Hook: call.Hook, Triggers: call.Triggers, Values: t.Values, Settings: t.Settings, Source: t.Cluster}
+	q := hook.Request{
+		Hook:     call.Hook,
+		Triggers: call.Triggers,
+		Values:   t.Values,
+		Settings: t.Settings,
+		Source:   t.Cluster,
+	}
 	if !t.Masker.Show {
 		q.Secrets = t.findSecretValues
 	}
@@ -122,9 +134,14 @@ func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
 	}
 	secrets = slices.Concat(secrets, t.secrets(), result.Secrets)
 	run := report.HookRun{
-		Hook: call.Hook.ID, Binding: listTriggerNames(call.Triggers), Allowed: err != nil && call.Hook.AllowsFailure(call.Triggers),
-		Objects: t.changes(t.Cluster.Steps()[done:], secrets), Metrics: t.metrics(result.Metrics, secrets), Notes: t.notes(result.Notes, secrets),
-		Stdout: t.Masker.Scrub(result.Stdout, secrets...), Stderr: t.Masker.Scrub(result.Stderr, secrets...),
+		Hook:    call.Hook.ID,
+		Binding: listTriggerNames(call.Triggers),
+		Allowed: err != nil && call.Hook.AllowsFailure(call.Triggers),
+		Objects: t.changes(t.Cluster.Steps()[done:], secrets),
+		Metrics: t.metrics(result.Metrics, secrets),
+		Notes:   t.notes(result.Notes, secrets),
+		Stdout:  t.Masker.Scrub(result.Stdout, secrets...),
+		Stderr:  t.Masker.Scrub(result.Stderr, secrets...),
 	}
 	if err != nil {
 		run.Error = t.Masker.Scrub(errorText(err), secrets...)
@@ -153,8 +170,11 @@ func (t *Hooks) changes(steps []offline.Step, secrets []map[string]any) []report
 	for _, s := range steps {
 		o := s.Operation
 		c := report.ObjectChange{
-			Operation: string(o.Verb), APIVersion: o.APIVersion, Kind: o.Kind,
-			Namespace: t.Masker.Scrub(o.Namespace, secrets...), Name: t.Masker.Scrub(o.Name, secrets...),
+			Operation:  string(o.Verb),
+			APIVersion: o.APIVersion,
+			Kind:       o.Kind,
+			Namespace:  t.Masker.Scrub(o.Namespace, secrets...),
+			Name:       t.Masker.Scrub(o.Name, secrets...),
 		}
 		if s.Before == nil || s.After == nil || !object.Equal(s.Before, s.After) {
 			before, after := t.Masker.Pair(s.Before, s.After)
@@ -172,8 +192,10 @@ func (t *Hooks) metrics(all []output.Metric, secrets []map[string]any) []report.
 	out := make([]report.Metric, len(all))
 	for i, m := range all {
 		out[i] = report.Metric{
-			Name: t.Masker.Scrub(m.Name, secrets...), Group: t.Masker.Scrub(m.Group, secrets...),
-			Action: string(m.Action), Value: m.Value,
+			Name:   t.Masker.Scrub(m.Name, secrets...),
+			Group:  t.Masker.Scrub(m.Group, secrets...),
+			Action: string(m.Action),
+			Value:  m.Value,
 		}
 		for name, value := range m.Labels {
 			if out[i].Labels == nil {

@@ -20,7 +20,9 @@ func metadataLimits() archive.Limits {
 
 // ReadMetadata downloads the metadata of a version or a release channel. It returns an error if
 // the metadata belongs to another package or version.
-func (r Repository) ReadMetadata(ctx context.Context, name, versionOrChannel string) (*bundle.Metadata, []yamlio.Finding, error) {
+func (r Repository) ReadMetadata(
+	ctx context.Context, name, versionOrChannel string,
+) (*bundle.Metadata, []yamlio.Finding, error) {
 	ref := r.Metadata(name, versionOrChannel)
 	if IsChannel(versionOrChannel) {
 		ref = r.Channel(name, versionOrChannel)
@@ -55,7 +57,9 @@ func (r Repository) Peek(ctx context.Context, version string) (*bundle.Metadata,
 	return m, findings, nil
 }
 
-func (r Repository) readMetadata(ctx context.Context, ref registry.Reference) (m *bundle.Metadata, findings []yamlio.Finding, err error) {
+func (r Repository) readMetadata(
+	ctx context.Context, ref registry.Reference,
+) (m *bundle.Metadata, findings []yamlio.Finding, err error) {
 	artifact, err := r.Client.Pull(ctx, ref)
 	if err != nil {
 		return nil, nil, err

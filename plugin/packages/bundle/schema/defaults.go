@@ -111,7 +111,8 @@ func (s *Schema) checkDefaults(nodes []*node) []yamlio.Finding {
 		case f.endless != nil:
 			return []yamlio.Finding{s.source.finding(bundle.Error, f.endless.at, "the default contains itself, so it expands endlessly")}
 		case f.left <= 0:
-			return []yamlio.Finding{s.source.finding(bundle.Error, n.at, "the defaults expand to more than %d values", maxDefaults)}
+			return []yamlio.Finding{s.source.finding(bundle.Error, n.at, "the defaults expand to more than %d values",
+				maxDefaults)}
 		}
 	}
 	return nil

@@ -22,7 +22,8 @@ func (s *Schema) faults(e *jsonschema.ValidationError) []Fault {
 		return []Fault{s.fault(e, "matches none of the alternatives: "+s.alternatives(e))}
 	case *kind.OneOf:
 		if len(k.Subschemas) > 0 {
-			return []Fault{s.fault(e, fmt.Sprintf("matches alternatives %d and %d, wanted exactly one", k.Subschemas[0]+1, k.Subschemas[1]+1))}
+			return []Fault{s.fault(e, fmt.Sprintf("matches alternatives %d and %d, wanted exactly one",
+				k.Subschemas[0]+1, k.Subschemas[1]+1))}
 		}
 		return []Fault{s.fault(e, "matches none of the alternatives: "+s.alternatives(e))}
 	case *kind.AdditionalProperties:

@@ -39,7 +39,9 @@ func (s *Schema) Granted(settings map[string]any, catalogues map[string]Catalogu
 		}
 		at := s.source.placeOf(n.at)
 		faults = append(faults, Fault{
-			Path: keyOf(path), File: at.file, Line: at.line,
+			Path: keyOf(path),
+			File: at.file,
+			Line: at.line,
 			Text: fmt.Sprintf("wanted one of the %s of the project (%s)", n.grant, strings.Join(c.Allowed, ", ")),
 		})
 	})

@@ -74,8 +74,10 @@ func (f *frozen) mapping(n *node, path []string, before, after map[string]any) {
 func (f *frozen) addFault(n *node, path []string) {
 	at := f.schema.source.placeOf(n.at)
 	fault := Fault{
-		Path: keyOf(path), Text: "is immutable: it can only be set when the application is created",
-		File: at.file, Line: at.line,
+		Path: keyOf(path),
+		Text: "is immutable: it can only be set when the application is created",
+		File: at.file,
+		Line: at.line,
 	}
 	if !f.seen[fault] {
 		f.seen[fault] = true

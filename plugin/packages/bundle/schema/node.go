@@ -159,7 +159,11 @@ func (b *builder) structure(n *node) {
 			b.fault(n.at.to("patternProperties", text), "invalid regular expression: %v", err)
 			continue
 		}
-		n.patterns = append(n.patterns, patternNode{text: text, re: re, node: b.node(n.at.to("patternProperties", text), value)})
+		n.patterns = append(n.patterns, patternNode{
+			text: text,
+			re:   re,
+			node: b.node(n.at.to("patternProperties", text), value),
+		})
 	}
 	for name, value := range b.mapping(n, "definitions") {
 		b.node(n.at.to("definitions", name), value)

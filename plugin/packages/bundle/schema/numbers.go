@@ -90,7 +90,12 @@ func (s *Schema) overflows(n *node, path []string, value any) []Fault {
 	case json.Number:
 		if isOverflow(v.String()) {
 			at := s.source.placeOf(n.at)
-			all = append(all, Fault{Path: keyOf(path), Text: "wanted a finite number, found " + overflowText, File: at.file, Line: at.line})
+			all = append(all, Fault{
+				Path: keyOf(path),
+				Text: "wanted a finite number, found " + overflowText,
+				File: at.file,
+				Line: at.line,
+			})
 		}
 	}
 	return all

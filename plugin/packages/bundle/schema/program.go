@@ -67,7 +67,10 @@ func (r *rule) compile(base *environment.EnvSet, shape *structural.Structural) e
 func compileTyped(r *rule, base *environment.EnvSet, shape *structural.Structural) (*program, error) {
 	with := *shape
 	with.XValidations = apiextensions.ValidationRules{{
-		Rule: r.expression, Message: r.message, MessageExpression: r.computed, OptionalOldSelf: &r.optionalOld,
+		Rule:              r.expression,
+		Message:           r.message,
+		MessageExpression: r.computed,
+		OptionalOldSelf:   &r.optionalOld,
 	}}
 	results, err := schemacel.Compile(&with, model.SchemaDeclType(&with, false), celconfig.PerCallLimit,
 		base, schemacel.StoredExpressionsEnvLoader())
@@ -80,8 +83,10 @@ func compileTyped(r *rule, base *environment.EnvSet, shape *structural.Structura
 		return nil, errors.New(oneLine(results[0].MessageExpressionError.Detail))
 	}
 	return &program{
-		rule: results[0].Program, message: results[0].MessageExpression,
-		usesOld: results[0].UsesOldSelf, shape: shape,
+		rule:    results[0].Program,
+		message: results[0].MessageExpression,
+		usesOld: results[0].UsesOldSelf,
+		shape:   shape,
 	}, nil
 }
 
@@ -129,7 +134,9 @@ func oneLine(text string) string {
 }
 
 // evaluate evaluates a program. It returns the cost in CEL's units.
-func (p *program) evaluate(ctx context.Context, of cel.Program, value, old any, optional bool) (result any, cost uint64, err error) {
+func (p *program) evaluate(
+	ctx context.Context, of cel.Program, value, old any, optional bool,
+) (result any, cost uint64, err error) {
 	bound := map[string]any{schemacel.ScopedVarName: p.value(value)}
 	switch {
 	case optional && old == nil:

@@ -98,7 +98,9 @@ func (s *source) recordLines(r *yamlio.Reader, at pointer, n *yamlio.Node, line 
 	s.places[at.String()] = place{file: s.file, line: line}
 	switch n.Kind {
 	case yamlio.MappingNode:
-		r.Entries(n, "", func(key, value *yamlio.Node, _ string) { s.recordLines(r, at.to(key.Value), value, key.Line) })
+		r.Entries(n, "", func(key, value *yamlio.Node, _ string) {
+			s.recordLines(r, at.to(key.Value), value, key.Line)
+		})
 	case yamlio.SequenceNode:
 		for i, item := range n.Content {
 			s.recordLines(r, at.to(strconv.Itoa(i)), yamlio.Resolve(item), item.Line)
@@ -123,8 +125,11 @@ func (s *source) placeOf(p pointer) place {
 func (s *source) finding(severity yamlio.Severity, at pointer, format string, args ...any) yamlio.Finding {
 	found := s.placeOf(at)
 	return yamlio.Finding{
-		Severity: severity, File: found.file, Line: found.line,
-		Key: keyOf(at), Text: fmt.Sprintf(format, args...),
+		Severity: severity,
+		File:     found.file,
+		Line:     found.line,
+		Key:      keyOf(at),
+		Text:     fmt.Sprintf(format, args...),
 	}
 }
 

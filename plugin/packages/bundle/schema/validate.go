@@ -93,7 +93,9 @@ func (s *Schema) Validate(ctx context.Context, values map[string]any, check Chec
 	if len(faults) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(faults, func(a, b Fault) int { return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Text, b.Text)) })
+	slices.SortStableFunc(faults, func(a, b Fault) int {
+		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Text, b.Text))
+	})
 	return &InvalidError{Kind: s.kind, Faults: slices.Compact(faults)}
 }
 

@@ -196,7 +196,8 @@ func (o Opener) selectBundle(ctx context.Context, ref registry.Reference) (regis
 	case 1:
 		return ref.WithTag(bundles[0]), nil
 	}
-	return ref, fmt.Errorf("package %s: the layout has several packages, so select one: %s", ref, strings.Join(bundles, ", "))
+	return ref, fmt.Errorf("package %s: the layout has several packages, so select one: %s",
+		ref, strings.Join(bundles, ", "))
 }
 
 func (o Opener) unpack(ctx context.Context, a *registry.Artifact) (string, error) {

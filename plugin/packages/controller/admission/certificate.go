@@ -55,7 +55,10 @@ func (c *Certificates) Renew() error {
 		addresses = append(addresses, ip)
 	}
 	bundle, key, err := certutil.GenerateSelfSignedCertKeyWithOptions(certutil.SelfSignedCertKeyOptions{
-		Host: c.Host, AlternateIPs: addresses, AlternateDNS: c.Names, MaxAge: CertificateAge,
+		Host:         c.Host,
+		AlternateIPs: addresses,
+		AlternateDNS: c.Names,
+		MaxAge:       CertificateAge,
 	})
 	if err != nil {
 		return fmt.Errorf("certificate of the webhook: %w", err)

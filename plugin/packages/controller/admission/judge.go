@@ -112,7 +112,8 @@ func (j *judge) changesVersion() bool {
 func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion, Response, error) {
 	s := &j.New.Spec
 	if s.PackageName == "" || s.PackageVersion == "" {
-		return nil, refuse("spec: packageName and packageVersion are required, found %q and %q", s.PackageName, s.PackageVersion), nil
+		return nil, refuse("spec: packageName and packageVersion are required, found %q and %q",
+			s.PackageName, s.PackageVersion), nil
 	}
 	there, err := j.HasPackage(ctx, s.PackageName)
 	if err != nil {
@@ -127,13 +128,16 @@ func (j *judge) findVersion(ctx context.Context) (*api.ApplicationPackageVersion
 		return nil, Response{}, err
 	}
 	if version == nil {
-		return nil, refuse("spec.packageVersion: package %q has no such version in repository %q: ApplicationPackageVersion %q not found", s.PackageName, s.Repository(), name), nil
+		return nil, refuse("spec.packageVersion: package %q has no such version in repository %q: ApplicationPackageVersion %q not found",
+			s.PackageName, s.Repository(), name), nil
 	}
 	if _, draft := version.Labels[api.LabelDraft]; draft {
-		return nil, refuse("spec.packageVersion: ApplicationPackageVersion %q is a draft, so its metadata is not loaded%s", name, whyDraft(version)), nil
+		return nil, refuse("spec.packageVersion: ApplicationPackageVersion %q is a draft, so its metadata is not loaded%s",
+			name, whyDraft(version)), nil
 	}
 	if !meta.IsStatusConditionTrue(version.Status.Conditions, api.ConditionMetadataLoaded) {
-		return nil, refuse("spec.packageVersion: the metadata of ApplicationPackageVersion %q is not loaded%s", name, whyDraft(version)), nil
+		return nil, refuse("spec.packageVersion: the metadata of ApplicationPackageVersion %q is not loaded%s",
+			name, whyDraft(version)), nil
 	}
 	return version, Response{}, nil
 }

@@ -52,7 +52,10 @@ func Webhook(t Endpoint, bundle []byte) map[string]any {
 				"operations": []any{"CREATE", "UPDATE"}, "scope": "Namespaced",
 			}},
 			"matchConditions": []any{
-				map[string]any{"name": "spec-changes", "expression": "request.operation == 'CREATE' || object.spec != oldObject.spec"},
+				map[string]any{
+					"name":       "spec-changes",
+					"expression": "request.operation == 'CREATE' || object.spec != oldObject.spec",
+				},
 				map[string]any{"name": "lives-on", "expression": "!has(object.metadata.deletionTimestamp)"},
 			},
 		}},
@@ -69,7 +72,10 @@ func WithoutWebhooks() map[string]any {
 }
 
 func labels() map[string]any {
-	return map[string]any{"app.kubernetes.io/managed-by": "kubectl-tazuna", "app.kubernetes.io/part-of": "tazuna-packages"}
+	return map[string]any{
+		"app.kubernetes.io/managed-by": "kubectl-tazuna",
+		"app.kubernetes.io/part-of":    "tazuna-packages",
+	}
 }
 
 // Policies returns policies that protect the objects of applications from changes by
@@ -111,7 +117,8 @@ func deletionPolicy(trusted []string) []map[string]any {
 		// Users delete Pods to restart them.
 		newCondition("protected", label(api.LabelHeritage)+".orValue('') == 'deckhouse' || oldObject.metadata.name.startsWith('d8a-') && "+
 			"request.resource.resource != 'pods' && "+notByApplication),
-	}, fmt.Sprintf("(%[1]s.hasValue() ? %[1]s.value() == params.metadata.name : %s)", label(api.LabelInstance), hasPrefixOfApplication))
+	}, fmt.Sprintf("(%[1]s.hasValue() ? %[1]s.value() == params.metadata.name : %s)",
+		label(api.LabelInstance), hasPrefixOfApplication))
 }
 
 const (
@@ -158,14 +165,17 @@ func newCondition(name, expression string) any {
 
 // newPolicy returns a ValidatingAdmissionPolicy and its binding. The policy refuses every
 // request that matches all conditions, except a restart.
-func newPolicy(name string, selector map[string]any, trusted []string, conditions []any, message string) []map[string]any {
+func newPolicy(
+	name string, selector map[string]any, trusted []string, conditions []any, message string,
+) []map[string]any {
 	operations := []any{"UPDATE"}
 	if len(conditions) > 0 {
 		operations = append(operations, "CREATE")
 	}
 	conditions = append([]any{
 		newCondition("not-trusted", notTrusted(trusted)),
-		newCondition("not-in-maintenance", fmt.Sprintf("!has((%[1]s).metadata.labels) || !('%[2]s' in (%[1]s).metadata.labels)", subject, api.LabelMaintenance)),
+		newCondition("not-in-maintenance", fmt.Sprintf("!has((%[1]s).metadata.labels) || !('%[2]s' in (%[1]s).metadata.labels)",
+			subject, api.LabelMaintenance)),
 		newCondition("no-initial-secret", fmt.Sprintf(
 			"!(request.operation == 'UPDATE' && request.resource.resource == 'secrets' && has(oldObject.metadata.labels) && '%s' in oldObject.metadata.labels)", api.LabelInitialSecret)),
 	}, conditions...)

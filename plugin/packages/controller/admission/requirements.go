@@ -56,7 +56,11 @@ func toModules(all []api.ModuleRequirement) []bundle.ModuleRequirement {
 func toGroups(all []api.ModuleGroup) []bundle.ModuleGroup {
 	var groups []bundle.ModuleGroup
 	for _, g := range all {
-		groups = append(groups, bundle.ModuleGroup{Name: g.Name, Description: g.Description, Modules: toModules(g.Modules)})
+		groups = append(groups, bundle.ModuleGroup{
+			Name:        g.Name,
+			Description: g.Description,
+			Modules:     toModules(g.Modules),
+		})
 	}
 	return groups
 }

@@ -19,13 +19,24 @@ const shutdown = 10 * time.Second
 // answers, and after each renewal of the certificate. register writes the webhook
 // configuration. If the first call fails, Serve returns the error. Later errors go to
 // failed, and register is retried.
-func Serve(ctx context.Context, l net.Listener, f Reader, c *Certificates, register func(context.Context) error, failed func(error)) error {
+func Serve(
+	ctx context.Context,
+	l net.Listener,
+	f Reader,
+	c *Certificates,
+	register func(context.Context) error,
+	failed func(error),
+) error {
 	if err := c.Renew(); err != nil {
 		return errors.Join(err, l.Close())
 	}
 	s := &http.Server{
-		Handler: Handler(f), ReadHeaderTimeout: Timeout, ReadTimeout: 2 * Timeout, WriteTimeout: 2 * Timeout, IdleTimeout: time.Minute,
-		ErrorLog: log.New(io.Discard, "", 0), // failed handshakes of clients aren't logged
+		Handler:           Handler(f),
+		ReadHeaderTimeout: Timeout,
+		ReadTimeout:       2 * Timeout,
+		WriteTimeout:      2 * Timeout,
+		IdleTimeout:       time.Minute,
+		ErrorLog:          log.New(io.Discard, "", 0), // failed handshakes of clients aren't logged
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- s.Serve(tls.NewListener(l, tlsConfig(c))) }()

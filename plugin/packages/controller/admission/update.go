@@ -10,7 +10,9 @@ import (
 
 // CheckUpdate checks the settings of an installed Application against the published schema of
 // another version. The error contains no setting that one of the versions marks as secret.
-func CheckUpdate(ctx context.Context, masker mask.Masker, app *api.Application, installed, next *api.ApplicationPackageVersion) error {
+func CheckUpdate(
+	ctx context.Context, masker mask.Masker, app *api.Application, installed, next *api.ApplicationPackageVersion,
+) error {
 	given, err := decodeMapping(app.Spec.Settings)
 	if err != nil {
 		return err
@@ -24,7 +26,12 @@ func CheckUpdate(ctx context.Context, masker mask.Masker, app *api.Application, 
 		return err
 	}
 	sources := values.Sources{Schemas: schemas, Conversions: toConversions(next)}
-	change := values.Change{Applied: applied, NewVersion: true, Format: max(app.Spec.SettingsVersion, 1), AppliedFormat: installed.SettingsVersion()}
+	change := values.Change{
+		Applied:       applied,
+		NewVersion:    true,
+		Format:        max(app.Spec.SettingsVersion, 1),
+		AppliedFormat: installed.SettingsVersion(),
+	}
 	_, refusalErr := sources.Settings(ctx, given, change)
 	if refusalErr == nil {
 		return nil

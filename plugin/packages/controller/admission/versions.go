@@ -40,7 +40,8 @@ func (j *judge) checkCompatible(version *api.ApplicationPackageVersion) Response
 	case format > latest:
 		return refuse("spec.settingsVersion: wanted at most %d, found %d", latest, format)
 	case format < latest && s.Settings != nil:
-		out.Warnings = append(out.Warnings, fmt.Sprintf("spec.settings is read as settingsVersion %d and converted to %d", format, latest))
+		out.Warnings = append(out.Warnings, fmt.Sprintf("spec.settings is read as settingsVersion %d and converted to %d",
+			format, latest))
 	}
 	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName {
 		return out

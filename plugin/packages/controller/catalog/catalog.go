@@ -52,7 +52,10 @@ func Open(spec api.RegistrySpec, o Options) (Catalog, error) {
 		if err != nil {
 			return nil, err
 		}
-		return directory{path: filepath.Clean(spec.Repo), opener: source.Opener{Client: client, TempDir: o.TempDir}}, nil
+		return directory{
+			path:   filepath.Clean(spec.Repo),
+			opener: source.Opener{Client: client, TempDir: o.TempDir},
+		}, nil
 	}
 	client, err := newClient(spec, o)
 	if err != nil {
@@ -67,15 +70,24 @@ func Open(spec api.RegistrySpec, o Options) (Catalog, error) {
 	}
 	opener := source.Opener{Client: client, TempDir: o.TempDir}
 	if ref.IsLayout() {
-		return layout{Repository: repository.Repository{Client: client, Root: ref, TempDir: o.TempDir}, opener: opener}, nil
+		return layout{
+			Repository: repository.Repository{Client: client, Root: ref, TempDir: o.TempDir},
+			opener:     opener,
+		}, nil
 	}
 	return remote{Repository: repository.Repository{Client: client, Root: ref, TempDir: o.TempDir}, opener: opener}, nil
 }
 
 func newClient(spec api.RegistrySpec, o Options) (*registry.Client, error) {
 	options := registry.Options{
-		PlainHTTP: spec.PlainHTTP(), PlainHTTPSetting: "spec.registry.scheme: HTTP", CA: []byte(spec.CA),
-		CacheDir: o.CacheDir, TempDir: o.TempDir, UserAgent: o.UserAgent, Retry: o.Retry, Warn: o.Warn,
+		PlainHTTP:        spec.PlainHTTP(),
+		PlainHTTPSetting: "spec.registry.scheme: HTTP",
+		CA:               []byte(spec.CA),
+		CacheDir:         o.CacheDir,
+		TempDir:          o.TempDir,
+		UserAgent:        o.UserAgent,
+		Retry:            o.Retry,
+		Warn:             o.Warn,
 	}
 	if !spec.PlainHTTP() && spec.Scheme != "" && !strings.EqualFold(spec.Scheme, "HTTPS") {
 		return nil, fmt.Errorf("spec.registry.scheme: wanted HTTP or HTTPS, found %q", spec.Scheme)

@@ -80,8 +80,12 @@ func (d directory) findPackages(ctx context.Context) (all []place, ignored []rep
 func (d directory) readPackage(ctx context.Context, dir string) (*place, error) {
 	if registry.IsLayout(dir) {
 		l := &layout{
-			Repository: repository.Repository{Client: d.opener.Client, Root: registry.Reference{Layout: dir}, TempDir: d.opener.TempDir},
-			opener:     d.opener,
+			Repository: repository.Repository{
+				Client:  d.opener.Client,
+				Root:    registry.Reference{Layout: dir},
+				TempDir: d.opener.TempDir,
+			},
+			opener: d.opener,
 		}
 		name, err := l.name(ctx)
 		if err != nil {
@@ -163,8 +167,12 @@ func (d directory) metadata(ctx context.Context, dir string) (*bundle.Metadata, 
 		return nil, err
 	}
 	m := &bundle.Metadata{
-		Version: p.Definition.Version, Definition: p.Definition, Changelog: p.Changelog,
-		SettingsSchema: p.SettingsSchema, ValuesSchema: p.ValuesSchema, Conversions: p.Conversions,
+		Version:        p.Definition.Version,
+		Definition:     p.Definition,
+		Changelog:      p.Changelog,
+		SettingsSchema: p.SettingsSchema,
+		ValuesSchema:   p.ValuesSchema,
+		Conversions:    p.Conversions,
 	}
 	if m.Version == "" {
 		m.Version = DevVersion
@@ -190,7 +198,8 @@ func (d directory) Bundle(ctx context.Context, name, version string) (*source.Pa
 	}
 	if opened.Definition.Version != version {
 		return nil, errors.Join(
-			fmt.Errorf("package %s in %s: wanted version %s, found %s", name, p.dir, version, opened.Definition.Version), opened.Close(),
+			fmt.Errorf("package %s in %s: wanted version %s, found %s",
+				name, p.dir, version, opened.Definition.Version), opened.Close(),
 		)
 	}
 	return opened, nil

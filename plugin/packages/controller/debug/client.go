@@ -43,7 +43,9 @@ func (s Socket) Get(ctx context.Context, path string, query url.Values) (int, []
 	if err := isPrivate(filepath.Dir(s.Path)); err != nil {
 		return 0, nil, err
 	}
-	transport := &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) { return s.dial(ctx) }}
+	transport := &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return s.dial(ctx)
+	}}
 	defer transport.CloseIdleConnections()
 	where := url.URL{Scheme: "http", Host: "controller", RawQuery: query.Encode()}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, where.String(), http.NoBody)
@@ -103,7 +105,8 @@ func (s Socket) explain(err error) error {
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("debug socket %s: permission denied: only the user who runs the controller can connect", s.Path)
 	case len(s.Path) > maxSocketPathBytes:
-		return fmt.Errorf("debug socket %s: the path is too long for a socket (at most %d bytes)", s.Path, maxSocketPathBytes)
+		return fmt.Errorf("debug socket %s: the path is too long for a socket (at most %d bytes)",
+			s.Path, maxSocketPathBytes)
 	default:
 		return fmt.Errorf("debug socket %s: %w", s.Path, err)
 	}

@@ -8,10 +8,13 @@ import (
 // DescribeDefinition converts the definition of a package for a dump.
 func DescribeDefinition(d bundle.Definition) report.Definition {
 	shown := report.Definition{
-		Name: d.Name, Version: d.Version, Stage: d.Stage,
+		Name:    d.Name,
+		Version: d.Version,
+		Stage:   d.Stage,
 		Requirements: report.Requirements{
-			Kubernetes: d.Requirements.Kubernetes.String(), Deckhouse: d.Requirements.Deckhouse.String(),
-			Modules: describeModules(d.Requirements),
+			Kubernetes: d.Requirements.Kubernetes.String(),
+			Deckhouse:  d.Requirements.Deckhouse.String(),
+			Modules:    describeModules(d.Requirements),
 		},
 	}
 	for name, e := range d.Editions {
@@ -21,7 +24,10 @@ func DescribeDefinition(d bundle.Definition) report.Definition {
 		shown.Licensing[name] = report.Edition{Available: e.Available, EnabledInBundles: e.EnabledInBundles}
 	}
 	if d.Disable.Confirmation || len(d.Disable.Messages) > 0 {
-		shown.DisableOptions = &report.DisableOptions{Confirmation: d.Disable.Confirmation, Messages: d.Disable.Messages}
+		shown.DisableOptions = &report.DisableOptions{
+			Confirmation: d.Disable.Confirmation,
+			Messages:     d.Disable.Messages,
+		}
 	}
 	return shown
 }
@@ -31,8 +37,10 @@ func describeModules(r bundle.Requirements) *report.ModuleRequirements {
 		return nil
 	}
 	return &report.ModuleRequirements{
-		Mandatory: describeConstraints(r.Mandatory), Conditional: describeConstraints(r.Conditional),
-		AnyOf: describeGroups(r.AnyOf), NoneOf: describeGroups(r.NoneOf),
+		Mandatory:   describeConstraints(r.Mandatory),
+		Conditional: describeConstraints(r.Conditional),
+		AnyOf:       describeGroups(r.AnyOf),
+		NoneOf:      describeGroups(r.NoneOf),
 	}
 }
 

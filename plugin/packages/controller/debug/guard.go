@@ -64,8 +64,14 @@ func (g Guard) snapshot(m masking, s report.Snapshot) report.Snapshot {
 		if g.Strict && kind == "" {
 			kind = "Secret"
 		}
-		masked := m.maskSnapshot(live.State{Kind: kind, Snapshot: []live.Shown{{Object: e.Object, FilterResult: e.FilterResult}}})
-		entries[i] = report.SnapshotEntry{Object: masked.Snapshot[0].Object, FilterResult: masked.Snapshot[0].FilterResult}
+		masked := m.maskSnapshot(live.State{
+			Kind:     kind,
+			Snapshot: []live.Shown{{Object: e.Object, FilterResult: e.FilterResult}},
+		})
+		entries[i] = report.SnapshotEntry{
+			Object:       masked.Snapshot[0].Object,
+			FilterResult: masked.Snapshot[0].FilterResult,
+		}
 	}
 	s.Snapshot = entries
 	s.Error = m.maskText(s.Error)

@@ -81,7 +81,10 @@ func (m masking) maskLines(page journal.Page) *report.Logs {
 	logs := &report.Logs{Items: []report.LogLine{}, Next: page.Next, Missed: page.Missed}
 	for _, l := range page.Lines {
 		shown := report.LogLine{
-			Time: l.Time.UTC().Format(time.RFC3339), Source: "controller", Level: l.Level.String(), Message: m.maskText(l.Message),
+			Time:    l.Time.UTC().Format(time.RFC3339),
+			Source:  "controller",
+			Level:   l.Level.String(),
+			Message: m.maskText(l.Message),
 		}
 		for _, f := range l.Fields {
 			shown.Fields = append(shown.Fields, report.LogField{Key: f.Key, Value: m.maskText(f.Value)})

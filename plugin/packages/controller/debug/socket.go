@@ -101,7 +101,8 @@ func isPrivate(dir string) error {
 		return fmt.Errorf("directory of the debug socket: %w", err)
 	}
 	if !info.IsDir() || info.Mode().Perm()&0o022 != 0 {
-		return fmt.Errorf("directory of the debug socket %s: wanted a directory that no other user can write to, found %s. Other users could replace the socket", dir, info.Mode())
+		return fmt.Errorf("directory of the debug socket %s: wanted a directory that no other user can write to, found %s. Other users could replace the socket",
+			dir, info.Mode())
 	}
 	return nil
 }

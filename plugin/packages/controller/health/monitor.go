@@ -62,8 +62,17 @@ func (m *Monitor) Start(ctx context.Context) error {
 	}
 	for _, kind := range workloadKinds() {
 		for _, namespace := range namespaces {
-			query := follow.Query{Mapping: kind, Namespace: namespace, Labels: api.LabelHealth, Without: unneededFields()}
-			following = append(following, m.Pool.Follow(query, &listener{monitor: m, kind: kind.GVK.Kind, namespace: namespace}))
+			query := follow.Query{
+				Mapping:   kind,
+				Namespace: namespace,
+				Labels:    api.LabelHealth,
+				Without:   unneededFields(),
+			}
+			following = append(following, m.Pool.Follow(query, &listener{
+				monitor:   m,
+				kind:      kind.GVK.Kind,
+				namespace: namespace,
+			}))
 		}
 	}
 	m.mu.Lock()
@@ -236,7 +245,10 @@ func (m *Monitor) CheckPods(ctx context.Context, live *pods.Reader) {
 		m.change(func(changed map[string]bool) {
 			name := m.owner[ref]
 			if m.unready[ref] == workload && len(troubles) > 0 && troubles[0].Fault.Text != "" {
-				m.workloads[name][ref] = readiness.Verdict{State: readiness.Failed, Reason: "its Pods " + troubles[0].Fault.Text}
+				m.workloads[name][ref] = readiness.Verdict{
+					State:  readiness.Failed,
+					Reason: "its Pods " + troubles[0].Fault.Text,
+				}
 				changed[name] = true
 			}
 		})

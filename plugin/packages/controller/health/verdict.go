@@ -55,8 +55,13 @@ func readNumbers(u *unstructured.Unstructured) numbers {
 		return n
 	}
 	n := numbers{
-		generation: u.GetGeneration(), observed: at("status", "observedGeneration"), wanted: 1,
-		all: at("status", "replicas"), updated: at("status", "updatedReplicas"), ready: at("status", "readyReplicas"), available: at("status", "availableReplicas"),
+		generation: u.GetGeneration(),
+		observed:   at("status", "observedGeneration"),
+		wanted:     1,
+		all:        at("status", "replicas"),
+		updated:    at("status", "updatedReplicas"),
+		ready:      at("status", "readyReplicas"),
+		available:  at("status", "availableReplicas"),
 	}
 	wanted, ok, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
 	if ok {

@@ -46,11 +46,14 @@ type LargeError struct {
 
 // Error names the instance and both sizes.
 func (e *LargeError) Error() string {
-	return fmt.Sprintf("settings of %s: wanted at most %d KiB as JSON including defaults, found %d KiB", e.Instance, MaxSettings>>10, (e.Bytes+1<<10-1)>>10)
+	return fmt.Sprintf("settings of %s: wanted at most %d KiB as JSON including defaults, found %d KiB",
+		e.Instance, MaxSettings>>10, (e.Bytes+1<<10-1)>>10)
 }
 
 // effectiveSettings returns the user's settings with defaults, within MaxSettings.
-func (i *Instance) effectiveSettings(ctx context.Context, given map[string]any, change values.Change) (map[string]any, error) {
+func (i *Instance) effectiveSettings(
+	ctx context.Context, given map[string]any, change values.Change,
+) (map[string]any, error) {
 	effective, err := i.sources.Settings(ctx, given, change)
 	if err != nil {
 		return nil, err
@@ -69,7 +72,9 @@ func (i *Instance) effectiveSettings(ctx context.Context, given map[string]any, 
 // of the package run unless they have already accepted equal settings. After an error, the
 // previous settings and values stay. The warnings come from check programs that accept the
 // settings.
-func (i *Instance) Configure(ctx context.Context, given map[string]any, change values.Change) (warnings []string, err error) {
+func (i *Instance) Configure(
+	ctx context.Context, given map[string]any, change values.Change,
+) (warnings []string, err error) {
 	unlock, err := i.lock(ctx)
 	if err != nil {
 		return nil, err
@@ -130,7 +135,9 @@ func (i *Instance) Assume(ctx context.Context, effective map[string]any) error {
 }
 
 // Judge checks settings like Configure, but changes nothing.
-func (i *Instance) Judge(ctx context.Context, given map[string]any, change values.Change) (warnings []string, err error) {
+func (i *Instance) Judge(
+	ctx context.Context, given map[string]any, change values.Change,
+) (warnings []string, err error) {
 	effective, err := i.effectiveSettings(ctx, given, change)
 	if err != nil {
 		return nil, err

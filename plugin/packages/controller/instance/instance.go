@@ -74,7 +74,11 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 	}
 	id := hook.Instance{Namespace: o.Namespace, Name: o.Name}
 	loader := hook.Loader{
-		Instance: id, Namespaces: o.Hooks.Namespaces, Env: o.Hooks.Env, LogLevel: o.Hooks.LogLevel, Limits: o.Hooks.Limits,
+		Instance:   id,
+		Namespaces: o.Hooks.Namespaces,
+		Env:        o.Hooks.Env,
+		LogLevel:   o.Hooks.LogLevel,
+		Limits:     o.Hooks.Limits,
 	}
 	set, err := loader.Load(ctx, shared.Package.Dir)
 	if err != nil {
@@ -82,14 +86,30 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 	}
 	pace := &hook.Pace{} // counts the hooks of this load only
 	return &Instance{
-		shared: shared, bundles: bundles, set: set, pace: pace, id: id, effects: make(chan struct{}, 1),
+		shared:  shared,
+		bundles: bundles,
+		set:     set,
+		pace:    pace,
+		id:      id,
+		effects: make(chan struct{}, 1),
 		runner: &hook.Runner{
-			Instance: id, Namespaces: o.Hooks.Namespaces, Env: o.Hooks.Env, LogLevel: o.Hooks.LogLevel,
-			TempDir: o.Hooks.TempDir, Limits: o.Hooks.Limits, Pace: pace, Masker: o.Masker,
+			Instance:   id,
+			Namespaces: o.Hooks.Namespaces,
+			Env:        o.Hooks.Env,
+			LogLevel:   o.Hooks.LogLevel,
+			TempDir:    o.Hooks.TempDir,
+			Limits:     o.Hooks.Limits,
+			Pace:       pace,
+			Masker:     o.Masker,
 		},
 		masker:    o.Masker,
 		hookLocks: map[*hook.Hook]chan struct{}{},
-		sources:   &values.Sources{Schemas: shared.Schemas, Conversions: shared.Package.Conversions, Static: shared.Static, Catalogues: o.Catalogues},
+		sources: &values.Sources{
+			Schemas:     shared.Schemas,
+			Conversions: shared.Package.Conversions,
+			Static:      shared.Static,
+			Catalogues:  o.Catalogues,
+		},
 	}, nil
 }
 

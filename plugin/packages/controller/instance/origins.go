@@ -33,7 +33,8 @@ func (i *Instance) Origins() (origins map[string]string, overwritten []string) {
 		_, empty := leaf.Value.(map[string]any)
 		author := patches.Author(leaf.Keys)
 		if author != "" && !empty && !object.Equal(wanted, found) {
-			overwritten = append(overwritten, fmt.Sprintf("%s sets %s to %s, but spec.settings has %s", author, path, leaf.Text(shown), report.ValueText(leaf.Value)))
+			overwritten = append(overwritten, fmt.Sprintf("%s sets %s to %s, but spec.settings has %s",
+				author, path, leaf.Text(shown), report.ValueText(leaf.Value)))
 		}
 	}
 	slices.Sort(overwritten)

@@ -92,7 +92,9 @@ func (s *Shared) loadPreview(ctx context.Context, w Wanted) (*Preview, error) {
 
 // mergeHookValues merges the values that hooks have set into those of the settings. If the result
 // doesn't match the schema, it ignores the values of hooks.
-func (p *Preview) mergeHookValues(ctx context.Context, sources *values.Sources, settings map[string]any, former *Instance) (map[string]any, error) {
+func (p *Preview) mergeHookValues(
+	ctx context.Context, sources *values.Sources, settings map[string]any, former *Instance,
+) (map[string]any, error) {
 	if former != nil {
 		computed, err := sources.Values(settings, former.accepted())
 		if err == nil {

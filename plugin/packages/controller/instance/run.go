@@ -31,8 +31,13 @@ func (i *Instance) TimeLimit() time.Duration { return i.runner.TimeLimit() }
 // Run runs a hook and applies its effects. lines receives its output, and may be nil.
 func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster, lines func(hook.Line)) (Ran, error) {
 	q := hook.Request{
-		Hook: call.Hook, Triggers: call.Triggers, Values: i.Values(), Settings: i.Settings(), Source: c,
-		Secrets: i.shared.Schemas.Secrets, Output: lines,
+		Hook:     call.Hook,
+		Triggers: call.Triggers,
+		Values:   i.Values(),
+		Settings: i.Settings(),
+		Source:   c,
+		Secrets:  i.shared.Schemas.Secrets,
+		Output:   lines,
 	}
 	result, err := i.runner.Run(ctx, q)
 	ran := Ran{Result: result}
@@ -58,8 +63,11 @@ func (i *Instance) applyResult(ctx context.Context, result hook.Result, c Cluste
 	defer unlock()
 	before := i.Values()
 	taken, err := result.Take(ctx, hook.Effects{
-		Values: before, Objects: c,
-		CheckValues: func(values map[string]any) error { return i.sources.Check(ctx, values, schema.Check{Old: before}) },
+		Values:  before,
+		Objects: c,
+		CheckValues: func(values map[string]any) error {
+			return i.sources.Check(ctx, values, schema.Check{Old: before})
+		},
 	})
 	if err != nil {
 		return false, err

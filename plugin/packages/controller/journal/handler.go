@@ -57,7 +57,12 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 
 // WithAttrs implements slog.Handler.
 func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	with := &handler{journal: h.journal, next: h.next.WithAttrs(attrs), prefix: h.prefix, fields: slices.Clone(h.fields)}
+	with := &handler{
+		journal: h.journal,
+		next:    h.next.WithAttrs(attrs),
+		prefix:  h.prefix,
+		fields:  slices.Clone(h.fields),
+	}
 	for _, a := range attrs {
 		with.fields = appendAttr(with.fields, h.prefix, a)
 	}

@@ -44,7 +44,10 @@ func Decide(before *Desired, now Desired) []Occurrence {
 	if before == nil {
 		return []Occurrence{{NewVersion, string(DesiredChanged)}}
 	}
-	hasOtherSource := before.Repository != now.Repository || before.Package != now.Package || before.Version != now.Version || before.Edit != now.Edit
+	hasOtherSource := before.Repository != now.Repository ||
+		before.Package != now.Package ||
+		before.Version != now.Version ||
+		before.Edit != now.Edit
 	if hasOtherSource {
 		return []Occurrence{{NewVersion, string(VersionChanged)}}
 	}
@@ -62,7 +65,9 @@ func Decide(before *Desired, now Desired) []Occurrence {
 }
 
 func hasOtherSettings(before *Desired, now Desired) bool {
-	return !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) || before.Format != now.Format || !reflect.DeepEqual(before.Sizes, now.Sizes)
+	return !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) ||
+		before.Format != now.Format ||
+		!reflect.DeepEqual(before.Sizes, now.Sizes)
 }
 
 // orEmpty makes nil settings equal to {}.

@@ -59,7 +59,9 @@ func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 		m.trackSettling(event, r)
 		switch r.do {
 		case postpone:
-			m.postponed = append(slices.DeleteFunc(m.postponed, func(old Occurrence) bool { return replaces(o.Event, old.Event) }), o)
+			m.postponed = append(slices.DeleteFunc(m.postponed, func(old Occurrence) bool {
+				return replaces(o.Event, old.Event)
+			}), o)
 			continue
 		case Load: // the new bundle gets its own decision and its own run
 			todo = nil

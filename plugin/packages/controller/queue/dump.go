@@ -52,7 +52,13 @@ func (s *Set) Dump(instance string) Dump {
 }
 
 func (e *entry) dump(index int, now time.Time) TaskDump {
-	d := TaskDump{Index: index, Name: e.Name, Enqueued: formatDuration(now.Sub(e.enqueued)), NextRetry: "0s", Attempts: e.failures}
+	d := TaskDump{
+		Index:     index,
+		Name:      e.Name,
+		Enqueued:  formatDuration(now.Sub(e.enqueued)),
+		NextRetry: "0s",
+		Attempts:  e.failures,
+	}
 	a := e.activity.Load()
 	if a != nil {
 		d.Running = new(*a)

@@ -14,7 +14,12 @@ func (r *Runtime) Requirements(name string, wanted bundle.Requirements) schedule
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	clusterInfo, modules := r.scheduler.ClusterInfo()
-	err := r.scheduler.Check(schedule.Node{Kind: schedule.Application, Name: name, Order: schedule.ApplicationOrder, Requirements: wanted})
+	err := r.scheduler.Check(schedule.Node{
+		Kind:         schedule.Application,
+		Name:         name,
+		Order:        schedule.ApplicationOrder,
+		Requirements: wanted,
+	})
 	if err != nil {
 		return schedule.Decision{Kind: schedule.Forbid, Reason: "DependencyCycle", Message: err.Error()}
 	}
@@ -24,7 +29,9 @@ func (r *Runtime) Requirements(name string, wanted bundle.Requirements) schedule
 // Live lets the loaded package check settings, with its check programs and the rules that
 // compare old and new settings. asked is false if another version or none is loaded. Live
 // changes nothing. Secrets are removed from its errors.
-func (r *Runtime) Live(ctx context.Context, name, version string, settings map[string]any, change values.Change) (warnings []string, asked bool, err error) {
+func (r *Runtime) Live(
+	ctx context.Context, name, version string, settings map[string]any, change values.Change,
+) (warnings []string, asked bool, err error) {
 	v, ok := r.find(name)
 	if !ok || v.loaded == nil || v.desired.Version != version {
 		return nil, false, nil

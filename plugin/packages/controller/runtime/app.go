@@ -70,7 +70,14 @@ const (
 )
 
 func newApp(d Desired) *app {
-	return &app{name: d.InstanceName(), namespace: d.Namespace, instance: d.Name, desired: d, stopTimer: func() {}, releaseLock: make(chan struct{}, 1)}
+	return &app{
+		name:        d.InstanceName(),
+		namespace:   d.Namespace,
+		instance:    d.Name,
+		desired:     d,
+		stopTimer:   func() {},
+		releaseLock: make(chan struct{}, 1),
+	}
 }
 
 // lockRelease calls do while no other task writes the release.
@@ -111,10 +118,20 @@ func (r *Runtime) view(a *app) view {
 		version = a.desired.AppliedVersion
 	}
 	return view{
-		state: a.machine.State(), mode: a.mode,
-		desired: a.desired, dir: a.dir, loaded: a.loaded, monitor: a.monitor, armed: a.armed, stopped: a.stopped, taken: a.taken,
+		state:   a.machine.State(),
+		mode:    a.mode,
+		desired: a.desired,
+		dir:     a.dir,
+		loaded:  a.loaded,
+		monitor: a.monitor,
+		armed:   a.armed,
+		stopped: a.stopped,
+		taken:   a.taken,
 		change: values.Change{
-			Applied: applied, NewVersion: version != "" && version != a.desired.Version, Format: a.desired.Format, AppliedFormat: a.desired.AppliedFormat,
+			Applied:       applied,
+			NewVersion:    version != "" && version != a.desired.Version,
+			Format:        a.desired.Format,
+			AppliedFormat: a.desired.AppliedFormat,
 		},
 		before: a.ran || version != "",
 	}
@@ -122,7 +139,8 @@ func (r *Runtime) view(a *app) view {
 
 // isChanged reports whether the version or the settings differ from those of the last apply.
 func (v view) isChanged() bool {
-	return v.change.NewVersion || (v.change.Applied != nil && v.loaded != nil && !object.Equal(v.change.Applied, v.loaded.Settings()))
+	return v.change.NewVersion ||
+		(v.change.Applied != nil && v.loaded != nil && !object.Equal(v.change.Applied, v.loaded.Settings()))
 }
 
 // isUnattended reports whether the next apply has another cause than a user's change of the version or the settings.

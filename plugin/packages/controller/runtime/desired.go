@@ -54,8 +54,15 @@ func (d Desired) InstanceName() string { return api.InstanceName(d.Namespace, d.
 // lifecycleFields returns the fields that lifecycle.Decide compares.
 func (d Desired) lifecycleFields() lifecycle.Desired {
 	return lifecycle.Desired{
-		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.sourceID(), Edit: d.Edit,
-		Settings: d.Settings, Format: d.Format, Sizes: d.Sizes, Maintenance: d.Maintenance,
+		Repository:  d.Repository,
+		Package:     d.Package,
+		Version:     d.Version,
+		Source:      d.sourceID(),
+		Edit:        d.Edit,
+		Settings:    d.Settings,
+		Format:      d.Format,
+		Sizes:       d.Sizes,
+		Maintenance: d.Maintenance,
 	}
 }
 
@@ -72,7 +79,15 @@ func (d Desired) sourceID() string {
 // registry returns the repository as templates see it.
 func (d Desired) registry() render.Registry {
 	r := d.Registry
-	return render.Registry{Name: d.Repository, Repository: r.Repo, DockerConfig: r.DockerCfg, Login: r.Login, Password: r.Password, Scheme: r.Scheme, CA: r.CA}
+	return render.Registry{
+		Name:         d.Repository,
+		Repository:   r.Repo,
+		DockerConfig: r.DockerCfg,
+		Login:        r.Login,
+		Password:     r.Password,
+		Scheme:       r.Scheme,
+		CA:           r.CA,
+	}
 }
 
 // Platform has the values that templates see as .Platform in addition to its defaults.
@@ -127,7 +142,11 @@ func (f ClusterInfo) Suspends(r bundle.Requirements) string {
 
 // set passes the facts to a scheduler. The error names modules that count as disabled.
 func (f ClusterInfo) set(s *schedule.Scheduler) ([]schedule.Event, error) {
-	events := s.SetClusterInfo(schedule.ClusterInfo{Kubernetes: f.Kubernetes, Deckhouse: f.Platform, Bootstrapped: f.Bootstrapped})
+	events := s.SetClusterInfo(schedule.ClusterInfo{
+		Kubernetes:   f.Kubernetes,
+		Deckhouse:    f.Platform,
+		Bootstrapped: f.Bootstrapped,
+	})
 	more, err := s.SetModules(f.nodes())
 	return append(events, more...), err
 }
@@ -150,7 +169,10 @@ func moduleNode(name, version string, needs map[string]string) schedule.Node {
 			n.Disabled = fmt.Sprintf("properties.requirements.modules.%s: %s", other, err)
 			continue
 		}
-		n.Requirements.Mandatory = append(n.Requirements.Mandatory, bundle.ModuleRequirement{Name: other, Constraint: wanted})
+		n.Requirements.Mandatory = append(n.Requirements.Mandatory, bundle.ModuleRequirement{
+			Name:       other,
+			Constraint: wanted,
+		})
 	}
 	return n
 }

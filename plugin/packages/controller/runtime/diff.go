@@ -34,9 +34,15 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 	var seen *instance.Preview
 	var renderErr error
 	c.Plan, err = r.Releases.Preview(ctx, release.Request{
-		Namespace: v.desired.Namespace, Instance: v.desired.Name, Package: v.desired.Package, Version: w.Version, Maintenance: v.desired.Maintenance,
-		IsChanged:    v.isChanged() || w.Version != v.desired.Version || (w.Settings != nil && !object.Equal(w.Settings, v.desired.Settings)),
-		IsUnattended: v.isUnattended() && w.Version == v.desired.Version && w.Settings == nil, UnknownAPIs: func() []string { return seen.Result.UnknownAPIs },
+		Namespace:   v.desired.Namespace,
+		Instance:    v.desired.Name,
+		Package:     v.desired.Package,
+		Version:     w.Version,
+		Maintenance: v.desired.Maintenance,
+		IsChanged: v.isChanged() ||
+			w.Version != v.desired.Version || (w.Settings != nil && !object.Equal(w.Settings, v.desired.Settings)),
+		IsUnattended: v.isUnattended() && w.Version == v.desired.Version && w.Settings == nil,
+		UnknownAPIs:  func() []string { return seen.Result.UnknownAPIs },
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			one, err := look(ctx, mode)
 			if one != nil {
@@ -66,7 +72,8 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 	}
 	d := r.Requirements(name, seen.Definition.Requirements)
 	if !d.Enabled() {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s", w.Version, d.Message))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s",
+			w.Version, d.Message))
 	}
 	p.Notes = append(p.Notes, hookNotes(seen, v, w)...)
 	return c, nil
@@ -96,7 +103,8 @@ func (r *Runtime) previewFunc(ctx context.Context, v view, w debug.Wanted) (_ pr
 		}
 		name := p.Definition.Name
 		if name != v.desired.Package {
-			return nil, nil, errors.Join(fmt.Errorf("package.yaml of %s: name: wanted %s, found %s", w.Version, v.desired.Package, name), p.Close())
+			return nil, nil, errors.Join(fmt.Errorf("package.yaml of %s: name: wanted %s, found %s",
+				w.Version, v.desired.Package, name), p.Close())
 		}
 		done = p.Close
 		look = func(ctx context.Context, w instance.Wanted) (*instance.Preview, error) {
@@ -104,7 +112,12 @@ func (r *Runtime) previewFunc(ctx context.Context, v view, w debug.Wanted) (_ pr
 		}
 	}
 	wanted := instance.Wanted{
-		Namespace: v.desired.Namespace, Name: v.desired.Name, Version: w.Version, Settings: w.Settings, Change: v.change, Former: v.loaded,
+		Namespace: v.desired.Namespace,
+		Name:      v.desired.Name,
+		Version:   w.Version,
+		Settings:  w.Settings,
+		Change:    v.change,
+		Former:    v.loaded,
 	}
 	wanted.Change.NewVersion = wanted.Change.NewVersion || !isSame
 	if w.Settings == nil {
@@ -126,10 +139,12 @@ func hookNotes(seen *instance.Preview, v view, w debug.Wanted) []string {
 		notes = append(notes, "this diff doesn't run hooks, so their values may be missing or outdated: "+strings.Join(seen.Programs, ", "))
 	}
 	if seen.Skipped > 0 {
-		notes = append(notes, fmt.Sprintf("value changes by hooks of %s that don't apply to %s: %d", v.desired.Version, w.Version, seen.Skipped))
+		notes = append(notes, fmt.Sprintf("value changes by hooks of %s that don't apply to %s: %d",
+			v.desired.Version, w.Version, seen.Skipped))
 	}
 	if seen.Misfit != "" {
-		notes = append(notes, fmt.Sprintf("values set by hooks of %s are ignored because they don't match the schema of %s: %s", v.desired.Version, w.Version, seen.Misfit))
+		notes = append(notes, fmt.Sprintf("values set by hooks of %s are ignored because they don't match the schema of %s: %s",
+			v.desired.Version, w.Version, seen.Misfit))
 	}
 	return notes
 }

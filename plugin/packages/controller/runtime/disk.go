@@ -119,7 +119,8 @@ func (d *disk) find(of Desired) (dir string, ok bool) {
 	if err != nil {
 		return "", false
 	}
-	isOfVersion := filepath.Dir(dir) == d.packageDir(of) && strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@")
+	isOfVersion := filepath.Dir(dir) == d.packageDir(of) &&
+		strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@")
 	if !isOfVersion {
 		return "", false
 	}

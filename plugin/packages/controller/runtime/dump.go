@@ -49,12 +49,22 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 	d := v.desired
 	known, _ := r.Store.Get(name)
 	i = report.Instance{
-		Status: describeStatus(known), Name: d.Name, Namespace: d.Namespace, Running: v.armed,
+		Status:    describeStatus(known),
+		Name:      d.Name,
+		Namespace: d.Namespace,
+		Running:   v.armed,
 		Repository: report.Repository{
-			Name: d.Repository, Repository: d.Registry.Repo, DockerConfig: d.Registry.DockerCfg, Login: d.Registry.Login,
-			Password: d.Registry.Password, Scheme: d.Registry.Scheme, CA: d.Registry.CA,
+			Name:         d.Repository,
+			Repository:   d.Registry.Repo,
+			DockerConfig: d.Registry.DockerCfg,
+			Login:        d.Registry.Login,
+			Password:     d.Registry.Password,
+			Scheme:       d.Registry.Scheme,
+			CA:           d.Registry.CA,
 		},
-		Digests: map[string]string{}, Values: map[string]any{}, Hooks: []string{},
+		Digests: map[string]string{},
+		Values:  map[string]any{},
+		Hooks:   []string{},
 	}
 	if v.dir != "" {
 		i.Path = r.disk.linkPath(name)
@@ -94,7 +104,8 @@ func hookWarnings(v view, i report.Instance) []string {
 	for _, id := range i.Hooks {
 		run := i.LastRuns[id]
 		if run.Failing > 1 {
-			all = append(all, strings.TrimSuffix(fmt.Sprintf("the last %d scheduled runs of %s have failed: %s", run.Failing, id, run.Error), ": "))
+			all = append(all, strings.TrimSuffix(fmt.Sprintf("the last %d scheduled runs of %s have failed: %s",
+				run.Failing, id, run.Error), ": "))
 		}
 	}
 	return all
@@ -116,10 +127,18 @@ func (r *Runtime) lastRuns(name string) map[string]report.LastRun {
 }
 
 func describeStatus(known status.Internal) report.InstanceStatus {
-	s := report.InstanceStatus{Version: known.Version, Conditions: []report.Condition{}, Settings: map[string]any{}, URLs: []report.URL{}}
+	s := report.InstanceStatus{
+		Version:    known.Version,
+		Conditions: []report.Condition{},
+		Settings:   map[string]any{},
+		URLs:       []report.URL{},
+	}
 	for _, c := range known.Conditions {
 		s.Conditions = append(s.Conditions, report.Condition{
-			Type: string(c.Type), Status: string(c.Status), Reason: c.Reason, Message: c.Message,
+			Type:               string(c.Type),
+			Status:             string(c.Status),
+			Reason:             c.Reason,
+			Message:            c.Message,
 			LastTransitionTime: c.LastTransitionTime.UTC().Format(time.RFC3339),
 		})
 	}

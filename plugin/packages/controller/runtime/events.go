@@ -145,7 +145,11 @@ func (r *Runtime) remove(a *app) {
 		r.enqueueOnce(ctx, a, r.download(a))
 		r.enqueueOnce(ctx, a, r.load(a, false))
 	}
-	r.add(ctx, a, task{name: "Remove", do: func(context.Context) error { return nil }, done: func() { r.teardown(ctx, a) }})
+	r.add(ctx, a, task{
+		name: "Remove",
+		do:   func(context.Context) error { return nil },
+		done: func() { r.teardown(ctx, a) },
+	})
 }
 
 // teardown uninstalls an application. Its hooks run and its orphans are deleted only if the

@@ -63,7 +63,9 @@ func (r *Runtime) runStage(ctx context.Context, a *app, stage binding.Type) erro
 }
 
 // runHook runs one hook and logs its output.
-func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance, monitor Monitor, call hook.Pending) (changed bool, err error) {
+func (r *Runtime) runHook(
+	ctx context.Context, a *app, loaded *instance.Instance, monitor Monitor, call hook.Pending,
+) (changed bool, err error) {
 	defer r.Drift.Pause(a.name)()
 	log := r.Log.With("application", a.name, "hook", call.Hook.ID)
 	sees := clusterForHooks{monitor, r.Hooks}
@@ -175,9 +177,13 @@ func (r *Runtime) synchronize(ctx context.Context, a *app, loaded *instance.Inst
 }
 
 // newSynchronizationTask returns the task for one synchronization run.
-func (r *Runtime) newSynchronizationTask(run context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error)) queue.Task {
+func (r *Runtime) newSynchronizationTask(
+	run context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error),
+) queue.Task {
 	return queue.Task{
-		Name: s.Hook.ID + ":Sync", Context: run, Done: done,
+		Name:    s.Hook.ID + ":Sync",
+		Context: run,
+		Done:    done,
 		Do: func(ctx context.Context, _ any) error {
 			changed, err := r.hookTask(ctx, a, loaded, s.Pending, status.ReasonSyncHookFailed)
 			if changed && !s.Wait { // the run that started it may have ended
@@ -199,7 +205,9 @@ func (r *Runtime) triggerFunc(a *app, loaded *instance.Instance) func(hook.Pendi
 			return
 		}
 		r.queues.Add(a.name+"/"+instance.Queue(call), queue.Task{
-			Name: call.Hook.ID + ":Run", Payload: call, Merge: merge,
+			Name:    call.Hook.ID + ":Run",
+			Payload: call,
+			Merge:   merge,
 			Delay: func(payload any) time.Duration {
 				p, ok := payload.(hook.Pending)
 				if !ok {
@@ -245,7 +253,9 @@ func merge(payload any, waiting []any) (any, []int) {
 }
 
 // hookTask runs a hook outside the application's main queue.
-func (r *Runtime) hookTask(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, reason string) (changed bool, err error) {
+func (r *Runtime) hookTask(
+	ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, reason string,
+) (changed bool, err error) {
 	unlock, err := r.lockHook(ctx, loaded, call.Hook)
 	if err != nil {
 		return false, err

@@ -103,7 +103,9 @@ func (c *LiveCluster) warn(missing []string) {
 }
 
 // Namespaced implements Cluster.
-func (c *LiveCluster) Namespaced(ctx context.Context, gk schema.GroupKind, version string) (namespaced, known bool, err error) {
+func (c *LiveCluster) Namespaced(
+	ctx context.Context, gk schema.GroupKind, version string,
+) (namespaced, known bool, err error) {
 	return confine.Served(ctx, c.Client)(gk, version)
 }
 

@@ -30,7 +30,10 @@ func (r *Runtime) reportReadinessUnknown(a *app, loaded *instance.Instance) {
 func (r *Runtime) askReady(a *app, loaded *instance.Instance) {
 	for _, h := range loaded.Hooks().Ready {
 		if len(h.Config.Schedules) > 0 {
-			r.addReadiness(a, loaded, hook.Pending{Hook: h, Triggers: []hook.Trigger{hook.Scheduled(h.Config.Schedules[0].Name)}})
+			r.addReadiness(a, loaded, hook.Pending{
+				Hook:     h,
+				Triggers: []hook.Trigger{hook.Scheduled(h.Config.Schedules[0].Name)},
+			})
 		}
 	}
 }
@@ -39,7 +42,9 @@ func (r *Runtime) askReady(a *app, loaded *instance.Instance) {
 // the program runs again on its schedule, not with the delays of a retry.
 func (r *Runtime) addReadiness(a *app, loaded *instance.Instance, call hook.Pending) {
 	t := queue.Task{
-		Name: call.Hook.ID + ":Run", Payload: call, Merge: merge,
+		Name:    call.Hook.ID + ":Run",
+		Payload: call,
+		Merge:   merge,
 		Do: func(ctx context.Context, payload any) error {
 			p, ok := payload.(hook.Pending)
 			if !ok {

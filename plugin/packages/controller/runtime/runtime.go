@@ -122,8 +122,12 @@ func New(o Options) (*Runtime, error) {
 		o.Run.TempDir = d.tempDir()
 	}
 	r := &Runtime{
-		Options: o, disk: d, apps: map[string]*app{}, removed: map[string]bool{}, scheduler: schedule.New(),
-		queues: queue.New(queue.Options{Clock: o.Clock, Retry: o.Retry, Log: o.Log}),
+		Options:   o,
+		disk:      d,
+		apps:      map[string]*app{},
+		removed:   map[string]bool{},
+		scheduler: schedule.New(),
+		queues:    queue.New(queue.Options{Clock: o.Clock, Retry: o.Retry, Log: o.Log}),
 	}
 	r.ctx, r.stop = context.WithCancelCause(context.Background())
 	return r, nil
@@ -153,7 +157,8 @@ func (r *Runtime) Run(ctx context.Context, applications []Desired) error {
 // close stops all work.
 func (r *Runtime) close() error {
 	r.stop(&lifecycle.CanceledError{Cause: lifecycle.Stopped})
-	ctx, cancel := context.WithTimeoutCause(context.Background(), r.Shutdown, fmt.Errorf("tasks did not stop within %s", r.Shutdown))
+	ctx, cancel := context.WithTimeoutCause(context.Background(), r.Shutdown, fmt.Errorf("tasks did not stop within %s",
+		r.Shutdown))
 	defer cancel()
 	err := r.queues.Close(ctx, &lifecycle.CanceledError{Cause: lifecycle.Stopped})
 	r.mu.Lock()

@@ -47,7 +47,8 @@ func (t task) run(ctx context.Context, a *app) error {
 // add appends a task to the queue of an application.
 func (r *Runtime) add(ctx context.Context, a *app, t task) {
 	r.queues.Add(a.name, queue.Task{
-		Name: t.name, Context: ctx,
+		Name:    t.name,
+		Context: ctx,
 		Do: func(ctx context.Context, _ any) error {
 			r.Log.Debug("task", "application", a.name, "task", t.name)
 			defer queue.SetActivity(ctx, report.Activity{What: "task " + t.name, Since: r.Clock.Now()})()

@@ -41,7 +41,12 @@ func (r *Runtime) configure(a *app) task {
 func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
 	d := v.desired
 	if !a.restored && d.AppliedVersion != "" && len(v.loaded.Hooks().Hooks) > 0 {
-		saved, err := r.Releases.SavedValues(ctx, release.Request{Namespace: d.Namespace, Instance: d.Name, Package: d.Package, Version: d.Version})
+		saved, err := r.Releases.SavedValues(ctx, release.Request{
+			Namespace: d.Namespace,
+			Instance:  d.Name,
+			Package:   d.Package,
+			Version:   d.Version,
+		})
 		if err != nil {
 			return err
 		}

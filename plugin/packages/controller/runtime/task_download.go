@@ -26,10 +26,15 @@ func (r *Runtime) download(a *app) task {
 // fetch downloads a bundle. If that fails, it uses the bundle of an earlier download,
 // because published versions don't change.
 func (r *Runtime) fetch(ctx context.Context, d Desired) (string, error) {
-	within, cancel := context.WithTimeoutCause(ctx, r.Download, fmt.Errorf("the bundle download timed out after %s", r.Download))
+	within, cancel := context.WithTimeoutCause(ctx, r.Download, fmt.Errorf("the bundle download timed out after %s",
+		r.Download))
 	defer cancel()
 	now := r.Clock.Now()
-	queue.SetActivity(ctx, report.Activity{What: "the download of " + d.Version, Since: now, Until: now.Add(r.Download)})
+	queue.SetActivity(ctx, report.Activity{
+		What:  "the download of " + d.Version,
+		Since: now,
+		Until: now.Add(r.Download),
+	})
 	p, err := r.Bundles.Bundle(within, d.Registry, d.Package, d.Version)
 	if err == nil {
 		return r.disk.put(d, p)

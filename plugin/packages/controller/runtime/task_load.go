@@ -45,7 +45,12 @@ func (r *Runtime) load(a *app, register bool) task {
 
 func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) {
 	d := v.desired
-	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{Namespace: d.Namespace, Name: d.Name, Hooks: r.Options.Run, Masker: r.Masker})
+	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{
+		Namespace: d.Namespace,
+		Name:      d.Name,
+		Hooks:     r.Options.Run,
+		Masker:    r.Masker,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -63,8 +68,12 @@ func (r *Runtime) schedulerNode(a *app, loaded *instance.Instance) schedule.Node
 		definition.Requirements = bundle.Requirements{}
 	}
 	return schedule.Node{
-		Kind: schedule.Application, Name: a.name, Version: definition.Version, Order: schedule.ApplicationOrder,
-		Requirements: definition.Requirements, Installed: a.desired.Installed && a.desired.AppliedVersion == a.desired.Version,
+		Kind:         schedule.Application,
+		Name:         a.name,
+		Version:      definition.Version,
+		Order:        schedule.ApplicationOrder,
+		Requirements: definition.Requirements,
+		Installed:    a.desired.Installed && a.desired.AppliedVersion == a.desired.Version,
 	}
 }
 

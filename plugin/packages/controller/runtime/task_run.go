@@ -80,12 +80,19 @@ func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) 
 		return render.Request{}, platform.Err
 	}
 	return render.Request{
-		Registry: v.desired.registry(), Platform: platform.Values, Capabilities: capabilities, Lookup: r.Cluster.Lookup, Engine: r.Engine,
+		Registry:     v.desired.registry(),
+		Platform:     platform.Values,
+		Capabilities: capabilities,
+		Lookup:       r.Cluster.Lookup,
+		Engine:       r.Engine,
 		Kinds: func(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
 			return r.Cluster.Namespaced(ctx, gk, version)
 		},
-		Revision: mode.Revision, Upgrade: mode.Upgrade, Sizes: v.desired.Sizes, Maintenance: v.desired.Maintenance,
-		Masker: r.Masker,
+		Revision:    mode.Revision,
+		Upgrade:     mode.Upgrade,
+		Sizes:       v.desired.Sizes,
+		Maintenance: v.desired.Maintenance,
+		Masker:      r.Masker,
 	}, nil
 }
 
@@ -118,13 +125,24 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 }
 
 // upgrade calls Releases.Upgrade. It also returns the rendering that the release has now.
-func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte) (release.Outcome, *render.Result, error) {
+func (r *Runtime) upgrade(
+	ctx context.Context, a *app, v view, hookValues []byte,
+) (release.Outcome, *render.Result, error) {
 	results := map[release.Mode]*render.Result{}
 	var unknownAPIs []string
 	outcome, err := r.Releases.Upgrade(ctx, release.Request{
-		Namespace: a.namespace, Instance: a.instance, Package: v.desired.Package, Version: v.desired.Version, IsChanged: v.isChanged(),
-		Maintenance: v.desired.Maintenance, Progress: r.newProgressReporter(a), Begun: r.newStartReporter(ctx, a), HookValues: hookValues,
-		UID: v.desired.UID, IsUnattended: v.isUnattended(), UnknownAPIs: func() []string { return unknownAPIs },
+		Namespace:    a.namespace,
+		Instance:     a.instance,
+		Package:      v.desired.Package,
+		Version:      v.desired.Version,
+		IsChanged:    v.isChanged(),
+		Maintenance:  v.desired.Maintenance,
+		Progress:     r.newProgressReporter(a),
+		Begun:        r.newStartReporter(ctx, a),
+		HookValues:   hookValues,
+		UID:          v.desired.UID,
+		IsUnattended: v.isUnattended(),
+		UnknownAPIs:  func() []string { return unknownAPIs },
 		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
 			result, err := r.renderCurrent(ctx, v, mode)
 			if err != nil {
@@ -203,7 +221,12 @@ func (r *Runtime) commit(a *app, v view, settings map[string]any, result *render
 		a.appliedVersion = v.desired.Version
 		a.ran = true
 	})
-	r.Store.Commit(a.name, status.Applied{Version: v.desired.Version, Settings: settings, URLs: toURLs(result.Endpoints), Ignored: result.Ignored})
+	r.Store.Commit(a.name, status.Applied{
+		Version:  v.desired.Version,
+		Settings: settings,
+		URLs:     toURLs(result.Endpoints),
+		Ignored:  result.Ignored,
+	})
 }
 
 func toURLs(endpoints []render.Endpoint) []api.URL {

@@ -25,11 +25,17 @@ func (r *Runtime) addToTimeline(a *app, format string, args ...any) {
 }
 
 // runObserved runs a hook, shows its progress in the timeline and in the queue, and records it.
-func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster) (instance.Ran, error) {
+func (r *Runtime) runObserved(
+	ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster,
+) (instance.Ran, error) {
 	id := call.Hook.ID
 	quiet := call.Hook.TellsReadiness()
 	early := false
-	doing := report.Activity{What: fmt.Sprintf("hook %s (%s)", id, hook.Doing(call.Triggers)), Hook: id, Since: r.Clock.Now()}
+	doing := report.Activity{
+		What:  fmt.Sprintf("hook %s (%s)", id, hook.Doing(call.Triggers)),
+		Hook:  id,
+		Since: r.Clock.Now(),
+	}
 	limit := loaded.TimeLimit()
 	if limit > 0 {
 		doing.Until = doing.Since.Add(limit)
@@ -85,7 +91,11 @@ func describeEvents(call hook.Pending) string {
 // newStartReporter returns the function that shows the start of an apply with its changed objects.
 func (r *Runtime) newStartReporter(ctx context.Context, a *app) func(int, time.Time, []*plan.Object) {
 	return func(revision int, deadline time.Time, objects []*plan.Object) {
-		queue.SetActivity(ctx, report.Activity{What: fmt.Sprintf("the apply of revision %d", revision), Since: r.Clock.Now(), Until: deadline})
+		queue.SetActivity(ctx, report.Activity{
+			What:  fmt.Sprintf("the apply of revision %d", revision),
+			Since: r.Clock.Now(),
+			Until: deadline,
+		})
 		var changes []string
 		for _, o := range objects {
 			var fields []string

@@ -101,7 +101,10 @@ func (d *decision) decidePackage(p PackageFound) {
 		}
 	}
 	d.Report.Processed = append(d.Report.Processed, api.ProcessedPackage{
-		Name: p.Name, Type: bundle.TypeApplication, FoundVersions: len(p.Versions.Names), NewVersions: fresh,
+		Name:          p.Name,
+		Type:          bundle.TypeApplication,
+		FoundVersions: len(p.Versions.Names),
+		NewVersions:   fresh,
 	})
 	d.addNotes(p)
 }

@@ -23,15 +23,21 @@ func Metadata(m *bundle.Metadata) (*api.PackageMetadata, *api.PackageSchemas, er
 	}
 	d := m.Definition
 	result := &api.PackageMetadata{
-		Description: maps.Clone(d.Descriptions), Category: d.Category, Stage: d.Stage,
-		Requirements: publishRequirements(d.Requirements), Licensing: publishLicensing(d.Editions),
+		Description:               maps.Clone(d.Descriptions),
+		Category:                  d.Category,
+		Stage:                     d.Stage,
+		Requirements:              publishRequirements(d.Requirements),
+		Licensing:                 publishLicensing(d.Editions),
 		VersionCompatibilityRules: publishRules(d),
 	}
 	if len(m.Changelog.Features)+len(m.Changelog.Fixes) > 0 {
 		result.Changelog = &api.PackageChangelog{Features: m.Changelog.Features, Fixes: m.Changelog.Fixes}
 	}
 	if d.Disable.Confirmation || len(d.Disable.Messages) > 0 {
-		result.DisableOptions = &api.PackageDisableOptions{Confirmation: d.Disable.Confirmation, Messages: d.Disable.Messages}
+		result.DisableOptions = &api.PackageDisableOptions{
+			Confirmation: d.Disable.Confirmation,
+			Messages:     d.Disable.Messages,
+		}
 	}
 	return result, schemas, nil
 }
@@ -61,7 +67,8 @@ func publishSchemas(m *bundle.Metadata) (*api.PackageSchemas, error) {
 	}
 	size := schemaBytes(result.SettingsSchema) + schemaBytes(result.ValuesSchema)
 	if size > MaxSchemas {
-		return nil, fmt.Errorf("schemas: wanted at most %d KiB as JSON, found %d KiB", MaxSchemas>>10, (size+1<<10-1)>>10)
+		return nil, fmt.Errorf("schemas: wanted at most %d KiB as JSON, found %d KiB",
+			MaxSchemas>>10, (size+1<<10-1)>>10)
 	}
 	return result, nil
 }
@@ -85,11 +92,16 @@ func publishSchema(s *schema.Schema) (*api.PackageSchema, error) {
 }
 
 func publishRequirements(r bundle.Requirements) *api.PackageRequirements {
-	result := &api.PackageRequirements{Kubernetes: publishConstraint(r.Kubernetes), Deckhouse: publishConstraint(r.Deckhouse)}
+	result := &api.PackageRequirements{
+		Kubernetes: publishConstraint(r.Kubernetes),
+		Deckhouse:  publishConstraint(r.Deckhouse),
+	}
 	if len(r.Mandatory)+len(r.Conditional)+len(r.AnyOf)+len(r.NoneOf) > 0 {
 		result.Modules = &api.ModuleRequirements{
-			Mandatory: publishModules(r.Mandatory), Conditional: publishModules(r.Conditional),
-			AnyOf: publishGroups(r.AnyOf), NoneOf: publishGroups(r.NoneOf),
+			Mandatory:   publishModules(r.Mandatory),
+			Conditional: publishModules(r.Conditional),
+			AnyOf:       publishGroups(r.AnyOf),
+			NoneOf:      publishGroups(r.NoneOf),
 		}
 	}
 	if *result == (api.PackageRequirements{}) {
@@ -116,7 +128,11 @@ func publishModules(all []bundle.ModuleRequirement) []api.ModuleRequirement {
 func publishGroups(all []bundle.ModuleGroup) []api.ModuleGroup {
 	var result []api.ModuleGroup
 	for _, g := range all {
-		result = append(result, api.ModuleGroup{Name: g.Name, Description: g.Description, Modules: publishModules(g.Modules)})
+		result = append(result, api.ModuleGroup{
+			Name:        g.Name,
+			Description: g.Description,
+			Modules:     publishModules(g.Modules),
+		})
 	}
 	return result
 }
@@ -142,8 +158,13 @@ func publishRules(d bundle.Definition) *api.VersionCompatibilityRules {
 
 func publishRule(r bundle.VersionRule) *api.VersionCompatibilityRule {
 	result := api.VersionCompatibilityRule{
-		From: r.From.String(), Step: r.Step, To: r.To.String(), MaxRollback: r.MaxRollback,
-		AllowSkipPatches: r.AllowSkipPatches, AllowSkipMinor: r.AllowSkipMinor, AllowSkipMajor: r.AllowSkipMajor,
+		From:             r.From.String(),
+		Step:             r.Step,
+		To:               r.To.String(),
+		MaxRollback:      r.MaxRollback,
+		AllowSkipPatches: r.AllowSkipPatches,
+		AllowSkipMinor:   r.AllowSkipMinor,
+		AllowSkipMajor:   r.AllowSkipMajor,
 	}
 	if reflect.ValueOf(result).IsZero() {
 		return nil

@@ -83,7 +83,12 @@ func checkBootstrap(f ClusterInfo) Decision {
 	if f.Bootstrapped {
 		return Decision{}
 	}
-	return Decision{Kind: Forbid, Reason: ReasonBootstrap, Message: "the cluster bootstrap is not complete yet", Unchecked: true}
+	return Decision{
+		Kind:      Forbid,
+		Reason:    ReasonBootstrap,
+		Message:   "the cluster bootstrap is not complete yet",
+		Unchecked: true,
+	}
 }
 
 // checkRequirements returns the decisions of the rules for package.yaml.

@@ -36,8 +36,15 @@ func (s *Scheduler) Dump() Dump {
 	all := Dump{Nodes: map[string]NodeDump{}}
 	for name, n := range s.nodes {
 		d := NodeDump{
-			Version: n.Version, Order: n.Order, EffectiveOrder: n.effective, State: n.state, ScheduleReason: n.reason,
-			Decision: n.decision, Dependencies: map[string]DependencyDump{}, Subscriptions: n.subscriptions(), Subscribers: []string{},
+			Version:        n.Version,
+			Order:          n.Order,
+			EffectiveOrder: n.effective,
+			State:          n.state,
+			ScheduleReason: n.reason,
+			Decision:       n.decision,
+			Dependencies:   map[string]DependencyDump{},
+			Subscriptions:  n.subscriptions(),
+			Subscribers:    []string{},
 		}
 		for _, e := range n.edges() {
 			d.Dependencies[e.name] = DependencyDump{Constraint: e.wanted.String(), Optional: e.optional}

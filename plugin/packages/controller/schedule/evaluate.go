@@ -201,7 +201,12 @@ func (s *Scheduler) updateState(n *node) []Event {
 	case !n.decision.Enabled() && n.decision.Unchecked: // it waits, and an earlier version keeps its objects
 	case !n.decision.Enabled():
 		if !wasTakenAway {
-			events = append(events, Event{Kind: TakeAway, Name: n.Name, Reason: n.decision.Reason, Decision: n.decision})
+			events = append(events, Event{
+				Kind:     TakeAway,
+				Name:     n.Name,
+				Reason:   n.decision.Reason,
+				Decision: n.decision,
+			})
 		}
 		n.state = Idle
 		n.reason = ""

@@ -120,7 +120,10 @@ func (w *worker) write(ctx context.Context, body map[string]any) error {
 	gvk := u.GroupVersionKind()
 	m, err := w.options.Client.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	if err == nil {
-		_, err = w.options.Client.Apply(ctx, m, body, cluster.ApplyOptions{Force: true, Manager: controller.FieldManager})
+		_, err = w.options.Client.Apply(ctx, m, body, cluster.ApplyOptions{
+			Force:   true,
+			Manager: controller.FieldManager,
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("apply %s %s: %w", gvk.Kind, u.GetName(), err)

@@ -101,12 +101,29 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	o.Timing.Look = o.DriftInterval
 	return controller.Run(ctx, controller.Options{
-		Config: o.Config, Runtime: w, Store: w.store, Changes: changes, ForgetKinds: o.Client.ForgetKinds, Timing: o.Timing, FindInstalled: w.findInstalled,
-		Queues: func() queue.Dump { return w.Queues("") },
-		Open:   func(spec api.RegistrySpec) (catalog.Catalog, error) { return catalog.Open(spec, catalogs) },
-		Quota:  w.quota, Namespaces: o.Namespaces, PlatformVersion: o.PlatformVersion, SystemNamespace: o.SystemNamespace, Version: o.Version, Pod: o.Pod,
-		LeaderElection: o.LeaderElection, InstallDefinitions: o.InstallDefinitions,
-		MetricsAddress: o.MetricsAddress, HealthAddress: o.HealthAddress, Log: o.Log, Masker: o.Masker,
+		Config:        o.Config,
+		Runtime:       w,
+		Store:         w.store,
+		Changes:       changes,
+		ForgetKinds:   o.Client.ForgetKinds,
+		Timing:        o.Timing,
+		FindInstalled: w.findInstalled,
+		Queues:        func() queue.Dump { return w.Queues("") },
+		Open: func(spec api.RegistrySpec) (catalog.Catalog, error) {
+			return catalog.Open(spec, catalogs)
+		},
+		Quota:              w.quota,
+		Namespaces:         o.Namespaces,
+		PlatformVersion:    o.PlatformVersion,
+		SystemNamespace:    o.SystemNamespace,
+		Version:            o.Version,
+		Pod:                o.Pod,
+		LeaderElection:     o.LeaderElection,
+		InstallDefinitions: o.InstallDefinitions,
+		MetricsAddress:     o.MetricsAddress,
+		HealthAddress:      o.HealthAddress,
+		Log:                o.Log,
+		Masker:             o.Masker,
 	}, nil)
 }
 
@@ -130,7 +147,11 @@ func newWorker(o Options, changed func(name string)) *worker {
 	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
 		o.Log.Error("an event was lost because its handler panicked", "cause", mask.PanicText(cause), "stack", string(stack))
 	}}
-	w.health = &health.Monitor{Pool: w.pool, Namespaces: o.Namespaces, Report: func(name string, c status.Condition) { w.store.Set(name, c) }}
+	w.health = &health.Monitor{
+		Pool:       w.pool,
+		Namespaces: o.Namespaces,
+		Report:     func(name string, c status.Condition) { w.store.Set(name, c) },
+	}
 	return w
 }
 
@@ -140,12 +161,17 @@ func (w *worker) warn(text string) { w.options.Log.Warn(text) }
 func (w *worker) newRuntime(changed func(name string), bundles runtime.Bundles) error {
 	o := w.options
 	monitor := &drift.Monitor{
-		Cluster: o.Client, Random: rand.N[time.Duration], Every: o.DriftInterval,
-		Failed: func(err error) { o.Log.Warn("can't check for missing objects", "error", err.Error()) },
+		Cluster: o.Client,
+		Random:  rand.N[time.Duration],
+		Every:   o.DriftInterval,
+		Failed:  func(err error) { o.Log.Warn("can't check for missing objects", "error", err.Error()) },
 	}
 	w.releases = &release.Service{
-		Cluster: o.Client, Limit: o.ApplyLimit, RestoreEvery: o.DriftInterval, Namespaces: o.Namespaces,
-		Warn: func(name, text string) { o.Log.Warn("release", "application", name, "warning", text) },
+		Cluster:      o.Client,
+		Limit:        o.ApplyLimit,
+		RestoreEvery: o.DriftInterval,
+		Namespaces:   o.Namespaces,
+		Warn:         func(name, text string) { o.Log.Warn("release", "application", name, "warning", text) },
 	}
 	made, err := runtime.New(runtime.Options{
 		Bundles:  bundles,
@@ -154,13 +180,24 @@ func (w *worker) newRuntime(changed func(name string), bundles runtime.Bundles) 
 		Orphans:  &orphans.Purger{Cluster: o.Client, Log: o.Log},
 		Health:   w.health,
 		Hooks: runtime.LiveHooks{
-			Sink:    &live.Sink{Client: o.Client, Kinds: &live.Kinds{Discovery: o.Client}, Manager: controller.FieldManager},
+			Sink: &live.Sink{
+				Client:  o.Client,
+				Kinds:   &live.Kinds{Discovery: o.Client},
+				Manager: controller.FieldManager,
+			},
 			Watches: w.pool,
 		},
-		Cluster: &runtime.LiveCluster{Client: o.Client, Warn: w.warn},
-		Engine:  o.Render.Render,
-		Store:   w.store, Changed: changed,
-		Dir: o.Dir, Scratch: w.scratch, Namespaces: o.Namespaces, Run: o.Hooks, Log: o.Log, Lines: o.Lines, Masker: o.Masker,
+		Cluster:    &runtime.LiveCluster{Client: o.Client, Warn: w.warn},
+		Engine:     o.Render.Render,
+		Store:      w.store,
+		Changed:    changed,
+		Dir:        o.Dir,
+		Scratch:    w.scratch,
+		Namespaces: o.Namespaces,
+		Run:        o.Hooks,
+		Log:        o.Log,
+		Lines:      o.Lines,
+		Masker:     o.Masker,
 	})
 	if err != nil {
 		return err
@@ -208,7 +245,9 @@ func (w *worker) Run(ctx context.Context, applications []runtime.Desired) error 
 
 // checkPods looks for failing Pods until ctx ends.
 func (w *worker) checkPods(ctx context.Context) {
-	wait.UntilWithContext(ctx, func(ctx context.Context) { w.health.CheckPods(ctx, pods.NewReader(w.options.Client)) }, health.PodInterval)
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		w.health.CheckPods(ctx, pods.NewReader(w.options.Client))
+	}, health.PodInterval)
 }
 
 func (w *worker) findInstalled(ctx context.Context, app *api.Application) (string, error) {

@@ -156,5 +156,6 @@ func (c Condition) IsApplying() bool {
 // InProgress reports whether a False condition means that objects are being applied or
 // deleted. It isn't a failure then.
 func (c Condition) InProgress() bool {
-	return c.IsApplying() || (c.Type == ManifestsApplied && c.Status == metav1.ConditionFalse && c.Reason == ReasonUninstalling)
+	return c.IsApplying() ||
+		(c.Type == ManifestsApplied && c.Status == metav1.ConditionFalse && c.Reason == ReasonUninstalling)
 }

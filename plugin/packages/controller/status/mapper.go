@@ -32,8 +32,12 @@ type judge struct {
 
 func (j *judge) setCondition(external string, status metav1.ConditionStatus, reason, message string) {
 	c := metav1.Condition{
-		Type: external, Status: status, Reason: reason, Message: shorten(message),
-		ObservedGeneration: j.reported.Generation, LastTransitionTime: metav1.NewTime(j.reported.Now),
+		Type:               external,
+		Status:             status,
+		Reason:             reason,
+		Message:            shorten(message),
+		ObservedGeneration: j.reported.Generation,
+		LastTransitionTime: metav1.NewTime(j.reported.Now),
 	}
 	old := j.reported.get(external)
 	if old != nil && old.Status == status {
@@ -154,7 +158,10 @@ func (j *judge) findObstacle() *finding {
 	}
 	if j.phase == PhaseUpdate {
 		// The internal conditions are still about the previous version.
-		return &finding{reason: ExternalReconciling, message: "version " + j.reported.WantedVersion + " has not been processed yet"}
+		return &finding{
+			reason:  ExternalReconciling,
+			message: "version " + j.reported.WantedVersion + " has not been processed yet",
+		}
 	}
 	if f := explainWorkloads(j.in); f != nil {
 		return f

@@ -84,7 +84,12 @@ func explainWorkloads(in Internal) *finding {
 	case metav1.ConditionTrue:
 		return nil
 	case metav1.ConditionFalse:
-		return &finding{reason: externalReason(c), message: findMessage(c), internal: Scaled, failed: c.Reason == ReasonDegraded}
+		return &finding{
+			reason:   externalReason(c),
+			message:  findMessage(c),
+			internal: Scaled,
+			failed:   c.Reason == ReasonDegraded,
+		}
 	case metav1.ConditionUnknown:
 	}
 	message := findMessage(c)
@@ -101,7 +106,12 @@ func explainReadiness(in Internal) *finding {
 	if c.Status == metav1.ConditionTrue || c.Reason == "" {
 		return nil
 	}
-	return &finding{reason: ExternalReconciling, message: c.Message, internal: IsReady, failed: c.Status == metav1.ConditionFalse}
+	return &finding{
+		reason:   ExternalReconciling,
+		message:  c.Message,
+		internal: IsReady,
+		failed:   c.Status == metav1.ConditionFalse,
+	}
 }
 
 // pendingDeletions names the objects that an uninstall waits for, or "".

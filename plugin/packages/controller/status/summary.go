@@ -15,7 +15,11 @@ func (j *judge) summary() api.Summary {
 	}
 	c := j.in.Get(UpdateAllowed)
 	if j.why == nil && c.Reason == ReasonIncompatibleSettings {
-		return api.Summary{State: api.StateReady, Message: shorten(c.Message), Tip: suggestNextStep(j.phase, newFinding(c), j.reported.Name)}
+		return api.Summary{
+			State:   api.StateReady,
+			Message: shorten(c.Message),
+			Tip:     suggestNextStep(j.phase, newFinding(c), j.reported.Name),
+		}
 	}
 	if j.why == nil && j.in.Failed(UpdateAllowed) {
 		j.phase = PhaseUpdate
@@ -29,7 +33,11 @@ func (j *judge) summary() api.Summary {
 		why = &finding{reason: ExternalReconciling, message: "the state is not known yet"}
 	}
 	state := toState(j.phase, why)
-	return api.Summary{State: state, Message: j.message(state, why), Tip: suggestNextStep(j.phase, why, j.reported.Name)}
+	return api.Summary{
+		State:   state,
+		Message: j.message(state, why),
+		Tip:     suggestNextStep(j.phase, why, j.reported.Name),
+	}
 }
 
 // toState maps a phase and a reason to a state.

@@ -55,7 +55,9 @@ func (all Versions) Path(start, mode string) []string {
 
 // SkipRefusing returns the versions without those that an automatic update would choose next,
 // although check refuses them. refusalErr is about the first of them, or nil.
-func (all Versions) SkipRefusing(app *api.Application, check func(version string) error) (_ Versions, refusalErr error) {
+func (all Versions) SkipRefusing(
+	app *api.Application, check func(version string) error,
+) (_ Versions, refusalErr error) {
 	_, known := all[app.InstalledVersion()]
 	if !known || !app.Spec.Update.Automatic() {
 		return all, nil

@@ -21,7 +21,10 @@ type Version struct {
 func ReadVersion(v *api.ApplicationPackageVersion) Version {
 	_, draft := v.Labels[api.LabelDraft]
 	m := v.Status.PackageMetadata
-	out := Version{Name: v.Spec.PackageVersion, Installable: m != nil && !draft && v.Labels[api.LabelExistInRegistry] != "false"}
+	out := Version{
+		Name:        v.Spec.PackageVersion,
+		Installable: m != nil && !draft && v.Labels[api.LabelExistInRegistry] != "false",
+	}
 	if m == nil || m.VersionCompatibilityRules == nil {
 		return out
 	}
@@ -48,7 +51,8 @@ func Check(from, to Version) Refusal {
 	a, errA := semver.NewVersion(from.Name)
 	b, errB := semver.NewVersion(to.Name)
 	refuse := func(declared bool, format string, args ...any) Refusal {
-		return Refusal{fmt.Sprintf("incompatible version: %s can't follow %s: ", to.Name, from.Name) + fmt.Sprintf(format, args...), declared}
+		return Refusal{fmt.Sprintf("incompatible version: %s can't follow %s: ",
+			to.Name, from.Name) + fmt.Sprintf(format, args...), declared}
 	}
 	if errA != nil || errB != nil {
 		return refuse(false, "the versions can't be compared")
@@ -73,7 +77,8 @@ func Check(from, to Version) Refusal {
 	maps.Copy(limits, own)
 	part, size := distance(a, b)
 	if limits[part] >= 0 && size > uint64(limits[part]) {
-		return refuse(len(from.Upgrade.Step)+len(from.Downgrade.Step) > 0, "%s.step.%s of %s is %d", direction, part, from.Name, limits[part])
+		return refuse(len(from.Upgrade.Step)+len(from.Downgrade.Step) > 0, "%s.step.%s of %s is %d",
+			direction, part, from.Name, limits[part])
 	}
 	return Refusal{}
 }

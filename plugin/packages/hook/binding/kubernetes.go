@@ -27,8 +27,12 @@ type kubernetesReading struct {
 func (p *parser) kubernetes(value *yamlio.Node, at string) Kubernetes {
 	p.names[at] = p.textAt(value, "name")
 	r := &kubernetesReading{parser: p, at: at, k: Kubernetes{
-		Name: string(OnKubernetes), OnSynchronization: true, WaitForSynchronization: true,
-		Events: []Event{Added, Modified, Deleted}, Labels: labels.Everything(), KeepFullObjects: true,
+		Name:                   string(OnKubernetes),
+		OnSynchronization:      true,
+		WaitForSynchronization: true,
+		Events:                 []Event{Added, Modified, Deleted},
+		Labels:                 labels.Everything(),
+		KeepFullObjects:        true,
 	}}
 	before := p.Findings()
 	if p.Mapping(value, at, slices.Concat(r.behaviour(), r.selection())...) {
@@ -184,7 +188,9 @@ func (r *kubernetesReading) labels(value *yamlio.Node, at string) labels.Selecto
 	fields := []yamlio.Field{
 		{Key: "matchLabels", Read: func(v *yamlio.Node, at string) { s.MatchLabels = r.TextMap(v, at) }},
 		{Key: "matchExpressions", Read: func(v *yamlio.Node, at string) {
-			r.List(v, at, func(v *yamlio.Node, at string) { s.MatchExpressions = append(s.MatchExpressions, r.expression(v, at)) })
+			r.List(v, at, func(v *yamlio.Node, at string) {
+				s.MatchExpressions = append(s.MatchExpressions, r.expression(v, at))
+			})
 		}},
 	}
 	before := r.Findings()

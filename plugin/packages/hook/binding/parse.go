@@ -88,10 +88,14 @@ func (p *parser) hookFields(config *Config, value *yamlio.Node) []yamlio.Field {
 	}
 	fields = append(fields,
 		yamlio.Field{Key: "kubernetes", Read: func(v *yamlio.Node, at string) {
-			p.List(v, at, func(v *yamlio.Node, at string) { config.Kubernetes = append(config.Kubernetes, p.kubernetes(v, at)) })
+			p.List(v, at, func(v *yamlio.Node, at string) {
+				config.Kubernetes = append(config.Kubernetes, p.kubernetes(v, at))
+			})
 		}},
 		yamlio.Field{Key: "schedule", Read: func(v *yamlio.Node, at string) {
-			p.List(v, at, func(v *yamlio.Node, at string) { config.Schedules = append(config.Schedules, p.schedule(v, at)) })
+			p.List(v, at, func(v *yamlio.Node, at string) {
+				config.Schedules = append(config.Schedules, p.schedule(v, at))
+			})
 		}},
 		yamlio.Field{Key: "settings", Read: func(v *yamlio.Node, at string) { config.Settings = p.settings(v, at) }},
 	)

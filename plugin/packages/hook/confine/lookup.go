@@ -24,7 +24,8 @@ func (s Space) CheckLookup(apiVersion, kind, namespace, name string) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", asked, err)
 	case ofCluster:
-		return fmt.Errorf("%s: templates can't read cluster-scoped objects, only those in the namespace of their instance, %s", asked, s.Namespace)
+		return fmt.Errorf("%s: templates can't read cluster-scoped objects, only those in the namespace of their instance, %s",
+			asked, s.Namespace)
 	case namespace == "":
 		return fmt.Errorf("%s in all namespaces: %s", asked, s.advice())
 	case !s.Contains(namespace):
@@ -34,5 +35,6 @@ func (s Space) CheckLookup(apiVersion, kind, namespace, name string) error {
 }
 
 func (s Space) advice() string {
-	return fmt.Sprintf("templates can only read the namespace of their instance, %s: pass .Release.Namespace", s.Namespace)
+	return fmt.Sprintf("templates can only read the namespace of their instance, %s: pass .Release.Namespace",
+		s.Namespace)
 }

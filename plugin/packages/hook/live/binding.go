@@ -144,7 +144,9 @@ func (b *bound) counts() (all, fresh snapshot.Counts) {
 		all = sum(all, t.Counts())
 	}
 	return all, snapshot.Counts{
-		Added: all.Added - b.seen.Added, Modified: all.Modified - b.seen.Modified, Deleted: all.Deleted - b.seen.Deleted,
+		Added:    all.Added - b.seen.Added,
+		Modified: all.Modified - b.seen.Modified,
+		Deleted:  all.Deleted - b.seen.Deleted,
 	}
 }
 

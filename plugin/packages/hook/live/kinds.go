@@ -86,7 +86,8 @@ func (k *Kinds) find(ctx context.Context, apiVersion, kind string) (cluster.Mapp
 		}
 	}
 	if !complete {
-		return cluster.Mapping{}, fmt.Errorf("kind %q %s: not found, and some API groups are unavailable", kind, apiVersion)
+		return cluster.Mapping{}, fmt.Errorf("kind %q %s: not found, and some API groups are unavailable",
+			kind, apiVersion)
 	}
 	return cluster.Mapping{}, &cluster.ErrNoKind{GroupKind: gv.WithKind(kind).GroupKind(), Version: gv.Version}
 }

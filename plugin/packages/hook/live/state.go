@@ -79,7 +79,11 @@ func (m *Monitor) stateOf(id string, k *binding.Kubernetes) State {
 		}
 	}
 	all, fresh := b.counts()
-	s := State{Kind: b.mapping.GVK.Kind, Snapshot: []Shown{}, Operations: Operations{SinceStart: toCounts(all), SinceLastExecution: toCounts(fresh)}}
+	s := State{
+		Kind:       b.mapping.GVK.Kind,
+		Snapshot:   []Shown{},
+		Operations: Operations{SinceStart: toCounts(all), SinceLastExecution: toCounts(fresh)},
+	}
 	if err != nil {
 		s.Error = err.Error()
 	}

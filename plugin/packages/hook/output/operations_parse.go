@@ -78,7 +78,9 @@ func (r *reading) fields() []yamlio.Field {
 		key("jsonPatch", func(v *yamlio.Node, _ string) { r.patch = v }),
 		key("ignoreMissingObject", func(v *yamlio.Node, at string) { o.IgnoreMissing = r.Bool(v, at) }),
 		// The spelling of module-sdk. Deckhouse's own operator rejects it.
-		key("ignoreMissingObjects", func(v *yamlio.Node, at string) { o.IgnoreMissing = r.Bool(v, at) || o.IgnoreMissing }),
+		key("ignoreMissingObjects", func(v *yamlio.Node, at string) {
+			o.IgnoreMissing = r.Bool(v, at) || o.IgnoreMissing
+		}),
 		key("ignoreHookError", func(v *yamlio.Node, at string) { o.IgnoreHookError = r.Bool(v, at) }),
 	}
 }

@@ -54,7 +54,9 @@ func parseValidationAt(text []byte) (Validation, bool) {
 		{Key: "valid", Null: true, Read: func(value *yamlio.Node, at string) { v.Valid = r.Bool(value, at) }},
 		{Key: "message", Read: func(value *yamlio.Node, at string) { v.Message = r.Text(value, at) }},
 		{Key: "warnings", Read: func(value *yamlio.Node, at string) {
-			r.List(value, at, func(value *yamlio.Node, at string) { v.Warnings = append(v.Warnings, r.Text(value, at)) })
+			r.List(value, at, func(value *yamlio.Node, at string) {
+				v.Warnings = append(v.Warnings, r.Text(value, at))
+			})
 		}},
 	}...)
 	return v, r.Findings() == 0

@@ -38,7 +38,8 @@ type MemoryLimitError struct{ Limit int64 }
 
 // Error returns the limit.
 func (e *MemoryLimitError) Error() string {
-	return fmt.Sprintf("the hooks of this namespace exceeded their memory limit of %d MiB, and this hook used the most (--hook-memory)", e.Limit>>20)
+	return fmt.Sprintf("the hooks of this namespace exceeded their memory limit of %d MiB, and this hook used the most (--hook-memory)",
+		e.Limit>>20)
 }
 
 // watch checks the memory of a process group until done is closed. It sends an error if the

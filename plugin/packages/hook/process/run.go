@@ -84,8 +84,12 @@ func launch(c Command, stdout, stderr *pipe) (*program, error) {
 func start(c Command, stdout, stderr *pipe) (*os.Process, error) {
 	for attempt := 0; ; attempt++ {
 		command := exec.Cmd{
-			Path: c.Path, Args: append([]string{c.Path}, c.Args...), Dir: c.Dir, Env: c.Env,
-			Stdout: stdout.write, Stderr: stderr.write,
+			Path:        c.Path,
+			Args:        append([]string{c.Path}, c.Args...),
+			Dir:         c.Dir,
+			Env:         c.Env,
+			Stdout:      stdout.write,
+			Stderr:      stderr.write,
 			SysProcAttr: attributes(),
 		}
 		if c.Env == nil {

@@ -21,7 +21,9 @@ const signalExitBase = 128
 func Supervise(ctx context.Context, path string, args, env []string) (int, error) {
 	// In its own process group, the program doesn't get a terminal's Ctrl-C a second time.
 	child, err := os.StartProcess(path, args, &os.ProcAttr{
-		Env: env, Files: []*os.File{os.Stdin, os.Stdout, os.Stderr}, Sys: &syscall.SysProcAttr{Setpgid: true},
+		Env:   env,
+		Files: []*os.File{os.Stdin, os.Stdout, os.Stderr},
+		Sys:   &syscall.SysProcAttr{Setpgid: true},
 	})
 	if err != nil {
 		return 0, &StartError{Path: path, Err: startHint(err)}

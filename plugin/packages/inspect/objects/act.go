@@ -22,14 +22,18 @@ import (
 
 // Retry asks the controller to run the failed tasks of an application now.
 func (a *Applications) Retry(ctx context.Context, namespace, name string, now time.Time) error {
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, api.AnnotationRetry, now.UTC().Format(time.RFC3339Nano))
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`,
+		api.AnnotationRetry, now.UTC().Format(time.RFC3339Nano))
 	_, err := a.Client.Patch(ctx, a.mapping, namespace, name, types.MergePatchType, patch, cluster.WriteOptions{})
 	return err
 }
 
 // Scan starts a full scan of a repository, and waits until it is completed or ctx ends.
 func (a *Applications) Scan(ctx context.Context, repository string) (*api.PackageRepositoryOperation, error) {
-	m, err := a.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindPackageRepository}, api.GroupVersion().Version)
+	m, err := a.Client.Mapping(ctx, schema.GroupKind{
+		Group: api.Group,
+		Kind:  api.KindPackageRepository,
+	}, api.GroupVersion().Version)
 	if err != nil {
 		return nil, err
 	}
@@ -37,18 +41,34 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 	if err != nil {
 		return nil, err
 	}
-	m, err = a.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindPackageRepositoryOperation}, api.GroupVersion().Version)
+	m, err = a.Client.Mapping(ctx, schema.GroupKind{
+		Group: api.Group,
+		Kind:  api.KindPackageRepositoryOperation,
+	}, api.GroupVersion().Version)
 	if err != nil {
 		return nil, err
 	}
 	made, err := a.Client.Create(ctx, m, map[string]any{
 		"apiVersion": owner.GetAPIVersion(), "kind": m.GVK.Kind,
 		"metadata": map[string]any{
-			"name":            repository + "-" + rand.String(8),
-			"labels":          map[string]any{api.LabelRepository: repository, api.LabelOperationType: strings.ToLower(api.OperationUpdate), api.LabelOperationTrigger: api.TriggerManual},
-			"ownerReferences": []any{map[string]any{"apiVersion": owner.GetAPIVersion(), "kind": owner.GetKind(), "name": repository, "uid": string(owner.GetUID())}},
+			"name": repository + "-" + rand.String(8),
+			"labels": map[string]any{
+				api.LabelRepository:       repository,
+				api.LabelOperationType:    strings.ToLower(api.OperationUpdate),
+				api.LabelOperationTrigger: api.TriggerManual,
+			},
+			"ownerReferences": []any{map[string]any{
+				"apiVersion": owner.GetAPIVersion(),
+				"kind":       owner.GetKind(),
+				"name":       repository,
+				"uid":        string(owner.GetUID()),
+			}},
 		},
-		"spec": map[string]any{"packageRepositoryName": repository, "type": api.OperationUpdate, "update": map[string]any{"fullScan": true}},
+		"spec": map[string]any{
+			"packageRepositoryName": repository,
+			"type":                  api.OperationUpdate,
+			"update":                map[string]any{"fullScan": true},
+		},
 	}, cluster.WriteOptions{})
 	if err != nil {
 		return nil, err
@@ -59,7 +79,8 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 		if err == nil {
 			err = runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, o)
 		}
-		return o.Status.CompletionTime != nil || meta.IsStatusConditionTrue(o.Status.Conditions, api.ConditionCompleted), err
+		return o.Status.CompletionTime != nil ||
+			meta.IsStatusConditionTrue(o.Status.Conditions, api.ConditionCompleted), err
 	})
 }
 
@@ -80,7 +101,10 @@ func CheckNamespace(ctx context.Context, client *cluster.Client, name string) er
 
 // CheckFree returns an error unless it is certain that no Application has this name.
 func CheckFree(ctx context.Context, client *cluster.Client, namespace, name string) error {
-	m, err := client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplication}, api.GroupVersion().Version)
+	m, err := client.Mapping(ctx, schema.GroupKind{
+		Group: api.Group,
+		Kind:  api.KindApplication,
+	}, api.GroupVersion().Version)
 	if err == nil {
 		_, err = client.Get(ctx, m, namespace, name)
 	}

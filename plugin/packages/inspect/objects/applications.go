@@ -39,7 +39,10 @@ func (e *UnknownError) Error() string {
 // Find discovers how the cluster serves Applications. program is the name of this program, for
 // messages.
 func Find(ctx context.Context, client *cluster.Client, program string) (*Applications, error) {
-	m, err := client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplication}, api.GroupVersion().Version)
+	m, err := client.Mapping(ctx, schema.GroupKind{
+		Group: api.Group,
+		Kind:  api.KindApplication,
+	}, api.GroupVersion().Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
 		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: start a local controller with \"%s packages controller\", or install one with \"%[1]s packages install\"", program)
@@ -91,7 +94,8 @@ func (a *Applications) others(ctx context.Context, instance string) string {
 	}
 	i := slices.IndexFunc(all, func(other *api.Application) bool { return other.Name == instance })
 	if i >= 0 {
-		return fmt.Sprintf("; it exists in namespace %s: use -n %[1]s, or the name %[1]s.%s", all[i].Namespace, instance)
+		return fmt.Sprintf("; it exists in namespace %s: use -n %[1]s, or the name %[1]s.%s",
+			all[i].Namespace, instance)
 	}
 	var near, names []string
 	for _, other := range all {
@@ -118,7 +122,9 @@ func applicationOf(u *unstructured.Unstructured) (*api.Application, error) {
 
 // Events returns the events about an application and its objects, with the latest event
 // at the end.
-func (a *Applications) Events(ctx context.Context, app *api.Application, masker mask.Masker) ([]report.EventLine, error) {
+func (a *Applications) Events(
+	ctx context.Context, app *api.Application, masker mask.Masker,
+) ([]report.EventLine, error) {
 	m, err := a.Client.Mapping(ctx, kinds.Event, "v1")
 	if err != nil {
 		return nil, err

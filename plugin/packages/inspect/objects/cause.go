@@ -21,7 +21,14 @@ import (
 
 // AddCause adds what the command status finds in the workloads of an application: the cause, or the warnings
 // of a ready one, and the next step. It adds nothing if the user may not look at the workloads.
-func (a *Applications) AddCause(ctx context.Context, e *report.Explanation, app *api.Application, masker mask.Masker, with cause.Commands, now time.Time) {
+func (a *Applications) AddCause(
+	ctx context.Context,
+	e *report.Explanation,
+	app *api.Application,
+	masker mask.Masker,
+	with cause.Commands,
+	now time.Time,
+) {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(api.GroupVersion().WithKind(kinds.Application.Kind))
 	live.SetNamespace(app.Namespace)

@@ -22,7 +22,9 @@ type devInstance struct {
 }
 
 // FindDev returns a reader whose only application is the instance that "packages dev" runs.
-func FindDev(ctx context.Context, client *cluster.Client, dev debug.Client, name string, now time.Time) (*Applications, error) {
+func FindDev(
+	ctx context.Context, client *cluster.Client, dev debug.Client, name string, now time.Time,
+) (*Applications, error) {
 	dev.Masker.Show = false
 	masked, err := dev.Instance(ctx, name)
 	if _, isUnknown := errors.AsType[*debug.NotHeldError](err); isUnknown {

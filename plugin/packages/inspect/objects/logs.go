@@ -23,7 +23,9 @@ const defaultTail = 20
 // Logs returns the last log lines of all containers in an application's Pods, and the number of
 // Pods. A negative tail means 20 lines for each container. warn receives a warning for each missing
 // part.
-func (a *Applications) Logs(ctx context.Context, name string, tail int, masker mask.Masker, warn func(string)) (logs *report.Logs, count int, err error) {
+func (a *Applications) Logs(
+	ctx context.Context, name string, tail int, masker mask.Masker, warn func(string),
+) (logs *report.Logs, count int, err error) {
 	app, err := a.Get(ctx, name)
 	if err != nil {
 		return nil, 0, err
@@ -52,22 +54,29 @@ func (a *Applications) Logs(ctx context.Context, name string, tail int, masker m
 }
 
 // newLogReader returns a reader that masks the secrets of an application.
-func (a *Applications) newLogReader(ctx context.Context, app *api.Application, masker mask.Masker) (*podlog.Reader, error) {
+func (a *Applications) newLogReader(
+	ctx context.Context, app *api.Application, masker mask.Masker,
+) (*podlog.Reader, error) {
 	secrets, err := a.secrets(ctx, app)
 	if apierrors.IsForbidden(err) { // it may be unknown which settings are secret
 		secrets = append(secrets, hideSettings(app, func(all map[string]any) any { return all })...)
 	} else if err != nil {
-		return nil, fmt.Errorf("find the secrets to mask in the logs of %s: %w", api.InstanceName(app.Namespace, app.Name), err)
+		return nil, fmt.Errorf("find the secrets to mask in the logs of %s: %w",
+			api.InstanceName(app.Namespace, app.Name), err)
 	}
 	return podlog.NewReader(a.Client, masker.With(secrets...)), nil
 }
 
 // findPods returns the Pods that the objects of an application own, directly or indirectly.
-func findPods(ctx context.Context, live *pods.Reader, app *api.Application, warn func(string)) (found []*unstructured.Unstructured, err error) {
+func findPods(
+	ctx context.Context, live *pods.Reader, app *api.Application, warn func(string),
+) (found []*unstructured.Unstructured, err error) {
 	all, err := live.List(ctx, app.Namespace, "")
 	var readErr error
 	for _, pod := range all {
-		chain, err := live.FindChain(ctx, object.RefOf(pod.Object), pod, func(_ object.Ref, l labels.Set) bool { return l[api.LabelInstance] == app.Name })
+		chain, err := live.FindChain(ctx, object.RefOf(pod.Object), pod, func(_ object.Ref, l labels.Set) bool {
+			return l[api.LabelInstance] == app.Name
+		})
 		if readErr == nil {
 			readErr = err
 		}
@@ -82,7 +91,9 @@ func findPods(ctx context.Context, live *pods.Reader, app *api.Application, warn
 }
 
 // readPodLog reads all containers that have run. For a crashed one, it reads the crashed run.
-func readPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod, tail int, warn func(string)) (items []report.LogLine) {
+func readPodLog(
+	ctx context.Context, reader *podlog.Reader, pod readiness.Pod, tail int, warn func(string),
+) (items []report.LogLine) {
 	trouble := readiness.JudgePod(pod)
 	for _, container := range pod.ListStarted() {
 		source := podlog.Source{Namespace: pod.GetNamespace(), Pod: pod.GetName(), Container: container}

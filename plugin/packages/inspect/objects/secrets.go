@@ -39,7 +39,10 @@ func (a *Applications) secretSettings(ctx context.Context, app *api.Application)
 	if a.IsDev() {
 		return []map[string]any{a.dev.secrets}, nil
 	}
-	m, err := a.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplicationPackageVersion}, api.GroupVersion().Version)
+	m, err := a.Client.Mapping(ctx, schema.GroupKind{
+		Group: api.Group,
+		Kind:  api.KindApplicationPackageVersion,
+	}, api.GroupVersion().Version)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +77,9 @@ func hideSettings(app *api.Application, pick func(map[string]any) any) (all []ma
 	return all
 }
 
-func (a *Applications) of(ctx context.Context, kind schema.GroupKind, namespace, selector string) ([]*unstructured.Unstructured, error) {
+func (a *Applications) of(
+	ctx context.Context, kind schema.GroupKind, namespace, selector string,
+) ([]*unstructured.Unstructured, error) {
 	m, err := a.Client.Mapping(ctx, kind, "v1")
 	if err != nil {
 		return nil, err

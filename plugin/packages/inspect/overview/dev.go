@@ -28,7 +28,11 @@ func NewDevApplication(i *report.Instance, now time.Time) (*api.Application, err
 			Message: c.Message,
 		})
 	}
-	app := &api.Application{ObjectMeta: metav1.ObjectMeta{Namespace: i.Namespace, Name: i.Name, CreationTimestamp: metav1.NewTime(now)}}
+	app := &api.Application{ObjectMeta: metav1.ObjectMeta{
+		Namespace:         i.Namespace,
+		Name:              i.Name,
+		CreationTimestamp: metav1.NewTime(now),
+	}}
 	app.Spec.PackageName = i.Definition.Name
 	app.Spec.PackageVersion = known.Version
 	app.Spec.PackageRepositoryName = "-"
@@ -36,7 +40,12 @@ func NewDevApplication(i *report.Instance, now time.Time) (*api.Application, err
 		known.Applied = &status.Applied{Version: known.Version}
 		app.Status.CurrentVersion = &api.CurrentVersion{Version: known.Version}
 	}
-	presentation := status.Judge(known, status.Reported{Name: name, WantedVersion: known.Version, CurrentVersion: app.InstalledVersion(), Now: now})
+	presentation := status.Judge(known, status.Reported{
+		Name:           name,
+		WantedVersion:  known.Version,
+		CurrentVersion: app.InstalledVersion(),
+		Now:            now,
+	})
 	app.Status.Conditions = presentation.Conditions
 	app.Status.Summary = &presentation.Summary
 	app.Status.Tracking = tracking

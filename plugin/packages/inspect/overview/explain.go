@@ -156,7 +156,9 @@ func explain(o *report.Overview) *report.Explanation {
 
 func awaitsWorkloads(o *report.Overview, s step) bool {
 	c, _ := find(o.Conditions, string(s.condition))
-	isApplying := s.condition == status.ManifestsApplied && c.Reason != status.ReasonHookFailed && c.Reason != status.ReasonRenderFailed
+	isApplying := s.condition == status.ManifestsApplied &&
+		c.Reason != status.ReasonHookFailed &&
+		c.Reason != status.ReasonRenderFailed
 	return isApplying || s.condition == status.Scaled
 }
 
@@ -247,7 +249,10 @@ func pending(o *report.Overview) bool {
 // stateOf returns the state of a step. behind means that an earlier step isn't done yet.
 func stateOf(o *report.Overview, s step, behind bool) string {
 	c, known := find(o.Conditions, string(s.condition))
-	hasFailedCondition := known && c.Status == "False" && c.Reason != status.ReasonApplyingManifests && c.Reason != status.ReasonUninstalling
+	hasFailedCondition := known &&
+		c.Status == "False" &&
+		c.Reason != status.ReasonApplyingManifests &&
+		c.Reason != status.ReasonUninstalling
 	switch {
 	case behind:
 		return Waiting
@@ -323,7 +328,8 @@ func unreadyWorkloads(o *report.Overview) string {
 func warning(o *report.Overview) string {
 	for _, e := range slices.Backward(o.Events) {
 		if e.Type == "Warning" {
-			return fmt.Sprintf("\n  last warning (%s): %s: %s: %s", e.Last, addNamespace(o, e.Object), e.Reason, e.Message)
+			return fmt.Sprintf("\n  last warning (%s): %s: %s: %s",
+				e.Last, addNamespace(o, e.Object), e.Reason, e.Message)
 		}
 	}
 	return ""
@@ -335,7 +341,8 @@ func lastEvents(o *report.Overview, objects []string) string {
 	for _, object := range objects {
 		for _, e := range slices.Backward(o.Events) {
 			if e.Object == strings.Replace(object, " ", "/", 1) {
-				fmt.Fprintf(&text, "\n  last event (%s): %s: %s: %s", e.Last, addNamespace(o, e.Object), e.Reason, e.Message)
+				fmt.Fprintf(&text, "\n  last event (%s): %s: %s: %s",
+					e.Last, addNamespace(o, e.Object), e.Reason, e.Message)
 				break
 			}
 		}
@@ -374,7 +381,10 @@ func next(o *report.Overview, e *report.Explanation, s step) string {
 // awaitsWarnedObjects reports whether the step waits for objects while there is a warning among the events.
 func awaitsWarnedObjects(o *report.Overview, s step) bool {
 	c, _ := find(o.Conditions, string(s.condition))
-	return c.Reason != status.ReasonUninstalling && findBlockingHook(o, s) == nil && len(unfinished(o.Operations)) > 0 && warning(o) != ""
+	return c.Reason != status.ReasonUninstalling &&
+		findBlockingHook(o, s) == nil &&
+		len(unfinished(o.Operations)) > 0 &&
+		warning(o) != ""
 }
 
 // findBlockingHook returns the running hook that the task of a step waits for, or nil.

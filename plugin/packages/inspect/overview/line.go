@@ -61,7 +61,8 @@ func unseen(a *api.Application) string {
 	if a.DeletionTimestamp != nil {
 		return "the application is being deleted, and the deletion waits for a controller"
 	}
-	return fmt.Sprintf("no controller has processed the latest spec: the status is for generation %d, the spec is at generation %d", seen, a.Generation)
+	return fmt.Sprintf("no controller has processed the latest spec: the status is for generation %d, the spec is at generation %d",
+		seen, a.Generation)
 }
 
 // heldBack returns a warning if maintenance keeps a change of the spec from being applied.

@@ -32,9 +32,17 @@ type Input struct {
 func Of(f Input, now time.Time) *report.Overview {
 	a := f.Application
 	o := &report.Overview{
-		ApplicationLine: Line(f, now), Unattended: f.Unattended != "", Maintenance: string(a.Spec.Maintenance), Without: f.Without,
-		URLs: []report.URL{}, Conditions: []report.Condition{}, Operations: []report.OperationNode{},
-		Queue: []report.QueuedTask{}, Hooks: []string{}, Events: f.Events, IsDev: f.IsDev,
+		ApplicationLine: Line(f, now),
+		Unattended:      f.Unattended != "",
+		Maintenance:     string(a.Spec.Maintenance),
+		Without:         f.Without,
+		URLs:            []report.URL{},
+		Conditions:      []report.Condition{},
+		Operations:      []report.OperationNode{},
+		Queue:           []report.QueuedTask{},
+		Hooks:           []string{},
+		Events:          f.Events,
+		IsDev:           f.IsDev,
 	}
 	if o.Events == nil {
 		o.Events = []report.EventLine{}
@@ -74,7 +82,10 @@ func conditions(f Input) []report.Condition {
 	all := []report.Condition{}
 	for _, c := range f.Application.Status.Conditions {
 		all = append(all, report.Condition{
-			Type: c.Type, Status: string(c.Status), Reason: c.Reason, Message: c.Message,
+			Type:               c.Type,
+			Status:             string(c.Status),
+			Reason:             c.Reason,
+			Message:            c.Message,
 			LastTransitionTime: c.LastTransitionTime.UTC().Format(time.RFC3339),
 		})
 	}
@@ -131,14 +142,22 @@ func parent(o api.Operation, known map[string]api.Operation) string {
 
 // nodes returns the tree below an operation. It adds each operation only once, so that it ends
 // if the report has a cycle.
-func nodes(below map[string][]api.Operation, known map[string]api.Operation, id string, made map[string]bool) []report.OperationNode {
+func nodes(
+	below map[string][]api.Operation, known map[string]api.Operation, id string, made map[string]bool,
+) []report.OperationNode {
 	all := []report.OperationNode{}
 	for _, o := range below[id] {
 		if made[o.ID] {
 			continue
 		}
 		made[o.ID] = true
-		node := report.OperationNode{Object: objectOf(o), Type: o.Type, Category: string(o.Category), Status: string(o.Status), Below: nodes(below, known, o.ID, made)}
+		node := report.OperationNode{
+			Object:   objectOf(o),
+			Type:     o.Type,
+			Category: string(o.Category),
+			Status:   string(o.Status),
+			Below:    nodes(below, known, o.ID, made),
+		}
 		if o.Status == api.OperationPending {
 			node.WaitsFor = waitsFor(o, known)
 		}

@@ -78,8 +78,11 @@ func ReadQuestion(r io.Reader) (path string, query url.Values, err error) {
 // WriteAnswer writes an answer for Controller.
 func WriteAnswer(w io.Writer, status int, body []byte) error {
 	answer := &http.Response{
-		StatusCode: status, ProtoMajor: 1, ProtoMinor: 1,
-		Body: io.NopCloser(bytes.NewReader(body)), ContentLength: int64(len(body)),
+		StatusCode:    status,
+		ProtoMajor:    1,
+		ProtoMinor:    1,
+		Body:          io.NopCloser(bytes.NewReader(body)),
+		ContentLength: int64(len(body)),
 	}
 	return answer.Write(w)
 }
@@ -99,7 +102,8 @@ func readAnswer(data []byte) (status int, body []byte, err error) {
 	}
 	body, err = io.ReadAll(answer.Body)
 	if err != nil {
-		return 0, nil, fmt.Errorf("the response is truncated: wanted %d bytes, found %d", answer.ContentLength, len(body))
+		return 0, nil, fmt.Errorf("the response is truncated: wanted %d bytes, found %d",
+			answer.ContentLength, len(body))
 	}
 	return answer.StatusCode, body, nil
 }

@@ -66,7 +66,8 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 	leads, err := controller.ReadLeader(ctx, f.Client, namespace)
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, newAbsentError(Exec, err, fmt.Sprintf("can't read Lease %s/%s: you need permission to get leases in that namespace", namespace, controller.LeaseName))
+		return nil, newAbsentError(Exec, err, fmt.Sprintf("can't read Lease %s/%s: you need permission to get leases in that namespace",
+			namespace, controller.LeaseName))
 	case err != nil:
 		return nil, err
 	case leads == nil:
@@ -78,11 +79,17 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 		case apierrors.IsNotFound(err):
 			continue
 		case apierrors.IsForbidden(err):
-			return nil, newAbsentError(Exec, err, fmt.Sprintf("can't read the leader Pod %s/%s: you need permission to get pods in that namespace", leads.Namespace, name))
+			return nil, newAbsentError(Exec, err, fmt.Sprintf("can't read the leader Pod %s/%s: you need permission to get pods in that namespace",
+				leads.Namespace, name))
 		case err != nil:
 			return nil, err
 		case !isUp(pod):
-			return nil, &AbsentError{Way: Exec, IsDown: true, Why: fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase)}
+			return nil, &AbsentError{
+				Way:    Exec,
+				IsDown: true,
+				Why: fmt.Sprintf("the leader Pod %s/%s is not running (%s)",
+					leads.Namespace, name, pod.Status.Phase),
+			}
 		}
 		c := containerOf(pod, "")
 		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name), Masker: f.Masker}, nil
@@ -94,7 +101,10 @@ func (f Finder) findLeader(ctx context.Context) (debug.Transport, error) {
 // noLeader returns the error if no controller leads. If the user named no namespace, it suggests
 // the flag for that.
 func (f Finder) noLeader(namespace string) error {
-	err := &AbsentError{Way: Exec, Why: fmt.Sprintf("no controller holds the Lease %s/%s", namespace, controller.LeaseName)}
+	err := &AbsentError{
+		Way: Exec,
+		Why: fmt.Sprintf("no controller holds the Lease %s/%s", namespace, controller.LeaseName),
+	}
 	if f.SystemNamespace == "" {
 		err.Advice = "If the controller was installed in another namespace, use --system-namespace"
 	}
@@ -183,7 +193,9 @@ func (f Finder) findDeckhouse(ctx context.Context) (debug.Transport, error) {
 }
 
 // readPlatformLog finds the leader again, because a former leader still has a log.
-func (f Finder) readPlatformLog(ctx context.Context, log podlog.ControllerLog) (records []podlog.Record, end time.Time, err error) {
+func (f Finder) readPlatformLog(
+	ctx context.Context, log podlog.ControllerLog,
+) (records []podlog.Record, end time.Time, err error) {
 	c, err := f.findPlatformLeader(ctx)
 	if err != nil {
 		return nil, end, err
@@ -191,7 +203,8 @@ func (f Finder) readPlatformLog(ctx context.Context, log podlog.ControllerLog) (
 	log.Source = podlog.Source{Namespace: c.Namespace, Pod: c.Pod, Container: c.Name}
 	records, end, err = log.Read(ctx, f.Client)
 	if apierrors.IsForbidden(err) {
-		err = fmt.Errorf("can't read the log of %s: you need permission to get pods/log in namespace %s: %w", c, c.Namespace, err)
+		err = fmt.Errorf("can't read the log of %s: you need permission to get pods/log in namespace %s: %w",
+			c, c.Namespace, err)
 	}
 	return records, end, err
 }
@@ -200,7 +213,8 @@ func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
 	all, err := pods.NewReader(f.Client).List(ctx, platformNamespace, platformLabels)
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, newAbsentError(Deckhouse, err, fmt.Sprintf("can't list Pods in %s: you need permission to list pods in that namespace", platformNamespace))
+		return nil, newAbsentError(Deckhouse, err, fmt.Sprintf("can't list Pods in %s: you need permission to list pods in that namespace",
+			platformNamespace))
 	case err != nil:
 		return nil, err
 	case len(all) == 0:
@@ -215,7 +229,8 @@ func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
 			return new(containerOf(pod, platformContainer)), nil
 		}
 	}
-	return nil, fmt.Errorf("none of the %d Deckhouse Pods in namespace %s is a running leader (label %s=true): wait for a Pod to take over", len(all), platformNamespace, leaderLabel)
+	return nil, fmt.Errorf("none of the %d Deckhouse Pods in namespace %s is a running leader (label %s=true): wait for a Pod to take over",
+		len(all), platformNamespace, leaderLabel)
 }
 
 // silence is how long a Lease may go without a renewal before its holder counts as ended.

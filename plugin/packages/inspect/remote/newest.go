@@ -56,8 +56,11 @@ func fromReport(name string, of map[string]any) (map[string]any, error) {
 		settings = n.Report.Current.AppliedValues
 	}
 	moved["status"] = report.InstanceStatus{
-		Version: n.Report.CurrentVersion, Settings: settings,
-		Conditions: n.conditions(), Tracking: n.Observed.Tracking, URLs: n.Observed.URLs,
+		Version:    n.Report.CurrentVersion,
+		Settings:   settings,
+		Conditions: n.conditions(),
+		Tracking:   n.Observed.Tracking,
+		URLs:       n.Observed.URLs,
 	}
 	return moved, nil
 }
@@ -154,7 +157,11 @@ func queuesOfLanes(lanes any) (*report.Queues, error) {
 func (l lane) queue() report.Queue {
 	q := report.Queue{Length: l.Waiting.Count, Tasks: []report.Task{}}
 	add := func(hook, kind, enqueued string) {
-		q.Tasks = append(q.Tasks, report.Task{Index: len(q.Tasks) + 1, Name: hook + ":" + taskOf(kind), Enqueued: enqueued})
+		q.Tasks = append(q.Tasks, report.Task{
+			Index:    len(q.Tasks) + 1,
+			Name:     hook + ":" + taskOf(kind),
+			Enqueued: enqueued,
+		})
 	}
 	running := l.InFlight
 	if running != nil {

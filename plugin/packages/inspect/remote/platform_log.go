@@ -48,8 +48,11 @@ func (p Platform) logs(ctx context.Context, q question) (answer, error) {
 		return held.secrets, nil
 	})
 	records, last, err := p.ReadLog(ctx, podlog.ControllerLog{
-		After: after, Last: query.Last, ReadSecrets: readSecrets, Masker: p.Masker,
-		Pattern: regexp.MustCompile(`(^|[^a-z0-9-]|\\[nt])` + regexp.QuoteMeta(q.name) + `($|[^a-z0-9-])`),
+		After:       after,
+		Last:        query.Last,
+		ReadSecrets: readSecrets,
+		Masker:      p.Masker,
+		Pattern:     regexp.MustCompile(`(^|[^a-z0-9-]|\\[nt])` + regexp.QuoteMeta(q.name) + `($|[^a-z0-9-])`),
 	})
 	if err == nil && wait == 0 { // a wrong name must not look like an empty log
 		_, err = readSecrets()
@@ -69,7 +72,12 @@ func convertRecords(records []podlog.Record, last time.Time) *report.Logs {
 		logs.Next = uint64(last.UnixNano()) //nolint:gosec // it is after 1970
 	}
 	for _, r := range records {
-		line := report.LogLine{Time: r.Time.UTC().Format(time.RFC3339), Source: "controller", Level: strings.ToUpper(r.Fields["level"]), Message: r.Fields["msg"]}
+		line := report.LogLine{
+			Time:    r.Time.UTC().Format(time.RFC3339),
+			Source:  "controller",
+			Level:   strings.ToUpper(r.Fields["level"]),
+			Message: r.Fields["msg"],
+		}
 		for _, key := range slices.Sorted(maps.Keys(r.Fields)) {
 			if key != "time" && key != "level" && key != "msg" {
 				line.Fields = append(line.Fields, report.LogField{Key: key, Value: r.Fields[key]})

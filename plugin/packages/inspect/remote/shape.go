@@ -234,7 +234,11 @@ func node(value any) (*report.Node, error) {
 	if !ok {
 		return nil, fmt.Errorf("wanted a map, found %s", object.TypeName(value))
 	}
-	older, err := decode[olderNode](map[string]any{"status": of["status"], "followees": of["followees"], "followers": of["followers"]})
+	older, err := decode[olderNode](map[string]any{
+		"status":    of["status"],
+		"followees": of["followees"],
+		"followers": of["followers"],
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -87,7 +87,9 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 
 // executor prepares a command. If the WebSocket fails, it stores the reason in refusal and
 // tries SPDY.
-func (s Streams) executor(c Container, command []string, input bool, refusal **httpstream.UpgradeFailureError) (remotecommand.Executor, error) {
+func (s Streams) executor(
+	c Container, command []string, input bool, refusal **httpstream.UpgradeFailureError,
+) (remotecommand.Executor, error) {
 	config := rest.CopyConfig(s.Config)
 	config.Timeout = 0 // the timeout is for requests; streams have their own limit
 	base, _, err := rest.DefaultServerUrlFor(config)
@@ -137,7 +139,8 @@ func (o *Output) readExit(c Container, program string, err error) error {
 	case errors.As(err, &exit), absentProgram.MatchString(err.Error()):
 		return &MissingError{c, program}
 	case apierrors.IsForbidden(err):
-		return fmt.Errorf("can't run commands in %s: you need permission to create and get pods/exec in namespace %s: %w", c, c.Namespace, err)
+		return fmt.Errorf("can't run commands in %s: you need permission to create and get pods/exec in namespace %s: %w",
+			c, c.Namespace, err)
 	case apierrors.IsNotFound(err):
 		return fmt.Errorf("%s no longer exists: %w", c, err)
 	}

@@ -79,7 +79,8 @@ func (e *NoControllerError) Error() string {
 			advice += "\n" + a.Advice
 		}
 	}
-	return fmt.Sprintf("no packages controller found (%s): start one with \"packages controller\"%s", strings.Join(reasons, "; "), advice)
+	return fmt.Sprintf("no packages controller found (%s): start one with \"packages controller\"%s",
+		strings.Join(reasons, "; "), advice)
 }
 
 // IsAbsent reports whether an error means that no controller was found.

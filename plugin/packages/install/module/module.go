@@ -81,7 +81,8 @@ func (m *Modules) Check(ctx context.Context, name string) (cluster.Mapping, erro
 	mapping, err := m.Cluster.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindModule}, api.Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
-		return mapping, fmt.Errorf("module %s: the cluster doesn't serve the kind Module; run packages controller to install it: %w", name, err)
+		return mapping, fmt.Errorf("module %s: the cluster doesn't serve the kind Module; run packages controller to install it: %w",
+			name, err)
 	}
 	if err != nil {
 		return mapping, fmt.Errorf("module %s: %w", name, err)

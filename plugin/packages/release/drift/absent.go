@@ -90,7 +90,9 @@ func Absent(ctx context.Context, c Cluster, instance string, objects []Object) (
 
 // absentOf checks the objects of one kind. If the cluster no longer serves the kind, all of
 // them are missing.
-func absentOf(ctx context.Context, c Cluster, gvk schema.GroupVersionKind, refs []object.Ref, selector string) ([]object.Ref, error) {
+func absentOf(
+	ctx context.Context, c Cluster, gvk schema.GroupVersionKind, refs []object.Ref, selector string,
+) ([]object.Ref, error) {
 	m, err := c.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	var none *cluster.ErrNoKind
 	switch {
@@ -114,7 +116,9 @@ func absentOf(ctx context.Context, c Cluster, gvk schema.GroupVersionKind, refs 
 
 // lookFor lists the existing objects and returns the missing ones. For several namespaces,
 // it lists the whole cluster, or each namespace if the user may not do that.
-func lookFor(ctx context.Context, c Cluster, m cluster.Mapping, refs []object.Ref, selector string) ([]object.Ref, error) {
+func lookFor(
+	ctx context.Context, c Cluster, m cluster.Mapping, refs []object.Ref, selector string,
+) ([]object.Ref, error) {
 	spaces := namespacesOf(refs)
 	if len(spaces) > 1 {
 		list, err := c.List(ctx, m, cluster.ListOptions{LabelSelector: selector, MetadataOnly: true})
@@ -123,7 +127,11 @@ func lookFor(ctx context.Context, c Cluster, m cluster.Mapping, refs []object.Re
 		}
 	}
 	for _, namespace := range spaces {
-		list, err := c.List(ctx, m, cluster.ListOptions{Namespace: namespace, LabelSelector: selector, MetadataOnly: true})
+		list, err := c.List(ctx, m, cluster.ListOptions{
+			Namespace:     namespace,
+			LabelSelector: selector,
+			MetadataOnly:  true,
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -137,7 +145,9 @@ func eachAbsent(ctx context.Context, c Cluster, m cluster.Mapping, refs []object
 	var out []object.Ref
 	for _, ref := range refs {
 		list, err := c.List(ctx, m, cluster.ListOptions{
-			Namespace: ref.Namespace, FieldSelector: "metadata.name=" + ref.Name, MetadataOnly: true,
+			Namespace:     ref.Namespace,
+			FieldSelector: "metadata.name=" + ref.Name,
+			MetadataOnly:  true,
 		})
 		if err != nil {
 			return nil, err

@@ -68,7 +68,8 @@ func (a *annotations) dependency(key, prefix string, states ...string) Dependenc
 			"state": &state, "name": &d.Name, "namespace": &d.Namespace, "kind": &d.Kind, "group": &d.Group, "version": &d.Version,
 		}[name]
 		if !ok || field == nil || value == "" {
-			a.fault(key, "wanted state=%s and at least one of name, namespace, kind, group, version, each as NAME=VALUE; found %q", strings.Join(states, "|"), part)
+			a.fault(key, "wanted state=%s and at least one of name, namespace, kind, group, version, each as NAME=VALUE; found %q",
+				strings.Join(states, "|"), part)
 			return d
 		}
 		*field = value

@@ -49,7 +49,10 @@ func findEntry(key string) (Entry, bool) {
 	}
 	i := slices.IndexFunc(all, func(e Entry) bool {
 		before, behind, open := strings.Cut(e.Name, "*")
-		return open && strings.HasPrefix(key, before) && strings.HasSuffix(key, behind) && len(key) > len(before)+len(behind)
+		return open &&
+			strings.HasPrefix(key, before) &&
+			strings.HasSuffix(key, behind) &&
+			len(key) > len(before)+len(behind)
 	})
 	if i < 0 {
 		return Entry{}, false

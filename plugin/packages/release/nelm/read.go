@@ -168,7 +168,14 @@ func (a *annotations) byName(r *Rules) {
 			id := strings.TrimSuffix(key, dependencySuffix)
 			if !a.has(deployDependencyPrefix + id) {
 				e := a.reference(key, id)
-				r.DeployAfter = append(r.DeployAfter, Dependency{ID: id, Group: e.Group, Version: e.Version, Kind: e.Kind, Namespace: e.Namespace, Name: e.Name})
+				r.DeployAfter = append(r.DeployAfter, Dependency{
+					ID:        id,
+					Group:     e.Group,
+					Version:   e.Version,
+					Kind:      e.Kind,
+					Namespace: e.Namespace,
+					Name:      e.Name,
+				})
 			}
 		case isNelms(key) && !isKnown(key):
 			r.Warnings = append(r.Warnings, "annotation "+key+": "+unknownText)
@@ -266,7 +273,8 @@ func (a *annotations) number(key string, least int64) int64 {
 	}
 	n, err := strconv.ParseInt(a.text(key), 10, 32)
 	if err != nil || n < least {
-		a.fault(key, "wanted a whole number%s; found %q", map[bool]string{true: " that is not negative"}[least == 0], a.text(key))
+		a.fault(key, "wanted a whole number%s; found %q",
+			map[bool]string{true: " that is not negative"}[least == 0], a.text(key))
 		return 0
 	}
 	return n

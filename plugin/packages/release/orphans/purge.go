@@ -44,7 +44,12 @@ func (p *Purger) Purge(ctx context.Context, namespace, instance string, list any
 	if list == nil {
 		return nil
 	}
-	one := &purge{Purger: p, namespace: namespace, instance: instance, log: p.Log.With("application", api.InstanceName(namespace, instance))}
+	one := &purge{
+		Purger:    p,
+		namespace: namespace,
+		instance:  instance,
+		log:       p.Log.With("application", api.InstanceName(namespace, instance)),
+	}
 	kinds, err := Parse(list)
 	if err != nil {
 		one.log.Error("orphan resources: the value orphanResources is invalid, so nothing is deleted", "error", err.Error())
@@ -139,7 +144,9 @@ func (p *purge) refreshDiscovery(ctx context.Context, k Kind) (served, unread []
 // purgeKind deletes the orphans of one kind.
 func (p *purge) purgeKind(ctx context.Context, m cluster.Mapping) []error {
 	list, err := p.Cluster.List(ctx, m, cluster.ListOptions{
-		Namespace: p.namespace, LabelSelector: labels.Set{api.LabelInstance: p.instance}.String(), MetadataOnly: true,
+		Namespace:     p.namespace,
+		LabelSelector: labels.Set{api.LabelInstance: p.instance}.String(),
+		MetadataOnly:  true,
 	})
 	if err != nil {
 		return []error{fmt.Errorf("list %s: %w", m.GVR.Resource, err)}
@@ -173,7 +180,8 @@ func (p *purge) purgeKind(ctx context.Context, m cluster.Mapping) []error {
 // another one.
 func (p *purge) delete(ctx context.Context, m cluster.Mapping, u *unstructured.Unstructured) error {
 	err := p.Cluster.Delete(ctx, m, p.namespace, u.GetName(), cluster.DeleteOptions{
-		UID: u.GetUID(), Propagation: metav1.DeletePropagationBackground,
+		UID:         u.GetUID(),
+		Propagation: metav1.DeletePropagationBackground,
 	})
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return nil

@@ -108,7 +108,9 @@ func (s *Sources) Check(ctx context.Context, values map[string]any, check schema
 }
 
 // Patch applies a new patch of a hook. changed is false if the values stay equal.
-func (s *Sources) Patch(ctx context.Context, values map[string]any, patch output.ValuesPatch) (next map[string]any, changed bool, err error) {
+func (s *Sources) Patch(
+	ctx context.Context, values map[string]any, patch output.ValuesPatch,
+) (next map[string]any, changed bool, err error) {
 	next, err = patch.Apply(values)
 	if err != nil {
 		return nil, false, err

@@ -51,7 +51,14 @@ func (a *analysis) line(tree *parse.Tree, at parse.Pos) int {
 }
 
 func analyse(files fs.FS, names []string) *analysis {
-	a := &analysis{reads: map[string]Read{}, settings: names, texts: map[string]string{}, defined: map[string]*parse.Tree{}, done: map[string]value{}, found: map[Call]string{}}
+	a := &analysis{
+		reads:    map[string]Read{},
+		settings: names,
+		texts:    map[string]string{},
+		defined:  map[string]*parse.Tree{},
+		done:     map[string]value{},
+		found:    map[Call]string{},
+	}
 	var templates []*parse.Tree
 	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || !isTemplate(name) || !entry.Type().IsRegular() {
@@ -75,7 +82,8 @@ func analyse(files fs.FS, names []string) *analysis {
 // isTemplate reports whether the engine parses a file as a template. Templates of subcharts
 // count too.
 func isTemplate(name string) bool {
-	return strings.HasPrefix(name, "templates/") || (strings.HasPrefix(name, "charts/") && strings.Contains(name, "/templates/"))
+	return strings.HasPrefix(name, "templates/") ||
+		(strings.HasPrefix(name, "charts/") && strings.Contains(name, "/templates/"))
 }
 
 // rootOf returns the root object for a template. A subchart gets only its part of the values.
@@ -158,6 +166,8 @@ func (a *analysis) calls() []Call {
 		call.Setting = setting
 		all = append(all, call)
 	}
-	slices.SortFunc(all, func(x, y Call) int { return cmp.Or(cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line)) })
+	slices.SortFunc(all, func(x, y Call) int {
+		return cmp.Or(cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
+	})
 	return all
 }
