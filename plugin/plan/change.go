@@ -28,7 +28,14 @@ type Change struct {
 
 // FullChange is Change with the fields that are left to the cluster.
 func (o *Object) FullChange() Change {
-	c := Change{Before: o.Diff.Before, Differences: make([]string, 0, len(o.Differences)), Op: o.Op, Force: o.Force, Send: o.Send, Status: o.Status}
+	c := Change{
+		Before:      o.Diff.Before,
+		Differences: make([]string, 0, len(o.Differences)),
+		Op:          o.Op,
+		Force:       o.Force,
+		Send:        o.Send,
+		Status:      o.Status,
+	}
 	for _, d := range o.Differences {
 		c.Differences = append(c.Differences, string(d.Verdict)+" "+d.Path)
 		c.Overwritten = append(c.Overwritten, d.Live)
@@ -77,7 +84,9 @@ func (p *Plan) Covers(other *Plan) bool { return p.covers(other, SameChange) }
 // the records say about the last apply.
 func (p *Plan) CoversWrites(other *Plan) bool {
 	return p.covers(other, func(a, b *Object) bool {
-		return a.Op == b.Op && object.Equal(a.Change().Send, b.Change().Send) && maps.EqualFunc(a.listOverwritten(), b.listOverwritten(), object.Equal)
+		return a.Op == b.Op &&
+			object.Equal(a.Change().Send, b.Change().Send) &&
+			maps.EqualFunc(a.listOverwritten(), b.listOverwritten(), object.Equal)
 	})
 }
 
@@ -97,7 +106,10 @@ func (p *Plan) covers(other *Plan, isSame func(a, b *Object) bool) bool {
 	}
 	return !slices.ContainsFunc(other.changedObjects(), func(y *Object) bool {
 		return !slices.ContainsFunc(shown[y.Ref], func(x *Object) bool {
-			return x.Manifest == y.Manifest && x.UID == y.UID && slices.Equal(x.Dependents, y.Dependents) && isSame(x, y)
+			return x.Manifest == y.Manifest &&
+				x.UID == y.UID &&
+				slices.Equal(x.Dependents, y.Dependents) &&
+				isSame(x, y)
 		})
 	})
 }

@@ -95,14 +95,17 @@ func (p *Plan) CheckFailOn() error {
 func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []Effect) error {
 	var all []error
 	if added > 0 && slices.Contains(failOn, FailOnAdded) {
-		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it", wording.Count(added, "field")))
+		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it",
+			wording.Count(added, "field")))
 	}
 	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
-		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none", wording.List(drifted, maxNamedFindings)))
+		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none",
+			wording.List(drifted, maxNamedFindings)))
 	}
 	i := slices.IndexFunc(effects, func(e Effect) bool { return e.HasFailed && e.isRefusedBy(failOn) })
 	if i >= 0 {
-		all = append(all, fmt.Errorf("--fail-on %s needs the check %s, which a failed request prevented: see the plan, and run the command again", strings.Join(failOn, ","), effects[i].Type))
+		all = append(all, fmt.Errorf("--fail-on %s needs the check %s, which a failed request prevented: see the plan, and run the command again",
+			strings.Join(failOn, ","), effects[i].Type))
 	}
 	var found []string
 	seen := map[string]bool{}
@@ -125,7 +128,8 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, effects []E
 
 // isRefusedBy reports whether --fail-on names an effect. A failed check may hide a warning.
 func (e Effect) isRefusedBy(failOn []string) bool {
-	mayWarn := e.Severity == SeverityWarning || (e.HasFailed && e.Type != StaleConfigEffect && e.Type != NewObjectEffect)
+	mayWarn := e.Severity == SeverityWarning ||
+		(e.HasFailed && e.Type != StaleConfigEffect && e.Type != NewObjectEffect)
 	return !e.Accepted && (slices.Contains(failOn, e.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning)))
 }
 

@@ -83,7 +83,8 @@ func UncheckedError(leftover []Leftover) error {
 	if first.Destroy {
 		actor = "destroy"
 	}
-	err := fmt.Errorf("%s couldn't check %s, which the record keeps. %s %s: %s", actor, wording.Count(len(all), "object"), first.Kind, first.Name, first.Reason)
+	err := fmt.Errorf("%s couldn't check %s, which the record keeps. %s %s: %s",
+		actor, wording.Count(len(all), "object"), first.Kind, first.Name, first.Reason)
 	if first.IsHeld {
 		return fmt.Errorf("%w\n%s", err, HeldAdvice)
 	}

@@ -15,7 +15,10 @@ import (
 func RestartsPods(after map[string]any, d Difference) bool {
 	workload := kinds.FindWorkload(object.GVKOf(after).GroupKind())
 	template := fields.Path(workload.Template)
-	return workload.RollsOut && len(d.At) > len(template) && fields.Related(d.At, template) && d.Verdict != VerdictRelease &&
+	return workload.RollsOut &&
+		len(d.At) > len(template) &&
+		fields.Related(d.At, template) &&
+		d.Verdict != VerdictRelease &&
 		object.Field(after, "spec", "paused") != true && object.Field(after, "spec", "updateStrategy", "type") != "OnDelete"
 }
 

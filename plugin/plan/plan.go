@@ -128,7 +128,12 @@ func NewLeftover(manifest string, k state.Key) Leftover {
 
 // Ref returns the object's identity.
 func (l Leftover) Ref() object.Ref {
-	return object.Ref{Group: schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group, Kind: l.Kind, Namespace: l.Namespace, Name: l.Name}
+	return object.Ref{
+		Group:     schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group,
+		Kind:      l.Kind,
+		Namespace: l.Namespace,
+		Name:      l.Name,
+	}
 }
 
 // Empty reports whether applying the plan would write nothing at all.
@@ -164,7 +169,9 @@ func (p *Plan) Writes() bool {
 
 // Partial reports whether the plan omits an object of a manifest that differs or left the files.
 func (p *Plan) Partial(manifest string) bool {
-	return slices.ContainsFunc(p.Omitted, func(o *Object) bool { return o.Manifest == manifest && (o.Op != OpNone || o.IsRemovedFromFiles()) })
+	return slices.ContainsFunc(p.Omitted, func(o *Object) bool {
+		return o.Manifest == manifest && (o.Op != OpNone || o.IsRemovedFromFiles())
+	})
 }
 
 // OmittedChanges counts the omitted objects that differ.

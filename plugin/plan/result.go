@@ -83,7 +83,11 @@ func listScaledClaims(o *Object) (claims []object.Ref) {
 	dropped := sets.List(sets.New(kinds.ListOrdinals(o.Live)...).Delete(kinds.ListOrdinals(after)...))
 	for _, prefix := range prefixes {
 		for _, ordinal := range dropped {
-			claims = append(claims, object.Ref{Kind: kinds.PersistentVolumeClaim.Kind, Namespace: o.Ref.Namespace, Name: prefix + strconv.Itoa(ordinal)})
+			claims = append(claims, object.Ref{
+				Kind:      kinds.PersistentVolumeClaim.Kind,
+				Namespace: o.Ref.Namespace,
+				Name:      prefix + strconv.Itoa(ordinal),
+			})
 		}
 	}
 	return claims

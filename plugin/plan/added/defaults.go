@@ -18,13 +18,17 @@ func (w *walker) isDefault(n node) bool {
 	if n.live.V == nil {
 		return true
 	}
-	isCustomDefault := n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V)
+	isCustomDefault := n.schema.Default() != nil &&
+		!kinds.IsBuiltIn(w.ref.Group) &&
+		object.Equal(n.schema.Default(), n.live.V)
 	if isCustomDefault {
 		return true
 	}
 	m, ok := n.live.V.(map[string]any)
 	if ok && len(m) > 0 {
-		return !slices.ContainsFunc(fields.SortedKeys(m), func(key string) bool { return !w.isDefault(w.child(n, fields.Name(key))) })
+		return !slices.ContainsFunc(fields.SortedKeys(m), func(key string) bool {
+			return !w.isDefault(w.child(n, fields.Name(key)))
+		})
 	}
 	if !kinds.IsBuiltIn(w.ref.Group) {
 		return false

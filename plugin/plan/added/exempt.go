@@ -29,5 +29,6 @@ func isTrue(b bool) bool { return b }
 // isBookkeeping reports whether a path is an annotation that a restart or the server writes.
 func isBookkeeping(p fieldpath.Path) bool {
 	key := nameFromEnd(p, 0)
-	return nameFromEnd(p, 1) == "annotations" && (strings.HasSuffix(key, "/restartedAt") || key == "deprecated.daemonset.template.generation")
+	return nameFromEnd(p, 1) == "annotations" &&
+		(strings.HasSuffix(key, "/restartedAt") || key == "deprecated.daemonset.template.generation")
 }

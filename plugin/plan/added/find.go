@@ -51,7 +51,13 @@ func (s Search) Find() ([]plan.AddedField, error) {
 	}
 	live := takeover.WithoutMarks(compare.WithoutStatus(compare.Normalize(s.Live)), nil)
 	w := walker{live: live, ref: object.RefOf(live), exempt: findExempt(s, live)}
-	root := node{schema: s.Schema, live: fields.Map(live), desired: fields.Map(s.Desired), people: fieldpath.NewSet(), others: fieldpath.NewSet()}
+	root := node{
+		schema:  s.Schema,
+		live:    fields.Map(live),
+		desired: fields.Map(s.Desired),
+		people:  fieldpath.NewSet(),
+		others:  fieldpath.NewSet(),
+	}
 	isTakeover := s.awaitsTakeover(owners)
 	for _, o := range owners {
 		a := o.Author
@@ -113,10 +119,15 @@ func (w *walker) visitChildren(n node) {
 func (w *walker) child(n node, e fieldpath.PathElement) node {
 	parent, _ := n.live.V.(map[string]any)
 	return node{
-		path: append(slices.Clip(n.path), e), schema: fields.SchemaAt(n.schema, fieldpath.Path{e}), parent: parent,
-		live: w.finder.Step(n.live, e), desired: w.finder.Step(n.desired, e),
-		people: n.people.WithPrefix(e), others: n.others.WithPrefix(e),
-		byHand: n.people.Members.Has(e), byOthers: n.others.Members.Has(e),
+		path:     append(slices.Clip(n.path), e),
+		schema:   fields.SchemaAt(n.schema, fieldpath.Path{e}),
+		parent:   parent,
+		live:     w.finder.Step(n.live, e),
+		desired:  w.finder.Step(n.desired, e),
+		people:   n.people.WithPrefix(e),
+		others:   n.others.WithPrefix(e),
+		byHand:   n.people.Members.Has(e),
+		byOthers: n.others.Members.Has(e),
 	}
 }
 
@@ -127,7 +138,12 @@ func (w *walker) visit(n node) {
 		w.visitChildren(n)
 	case !w.isDefault(n):
 		author := w.findLastAuthor(n.path)
-		w.found = append(w.found, plan.AddedField{At: n.path, Aliases: findAliases(n), Author: author, Protected: w.whyProtected(n, author)})
+		w.found = append(w.found, plan.AddedField{
+			At:        n.path,
+			Aliases:   findAliases(n),
+			Author:    author,
+			Protected: w.whyProtected(n, author),
+		})
 	}
 }
 

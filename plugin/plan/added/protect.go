@@ -34,7 +34,10 @@ func (w *walker) whyProtected(n node, author compare.Author) string {
 }
 
 func isReplicaCount(name string) bool {
-	return name == "replicas" || name == "replicaCount" || strings.HasSuffix(name, "Replicas") || strings.HasSuffix(name, "ReplicaCount")
+	return name == "replicas" ||
+		name == "replicaCount" ||
+		strings.HasSuffix(name, "Replicas") ||
+		strings.HasSuffix(name, "ReplicaCount")
 }
 
 // hasField reports whether the name of the field, or of a field inside it, matches. The keys of

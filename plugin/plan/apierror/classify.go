@@ -25,13 +25,17 @@ func IsWholeObject(name string) bool { return name == "" || name == "[]" || name
 // IsNamespaceMissing recognises the answer for an object in a namespace that doesn't exist.
 func IsNamespaceMissing(err error) bool {
 	var status apierrors.APIStatus
-	return apierrors.IsNotFound(err) && errors.As(err, &status) && status.Status().Details != nil && status.Status().Details.Kind == "namespaces"
+	return apierrors.IsNotFound(err) &&
+		errors.As(err, &status) &&
+		status.Status().Details != nil &&
+		status.Status().Details.Kind == "namespaces"
 }
 
 // IsTooLarge reports whether an object exceeded a size limit of the request, the validation or the
 // storage. A retry won't help.
 func IsTooLarge(err error) bool {
-	isTooLargeToSend := apierrors.IsRequestEntityTooLargeError(err) || strings.Contains(err.Error(), "etcdserver: request is too large") ||
+	isTooLargeToSend := apierrors.IsRequestEntityTooLargeError(err) ||
+		strings.Contains(err.Error(), "etcdserver: request is too large") ||
 		strings.Contains(err.Error(), "trying to send message larger than max")
 	if isTooLargeToSend {
 		return true
@@ -43,7 +47,8 @@ func IsTooLarge(err error) bool {
 
 // IsAdmissionDenied reports whether an admission policy or webhook refused the request.
 func IsAdmissionDenied(err error) bool {
-	return strings.Contains(err.Error(), "ValidatingAdmissionPolicy") || strings.Contains(err.Error(), "admission webhook")
+	return strings.Contains(err.Error(), "ValidatingAdmissionPolicy") ||
+		strings.Contains(err.Error(), "admission webhook")
 }
 
 // MentionsImmutable recognises the server's usual messages about immutable fields.

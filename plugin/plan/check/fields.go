@@ -103,7 +103,8 @@ func (p place) hasRightFields(fields map[string]any) bool {
 			return false
 		}
 	}
-	return p.schema.Type() == "object" && !slices.ContainsFunc(p.schema.Required(), func(name string) bool { return fields[name] == nil })
+	return p.schema.Type() == "object" &&
+		!slices.ContainsFunc(p.schema.Required(), func(name string) bool { return fields[name] == nil })
 }
 
 // below makes the library validate the fields and items of the value by their places.
@@ -183,14 +184,22 @@ func (p place) add(err *errors.Validation) {
 	case errors.UnallowedPropertyCode:
 		name, _ := err.Value.(string)
 		p.faults = append(p.faults, Fault{
-			Path: p.step(name), Text: "field not declared in schema" + wording.Near(name, p.schema.Fields()), Certain: true, Undeclared: true,
+			Path:       p.step(name),
+			Text:       "field not declared in schema" + wording.Near(name, p.schema.Fields()),
+			Certain:    true,
+			Undeclared: true,
 		})
 	case errors.RequiredFailCode:
 		p.faults = append(p.faults, Fault{Path: p.step(strings.TrimPrefix(err.Name, ".")), Text: "must be set"})
 	case errors.EnumFailCode:
 		p.faults = append(p.faults, Fault{Path: p.path, Text: "must be one of " + words(p.schema.Enum()), Wrong: true})
 	case errors.InvalidTypeCode:
-		p.faults = append(p.faults, Fault{Path: p.path, Text: "must be " + typeWords(p.types()), Wrong: true, Certain: true})
+		p.faults = append(p.faults, Fault{
+			Path:    p.path,
+			Text:    "must be " + typeWords(p.types()),
+			Wrong:   true,
+			Certain: true,
+		})
 	}
 }
 

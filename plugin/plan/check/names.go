@@ -43,7 +43,9 @@ func findNameRule(ref object.Ref) (nameRule, bool) {
 	case "Event", "PodDisruptionBudget.policy", "APIService.apiregistration.k8s.io", "IPAddress.networking.k8s.io":
 		return rule, false
 	}
-	return rule, ref.Group != "rbac.authorization.k8s.io" && ref.Group != "certificates.k8s.io" && !strings.HasSuffix(ref.Group, ".openshift.io")
+	return rule, ref.Group != "rbac.authorization.k8s.io" &&
+		ref.Group != "certificates.k8s.io" &&
+		!strings.HasSuffix(ref.Group, ".openshift.io")
 }
 
 // Names returns a warning for each name that Kubernetes forbids: of an object, its namespace, and the
@@ -53,7 +55,8 @@ func Names(objects []object.Object) (warnings []string) {
 		ref := o.Ref()
 		judge := func(what, name string, rule nameRule) {
 			if name != "" && (len(name) > rule.maxLength || len(rule.validate(name)) > 0) {
-				warnings = append(warnings, fmt.Sprintf("%s: %s: Kubernetes forbids %s: use at most %d %s", o.Origin, ref, what, rule.maxLength, rule.characters))
+				warnings = append(warnings, fmt.Sprintf("%s: %s: Kubernetes forbids %s: use at most %d %s",
+					o.Origin, ref, what, rule.maxLength, rule.characters))
 			}
 		}
 		if rule, isLimited := findNameRule(ref); isLimited {

@@ -128,8 +128,15 @@ func (s scope) enterAtomic(d, a fields.Value) scope {
 
 func (c *comparer) report(s scope, d, a, l fields.Value) {
 	c.out.Findings = append(c.out.Findings, Finding{
-		Path: s.path, Desired: d, Applied: a, Live: l, Atomic: s.atomic, AtomicUnchanged: s.atomicUnchanged,
-		Excluded: s.excluded, custom: c.custom, schema: s.schema,
+		Path:            s.path,
+		Desired:         d,
+		Applied:         a,
+		Live:            l,
+		Atomic:          s.atomic,
+		AtomicUnchanged: s.atomicUnchanged,
+		Excluded:        s.excluded,
+		custom:          c.custom,
+		schema:          s.schema,
 	})
 }
 
@@ -214,7 +221,9 @@ func isKeyField(p fieldpath.Path) bool {
 	if len(p) < 2 || !IsItem(p[:len(p)-1]) || p[len(p)-1].FieldName == nil {
 		return false
 	}
-	return slices.ContainsFunc(*p[len(p)-2].Key, func(f smdvalue.Field) bool { return f.Name == *p[len(p)-1].FieldName })
+	return slices.ContainsFunc(*p[len(p)-2].Key, func(f smdvalue.Field) bool {
+		return f.Name == *p[len(p)-1].FieldName
+	})
 }
 
 // isSame reports whether a subtree has no differences at all. This is faster than comparing its

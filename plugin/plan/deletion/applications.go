@@ -76,13 +76,18 @@ func isPartOfApplication(m member, name string) bool {
 		return kinds.TrimOrdinal(m.ref.Name) == helm.SecretPrefix+m.ref.Namespace+"."+name+".v"
 	}
 	hasOrdinal := strings.HasSuffix(kinds.TrimOrdinal(m.ref.Name), "-")
-	return m.ref.GroupKind() == kinds.PersistentVolumeClaim && hasOrdinal && strings.Contains(m.ref.Name, "-d8a-"+name+"-")
+	return m.ref.GroupKind() == kinds.PersistentVolumeClaim &&
+		hasOrdinal &&
+		strings.Contains(m.ref.Name, "-d8a-"+name+"-")
 }
 
 // selectClaims returns a claim for each name, also if the user can't list it.
 func selectClaims(all []member, namespace string, names []string) (selected []member) {
 	for _, name := range names {
-		m := member{Unstructured: &unstructured.Unstructured{}, ref: object.Ref{Kind: kinds.PersistentVolumeClaim.Kind, Namespace: namespace, Name: name}}
+		m := member{
+			Unstructured: &unstructured.Unstructured{},
+			ref:          object.Ref{Kind: kinds.PersistentVolumeClaim.Kind, Namespace: namespace, Name: name},
+		}
 		m.SetName(name)
 		i := slices.IndexFunc(all, func(other member) bool { return other.ref == m.ref })
 		if i >= 0 {

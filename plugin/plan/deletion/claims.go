@@ -67,5 +67,11 @@ func describeClaims(claims []member) string {
 }
 
 func newDependent(m member) plan.Dependent {
-	return plan.Dependent{Group: m.ref.Group, Kind: m.ref.Kind, Namespace: m.ref.Namespace, Name: m.ref.Name, UID: m.GetUID()}
+	return plan.Dependent{
+		Group:     m.ref.Group,
+		Kind:      m.ref.Kind,
+		Namespace: m.ref.Namespace,
+		Name:      m.ref.Name,
+		UID:       m.GetUID(),
+	}
 }

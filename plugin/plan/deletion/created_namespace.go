@@ -36,7 +36,11 @@ func WithRemnants(namespace state.CreatedNamespace, rec *state.Record) state.Cre
 			add(state.Remnant{Kind: kinds.Secret.Kind, Name: fields.TextAt(e.LastApplied(), "spec", "secretName")})
 		case kind == kinds.StatefulSet && kinds.PodSelector(e.LastApplied()) != nil:
 			for _, prefix := range kinds.ListClaimPrefixes(e.LastApplied()) {
-				add(state.Remnant{Kind: kinds.PersistentVolumeClaim.Kind, Name: prefix, Selector: kinds.PodSelector(e.LastApplied()).String()})
+				add(state.Remnant{
+					Kind:     kinds.PersistentVolumeClaim.Kind,
+					Name:     prefix,
+					Selector: kinds.PodSelector(e.LastApplied()).String(),
+				})
 			}
 		case kind == kinds.Application:
 			add(state.Remnant{Kind: kinds.Application.Kind, Name: e.Key.Name})
@@ -139,7 +143,9 @@ func newGarbageTest(inside cascade) func(member) bool {
 		exists.Insert(m.GetUID())
 	}
 	mayExist := func(owner metav1.OwnerReference) bool {
-		isNamespaced := owner.APIVersion == "apps/v1" || owner.APIVersion == "batch/v1" || owner.Kind == kinds.Service.Kind
+		isNamespaced := owner.APIVersion == "apps/v1" ||
+			owner.APIVersion == "batch/v1" ||
+			owner.Kind == kinds.Service.Kind
 		return exists.Has(owner.UID) || inside.isPartial || !isNamespaced
 	}
 	return func(m member) bool {
@@ -156,7 +162,13 @@ func (c *check) spreadToOwned(inside cascade, selects func(member) bool) sets.Se
 		for _, m := range inside.members {
 			isFound := func(owner metav1.OwnerReference) bool {
 				kind := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind)
-				return found.Has(owner.UID) || c.isRecorded(object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: m.ref.Namespace, Name: owner.Name})
+				return found.Has(owner.UID) ||
+					c.isRecorded(object.Ref{
+						Group:     kind.Group,
+						Kind:      kind.Kind,
+						Namespace: m.ref.Namespace,
+						Name:      owner.Name,
+					})
 			}
 			if !found.Has(m.GetUID()) && (selects(m) || slices.ContainsFunc(m.GetOwnerReferences(), isFound)) {
 				found.Insert(m.GetUID())

@@ -73,7 +73,9 @@ func newCheck(ctx context.Context, g Gate, p *plan.Plan) *check {
 		censuses:        map[*plan.Object]*census{},
 		failures:        map[*plan.Object]error{},
 		listOwnedInPlan: sync.OnceValue(func() map[string][]member { return indexOwned(p) }),
-		listKinds:       sync.OnceValues(func() ([]cluster.Mapping, []error) { return g.Cluster.RefreshNamespacedKinds(ctx) }),
+		listKinds: sync.OnceValues(func() ([]cluster.Mapping, []error) {
+			return g.Cluster.RefreshNamespacedKinds(ctx)
+		}),
 	}
 }
 

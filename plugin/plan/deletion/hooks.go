@@ -77,7 +77,8 @@ func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan
 	}
 	users, err := newAncestry(g.Pods, &plan.Plan{}, nil).findUsingPods(ctx, o.Ref)
 	if len(users) > 0 {
-		run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: a hook regenerates %s with other values, and %s", o.Manifest, o.Ref, describeUsers(users)))
+		run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: a hook regenerates %s with other values, and %s",
+			o.Manifest, o.Ref, describeUsers(users)))
 	} else if err != nil {
 		run.Notes = append(run.Notes, fmt.Sprintf("not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref))
 	}

@@ -30,7 +30,12 @@ type ancestry struct {
 }
 
 func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Object) ancestry {
-	a := ancestry{live: live, planned: planned, stays: map[types.UID]bool{}, users: &cluster.Cache[string, usersByObject]{}}
+	a := ancestry{
+		live:    live,
+		planned: planned,
+		stays:   map[types.UID]bool{},
+		users:   &cluster.Cache[string, usersByObject]{},
+	}
 	a.deletedNamespaces = findDeletedNamespaces(p)
 	a.applications = map[object.Ref]*plan.Object{}
 	for _, o := range planned {
@@ -39,7 +44,8 @@ func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Ob
 		}
 	}
 	for _, o := range slices.Concat(p.Objects, p.Omitted) {
-		a.stays[o.UID] = planned[o.UID] == nil && len((&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()) == 0
+		a.stays[o.UID] = planned[o.UID] == nil &&
+			len((&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()) == 0
 	}
 	return a
 }
@@ -64,7 +70,9 @@ func (c *check) newAncestry() ancestry {
 // findRoots returns the planned objects at which the chains of an object's owners end. gone is false
 // if the object has no owner, or if a chain ends elsewhere. An owner that no longer exists counts as
 // gone, because the cluster then deletes its dependents.
-func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, depth int) (roots []*plan.Object, gone bool, err error) {
+func (a ancestry) findRoots(
+	ctx context.Context, u *unstructured.Unstructured, depth int,
+) (roots []*plan.Object, gone bool, err error) {
 	refs := u.GetOwnerReferences()
 	app, found := prune.FindDeletingApplication(u.Object)
 	if found && len(refs) == 0 && a.applications[app] != nil {

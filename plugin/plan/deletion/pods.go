@@ -24,7 +24,9 @@ const maxPodListAge = time.Second
 // finished Pods don't, and neither do the Pods of the planned objects. If the owners of a Pod can't
 // be read, it is left out and the error is returned with the other Pods.
 func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, readErr error) {
-	index, readErr := a.users.Get(used.Namespace, func() (usersByObject, error) { return a.indexUsers(ctx, used.Namespace) })
+	index, readErr := a.users.Get(used.Namespace, func() (usersByObject, error) {
+		return a.indexUsers(ctx, used.Namespace)
+	})
 	for _, pod := range slices.Compact(slices.Clone(index[used])) {
 		_, gone, err := a.findRoots(ctx, pod, 0)
 		switch {
@@ -57,7 +59,9 @@ func (a ancestry) indexUsers(ctx context.Context, namespace string) (usersByObje
 // Recheck returns a function that looks at the Pods just before a deletion. It returns the reason to
 // keep the object, or nil. Unlike the plan, it counts the Pods of rolled workloads, since the run may
 // not have waited for their end. It is safe for concurrent use.
-func Recheck(c pods.Client, p *plan.Plan, policy Policy, now func() time.Time) func(context.Context, *plan.Object) *prune.Kept {
+func Recheck(
+	c pods.Client, p *plan.Plan, policy Policy, now func() time.Time,
+) func(context.Context, *plan.Object) *prune.Kept {
 	listNeedable := newNeedableLister(p, policy)
 	var mu sync.Mutex
 	var owners ancestry
@@ -81,7 +85,11 @@ func Recheck(c pods.Client, p *plan.Plan, policy Policy, now func() time.Time) f
 				return &prune.Kept{Filter: "in-use", Reason: found.describeWithRemedy()}
 			case cluster.IsFailedRead(err): // the plan has reported a missing right
 				read = now() // the other deletions needn't wait for the same failure
-				return &prune.Kept{Filter: "in-use", Reason: describeFailure(err) + ". " + plan.HeldAdvice, ReadErr: err}
+				return &prune.Kept{
+					Filter:  "in-use",
+					Reason:  describeFailure(err) + ". " + plan.HeldAdvice,
+					ReadErr: err,
+				}
 			}
 		}
 		return nil

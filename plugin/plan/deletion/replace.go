@@ -43,14 +43,16 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 			}
 		}
 		o.Strategy.Propagation = metav1.DeletePropagationOrphan
-		o.Notes = append(o.Notes, fmt.Sprintf("its claims stay. Its Pods (%d) are deleted after it, because the selector or serviceName changes", len(o.Dependents)))
+		o.Notes = append(o.Notes, fmt.Sprintf("its claims stay. Its Pods (%d) are deleted after it, because the selector or serviceName changes",
+			len(o.Dependents)))
 	}
 }
 
 func canAdoptPods(o *plan.Object) bool {
 	was := fields.MapAt(o.Live, "spec")
 	is := fields.MapAt(o.Send, "spec")
-	return object.Equal(was["selector"], is["selector"]) && fields.TextAt(was, "serviceName") == fields.TextAt(is, "serviceName")
+	return object.Equal(was["selector"], is["selector"]) &&
+		fields.TextAt(was, "serviceName") == fields.TextAt(is, "serviceName")
 }
 
 // noteLostFields names the fields that other managers have added to a replaced object.
@@ -65,7 +67,8 @@ func noteLostFields(_ context.Context, c *check) {
 			}
 			lost := findLostFields(entry, o.Send)
 			if len(lost) > 0 {
-				o.Notes = append(o.Notes, fmt.Sprintf("the new object loses the fields of manager %s: %s", entry.Manager, wording.List(lost, maxNames)))
+				o.Notes = append(o.Notes, fmt.Sprintf("the new object loses the fields of manager %s: %s",
+					entry.Manager, wording.List(lost, maxNames)))
 			}
 		}
 	}

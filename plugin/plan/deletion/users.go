@@ -61,7 +61,13 @@ type outsideUsers struct {
 }
 
 func newUserSearch(c *check) *userSearch {
-	s := &userSearch{check: c, owners: c.newAncestry(), planned: c.findPlannedUsers(), written: sets.New[object.Ref](), outside: map[links.Scope]outsideUsers{}}
+	s := &userSearch{
+		check:   c,
+		owners:  c.newAncestry(),
+		planned: c.findPlannedUsers(),
+		written: sets.New[object.Ref](),
+		outside: map[links.Scope]outsideUsers{},
+	}
 	for _, o := range c.plan.Objects {
 		if rollsAllPods(o) {
 			s.owners.planned[o.UID] = o
@@ -215,5 +221,7 @@ func rollsAllPods(o *plan.Object) bool {
 		return false
 	}
 	partition := object.Field(o.Desired.Body, "spec", "updateStrategy", "rollingUpdate", "partition")
-	return (o.Op == plan.OpUpdate || o.Op == plan.OpReplace) && o.RestartsPods() && (partition == nil || partition == int64(0))
+	return (o.Op == plan.OpUpdate || o.Op == plan.OpReplace) &&
+		o.RestartsPods() &&
+		(partition == nil || partition == int64(0))
 }

@@ -42,7 +42,15 @@ type member struct {
 
 func newMembers(kind schema.GroupKind, objects []*unstructured.Unstructured) (members []member) {
 	for _, u := range objects {
-		members = append(members, member{Unstructured: u, ref: object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}})
+		members = append(members, member{
+			Unstructured: u,
+			ref: object.Ref{
+				Group:     kind.Group,
+				Kind:      kind.Kind,
+				Namespace: u.GetNamespace(),
+				Name:      u.GetName(),
+			},
+		})
 	}
 	return members
 }

@@ -30,8 +30,12 @@ type linkSearch struct {
 
 func newLinkSearch(w *world) *linkSearch {
 	return &linkSearch{
-		world: w, risks: sets.New[risk](), resolved: map[moment]map[linkKey]resolution{beforePlan: {}, afterPlan: {}},
-		plannedTargets: sync.OnceValue(func() map[listKey][]object.Ref { return indexByList(sortRefs(w.planned), asTarget) }),
+		world:    w,
+		risks:    sets.New[risk](),
+		resolved: map[moment]map[linkKey]resolution{beforePlan: {}, afterPlan: {}},
+		plannedTargets: sync.OnceValue(func() map[listKey][]object.Ref {
+			return indexByList(sortRefs(w.planned), asTarget)
+		}),
 	}
 }
 
@@ -71,7 +75,8 @@ func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
 
 // hasOwnCheck reports whether the type endpoints or missing-reference judges a link. source may be nil.
 func (w *world) hasOwnCheck(source *change, l links.Link) bool {
-	return (l.Use == links.AsEndpoints && !links.IsNumber(l.Port)) || (isNeed(l.Row) && !w.comparesFiles && source != nil && source.startsPods())
+	return (l.Use == links.AsEndpoints && !links.IsNumber(l.Port)) ||
+		(isNeed(l.Row) && !w.comparesFiles && source != nil && source.startsPods())
 }
 
 // findAll judges the links of all objects that stay, except those that skips accepts.
@@ -160,7 +165,9 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 	l := pair.after
 	if l.Selector != nil {
 		exact := listExactLabels(l.Selector)
-		return pair.isEdited && len(exact) > 0 && (s.mayOperatorLabel(l.Namespaces[0], exact, old) || (s.comparesFiles && addsUnknownLabels(exact, old)))
+		return pair.isEdited &&
+			len(exact) > 0 &&
+			(s.mayOperatorLabel(l.Namespaces[0], exact, old) || (s.comparesFiles && addsUnknownLabels(exact, old)))
 	}
 	o := s.planned[l.Target]
 	isAwaited := o != nil && o.Op == plan.OpExists
@@ -176,5 +183,7 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 }
 
 func (s *linkSearch) leavesOldTarget(pair linkPair, l links.Link) bool {
-	return s.deletes(pair.before.Target) || l.Target.Namespace != pair.before.Target.Namespace || l.Target.Namespace == ""
+	return s.deletes(pair.before.Target) ||
+		l.Target.Namespace != pair.before.Target.Namespace ||
+		l.Target.Namespace == ""
 }

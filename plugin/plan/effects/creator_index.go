@@ -71,7 +71,9 @@ func findReflected(ref object.Ref, body map[string]any) object.Ref {
 }
 
 func isReplicationKey(key string) bool {
-	return key == "reflector.v1.k8s.emberstack.com/reflection-auto-enabled" || key == "kubed.appscode.com/sync" || strings.HasPrefix(key, "replicator.v1.mittwald.de/replicate-to")
+	return key == "reflector.v1.k8s.emberstack.com/reflection-auto-enabled" ||
+		key == "kubed.appscode.com/sync" ||
+		strings.HasPrefix(key, "replicator.v1.mittwald.de/replicate-to")
 }
 
 // findByName returns the objects that mention a name, or are named like a part of it.

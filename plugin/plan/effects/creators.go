@@ -67,13 +67,15 @@ func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 	q := question{n.ref, holder == nil, isNew}
 	found, _ := c.answers.Get(q, func() (bool, error) { // it has no errors
 		isCreator := func(ref object.Ref) bool { return c.isCreator(ref, q) }
-		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || (q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator)), nil
+		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) ||
+			(q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator)), nil
 	})
 	return found
 }
 
 func isFilledByController(holder map[string]any, n need) bool {
-	return len(fields.MapAt(holder, "data"))+len(fields.MapAt(holder, "binaryData")) == 0 || holder["type"] == "kubernetes.io/service-account-token" ||
+	return len(fields.MapAt(holder, "data"))+len(fields.MapAt(holder, "binaryData")) == 0 ||
+		holder["type"] == "kubernetes.io/service-account-token" ||
 		mentions(fields.MapAt(holder, "metadata", "annotations"), n.key)
 }
 
@@ -90,7 +92,13 @@ func (c *creators) isDeclared(wanted object.Ref) bool {
 func (c *creators) maySync(user *change, wanted object.Ref) bool {
 	return wanted.GroupKind() == kinds.Secret && slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(user.Ref, user.after), "volumes"), func(volume map[string]any) bool {
 		name := fields.TextAt(volume, "csi", "volumeAttributes", "secretProviderClass")
-		return name != "" && c.all()[object.Ref{Group: "secrets-store.csi.x-k8s.io", Kind: "SecretProviderClass", Namespace: wanted.Namespace, Name: name}] == nil
+		return name != "" &&
+			c.all()[object.Ref{
+				Group:     "secrets-store.csi.x-k8s.io",
+				Kind:      "SecretProviderClass",
+				Namespace: wanted.Namespace,
+				Name:      name,
+			}] == nil
 	})
 }
 
@@ -99,7 +107,8 @@ func (c *creators) isCreator(ref object.Ref, q question) bool {
 	isActive := c.changed[ref] != nil || c.hooks[ref] != nil || !q.isNew
 	body := c.all()[ref]
 	isNear := ref.Namespace == q.wanted.Namespace || ref.Namespace == ""
-	return (isNear && declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil)) ||
+	return (isNear &&
+		declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil)) ||
 		(kinds.IsWorkload(ref) && isActive && q.isMissing && c.isProgramFor(ref, body, q.wanted))
 }
 
@@ -134,7 +143,9 @@ func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName boo
 		return isSecret && (annotations["service.beta.openshift.io/serving-cert-secret-name"] == wanted.Name ||
 			annotations["service.alpha.openshift.io/serving-cert-secret-name"] == wanted.Name)
 	case "Ingress.networking.k8s.io", "Gateway.gateway.networking.k8s.io":
-		hasIssuer := annotations["cert-manager.io/issuer"] != nil || annotations["cert-manager.io/cluster-issuer"] != nil || annotations["kubernetes.io/tls-acme"] != nil
+		hasIssuer := annotations["cert-manager.io/issuer"] != nil ||
+			annotations["cert-manager.io/cluster-issuer"] != nil ||
+			annotations["kubernetes.io/tls-acme"] != nil
 		return isSecret && hasIssuer && mentions(spec, wanted.Name)
 	case "Certificate.cert-manager.io":
 		return isSecret && spec["secretName"] == wanted.Name

@@ -151,7 +151,9 @@ func overlap(a, b []string) bool {
 }
 
 // inspectClaims describes the bound claims of old, and reports whether next starts without data.
-func (w *world) inspectClaims(ctx context.Context, namespace string, old, next storage) (filled []string, isEmpty bool, err error) {
+func (w *world) inspectClaims(
+	ctx context.Context, namespace string, old, next storage,
+) (filled []string, isEmpty bool, err error) {
 	live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, namespace)
 	if err != nil && !w.comparesFiles {
 		return nil, false, err
@@ -185,7 +187,11 @@ func readSize(claim map[string]any) string {
 // mayHaveData reports whether a claim is filled from a source, or gets an existing volume.
 func (w *world) mayHaveData(ref object.Ref, claim map[string]any) bool {
 	spec := fields.MapAt(claim, "spec")
-	return isBound(claim) || spec["dataSource"] != nil || spec["dataSourceRef"] != nil || spec["selector"] != nil || w.reservedClaims[ref]
+	return isBound(claim) ||
+		spec["dataSource"] != nil ||
+		spec["dataSourceRef"] != nil ||
+		spec["selector"] != nil ||
+		w.reservedClaims[ref]
 }
 
 func describeEmpty(s storage) string {
@@ -215,7 +221,8 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 	case policy == "" || policy == "Retain":
 		return nil
 	}
-	return []finding{warn(ref, "is deleted, and its volume (%s) is destroyed: the reclaim policy isn't Retain", readSize(claim)).causedBy(cause)}
+	return []finding{warn(ref, "is deleted, and its volume (%s) is destroyed: the reclaim policy isn't Retain",
+		readSize(claim)).causedBy(cause)}
 }
 
 // checkApplication reports the answer of the packages controller. Without one, it judges by the version.

@@ -100,7 +100,9 @@ func describeLostMount(claim string, before, after []mount) string {
 			subPaths.Insert(m.subPath)
 			roots.Insert(m.findRoot())
 		}
-		return slices.IndexFunc(list, func(m mount) bool { return !subPaths.Has(m.subPath) && !roots.Has(m.findRoot()) })
+		return slices.IndexFunc(list, func(m mount) bool {
+			return !subPaths.Has(m.subPath) && !roots.Has(m.findRoot())
+		})
 	}
 	lost := findOther(before, after)
 	added := findOther(after, before)

@@ -90,7 +90,9 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 	var found []departed
 	for _, t := range d.listTraits(c.Ref, c.after, afterPlan) {
 		all := index[t]
-		i, _ := slices.BinarySearchFunc(all, c.Ref.Name, func(old departed, name string) int { return cmp.Compare(old.ref.Name, name) })
+		i, _ := slices.BinarySearchFunc(all, c.Ref.Name, func(old departed, name string) int {
+			return cmp.Compare(old.ref.Name, name)
+		})
 		first := max(min(i-maxPredecessors/2, len(all)-maxPredecessors), 0)
 		found = append(found, all[first:min(first+maxPredecessors, len(all))]...)
 	}

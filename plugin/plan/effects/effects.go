@@ -161,7 +161,13 @@ func cannotStart(ref object.Ref, why string) finding {
 // notChecked reports that errors prevent the search for a risk, such as "lost endpoints". It needs at least one.
 func notChecked(ref object.Ref, risk string, all ...error) finding {
 	hasFailed := slices.ContainsFunc(all, cluster.IsFailedRead)
-	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk, errs: all, hasFailed: hasFailed}
+	return finding{
+		ref:       ref,
+		severity:  plan.SeverityNotChecked,
+		text:      "is not checked for " + risk,
+		errs:      all,
+		hasFailed: hasFailed,
+	}
 }
 
 func describeErrors(actor plan.Actor, all []error) string {
@@ -244,7 +250,8 @@ func CheckAnnotations(p *plan.Plan) []string {
 	for _, o := range p.Objects {
 		for _, name := range readAccepted(o) {
 			if !slices.Contains(Types(), name) {
-				out = append(out, fmt.Sprintf("%s: the annotation %s names an unknown type of effect%s", o.Ref, plan.AcceptAnnotation, wording.Near(name, Types())))
+				out = append(out, fmt.Sprintf("%s: the annotation %s names an unknown type of effect%s",
+					o.Ref, plan.AcceptAnnotation, wording.Near(name, Types())))
 			}
 		}
 	}

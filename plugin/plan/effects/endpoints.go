@@ -32,7 +32,11 @@ type backend struct {
 
 func newBackend(body map[string]any) backend {
 	spec := fields.MapAt(body, "spec")
-	return backend{labels: kinds.ReadLabels(fields.MapAt(body, "metadata", "labels")), spec: spec, ports: links.ListPorts(spec)}
+	return backend{
+		labels: kinds.ReadLabels(fields.MapAt(body, "metadata", "labels")),
+		spec:   spec,
+		ports:  links.ListPorts(spec),
+	}
 }
 
 // findLostEndpoints reports the Services that have ready Pods, and lose all of them or a port.
@@ -68,7 +72,8 @@ func findLostEndpoints(ctx context.Context, w *world) []finding {
 
 func mayLoseEndpoints(c *change) bool {
 	if c.is(kinds.Service) {
-		return c.isEdit() && (c.differsAt("spec", "selector") || !listTargetNames(c.before).IsSuperset(listTargetNames(c.after)))
+		return c.isEdit() &&
+			(c.differsAt("spec", "selector") || !listTargetNames(c.before).IsSuperset(listTargetNames(c.after)))
 	}
 	if !runsContinuously(c.Ref) || c.countPodsBefore() == 0 {
 		return false
@@ -176,7 +181,9 @@ func listExactLabels(selector labels.Selector) labels.Set {
 // selectBackends returns the Pods that get the traffic of a Service.
 func selectBackends(service map[string]any, all backends) []backend {
 	takesUnready := object.Field(service, "spec", "publishNotReadyAddresses") == true
-	return slices.DeleteFunc(all.find(readSelector(service)), func(b backend) bool { return !b.ready && (!takesUnready || !b.running) })
+	return slices.DeleteFunc(all.find(readSelector(service)), func(b backend) bool {
+		return !b.ready && (!takesUnready || !b.running)
+	})
 }
 
 func (w *world) checkService(ref object.Ref, before map[string]any, now, later backends) []finding {
@@ -210,7 +217,8 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later b
 	case own != nil && own.Handover.AwaitsPodsOf(ref) && slices.ContainsFunc(served, backend.staysForHandover):
 		text = describeLostPorts(before, after, served, last, last)
 	case len(first) == 0:
-		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s", all, findUnmatched(selector, newBackends(served...))) + explainEarlyMove(own)
+		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s",
+			all, findUnmatched(selector, newBackends(served...))) + explainEarlyMove(own)
 	default:
 		text = cmp.Or(describeLostPorts(before, after, served, first, last), describeMovedPorts(before, after, first, last))
 	}
@@ -252,7 +260,10 @@ func findUnmatched(selector labels.Set, pods backends) labels.Set {
 // newly asks for. Its operator probably gives them to its Pods.
 func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served backend) bool {
 	values := slices.Collect(maps.Values(findUnmatched(selector, newBackends(served))))
-	return slices.ContainsFunc(w.creators.index().findByName(object.Ref{Namespace: namespace, Name: slices.Max(values)}), func(ref object.Ref) bool {
+	return slices.ContainsFunc(w.creators.index().findByName(object.Ref{
+		Namespace: namespace,
+		Name:      slices.Max(values),
+	}), func(ref object.Ref) bool {
 		c := w.changed[ref]
 		isUnknown := func(value string) bool { return value != ref.Name && !mentions(c.after["spec"], value) }
 		return c != nil && ref.Namespace == namespace && mayHaveOperator(ref) && !slices.ContainsFunc(values, isUnknown)
@@ -288,9 +299,11 @@ func describeLostPorts(before, after map[string]any, served, first, last []backe
 		})
 		switch {
 		case worked && !resolves(port, last):
-			lost = append(lost, fmt.Sprintf("port %v: no Pod will have a port named %s", port["port"], port["targetPort"]))
+			lost = append(lost, fmt.Sprintf("port %v: no Pod will have a port named %s",
+				port["port"], port["targetPort"]))
 		case worked && !resolves(port, first):
-			lost = append(lost, fmt.Sprintf("port %v until the rollout has a ready Pod with a port named %s", port["port"], port["targetPort"]))
+			lost = append(lost, fmt.Sprintf("port %v until the rollout has a ready Pod with a port named %s",
+				port["port"], port["targetPort"]))
 		}
 	}
 	if len(lost) == 0 {

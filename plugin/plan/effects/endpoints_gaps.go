@@ -35,7 +35,8 @@ func findEarlyMoves(_ context.Context, w *world) (out []finding) {
 		}
 		for _, service := range c.Handover.Unserved {
 			if service != c.Ref && !c.Handover.AwaitsPodsOf(service) {
-				out = append(out, warn(c.Ref, "moves its traffic to Service %s, which has no ready Pod yet%s", service.Name, explainEarlyMove(c)))
+				out = append(out, warn(c.Ref, "moves its traffic to Service %s, which has no ready Pod yet%s",
+					service.Name, explainEarlyMove(c)))
 			}
 		}
 	}
@@ -78,7 +79,9 @@ func describeMovedPorts(before, after map[string]any, first, last []backend) str
 	var lost []string
 	for _, m := range listMovedPorts(before, after) {
 		onlyHasOld := func(b backend) bool {
-			return (b.ports.Has(m.from) || links.MayListenOn(b.spec, m.from)) && !b.ports.Has(m.to) && !links.NamesPort(b.spec, m.to)
+			return (b.ports.Has(m.from) || links.MayListenOn(b.spec, m.from)) &&
+				!b.ports.Has(m.to) &&
+				!links.NamesPort(b.spec, m.to)
 		}
 		isNew := func(b backend) bool {
 			return b.source != nil && b.source.startsPods() && (b.ports.Has(m.to) || links.MayListenOn(b.spec, m.to))

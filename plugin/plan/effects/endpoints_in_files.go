@@ -47,7 +47,8 @@ func (w *world) findUnmatchedServices() []finding {
 			continue
 		}
 		if !addsUnknownLabels(selector, served[0]) && !w.mayOperatorLabel(ref.Namespace, selector, served[0]) {
-			out = append(out, warn(ref, "no longer selects a workload of the files: no Pod template has %s", findUnmatched(selector, later)).causedBy(causes...))
+			out = append(out, warn(ref, "no longer selects a workload of the files: no Pod template has %s",
+				findUnmatched(selector, later)).causedBy(causes...))
 		}
 	}
 	return out

@@ -20,7 +20,9 @@ func runCheck(ctx context.Context, shared *world, check effectType) []finding {
 		return found
 	}
 	// The finding is about the whole plan, so the annotation of one object must not accept it.
-	i := slices.IndexFunc(w.changes, func(c *change) bool { return !slices.Contains(readAccepted(c.Object), check.name) })
+	i := slices.IndexFunc(w.changes, func(c *change) bool {
+		return !slices.Contains(readAccepted(c.Object), check.name)
+	})
 	return append(found, notChecked(w.changes[max(i, 0)].Ref, "all effects of this type", *failure))
 }
 

@@ -46,7 +46,8 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 			continue
 		}
 		for _, c := range b.causes {
-			reason := fmt.Sprintf("held back until %s can be applied: %s would lose %s", plan.EffectObject(ends[i].Ref), plan.EffectObject(b.source), b.Purpose)
+			reason := fmt.Sprintf("held back until %s can be applied: %s would lose %s",
+				plan.EffectObject(ends[i].Ref), plan.EffectObject(b.source), b.Purpose)
 			holds[c.Object] = plan.Hold{By: ends[i], Reason: reason}
 		}
 	}
@@ -67,7 +68,13 @@ func withoutRefusals(p *plan.Plan) *plan.Plan {
 	intended.Objects = slices.Clone(p.Objects)
 	for i, o := range p.Objects {
 		if isRefusedWrite(o) {
-			intended.Objects[i] = &plan.Object{Ref: o.Ref, Op: plan.OpReplace, Live: o.Live, Desired: o.Desired, Send: o.Desired.Body}
+			intended.Objects[i] = &plan.Object{
+				Ref:     o.Ref,
+				Op:      plan.OpReplace,
+				Live:    o.Live,
+				Desired: o.Desired,
+				Send:    o.Desired.Body,
+			}
 		}
 	}
 	return &intended

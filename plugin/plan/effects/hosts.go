@@ -87,7 +87,9 @@ func findLostHosts(ctx context.Context, w *world) (out []finding) {
 			case err != nil && !w.comparesFiles:
 				out = append(out, notChecked(c.Ref, "lost hosts", err))
 			case loss != "":
-				goesWhole := !slices.ContainsFunc(h.backends, func(service object.Ref) bool { return !w.deletes(service) })
+				goesWhole := !slices.ContainsFunc(h.backends, func(service object.Ref) bool {
+					return !w.deletes(service)
+				})
 				out = append(out, warn(c.Ref, "%s", loss).noteIf(goesWhole && len(others) == 0))
 			}
 		}

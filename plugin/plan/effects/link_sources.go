@@ -41,7 +41,9 @@ func listEndangeredRows(c *change) []*links.Row {
 	losesPorts := !after.ports.IsSuperset(before.ports)
 	losesKeys := !listKeys(object.FoldStringData(c.after)).IsSuperset(listKeys(c.before))
 	return slice.Filter(rows, func(r *links.Row) bool {
-		isEndangered := (losesLabels && r.SelectorAt != "") || (losesPorts && r.PortAt != "") || (losesKeys && r.IsContent())
+		isEndangered := (losesLabels && r.SelectorAt != "") ||
+			(losesPorts && r.PortAt != "") ||
+			(losesKeys && r.IsContent())
 		return isEndangered
 	})
 }
@@ -96,7 +98,10 @@ func (s *linkSearch) listSources(ctx context.Context) bodies {
 	}
 	maps.DeleteFunc(sources, func(ref object.Ref, body map[string]any) bool {
 		hasLinks := links.IsSource(asTarget(ref).GroupKind()) && (!startsOnce(ref) || s.changed[ref] != nil)
-		return body == nil || !hasLinks || s.deletes(ref) || (!s.comparesFiles && s.deletes(newRef(kinds.Namespace, "", ref.Namespace)))
+		return body == nil ||
+			!hasLinks ||
+			s.deletes(ref) ||
+			(!s.comparesFiles && s.deletes(newRef(kinds.Namespace, "", ref.Namespace)))
 	})
 	return sources
 }
@@ -105,6 +110,7 @@ func (s *linkSearch) listSources(ctx context.Context) bodies {
 func (s *linkSearch) hasChangedOwner(u *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(u.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
 		kind := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()
-		return s.changed[newRef(kind, u.GetNamespace(), owner.Name)] != nil || s.changed[newRef(kind, "", owner.Name)] != nil
+		return s.changed[newRef(kind, u.GetNamespace(), owner.Name)] != nil ||
+			s.changed[newRef(kind, "", owner.Name)] != nil
 	})
 }

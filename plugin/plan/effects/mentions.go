@@ -28,7 +28,9 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 	}
 	for _, source := range sources {
 		ref := source.Ref()
-		named := links.ListTargets(ref, source.Body, func(l links.Link) bool { return !l.IsOptional && !w.deletes(l.Target) })
+		named := links.ListTargets(ref, source.Body, func(l links.Link) bool {
+			return !l.IsOptional && !w.deletes(l.Target)
+		})
 		if !kinds.IsBuiltIn(ref.Group) {
 			judged := links.ListTargets(ref, source.Body, func(links.Link) bool { return true })
 			named = append(named, slices.DeleteFunc(links.ListMentions(ref, source.Body), sets.New(judged...).Has)...)

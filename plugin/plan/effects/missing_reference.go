@@ -97,7 +97,9 @@ func (n need) String() string {
 
 // describeMissing returns "" if a need is met after the plan, or may be. isExpected gets the object
 // that lacks the key, or nil.
-func (w *world) describeMissing(ctx context.Context, n need, isExpected func(holder map[string]any) bool) (string, error) {
+func (w *world) describeMissing(
+	ctx context.Context, n need, isExpected func(holder map[string]any) bool,
+) (string, error) {
 	if kinds.IsInjected(n.ref) || w.hooks[n.ref] != nil {
 		return "", nil
 	}
@@ -135,7 +137,9 @@ func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding 
 		return nil
 	}
 	var out []finding
-	index, err := w.users.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) { return w.indexUsers(ctx, config.Ref.Namespace) })
+	index, err := w.users.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
+		return w.indexUsers(ctx, config.Ref.Namespace)
+	})
 	users := index[config.Ref]
 	if err != nil {
 		out = append(out, notChecked(config.Ref, "Pods that need its removed keys", err))

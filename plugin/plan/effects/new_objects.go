@@ -42,7 +42,9 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 	}
 	i := slices.IndexFunc(failures, func(err error) bool { return err != nil })
 	if i >= 0 {
-		out = append(out, notChecked(w.changes[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool { return err == nil })...))
+		out = append(out, notChecked(w.changes[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool {
+			return err == nil
+		})...))
 	}
 	return out
 }
@@ -114,7 +116,9 @@ func (w *world) describeMissingClass(ctx context.Context, c *change) (string, er
 			continue
 		}
 		volumes, err := w.listAfter(ctx, kinds.PersistentVolume, "")
-		hasClass := func(volume map[string]any) bool { return fields.TextAt(volume, "spec", "storageClassName") == ref.Name }
+		hasClass := func(volume map[string]any) bool {
+			return fields.TextAt(volume, "spec", "storageClassName") == ref.Name
+		}
 		if !slices.ContainsFunc(slices.Collect(maps.Values(volumes)), hasClass) {
 			return "gets no volume: neither the cluster nor the plan has StorageClass " + ref.Name, err
 		}

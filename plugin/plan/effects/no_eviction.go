@@ -15,7 +15,10 @@ import (
 // findBlockedEvictions reports the disruption budgets that newly allow no eviction of Pods that run now.
 func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 	namespaces, suspects := w.groupByNamespace(func(c *change) bool {
-		scalesDown := runsContinuously(c.Ref) && c.countPodsAfter() > 0 && c.differsAt("spec", "replicas") && c.countPodsAfter() < c.countPodsBefore()
+		scalesDown := runsContinuously(c.Ref) &&
+			c.countPodsAfter() > 0 &&
+			c.differsAt("spec", "replicas") &&
+			c.countPodsAfter() < c.countPodsBefore()
 		return scalesDown || (c.is(kinds.PodDisruptionBudget) && c.after != nil && c.differsAt("spec"))
 	})
 	for _, namespace := range namespaces {

@@ -80,7 +80,9 @@ func (c *change) isRollingOut() bool {
 	if c.is(kinds.DaemonSet) {
 		field = "updatedNumberScheduled"
 	}
-	return c.UID != "" && kinds.FindWorkload(c.Ref.GroupKind()).RollsOut && readInt(c.before, 0, "status", field) < c.countPodsBefore()
+	return c.UID != "" &&
+		kinds.FindWorkload(c.Ref.GroupKind()).RollsOut &&
+		readInt(c.before, 0, "status", field) < c.countPodsBefore()
 }
 
 // changesTemplate reports whether an update or replacement changes the template of new Pods.
@@ -98,7 +100,9 @@ func (c *change) scalesUp() bool {
 
 // startsPods reports whether a workload gets new Pods or a new template.
 func (c *change) startsPods() bool {
-	return kinds.IsWorkload(c.Ref) && kinds.Template(c.Ref, c.after) != nil && (c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
+	return kinds.IsWorkload(c.Ref) &&
+		kinds.Template(c.Ref, c.after) != nil &&
+		(c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
 }
 
 // deletesPods reports whether the Pods of a deleted or replaced workload are deleted with it.

@@ -107,7 +107,8 @@ func (w *world) findJudge(c *change, answer string) (judge string, isStale bool)
 		return len(w.changesByList[listKey{kind: kind, namespace: namespace}]) > 0
 	}
 	home := w.changed[newRef(kinds.Namespace, "", namespace)]
-	mayRelax := home != nil && podsecurity.CompareLevels(readLevel(home.after).Level, readLevel(home.before).Level) <= 0 &&
+	mayRelax := home != nil &&
+		podsecurity.CompareLevels(readLevel(home.after).Level, readLevel(home.before).Level) <= 0 &&
 		home.differsAt("metadata", "labels", enforceLabel)
 	switch {
 	case has("violates PodSecurity"):
@@ -138,7 +139,13 @@ func newProbe(c *change) map[string]any {
 	template := kinds.Template(c.Ref, c.after)
 	meta := fields.Copy(fields.MapAt(template, "metadata"))
 	spec := fields.Copy(fields.MapAt(template, "spec"))
-	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
+	owner := map[string]any{
+		"apiVersion": c.Key.APIVersion(),
+		"kind":       c.Ref.Kind,
+		"name":       c.Ref.Name,
+		"uid":        string(c.UID),
+		"controller": true,
+	}
 	child := kinds.FindWorkload(c.Ref.GroupKind()).Child
 	if !child.Empty() {
 		owner["apiVersion"], owner["kind"] = child.ToAPIVersionAndKind()
@@ -151,7 +158,10 @@ func newProbe(c *change) map[string]any {
 	for _, s := range listStorage(c.Ref, c.after) {
 		if s.template != nil && s.claims != nil {
 			fromTemplates[s.name] = true
-			volumes = append(volumes, map[string]any{"name": s.name, "persistentVolumeClaim": map[string]any{"claimName": s.claims[0]}})
+			volumes = append(volumes, map[string]any{
+				"name":                  s.name,
+				"persistentVolumeClaim": map[string]any{"claimName": s.claims[0]},
+			})
 		}
 	}
 	for _, volume := range fields.MapsAt(spec, "volumes") {

@@ -86,7 +86,14 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 		status := decode[corev1.ResourceQuotaStatus](fields.MapAt(live[ref], "status"))
 		for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
 			used, isCounted := status.Used[name]
-			b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), used: toMilli(used), isNew: !isCounted, defaults: defaults}
+			b := budget{
+				quota:    quota,
+				name:     name,
+				hard:     toMilli(quota.Spec.Hard[name]),
+				used:     toMilli(used),
+				isNew:    !isCounted,
+				defaults: defaults,
+			}
 			for _, c := range w.workloadChanges[namespace] {
 				growth := b.measureGrowth(c)
 				b.growth += growth
@@ -204,7 +211,10 @@ func isInScope(quota corev1.ResourceQuotaSpec, pod corev1.PodSpec, isBestEffort 
 		all = slices.Clone(quota.ScopeSelector.MatchExpressions)
 	}
 	for _, scope := range quota.Scopes {
-		all = append(all, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
+		all = append(all, corev1.ScopedResourceSelectorRequirement{
+			ScopeName: scope,
+			Operator:  corev1.ScopeSelectorOpExists,
+		})
 	}
 	return !slices.ContainsFunc(all, func(r corev1.ScopedResourceSelectorRequirement) bool {
 		hasClass := pod.PriorityClassName != ""

@@ -27,7 +27,9 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		all := describeAll(running, "Pod")
 		restarted := min(running, c.countPodsAfter()) - c.readPartition()
 		// Files don't show which of two numbers is running, or what an autoscaler has set.
-		isUncounted := w.comparesFiles && !c.is(kinds.Pod) && (c.differsAt("spec", "replicas") || object.Field(c.after, "spec", "replicas") == nil)
+		isUncounted := w.comparesFiles &&
+			!c.is(kinds.Pod) &&
+			(c.differsAt("spec", "replicas") || object.Field(c.after, "spec", "replicas") == nil)
 		if isUncounted {
 			all = "all its Pods"
 		}
@@ -49,7 +51,8 @@ func findRestarts(ctx context.Context, w *world) []finding {
 		case stopsAtOnce(running, restarted, unavailable):
 			out = append(out, warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
 		case c.isRollingOut(): // its old Pods stay if the plan returns to their template
-			out = append(out, inform(c.Ref, "restarts up to %s: its last rollout is unfinished", wording.Count(restarted, "Pod")))
+			out = append(out, inform(c.Ref, "restarts up to %s: its last rollout is unfinished",
+				wording.Count(restarted, "Pod")))
 		default:
 			out = append(out, inform(c.Ref, "restarts %s", wording.Count(restarted, "Pod")).asPlainRestart(restarted))
 		}
@@ -108,7 +111,9 @@ func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, 
 		if c != nil {
 			after = c.after
 		}
-		remaining := slices.DeleteFunc(selectBackends(after, now), func(b backend) bool { return b.source != nil && b.source.countPodsAfter() == 0 })
+		remaining := slices.DeleteFunc(selectBackends(after, now), func(b backend) bool {
+			return b.source != nil && b.source.countPodsAfter() == 0
+		})
 		if len(remaining) > 0 {
 			served.workloads.Insert(listCauses(nil, selectBackends(before, now))...)
 			served.programs.Insert(remaining[0].describeServer())

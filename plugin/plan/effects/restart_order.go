@@ -24,7 +24,8 @@ func findEarlyStops(_ context.Context, w *world) (out []finding) {
 			}
 		}
 		if len(causes) > 0 {
-			out = append(out, warn(c.Ref, "stops before %s starts: %s", wording.List(names, maxNames), c.Handover.Shared).causedBy(causes...))
+			out = append(out, warn(c.Ref, "stops before %s starts: %s",
+				wording.List(names, maxNames), c.Handover.Shared).causedBy(causes...))
 		}
 	}
 	return out
@@ -53,7 +54,8 @@ func findWaitsForClaims(ctx context.Context, w *world) (out []finding) {
 		}
 		name, mode := w.findKeptClaim(ctx, c)
 		if name != "" {
-			f := warn(c.Ref, "may wait for its own claim %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate", name, mode)
+			f := warn(c.Ref, "may wait for its own claim %s, which is %s: the old Pod stays until a new one is ready. Use the strategy Recreate",
+				name, mode)
 			out = append(out, f.noteIf(!c.withOldStrategy().stopsAllPodsFirst()))
 		}
 	}

@@ -54,7 +54,9 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 		return nil
 	}
 	r := &rightsCheck{
-		world: w, gains: map[object.Ref]gain{}, held: map[heldKey]ruleIndex{},
+		world:  w,
+		gains:  map[object.Ref]gain{},
+		held:   map[heldKey]ruleIndex{},
 		before: roleSet{w.findBefore, w.listBefore, map[object.Ref]resolvedRole{}},
 		after:  roleSet{w.findAfter, w.listAfter, map[object.Ref]resolvedRole{}},
 	}
@@ -68,7 +70,8 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(kinds.ClusterRole) })
 	for _, ref := range sortRefs(bindings) {
 		b := readBinding(ref, bindings[ref])
-		mayGainRights := len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == ""))
+		mayGainRights := len(b.subjects) > 0 &&
+			(mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == ""))
 		if mayGainRights {
 			r.addGains(ctx, b)
 		}
@@ -86,7 +89,8 @@ func mayGrant(c *change) bool {
 	case !c.is(kinds.Role, kinds.ClusterRole):
 		return false
 	}
-	return c.widensRole() || (c.is(kinds.ClusterRole) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels")))
+	return c.widensRole() ||
+		(c.is(kinds.ClusterRole) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels")))
 }
 
 // listBindings returns the live bindings that may refer to a changed role, or already grant a right.
@@ -170,7 +174,9 @@ func newRight(namespace string, rule rbacv1.PolicyRule) right {
 	verb := rule.Verbs[0]
 	group := strings.Join(rule.APIGroups, "")
 	resource := strings.Join(slices.Concat(rule.Resources, rule.NonResourceURLs), "")
-	isSensitive := slices.Contains([]string{"escalate", "bind", "impersonate"}, verb) || group == "*" || (kinds.IsBuiltIn(group) && (verb == "*" || resource == "*"))
+	isSensitive := slices.Contains([]string{"escalate", "bind", "impersonate"}, verb) ||
+		group == "*" ||
+		(kinds.IsBuiltIn(group) && (verb == "*" || resource == "*"))
 	if group == "" && resource == "secrets" {
 		isSensitive = len(rule.ResourceNames) == 0
 	}
@@ -244,7 +250,8 @@ func (r *rightsCheck) describeSubjects(subjects []object.Ref) (out []finding) {
 			out = append(out, r.gains[subject].describe(subject))
 			others := len(groups[key]) - 1
 			if others > 0 && len(namespaces) > maxNames {
-				out[len(out)-1].text += fmt.Sprintf(", like %s; %d namespaces bind the role", wording.Count(others, "other subject"), len(namespaces))
+				out[len(out)-1].text += fmt.Sprintf(", like %s; %d namespaces bind the role",
+					wording.Count(others, "other subject"), len(namespaces))
 				break
 			}
 		}

@@ -69,7 +69,9 @@ func findChangedKeys(c *change) sets.Set[string] {
 	return keys
 }
 
-func (w *world) findStaleReaders(ctx context.Context, config *change, changed sets.Set[string], pods []reader) []finding {
+func (w *world) findStaleReaders(
+	ctx context.Context, config *change, changed sets.Set[string], pods []reader,
+) []finding {
 	owners := bodies{}
 	keys := map[object.Ref]sets.Set[string]{}
 	counts := map[object.Ref]int{}
@@ -111,7 +113,8 @@ func describeStale(owner object.Ref, pods int, config *change, keys []string) fi
 	} else if pods == 1 {
 		until = "its Pod restarts"
 	}
-	return inform(owner, "%s %s of %s %s until %s", verb, wording.List(keys, maxNames), config.Ref.Kind, config.Ref.Name, until)
+	return inform(owner, "%s %s of %s %s until %s",
+		verb, wording.List(keys, maxNames), config.Ref.Kind, config.Ref.Name, until)
 }
 
 // findKeysReadAtStart returns the keys that a Pod reads by env, envFrom or subPath. The kubelet
@@ -129,7 +132,9 @@ func findKeysReadAtStart(pod map[string]any, references []links.Link, keys sets.
 			for _, variable := range fields.MapsAt(r.Holder, "env") {
 				overridden.Insert(fields.TextAt(variable, "name"))
 			}
-			read = slices.DeleteFunc(keys.UnsortedList(), func(key string) bool { return overridden.Has(fields.TextAt(r.Parent, "prefix") + key) })
+			read = slices.DeleteFunc(keys.UnsortedList(), func(key string) bool {
+				return overridden.Has(fields.TextAt(r.Parent, "prefix") + key)
+			})
 		case links.AsVolume:
 			read = listSubPathKeys(r, mounts()[fields.TextAt(r.Holder, "name")])
 		}
@@ -192,6 +197,8 @@ func isReloaded(owner map[string]any, config *change) bool {
 	case read(config.after, reloader+"ignore") == "true", names(kind + "s.exclude." + reloader + "reload"):
 		return false
 	}
-	return read(owner, reloader+"auto") == "true" || read(owner, kind+"."+reloader+"auto") == "true" || names(kind+"."+reloader+"reload") ||
+	return read(owner, reloader+"auto") == "true" ||
+		read(owner, kind+"."+reloader+"auto") == "true" ||
+		names(kind+"."+reloader+"reload") ||
 		(read(owner, reloader+"search") == "true" && read(config.after, reloader+"match") == "true")
 }

@@ -146,7 +146,9 @@ func listWrittenVersions(body map[string]any) sets.Set[string] {
 	versions := sets.New[string]()
 	entries := fields.MapsAt(fields.MapAt(body, "metadata"), "managedFields")
 	writesContent := func(entry map[string]any) bool {
-		return slices.ContainsFunc(fields.Keys(fields.MapAt(entry, "fieldsV1")), func(key string) bool { return key != "f:status" && key != "f:metadata" })
+		return slices.ContainsFunc(fields.Keys(fields.MapAt(entry, "fieldsV1")), func(key string) bool {
+			return key != "f:status" && key != "f:metadata"
+		})
 	}
 	for _, entry := range entries {
 		isOutdated := slices.ContainsFunc(entries, func(other map[string]any) bool {

@@ -35,11 +35,17 @@ func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
 }
 
 func enforcesNewLevel(c *change) bool {
-	return c.is(kinds.Namespace) && c.isEdit() && readLevel(c.before) != readLevel(c.after) && readLevel(c.after).Level != podsecurity.LevelPrivileged
+	return c.is(kinds.Namespace) &&
+		c.isEdit() &&
+		readLevel(c.before) != readLevel(c.after) &&
+		readLevel(c.after).Level != podsecurity.LevelPrivileged
 }
 
 func readLevel(namespace map[string]any) podsecurity.LevelVersion {
-	open := podsecurity.Policy{Enforce: podsecurity.LevelVersion{Level: podsecurity.LevelPrivileged, Version: podsecurity.LatestVersion()}}
+	open := podsecurity.Policy{Enforce: podsecurity.LevelVersion{
+		Level:   podsecurity.LevelPrivileged,
+		Version: podsecurity.LatestVersion(),
+	}}
 	found, _ := podsecurity.PolicyToEvaluate(kinds.ReadLabels(fields.MapAt(namespace, "metadata", "labels")), open) // the server refuses invalid labels
 	return found.Enforce
 }
@@ -58,7 +64,8 @@ func (w *world) checkLevel(ctx context.Context, namespace *change) (out []findin
 		}
 		result := judge(level, residents[ref].admitted)
 		if !result.Allowed && judge(readLevel(namespace.before), residents[ref].before).Allowed {
-			why := fmt.Sprintf("they violate the new Pod Security level %s (%s)", level.Level, wording.List(result.ForbiddenReasons, maxNames))
+			why := fmt.Sprintf("they violate the new Pod Security level %s (%s)",
+				level.Level, wording.List(result.ForbiddenReasons, maxNames))
 			out = append(out, cannotStart(ref, why).causedBy(namespace))
 		}
 	}
@@ -92,7 +99,8 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 		}
 		for _, ref := range sortRefs(residents) {
 			if !wasLimited && readErr == nil && b.isUndeclared(fields.MapAt(residents[ref].after, "spec")) {
-				out = append(out, cannotStart(ref, fmt.Sprintf("ResourceQuota %s requires %s in each container", quota.Name, name)).causedBy(c))
+				out = append(out, cannotStart(ref, fmt.Sprintf("ResourceQuota %s requires %s in each container",
+					quota.Name, name)).causedBy(c))
 			}
 		}
 	}

@@ -45,11 +45,16 @@ func (c *change) differsAt(keys ...string) bool {
 
 // differsInPod is differsAt for a field in the spec of a workload's Pods.
 func (c *change) differsInPod(keys ...string) bool {
-	return kinds.IsWorkload(c.Ref) && c.isEdit() && c.differsAt(slices.Concat(kinds.TemplatePath(c.Ref), []string{"spec"}, keys)...)
+	return kinds.IsWorkload(c.Ref) &&
+		c.isEdit() &&
+		c.differsAt(slices.Concat(kinds.TemplatePath(c.Ref), []string{"spec"}, keys)...)
 }
 
 func isChange(o *plan.Object) bool {
-	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || o.Op == plan.OpDelete || (o.Op == plan.OpUpdate && len(o.Differences) > 0)
+	return o.Op == plan.OpCreate ||
+		o.Op == plan.OpReplace ||
+		o.Op == plan.OpDelete ||
+		(o.Op == plan.OpUpdate && len(o.Differences) > 0)
 }
 
 // isMoved reports whether a comparison of files has paired an object with one of another namespace.
@@ -59,7 +64,9 @@ func isMoved(o *plan.Object) bool {
 
 func newChange(o *plan.Object) *change {
 	c := &change{Object: o, before: object.FoldStringData(o.Live), after: o.PredictResult()}
-	c.widensRole = sync.OnceValue(func() bool { return len(indexRules(readRules(c.before)).findUncovered(readRules(c.after))) > 0 })
+	c.widensRole = sync.OnceValue(func() bool {
+		return len(indexRules(readRules(c.before)).findUncovered(readRules(c.after))) > 0
+	})
 	if kinds.IsWorkload(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
 		c.before = nil
 	}
@@ -128,9 +135,19 @@ const identityFields = 3
 
 func newWorld(f Finder, p *plan.Plan) *world {
 	w := &world{
-		cluster: f.Cluster, pods: f.Pods, plan: p, hooks: f.Hooks, comparesFiles: f.ComparesFiles, changed: map[object.Ref]*change{},
-		planned: map[object.Ref]*plan.Object{}, known: bodies{}, omitted: map[*plan.Object]bool{}, reservedClaims: map[object.Ref]bool{},
-		unselected: f.Unselected, caches: &caches{}, failure: &atomic.Pointer[error]{},
+		cluster:        f.Cluster,
+		pods:           f.Pods,
+		plan:           p,
+		hooks:          f.Hooks,
+		comparesFiles:  f.ComparesFiles,
+		changed:        map[object.Ref]*change{},
+		planned:        map[object.Ref]*plan.Object{},
+		known:          bodies{},
+		omitted:        map[*plan.Object]bool{},
+		reservedClaims: map[object.Ref]bool{},
+		unselected:     f.Unselected,
+		caches:         &caches{},
+		failure:        &atomic.Pointer[error]{},
 	}
 	for _, o := range slices.Concat(p.HookDeletions, p.Omitted, p.Objects) {
 		w.planned[o.Ref] = o

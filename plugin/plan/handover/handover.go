@@ -67,7 +67,9 @@ func (p Planner) Plan(ctx context.Context, current *plan.Plan) error {
 		readyPods: map[string]*kinds.LabelIndex[map[string]any]{},
 	}
 	s.starting = sync.OnceValue(func() map[string]*kinds.LabelIndex[*plan.Object] { return indexStarting(current) })
-	s.deletedBackends = sync.OnceValue(func() map[listKey]map[string][]object.Ref { return indexDeletedBackends(current) })
+	s.deletedBackends = sync.OnceValue(func() map[listKey]map[string][]object.Ref {
+		return indexDeletedBackends(current)
+	})
 	for _, o := range slices.Concat(current.Omitted, current.Objects) {
 		if !o.IsRemovedFromFiles() {
 			s.desired[o.Ref] = o
@@ -101,7 +103,12 @@ func (s *search) findLive(ctx context.Context, ref object.Ref) (map[string]any, 
 		}
 		s.lists[key] = map[object.Ref]map[string]any{}
 		for _, u := range all {
-			s.lists[key][object.Ref{Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: u.GetName()}] = u.Object
+			s.lists[key][object.Ref{
+				Group:     ref.Group,
+				Kind:      ref.Kind,
+				Namespace: ref.Namespace,
+				Name:      u.GetName(),
+			}] = u.Object
 		}
 	}
 	return s.lists[key][ref], nil

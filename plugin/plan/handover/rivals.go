@@ -66,7 +66,8 @@ func keepsDeletions(o *plan.Object) bool {
 }
 
 func (r rivalry) refuse(remedy plan.Remedy, wayOn string) {
-	r.new.RefuseUnless(remedy, fmt.Sprintf("it can't run beside %s, which is no longer wanted: %s.\n%s", r.old.Ref.Brief(), r.shared, wayOn))
+	r.new.RefuseUnless(remedy, fmt.Sprintf("it can't run beside %s, which is no longer wanted: %s.\n%s",
+		r.old.Ref.Brief(), r.shared, wayOn))
 	r.new.HasRival = true
 }
 

@@ -58,7 +58,9 @@ func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, 
 		return nil, nil
 	}
 	serving, err := s.findReadyPods(ctx, o.Ref, o.Live)
-	lost := slices.DeleteFunc(serving, func(pod map[string]any) bool { return next != nil && next.Matches(readLabels(pod)) })
+	lost := slices.DeleteFunc(serving, func(pod map[string]any) bool {
+		return next != nil && next.Matches(readLabels(pod))
+	})
 	if len(lost) == 0 {
 		return nil, err
 	}

@@ -102,7 +102,9 @@ func podWords(pod map[string]any) []string {
 			}
 		}
 	}
-	return strings.FieldsFunc(strings.Join(parts, " "), func(r rune) bool { return strings.ContainsRune("=/,\"' \t\n", r) })
+	return strings.FieldsFunc(strings.Join(parts, " "), func(r rune) bool {
+		return strings.ContainsRune("=/,\"' \t\n", r)
+	})
 }
 
 // mentionsObject reports whether a command names an object after a word with its kind. The name

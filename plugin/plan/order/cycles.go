@@ -16,7 +16,9 @@ func (g *Graph) breakCycles() {
 		for i := range g.Nodes {
 			node := &g.Nodes[i]
 			if onCycles[i] {
-				node.After = slices.DeleteFunc(node.After, func(e Edge) bool { return onCycles[e.On] && gives(*node, e) })
+				node.After = slices.DeleteFunc(node.After, func(e Edge) bool {
+					return onCycles[e.On] && gives(*node, e)
+				})
 			}
 		}
 		if g.isAcyclic() {

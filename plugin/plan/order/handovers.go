@@ -102,7 +102,9 @@ func (g *Graph) copyEdges(from, to int) {
 // dropOverruledWaits removes the waits of an object that have no edge, because they would form a cycle.
 func (g *Graph) dropOverruledWaits(node int, h *plan.Handover) {
 	isOverruled := func(w plan.Wait) bool {
-		return !slices.ContainsFunc(g.Nodes[node].After, func(e Edge) bool { return e.On < len(g.objects) && g.objects[e.On].Ref == w.For })
+		return !slices.ContainsFunc(g.Nodes[node].After, func(e Edge) bool {
+			return e.On < len(g.objects) && g.objects[e.On].Ref == w.For
+		})
 	}
 	if slices.ContainsFunc(h.Waits, isOverruled) {
 		h.Waits = slice.Reject(h.Waits, isOverruled)

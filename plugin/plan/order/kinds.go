@@ -99,7 +99,12 @@ func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, servic
 func afterRepository(s *orderSide) {
 	for _, i := range s.members {
 		if kinds.IsApplication(s.objects[i].Ref) {
-			s.linkRef(i, kinds.ReadRepository(s.body(i)), Edge{Need: NeedReady, Hard: true, Origin: Preferred, Why: "its repository"})
+			s.linkRef(i, kinds.ReadRepository(s.body(i)), Edge{
+				Need:   NeedReady,
+				Hard:   true,
+				Origin: Preferred,
+				Why:    "its repository",
+			})
 		}
 	}
 }

@@ -187,7 +187,12 @@ func deletionsLast(g *Graph, stay, leave *orderSide) {
 	}
 	gate := g.addGroup("all applied objects")
 	for _, i := range stay.members {
-		g.Nodes[gate].After = append(g.Nodes[gate].After, Edge{On: i, Need: NeedDone, Delay: findDrainTime(g.objects[i]), Why: "deletions come last"})
+		g.Nodes[gate].After = append(g.Nodes[gate].After, Edge{
+			On:    i,
+			Need:  NeedDone,
+			Delay: findDrainTime(g.objects[i]),
+			Why:   "deletions come last",
+		})
 	}
 	for _, i := range leave.members {
 		g.Nodes[i].After = append(g.Nodes[i].After, Edge{On: gate, Need: NeedReady, Why: "deletions come last"})
@@ -220,8 +225,11 @@ type orderSide struct {
 
 func newOrderSide(g *Graph, reversed bool) *orderSide {
 	return &orderSide{
-		graph: g, reversed: reversed,
-		objects: map[int]*Object{}, byRef: map[object.Ref]int{}, groups: map[string]int{},
+		graph:    g,
+		reversed: reversed,
+		objects:  map[int]*Object{},
+		byRef:    map[object.Ref]int{},
+		groups:   map[string]int{},
 	}
 }
 

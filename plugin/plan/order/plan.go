@@ -13,9 +13,13 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 	in := make([]*Object, len(objects))
 	for i, o := range objects {
 		in[i] = &Object{
-			Ref: o.Ref, Manifest: o.Manifest, Body: o.Desired.Body,
-			IsRemovedFromFiles: o.IsRemovedFromFiles(), Deleted: o.Op == plan.OpDelete, IsInOtherManifest: o.IsInOtherManifest,
-			Handover: o.Handover,
+			Ref:                o.Ref,
+			Manifest:           o.Manifest,
+			Body:               o.Desired.Body,
+			IsRemovedFromFiles: o.IsRemovedFromFiles(),
+			Deleted:            o.Op == plan.OpDelete,
+			IsInOtherManifest:  o.IsInOtherManifest,
+			Handover:           o.Handover,
 		}
 		if o.IsRemovedFromFiles() {
 			in[i].Body = o.Live

@@ -72,8 +72,15 @@ const (
 // this order. The error is a *CycleError.
 func (g Graph) WithStages(stages []Stage, testGates ...string) (Graph, error) {
 	s := stager{
-		graph: &g, start: map[string]int{}, before: map[string]int{}, written: map[string]int{}, behind: map[string]int{},
-		deletion: map[string]int{}, deleted: map[string]int{}, ended: map[string]int{}, deletedObjects: map[string][]int{},
+		graph:          &g,
+		start:          map[string]int{},
+		before:         map[string]int{},
+		written:        map[string]int{},
+		behind:         map[string]int{},
+		deletion:       map[string]int{},
+		deleted:        map[string]int{},
+		ended:          map[string]int{},
+		deletedObjects: map[string][]int{},
 	}
 	s.addGates(stages)
 	for i, o := range g.objects {
@@ -182,7 +189,13 @@ func (s *stager) addBefore(manifest string) {
 }
 
 func (s *stager) link(later, earlier int, why string) {
-	s.graph.Nodes[later].After = append(s.graph.Nodes[later].After, Edge{On: earlier, Need: NeedReady, Hard: true, Origin: Asked, Why: why})
+	s.graph.Nodes[later].After = append(s.graph.Nodes[later].After, Edge{
+		On:     earlier,
+		Need:   NeedReady,
+		Hard:   true,
+		Origin: Asked,
+		Why:    why,
+	})
 }
 
 // linkSoftly is link for a node that starts even if the earlier one fails.

@@ -65,7 +65,12 @@ func (s *stager) afterWork(namespace int, manifests []string) {
 		case !deletes:
 		case manifest != own:
 			node := &s.graph.Nodes[namespace]
-			node.After = append(node.After, Edge{On: group, Need: NeedReady, Origin: Preferred, Why: "the hooks that run in it"})
+			node.After = append(node.After, Edge{
+				On:     group,
+				Need:   NeedReady,
+				Origin: Preferred,
+				Why:    "the hooks that run in it",
+			})
 		default:
 			s.link(namespace, group, "the hooks that run in it")
 			if s.ended[own] == group {

@@ -31,7 +31,12 @@ func afterWebhooks(s *orderSide) {
 		}
 		for _, r := range listHookedResources(s.body(i)) {
 			hooked[r] = true
-			s.link(s.group(hookGroup(r)), Edge{On: i, Hard: failsClosed(s.body(i)), Origin: Preferred, Why: "its webhooks"})
+			s.link(s.group(hookGroup(r)), Edge{
+				On:     i,
+				Hard:   failsClosed(s.body(i)),
+				Origin: Preferred,
+				Why:    "its webhooks",
+			})
 		}
 	}
 	defined, _, _ := definitions(s)
@@ -43,7 +48,12 @@ func afterWebhooks(s *orderSide) {
 		name := findResource(s, defined, i)
 		for _, r := range []resource{{ref.Group, "*"}, {ref.Group, name}, {"*", "*"}, {"*", name}} {
 			if hooked[r] {
-				s.link(i, Edge{On: s.group(hookGroup(r)), Hard: r.group != "*", Origin: Preferred, Why: "webhooks are called for it"})
+				s.link(i, Edge{
+					On:     s.group(hookGroup(r)),
+					Hard:   r.group != "*",
+					Origin: Preferred,
+					Why:    "webhooks are called for it",
+				})
 			}
 		}
 	}

@@ -31,7 +31,14 @@ func findAdded(_ context.Context, s *subject) (err error) {
 
 func newAddedSearch(s *subject, desired, live map[string]any) added.Search {
 	p := s.planner.Policy
-	return added.Search{Live: live, Desired: desired, Schema: s.schema, Rules: p.Rules, Manager: p.FieldManager, RecordedUID: s.entry.UID}
+	return added.Search{
+		Live:        live,
+		Desired:     desired,
+		Schema:      s.schema,
+		Rules:       p.Rules,
+		Manager:     p.FieldManager,
+		RecordedUID: s.entry.UID,
+	}
 }
 
 // mayHaveAdded reports whether a later run may find added fields in this version of the object.

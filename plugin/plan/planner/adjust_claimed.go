@@ -33,5 +33,7 @@ func respectClaim(s *subject, claim Claim) {
 // changesOnlyLabel reports whether a write would only give the object to another record.
 func (s *subject) changesOnlyLabel() bool {
 	changes := func(d plan.Difference) bool { return d.Verdict != plan.VerdictRelease }
-	return (s.Op == plan.OpAdopt || (s.Op == plan.OpUpdate && len(s.Differences) > 0)) && s.Patch == nil && !slices.ContainsFunc(s.Differences, changes)
+	return (s.Op == plan.OpAdopt || (s.Op == plan.OpUpdate && len(s.Differences) > 0)) &&
+		s.Patch == nil &&
+		!slices.ContainsFunc(s.Differences, changes)
 }

@@ -21,7 +21,8 @@ func refuseOtherRelease(ctx context.Context, s *subject) error {
 	}
 	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)
 	if body != nil || err != nil { // an unreadable release may exist
-		s.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt", key.Name, key.Namespace))
+		s.RefuseUnless(plan.Adopt, fmt.Sprintf("Helm release %s in namespace %s has the object with different content: give it another name, or take it over with --adopt",
+			key.Name, key.Namespace))
 	}
 	return nil
 }

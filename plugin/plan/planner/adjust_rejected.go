@@ -40,7 +40,8 @@ func blockRejected(ctx context.Context, s *subject) error {
 		}
 	default:
 		s.Fail(newUpdateError(s, err))
-		s.IsInvalidUpdate = errors.As(s.Err, new(plan.LocatedError)) || (apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))
+		s.IsInvalidUpdate = errors.As(s.Err, new(plan.LocatedError)) ||
+			(apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))
 	}
 	return nil
 }

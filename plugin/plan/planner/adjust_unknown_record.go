@@ -18,7 +18,8 @@ func checkUnknownRecord(_ context.Context, s *subject) error {
 	switch {
 	case !writesUnrecorded || !hasLabels || s.planner.OnlyAdopts || slices.Contains(s.record.ListApplySetIDs(), label):
 	case s.record.Home != "" && !s.planner.AdoptApplied:
-		advice := fmt.Sprintf(`first move that record with "state rename %s %[1]s --record-namespace %s"`, s.record.Address(), s.record.Home)
+		advice := fmt.Sprintf(`first move that record with "state rename %s %[1]s --record-namespace %s"`,
+			s.record.Address(), s.record.Home)
 		s.RefuseUnless(plan.Adopt, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
 	default:
 		s.warn(text + ", so another team may still deploy it")

@@ -47,7 +47,10 @@ func keepAdmitted(ctx context.Context, s *subject) error {
 func findAdmitted(s *subject) (out []compare.Finding) {
 	c := s.comparison
 	// The template of a Job is immutable. So it needs no record, which packages and older versions lack.
-	isFrozen := runsOnce(s.Ref.GroupKind()) && s.recorded && apierrors.IsInvalid(c.dryRunErr) && (s.entry.UID == "" || s.entry.UID == string(s.UID))
+	isFrozen := runsOnce(s.Ref.GroupKind()) &&
+		s.recorded &&
+		apierrors.IsInvalid(c.dryRunErr) &&
+		(s.entry.UID == "" || s.entry.UID == string(s.UID))
 	if len(s.entry.Admitted) == 0 && !isFrozen {
 		return nil
 	}
@@ -102,7 +105,9 @@ func findRewritten(s *subject, sent, stored map[string]any) []compare.Finding {
 	schema := cmp.Or(s.schema, s.schemaAtWrite())
 	custom := !kinds.IsBuiltIn(s.Ref.Group)
 	local := compare.Bodies(sent, sent, stored, schema, custom, nil)
-	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool { return f.Guessed || fields.Related(f.Path, statusPath()) })
+	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool {
+		return f.Guessed || fields.Related(f.Path, statusPath())
+	})
 	if !local.Suspect {
 		return out
 	}

@@ -32,7 +32,12 @@ func (p Pairs) Against(desired, base []object.Object, config *rules.Config, secr
 	}
 	for _, o := range base {
 		if !isDesired[p.resolve(o.Ref())] {
-			deleted := &plan.Object{Ref: o.Ref(), Key: state.KeyOf("", o), Live: o.Body, Diff: plan.Diff{Before: compare.Normalize(o.Body)}}
+			deleted := &plan.Object{
+				Ref:  o.Ref(),
+				Key:  state.KeyOf("", o),
+				Live: o.Body,
+				Diff: plan.Diff{Before: compare.Normalize(o.Body)},
+			}
 			deleted.SetOp(plan.OpDelete, "")
 			out.Objects = append(out.Objects, deleted)
 		}
@@ -48,7 +53,13 @@ func (p Pairs) Against(desired, base []object.Object, config *rules.Config, secr
 
 // planAgainstFile compares an object with its base, which may be nil.
 func planAgainstFile(o object.Object, base map[string]any) *plan.Object {
-	out := &plan.Object{Ref: o.Ref(), Key: state.KeyOf("", o), Desired: o, Live: base, Diff: plan.Diff{After: compare.Normalize(o.Body)}}
+	out := &plan.Object{
+		Ref:     o.Ref(),
+		Key:     state.KeyOf("", o),
+		Desired: o,
+		Live:    base,
+		Diff:    plan.Diff{After: compare.Normalize(o.Body)},
+	}
 	if base == nil {
 		out.SetOp(plan.OpCreate, "")
 		return out

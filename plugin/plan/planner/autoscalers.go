@@ -28,7 +28,9 @@ func findScaled(inputs []Input) map[object.Ref]bool {
 
 // listScalersToZero returns the autoscalers that also work at zero replicas. A HorizontalPodAutoscaler pauses there.
 func listScalersToZero() []schema.GroupKind {
-	return slices.DeleteFunc(links.ListScalers(), func(kind schema.GroupKind) bool { return kinds.IsBuiltIn(kind.Group) })
+	return slices.DeleteFunc(links.ListScalers(), func(kind schema.GroupKind) bool {
+		return kinds.IsBuiltIn(kind.Group)
+	})
 }
 
 // findAutoscaler reports whether the cluster has an autoscaler of these kinds for the object. It lists each kind and namespace

@@ -41,7 +41,9 @@ func applySetLabel(body map[string]any) string {
 
 // findByLabel finds the claim of the record that the live object's label names. It skips our label
 // and the labels in run.
-func (c Claims) findByLabel(ctx context.Context, ref object.Ref, live map[string]any, ours string, run map[string]bool) (Claim, error) {
+func (c Claims) findByLabel(
+	ctx context.Context, ref object.Ref, live map[string]any, ours string, run map[string]bool,
+) (Claim, error) {
 	label := applySetLabel(live)
 	if c == nil || ours == "" || label == "" || label == ours || run[label] {
 		return Claim{}, nil

@@ -145,7 +145,9 @@ func findUnrecorded(s *subject) (out []compare.Finding) {
 // findAppliedByOthers lists the fields that adopted server-side applies still own and that aren't in
 // the files. The last-applied object lacks them if an earlier run didn't adopt their manager. known
 // has the findings from the last-applied object.
-func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, known []compare.Finding) []compare.Finding {
+func findAppliedByOthers(
+	desired, live map[string]any, own compare.Ownership, known []compare.Finding,
+) []compare.Finding {
 	var applied []compare.Owner
 	for _, e := range own.Entries {
 		isApply := e.Author.Operation == string(metav1.ManagedFieldsOperationApply)
@@ -170,7 +172,9 @@ func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, kn
 
 // findMissingElement returns the outermost owned list element along p that is missing from the files.
 // Without such an element it returns p.
-func findMissingElement(finder *fields.Finder, desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
+func findMissingElement(
+	finder *fields.Finder, desired map[string]any, owned *fieldpath.Set, p fieldpath.Path,
+) fieldpath.Path {
 	for i := range p {
 		at := p[:i+1]
 		if compare.IsItem(at) && owned.Has(at) && !finder.Lookup(desired, at).OK {

@@ -113,14 +113,25 @@ func newShared(d *draft, e *removedEntry, guards []prune.Filter) plan.Shared {
 
 func newDeletion(d *draft, e *removedEntry) *plan.Object {
 	o := &plan.Object{
-		Manifest: e.manifest, Ref: e.ref, Key: e.entry.Key, Mapping: e.mapping, MappingKnown: true,
-		Masking: newMasking(d.planner, e.entry), Marks: e.marks, Strategy: rules.Strategy{WaitTimeout: e.waitTimeout},
+		Manifest:     e.manifest,
+		Ref:          e.ref,
+		Key:          e.entry.Key,
+		Mapping:      e.mapping,
+		MappingKnown: true,
+		Masking:      newMasking(d.planner, e.entry),
+		Marks:        e.marks,
+		Strategy:     rules.Strategy{WaitTimeout: e.waitTimeout},
 	}
 	o.SetOp(plan.OpDelete, "")
 	setLive(o, d.live[e.ref])
 	o.Diff.Before = object.StripServerFields(compare.WithoutStatus(o.Live))
 	var err error
-	o.Added, err = (added.Search{Live: o.Live, Rules: d.planner.Rules, Manager: d.planner.FieldManager, RecordedUID: e.entry.UID}).Find()
+	o.Added, err = (added.Search{
+		Live:        o.Live,
+		Rules:       d.planner.Rules,
+		Manager:     d.planner.FieldManager,
+		RecordedUID: e.entry.UID,
+	}).Find()
 	if err != nil {
 		o.Masking.Unknown = true
 	}

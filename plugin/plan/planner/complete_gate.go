@@ -15,7 +15,13 @@ func checkDeletions(ctx context.Context, d *draft) {
 
 // NewGate returns the gate for the deletions of a run.
 func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
-	gate := deletion.Gate{Cluster: p.Cluster, Pods: live, Policy: p.Policy.Policy, FieldManager: p.FieldManager, PreviewClaims: p.PreviewClaims}
+	gate := deletion.Gate{
+		Cluster:       p.Cluster,
+		Pods:          live,
+		Policy:        p.Policy.Policy,
+		FieldManager:  p.FieldManager,
+		PreviewClaims: p.PreviewClaims,
+	}
 	for _, in := range inputs {
 		gate.Desired = append(gate.Desired, in.Objects...)
 		gate.Created = append(gate.Created, in.ListCreatedNamespaces()...)

@@ -35,7 +35,11 @@ func listStaying(d *draft) (all []handover.Departing) {
 	for _, e := range d.removed {
 		live := d.live[e.ref]
 		if live != nil && e.movedTo == "" && !isPlanned[e.ref] {
-			all = append(all, handover.Departing{Ref: e.ref, Live: live.Object, WhyStays: cmp.Or(e.whyForgotten, reasons[e.ref])})
+			all = append(all, handover.Departing{
+				Ref:      e.ref,
+				Live:     live.Object,
+				WhyStays: cmp.Or(e.whyForgotten, reasons[e.ref]),
+			})
 		}
 	}
 	for _, o := range d.plan.Omitted {

@@ -42,8 +42,14 @@ func pairPredecessors(ctx context.Context, d *draft) {
 			}
 		}
 		if live != nil {
-			entry, _ := d.inputs[slices.IndexFunc(d.inputs, func(in Input) bool { return in.Manifest == s.Manifest })].findEntry(ref)
-			setPredecessor(s.Object, &plan.Object{Ref: ref, Live: live.Object, Masking: newMasking(d.planner, entry)}, entry.LastApplied())
+			entry, _ := d.inputs[slices.IndexFunc(d.inputs, func(in Input) bool {
+				return in.Manifest == s.Manifest
+			})].findEntry(ref)
+			setPredecessor(s.Object, &plan.Object{
+				Ref:     ref,
+				Live:    live.Object,
+				Masking: newMasking(d.planner, entry),
+			}, entry.LastApplied())
 		}
 	}
 }
@@ -139,7 +145,8 @@ func isNewer(a, b *plan.Object) bool {
 		return second.Before(&first)
 	}
 	// Times have no fractions of a second.
-	return len(a.ResourceVersion) > len(b.ResourceVersion) || (len(a.ResourceVersion) == len(b.ResourceVersion) && a.ResourceVersion > b.ResourceVersion)
+	return len(a.ResourceVersion) > len(b.ResourceVersion) ||
+		(len(a.ResourceVersion) == len(b.ResourceVersion) && a.ResourceVersion > b.ResourceVersion)
 }
 
 // setPredecessor compares an object with its predecessor. applied is the last apply of the

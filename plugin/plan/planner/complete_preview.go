@@ -28,7 +28,8 @@ func confinePreview(d *draft) {
 		return
 	}
 	isOwn := func(o object.Object) bool {
-		return o.Namespace() != "" && (o.Namespace() == bounds.Own || (bounds.Own == "" && bounds.Hosts[o.Namespace()] == ""))
+		return o.Namespace() != "" &&
+			(o.Namespace() == bounds.Own || (bounds.Own == "" && bounds.Hosts[o.Namespace()] == ""))
 	}
 	hasOwn := slices.ContainsFunc(d.inputs, func(in Input) bool { return slices.ContainsFunc(in.Objects, isOwn) })
 	for _, s := range d.subjects {

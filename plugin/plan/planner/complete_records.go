@@ -17,7 +17,12 @@ import (
 func listManifests(d *draft) {
 	for _, in := range d.inputs {
 		if !in.Unselected {
-			d.plan.Manifests = append(d.plan.Manifests, plan.Manifest{Name: in.Manifest, Record: in.Record, DefaultNamespace: in.DefaultNamespace, OnlyNamespace: in.OnlyNamespace})
+			d.plan.Manifests = append(d.plan.Manifests, plan.Manifest{
+				Name:             in.Manifest,
+				Record:           in.Record,
+				DefaultNamespace: in.DefaultNamespace,
+				OnlyNamespace:    in.OnlyNamespace,
+			})
 		}
 	}
 }
@@ -34,7 +39,8 @@ func dropForeignEntries(d *draft) {
 		if s.recorded && s.Strategy.Exists && s.Err == nil {
 			m := d.manifest(s.Manifest)
 			m.Gone = append(m.Gone, s.entry.Key)
-			kept := prune.Forget(fmt.Sprintf("has another owner according to its annotation %s: it is dropped from the record", rules.KappExists))
+			kept := prune.Forget(fmt.Sprintf("has another owner according to its annotation %s: it is dropped from the record",
+				rules.KappExists))
 			m.NoteKept(s.Ref, kept.Reason)
 			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(s.Ref))
 		}
@@ -84,17 +90,20 @@ func findRepair(in Input, subjects []*subject, m *plan.Manifest) string {
 	case slices.ContainsFunc(subjects, hasLostHashKey):
 		return "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
-		return fmt.Sprintf("apply will add %s to the record, which counts as a difference", wording.Count(stale, "object"))
+		return fmt.Sprintf("apply will add %s to the record, which counts as a difference",
+			wording.Count(stale, "object"))
 	case stale > 0:
 		return fmt.Sprintf("the record is out of date for %s", wording.Count(stale, "object"))
 	case unmasked > 0:
-		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide", wording.Count(unmasked, "object"))
+		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide",
+			wording.Count(unmasked, "object"))
 	case len(gone) > 0 && len(gone) == m.Moved:
 		return plan.RepairForMoves
 	case len(gone) == 1:
 		return fmt.Sprintf("apply drops %s from the record, because it is missing or no longer tracked", gone[0].Ref())
 	case len(gone) > 1:
-		return fmt.Sprintf("apply drops %s and %d more from the record, because they are missing or no longer tracked", gone[0].Ref(), len(gone)-1)
+		return fmt.Sprintf("apply drops %s and %d more from the record, because they are missing or no longer tracked",
+			gone[0].Ref(), len(gone)-1)
 	case in.Project != "" && in.Record.Exists && in.Record.Project != in.Project:
 		return "the record is not yet assigned to project " + in.Project
 	default:
@@ -142,7 +151,8 @@ func warnAboutMistypedManifests(d *draft) {
 		if s.recordExists || s.claim.Manifest == "" || s.isOtherEnvironment(s.claim) || s.Op != plan.OpRefuse {
 			continue
 		}
-		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?", s.Manifest, s.claim.Manifest)
+		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?",
+			s.Manifest, s.claim.Manifest)
 		if !slices.Contains(d.plan.Warnings, text) {
 			d.plan.Warnings = append(d.plan.Warnings, text)
 		}

@@ -54,7 +54,10 @@ func decide(c *comparison) decision {
 			continue
 		}
 		out.shown = append(out.shown, c.newDifference(j))
-		out.force = out.force || j.overrules || j.verdict == plan.VerdictDrift || (j.verdict == plan.VerdictChange && c.ownership.HasAdoptedOwner(j.Finding))
+		out.force = out.force ||
+			j.overrules ||
+			j.verdict == plan.VerdictDrift ||
+			(j.verdict == plan.VerdictChange && c.ownership.HasAdoptedOwner(j.Finding))
 		hasConflict = hasConflict || j.verdict == plan.VerdictConflict
 	}
 	switch {

@@ -99,15 +99,24 @@ type runFacts struct {
 // removed from the files.
 func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 	d := &draft{
-		planner: p, inputs: inputs, pods: pods.NewReader(p.Cluster),
-		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets, FailOn: p.FailOn},
+		planner: p,
+		inputs:  inputs,
+		pods:    pods.NewReader(p.Cluster),
+		plan: &plan.Plan{
+			Context: p.Cluster.Context(),
+			Rules:   p.Policy.Rules,
+			Secrets: p.Hasher.Secrets,
+			FailOn:  p.FailOn,
+		},
 		removed: collectRemoved(ctx, p, inputs),
 	}
 	d.subjects = collectSubjects(ctx, d)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return d, forEach(ctx, runtime.GOMAXPROCS(0), len(d.subjects), func(i int) error { return hashSubject(d.subjects[i]) })
+	return d, forEach(ctx, runtime.GOMAXPROCS(0), len(d.subjects), func(i int) error {
+		return hashSubject(d.subjects[i])
+	})
 }
 
 // collectSubjects lists the objects of the manifests that are part of the run.
@@ -150,9 +159,14 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 func newSubject(ctx context.Context, p *Planner, run *runFacts, in Input, o object.Object) *subject {
 	ref := o.Ref()
 	s := &subject{
-		Object:  &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.recordName(), o)},
-		planner: p, run: run, definition: run.definitions[ref.GroupKind()],
-		record: in.Record, hasCharts: len(in.Releases) > 0, tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
+		Object:       &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.recordName(), o)},
+		planner:      p,
+		run:          run,
+		definition:   run.definitions[ref.GroupKind()],
+		record:       in.Record,
+		hasCharts:    len(in.Releases) > 0,
+		tracked:      in.Record != nil,
+		recordExists: in.Record != nil && in.Record.Exists,
 	}
 	s.entry, s.recorded = in.findEntry(ref)
 	s.previous.ref = in.Versions.previous[ref]

@@ -63,7 +63,10 @@ func dryRunApply(ctx context.Context, s *subject) (result map[string]any, err er
 		result, err = dryRunPatch(ctx, s, newUpdate(s).Merge())
 	} else {
 		result, err = c.normalizeAnswer(s.planner.Cluster.Apply(ctx, s.Mapping, withPreconditions(s), cluster.ApplyOptions{
-			Force: true, DryRun: true, Manager: c.policy.FieldManager, Validation: cluster.ValidateStrict,
+			Force:      true,
+			DryRun:     true,
+			Manager:    c.policy.FieldManager,
+			Validation: cluster.ValidateStrict,
 		}))
 		if turnsEmptyIntoNull(s, result, err) {
 			result, err = dryRunPatch(ctx, s, newUpdate(s).Merge())

@@ -25,7 +25,8 @@ func explain(c *comparison) *plan.Explanation {
 		d.Live = nil
 		d.Desired = nil
 		out.Paths = append(out.Paths, plan.ExplainedPath{
-			Difference: d, Owners: c.ownership.Filter(j.Finding, func(compare.Author) bool { return true }),
+			Difference: d,
+			Owners:     c.ownership.Filter(j.Finding, func(compare.Author) bool { return true }),
 		})
 	}
 	return out
@@ -62,7 +63,8 @@ func because(j judged, c *comparison) string {
 	case plan.VerdictDrift:
 		return "the value was changed in the cluster since the last apply, and an apply restores it"
 	case plan.VerdictConflict:
-		return fmt.Sprintf("the files have a new value, but %s set a different one, so the object is refused", listManagers(c.ownership.Others(j.Finding)))
+		return fmt.Sprintf("the files have a new value, but %s set a different one, so the object is refused",
+			listManagers(c.ownership.Others(j.Finding)))
 	case plan.VerdictRemove:
 		return "the field was removed from the files, and no other manager owns it"
 	case plan.VerdictRelease:

@@ -23,8 +23,14 @@ func (c *comparison) hiddenByRules() []plan.Difference {
 			return
 		}
 		out = append(out, plan.Difference{
-			Path: p.String(), Verdict: plan.VerdictLeft, At: p, Because: because,
-			Live: l.V, HasLive: l.OK, Desired: d.V, HasDesired: d.OK,
+			Path:       p.String(),
+			Verdict:    plan.VerdictLeft,
+			At:         p,
+			Because:    because,
+			Live:       l.V,
+			HasLive:    l.OK,
+			Desired:    d.V,
+			HasDesired: d.OK,
 		})
 	}
 	for _, p := range slices.Concat(c.byRules.Left, c.byRules.Removed, c.ignored) {
@@ -70,9 +76,11 @@ type exemptPaths struct {
 func (c *comparison) decidedBy(p fieldpath.Path) string {
 	if c.exempt == nil {
 		c.exempt = &exemptPaths{
-			removed: fields.NewPaths(c.byRules.Removed), leftByRules: fields.NewPaths(c.byRules.Left),
-			left: fields.NewPaths(c.left), excluded: fields.NewPaths(c.excluded),
-			exclusions: rules.Exclusions(c.policy.Rules, c.schema, c.desired, c.applied, c.live),
+			removed:     fields.NewPaths(c.byRules.Removed),
+			leftByRules: fields.NewPaths(c.byRules.Left),
+			left:        fields.NewPaths(c.left),
+			excluded:    fields.NewPaths(c.excluded),
+			exclusions:  rules.Exclusions(c.policy.Rules, c.schema, c.desired, c.applied, c.live),
 		}
 	}
 	i := slices.IndexFunc(c.leftBecause, func(f leftField) bool { return f.path.Equals(p) })
@@ -103,7 +111,12 @@ func (c *comparison) decidedBy(p fieldpath.Path) string {
 func (c *comparison) judgeRuledPaths(explained *compare.Index) []judged {
 	var out []judged
 	for _, p := range slices.Concat(c.left, c.byRules.Removed) {
-		f := compare.Finding{Path: p, Desired: c.finder.Lookup(c.files, p), Applied: c.finder.Lookup(c.applied, p), Live: c.finder.Lookup(c.live, p)}
+		f := compare.Finding{
+			Path:    p,
+			Desired: c.finder.Lookup(c.files, p),
+			Applied: c.finder.Lookup(c.applied, p),
+			Live:    c.finder.Lookup(c.live, p),
+		}
 		if f.Desired.OK && !explained.Touches(p) {
 			out = append(out, judged{Finding: f, verdict: c.judgeRuled(f)})
 		}

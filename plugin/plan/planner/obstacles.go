@@ -151,7 +151,9 @@ func findDisplacedElements(c *comparison, body map[string]any, at blame) []obsta
 		if !at.names(list) {
 			return
 		}
-		missing := slices.ContainsFunc(findElements(c.schema, c.applied, list), func(p fieldpath.Path) bool { return !fields.Lookup(c.live, p).OK })
+		missing := slices.ContainsFunc(findElements(c.schema, c.applied, list), func(p fieldpath.Path) bool {
+			return !fields.Lookup(c.live, p).OK
+		})
 		for _, p := range elements {
 			applied := fields.Lookup(c.applied, p).OK
 			switch {
@@ -167,7 +169,9 @@ func findDisplacedElements(c *comparison, body map[string]any, at blame) []obsta
 }
 
 // eachKeyedList visits the lists of a value whose elements have keys.
-func eachKeyedList(s *openapi.Schema, v any, at fieldpath.Path, visit func(list fieldpath.Path, elements []fieldpath.Path)) {
+func eachKeyedList(
+	s *openapi.Schema, v any, at fieldpath.Path, visit func(list fieldpath.Path, elements []fieldpath.Path),
+) {
 	switch t := v.(type) {
 	case map[string]any:
 		for _, k := range fields.SortedKeys(t) {
@@ -216,7 +220,9 @@ func (b blame) names(p fieldpath.Path) bool {
 		return at == field || strings.HasPrefix(at, field+".") || strings.HasPrefix(at, field+"[")
 	}
 	return len(b.causes) == 0 || slices.ContainsFunc(b.causes, func(c metav1.StatusCause) bool {
-		return apierror.IsWholeObject(c.Field) || around(c.Field) || (strings.HasPrefix(c.Field, at+".") && !strings.ContainsAny(c.Field[len(at)+1:], ".[")) ||
+		return apierror.IsWholeObject(c.Field) ||
+			around(c.Field) ||
+			(strings.HasPrefix(c.Field, at+".") && !strings.ContainsAny(c.Field[len(at)+1:], ".[")) ||
 			strings.HasPrefix(c.Field, at+"[")
 	})
 }

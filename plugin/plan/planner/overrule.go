@@ -46,7 +46,8 @@ func (c *comparison) isByHand(a compare.Author) bool {
 // an atomic value, an added field counts too, unless it is a default.
 func findLiveEdits(c *comparison) *compare.Index {
 	isDefault := func(f compare.Finding) bool {
-		return object.Equal(f.Live.V, c.finder.Lookup(c.result, f.Path).V) || object.Equal(f.Live.V, fields.SchemaAt(c.schema, f.Path).Default())
+		return object.Equal(f.Live.V, c.finder.Lookup(c.result, f.Path).V) ||
+			object.Equal(f.Live.V, fields.SchemaAt(c.schema, f.Path).Default())
 	}
 	edits := compare.Exact(c.applied, c.live, c.schema, c.custom).Findings
 	return compare.NewIndex(slices.DeleteFunc(edits, func(f compare.Finding) bool {

@@ -30,7 +30,9 @@ func (c *comparison) isOwnWrite(f compare.Finding) bool {
 	}
 	// A removed field and the order of a list have no owner.
 	isSinceStart := func(o compare.Owner) bool {
-		return c.ownership.IsOurs(o.Author) && o.Author.Time != nil && !o.Author.Time.Before(c.lastRun.Time.Add(-maxClockSkew))
+		return c.ownership.IsOurs(o.Author) &&
+			o.Author.Time != nil &&
+			!o.Author.Time.Before(c.lastRun.Time.Add(-maxClockSkew))
 	}
 	return c.lastRun.Result == state.ResultRunning && slices.ContainsFunc(c.ownership.Entries, isSinceStart)
 }

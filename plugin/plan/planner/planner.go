@@ -120,8 +120,16 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 	s.planner = &r.Planner
 	s.proven = false
 	s.Object = &plan.Object{
-		Manifest: old.Manifest, Ref: old.Ref, Key: old.Key, Mapping: old.Mapping, MappingKnown: true,
-		Desired: old.Desired, ContentHash: old.ContentHash, Strategy: old.Strategy, Masking: old.Masking, Awaited: old.Awaited,
+		Manifest:     old.Manifest,
+		Ref:          old.Ref,
+		Key:          old.Key,
+		Mapping:      old.Mapping,
+		MappingKnown: true,
+		Desired:      old.Desired,
+		ContentHash:  old.ContentHash,
+		Strategy:     old.Strategy,
+		Masking:      old.Masking,
+		Awaited:      old.Awaited,
 	}
 	if err := planObject(ctx, &s, live); err != nil {
 		return nil, err

@@ -125,7 +125,8 @@ func isAdoptedByPackages(a compare.Author) bool {
 	if takeover.IsEarlierTool(a) || a.Subresource != "" {
 		return a.Subresource == ""
 	}
-	return a.Manager == "kubectl-edit" || (a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply))
+	return a.Manager == "kubectl-edit" ||
+		(a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply))
 }
 
 func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {
@@ -146,5 +147,6 @@ func (p Policy) digest() string {
 	if p.Rules != nil {
 		rules = p.Rules.Digest()
 	}
-	return fmt.Sprintf("%s %t %t %t %v %s", p.FieldManager, p.ForceConflicts, p.AdoptApplied, p.DropKappLabels, p.Excluded, rules)
+	return fmt.Sprintf("%s %t %t %t %v %s",
+		p.FieldManager, p.ForceConflicts, p.AdoptApplied, p.DropKappLabels, p.Excluded, rules)
 }

@@ -42,8 +42,16 @@ func prepareDesired(ctx context.Context, s *subject) error {
 	policy := s.planner.Policy
 	policy.ForceConflicts = policy.ForceConflicts || s.Strategy.Authoritative
 	s.comparison = &comparison{
-		policy: policy, schema: s.schema, custom: !kinds.IsBuiltIn(s.Ref.Group), live: compare.Normalize(s.Live),
-		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: s.Mapping.SupportsOnlyPut()},
+		policy: policy,
+		schema: s.schema,
+		custom: !kinds.IsBuiltIn(s.Ref.Group),
+		live:   compare.Normalize(s.Live),
+		ownership: compare.Ownership{
+			Manager: policy.FieldManager,
+			Adopted: policy.adopts,
+			Entries: entries,
+			Puts:    s.Mapping.SupportsOnlyPut(),
+		},
 	}
 	s.comparison.lastRun = s.lastRun()
 	s.comparison.desired, s.comparison.status = buildRequest(s)

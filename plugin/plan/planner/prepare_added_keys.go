@@ -49,7 +49,9 @@ type grownMap struct {
 }
 
 // findGrownMaps searches the mappings below a path. It doesn't look into lists.
-func findGrownMaps(s *openapi.Schema, path, atomic fieldpath.Path, desired, applied, live map[string]any) (found []grownMap) {
+func findGrownMaps(
+	s *openapi.Schema, path, atomic fieldpath.Path, desired, applied, live map[string]any,
+) (found []grownMap) {
 	if len(desired) == 0 || len(live) == 0 || !s.IsKnown() {
 		return nil
 	}
@@ -58,7 +60,9 @@ func findGrownMaps(s *openapi.Schema, path, atomic fieldpath.Path, desired, appl
 	}
 	if atomic != nil && s.HasAnyKeys() {
 		added := maps.Clone(live)
-		maps.DeleteFunc(added, func(key string, _ any) bool { return fields.Get(desired, key).OK || fields.Get(applied, key).OK })
+		maps.DeleteFunc(added, func(key string, _ any) bool {
+			return fields.Get(desired, key).OK || fields.Get(applied, key).OK
+		})
 		if len(added) == 0 {
 			return nil
 		}
@@ -78,7 +82,10 @@ func isGrownByController(s *subject, m grownMap) bool {
 	c := s.comparison
 	owners := c.ownership.AllButUs(compare.Finding{Path: m.path, Atomic: m.atomic})
 	if len(owners) == 0 {
-		return isSelector(s, m) && c.applied != nil && compare.Holds(c.ownership.Owned(), m.atomic) && !c.lastRun.MayHideWrites()
+		return isSelector(s, m) &&
+			c.applied != nil &&
+			compare.Holds(c.ownership.Owned(), m.atomic) &&
+			!c.lastRun.MayHideWrites()
 	}
 	return !slices.ContainsFunc(owners, func(a compare.Author) bool {
 		return a.Operation != string(metav1.ManagedFieldsOperationUpdate) || c.isByHand(a) || c.ownership.Adopted(a)

@@ -31,7 +31,8 @@ func leaveExpandedSize(_ context.Context, s *subject) error {
 			s.warn(fmt.Sprintf("the claim can't shrink to %v, so it keeps %v", desired.V, live.V))
 			return nil
 		}
-		s.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files", live.V, desired.V))
+		s.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files",
+			live.V, desired.V))
 	}
 	return nil
 }

@@ -22,8 +22,11 @@ func keepInjected(_ context.Context, s *subject) error {
 	c := s.comparison
 	for _, p := range rules.InjectionPaths(c.policy.Rules, c.schema, c.desired, c.live) {
 		f := compare.Finding{
-			Path: p, Atomic: findAtomicParent(c.schema, p),
-			Desired: c.finder.Lookup(c.desired, p), Applied: c.finder.Lookup(c.applied, p), Live: c.finder.Lookup(c.live, p),
+			Path:    p,
+			Atomic:  findAtomicParent(c.schema, p),
+			Desired: c.finder.Lookup(c.desired, p),
+			Applied: c.finder.Lookup(c.applied, p),
+			Live:    c.finder.Lookup(c.live, p),
 		}
 		owners := c.ownership.AllButUs(f)
 		_, isList := f.Live.V.([]any)

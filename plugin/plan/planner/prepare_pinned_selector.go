@@ -34,12 +34,15 @@ func pinsToNoPod(ctx context.Context, s *subject, m grownMap) (bool, error) {
 		return false, nil
 	}
 	isPinned := kinds.ReadLabels(m.added).AsSelectorPreValidated()
-	return len(selected) > 0 && !slices.ContainsFunc(selected, func(pod labels.Set) bool { return isPinned.Matches(pod) }), nil
+	return len(selected) > 0 &&
+		!slices.ContainsFunc(selected, func(pod labels.Set) bool { return isPinned.Matches(pod) }), nil
 }
 
 // predictPodLabels returns the labels of the Pods that a selector matches after the run: the live Pods whose
 // owner isn't pruned, and the templates of the desired workloads.
-func predictPodLabels(ctx context.Context, s *subject, selector labels.Selector, added labels.Set) (all []labels.Set, _ error) {
+func predictPodLabels(
+	ctx context.Context, s *subject, selector labels.Selector, added labels.Set,
+) (all []labels.Set, _ error) {
 	live, err := s.run.pods.List(ctx, s.Ref.Namespace, "")
 	if err != nil {
 		return nil, err

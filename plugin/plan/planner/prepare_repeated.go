@@ -80,7 +80,8 @@ func findRepeats(ref object.Ref, body map[string]any) (out []repeat) {
 					if key == "ports" {
 						name = item["containerPort"]
 					}
-					out = append(out, repeat{path, hasEffect, fmt.Sprintf("container %v repeats %s %v", container["name"], what, name)})
+					out = append(out, repeat{path, hasEffect, fmt.Sprintf("container %v repeats %s %v",
+						container["name"], what, name)})
 				}
 			}
 			eachRepeatedVariable(itemsAt(container, "env"), add("env", "variable"))

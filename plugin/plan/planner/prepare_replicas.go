@@ -94,13 +94,16 @@ func mustKeepCount(ctx context.Context, s *subject, live any) (keeps bool, err e
 }
 
 func isOwnedByAutoscaler(own compare.Ownership) bool {
-	return slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return isAutoscaler(e.Author) && compare.Holds(e.Fields, replicasPath()) })
+	return slices.ContainsFunc(own.Entries, func(e compare.Owner) bool {
+		return isAutoscaler(e.Author) && compare.Holds(e.Fields, replicasPath())
+	})
 }
 
 // isAutoscaler reports whether a manager is kube-controller-manager or KEDA, through the scale subresource. KEDA
 // itself scales up from zero.
 func isAutoscaler(a compare.Author) bool {
-	return a.Subresource == "scale" && slices.Contains([]string{"kube-controller-manager", "keda", "keda-operator"}, a.Manager)
+	return a.Subresource == "scale" &&
+		slices.Contains([]string{"kube-controller-manager", "keda", "keda-operator"}, a.Manager)
 }
 
 func replicasPath() fieldpath.Path { return fieldpath.MakePathOrDie("spec", "replicas") }

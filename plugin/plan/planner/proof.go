@@ -133,7 +133,11 @@ func IsUntouched(e state.Entry, meta *unstructured.Unstructured, c *rules.Config
 		return false
 	}
 	_, mark, proven := strings.Cut(e.InputKey, "-")
-	return proven && e.ContentHash != "" && e.UID == string(meta.GetUID()) && e.ResourceVersion == meta.GetResourceVersion() && "-"+mark == stamp(meta.Object, c)
+	return proven &&
+		e.ContentHash != "" &&
+		e.UID == string(meta.GetUID()) &&
+		e.ResourceVersion == meta.GetResourceVersion() &&
+		"-"+mark == stamp(meta.Object, c)
 }
 
 // provableKey returns the input key if the record has the same content and a proof may be used.
@@ -174,5 +178,6 @@ func isProven(s *subject, meta *unstructured.Unstructured) bool {
 	proof := key + stamp(meta.Object, s.planner.Policy.Rules)
 	version := meta.GetResourceVersion()
 	cache := s.planner.Verdicts
-	return (s.entry.InputKey == proof && s.entry.ResourceVersion == version) || (cache != nil && cache.Equal(s.entry.UID, version, proof))
+	return (s.entry.InputKey == proof && s.entry.ResourceVersion == version) ||
+		(cache != nil && cache.Equal(s.entry.UID, version, proof))
 }

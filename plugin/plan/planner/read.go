@@ -58,7 +58,13 @@ type kindRead struct {
 }
 
 func newKindRead(c Reader, m cluster.Mapping) *kindRead {
-	return &kindRead{cluster: c, mapping: m, refs: map[object.Ref]bool{}, namespaces: map[string]bool{}, labels: map[string]bool{}}
+	return &kindRead{
+		cluster:    c,
+		mapping:    m,
+		refs:       map[object.Ref]bool{},
+		namespaces: map[string]bool{},
+		labels:     map[string]bool{},
+	}
 }
 
 // add asks for an object. label is its ApplySet label, which it has if it was applied.

@@ -81,7 +81,8 @@ func rediscover(ctx context.Context, c Reader, gvk schema.GroupVersionKind) (clu
 	var none *cluster.ErrNoKind
 	switch {
 	case err == nil:
-		return cluster.Mapping{}, fmt.Errorf("the server lists %s but returns 404 for its path: the server may still be starting", gvk.GroupKind())
+		return cluster.Mapping{}, fmt.Errorf("the server lists %s but returns 404 for its path: the server may still be starting",
+			gvk.GroupKind())
 	case errors.As(err, &none) && len(none.Served) > 0:
 		return c.Mapping(ctx, gvk.GroupKind(), none.Served[0])
 	}

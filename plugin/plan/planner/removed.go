@@ -69,7 +69,13 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 
 // newRemovedEntry finds the resource of an entry. holders are the manifests that contain its object.
 func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry, holders []Input) *removedEntry {
-	e := &removedEntry{manifest: in.Manifest, entry: entry, ref: entry.Key.Ref(), label: in.applySetID(), damaged: len(in.Record.Damaged) > 0}
+	e := &removedEntry{
+		manifest: in.Manifest,
+		entry:    entry,
+		ref:      entry.Key.Ref(),
+		label:    in.applySetID(),
+		damaged:  len(in.Record.Damaged) > 0,
+	}
 	e.marks = in.findMarks(e.ref)
 	e.waitTimeout = in.WaitTimeout
 	e.surplus = slices.Contains(in.Versions.surplus, e.ref)
@@ -100,8 +106,17 @@ func (e *removedEntry) isDeletedIfMissing() bool {
 // candidate builds the input of the prune filters.
 func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidate {
 	c := prune.Candidate{Ref: e.ref, Entry: prune.Entry{
-		Manifest: e.manifest, UID: types.UID(e.entry.UID), Confirmed: e.entry.ContentHash != "", FoundByLabel: e.entry.FoundByLabel, Label: e.label, Marks: e.marks,
-		MovedTo: e.movedTo, Elsewhere: e.waits, ReadErr: e.readErr, Damaged: e.damaged, Surplus: e.surplus,
+		Manifest:     e.manifest,
+		UID:          types.UID(e.entry.UID),
+		Confirmed:    e.entry.ContentHash != "",
+		FoundByLabel: e.entry.FoundByLabel,
+		Label:        e.label,
+		Marks:        e.marks,
+		MovedTo:      e.movedTo,
+		Elsewhere:    e.waits,
+		ReadErr:      e.readErr,
+		Damaged:      e.damaged,
+		Surplus:      e.surplus,
 	}}
 	if !e.mappingKnown {
 		c.Entry.UnservedErr = e.unservedErr

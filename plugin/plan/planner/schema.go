@@ -115,12 +115,15 @@ func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*ob
 		if err != nil {
 			continue // the server decides
 		}
-		faults := slices.DeleteFunc(check.Fields(o.Body, s, kinds.IsBuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })
+		faults := slices.DeleteFunc(check.Fields(o.Body, s, kinds.IsBuiltIn(o.Ref().Group)), func(f check.Fault) bool {
+			return !f.Undeclared
+		})
 		if len(faults) > 0 {
 			o.Body = o.DeepCopy().Body
 		}
 		for _, f := range faults {
-			dropped = append(dropped, fmt.Sprintf("%s: %s: dropped %s: %s", o.Position(f.Path), o.Ref(), f.Path.Describe(o.Body), f.Text))
+			dropped = append(dropped, fmt.Sprintf("%s: %s: dropped %s: %s",
+				o.Position(f.Path), o.Ref(), f.Path.Describe(o.Body), f.Text))
 			parent, _ := f.Path[:len(f.Path)-1].In(o.Body).(map[string]any)
 			delete(parent, f.Path[len(f.Path)-1])
 		}

@@ -75,7 +75,9 @@ func needsRecordLabel(s *subject) bool {
 	own := s.comparison.ownership
 	label := applySetLabel(s.Live)
 	isClaimed := s.claim.Manifest != ""
-	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return e.Author.Manager == PackagePolicy().FieldManager })
+	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool {
+		return e.Author.Manager == PackagePolicy().FieldManager
+	})
 	switch {
 	case s.label == "" || s.entry.ContentHash != "" || s.isOtherEnvironment(s.claim): // the user may lack the right to write a shared object
 		return false
@@ -104,7 +106,8 @@ func moveUnservedOwners(ctx context.Context, s *subject) error {
 		return fmt.Errorf("%s: %w", s.Ref, err)
 	}
 	c.takesOver = true
-	s.note(fmt.Sprintf("its managedFields name %s, which is no longer served; they are moved to %s", strings.Join(unserved, ", "), to))
+	s.note(fmt.Sprintf("its managedFields name %s, which is no longer served; they are moved to %s",
+		strings.Join(unserved, ", "), to))
 	return nil
 }
 

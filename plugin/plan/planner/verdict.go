@@ -163,8 +163,13 @@ func judgeOrder(f compare.Finding, c *comparison) plan.FieldVerdict {
 // newDifference converts a finding and its verdict to a Difference.
 func newDifference(f compare.Finding, v plan.FieldVerdict, o compare.Ownership) plan.Difference {
 	d := plan.Difference{
-		Path: f.Path.String(), Verdict: v, At: f.Path,
-		Live: f.Live.V, HasLive: f.Live.OK, Desired: f.Desired.V, HasDesired: f.Desired.OK,
+		Path:       f.Path.String(),
+		Verdict:    v,
+		At:         f.Path,
+		Live:       f.Live.V,
+		HasLive:    f.Live.OK,
+		Desired:    f.Desired.V,
+		HasDesired: f.Desired.OK,
 	}
 	switch v {
 	case plan.VerdictDrift:

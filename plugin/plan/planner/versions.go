@@ -72,7 +72,8 @@ func checkUniqueNames(objects []object.Object) error {
 	from := map[object.Ref]object.Object{}
 	for _, o := range objects {
 		if first, twice := from[o.Ref()]; twice {
-			return fmt.Errorf("%s: %s is also the name of a version of the object in %s", o.Origin, o.Ref(), first.Origin)
+			return fmt.Errorf("%s: %s is also the name of a version of the object in %s",
+				o.Origin, o.Ref(), first.Origin)
 		}
 		from[o.Ref()] = o
 	}

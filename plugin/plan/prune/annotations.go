@@ -49,7 +49,8 @@ func (f Annotations) Keep(c Candidate) *Kept {
 		for _, value := range strings.Split(strings.ToLower(text), ",") {
 			value = strings.TrimSpace(value)
 			if slices.Contains(keepValues, value) {
-				return Forget(fmt.Sprintf("has the annotation %s: %s, so it is kept and dropped from the record", key, value))
+				return Forget(fmt.Sprintf("has the annotation %s: %s, so it is kept and dropped from the record",
+					key, value))
 			}
 		}
 	}

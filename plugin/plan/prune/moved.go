@@ -16,7 +16,8 @@ func (Moved) Keep(c Candidate) *Kept {
 	case e.MovedTo == "":
 		return nil
 	case e.Elsewhere:
-		return &Kept{Reason: fmt.Sprintf("it moved to manifest %s, which is not part of this run: it stays with manifest %s until then", e.MovedTo, e.Manifest)}
+		return &Kept{Reason: fmt.Sprintf("it moved to manifest %s, which is not part of this run: it stays with manifest %s until then",
+			e.MovedTo, e.Manifest)}
 	default:
 		return Forget(fmt.Sprintf("moves from manifest %s to manifest %s", e.Manifest, e.MovedTo))
 	}

@@ -22,7 +22,11 @@ func (f OtherOwner) Keep(c Candidate) *Kept {
 	for _, key := range slices.Sorted(maps.Keys(f.Own)) {
 		found, ok := annotations[key]
 		if ok && found != f.Own[key] {
-			return &Kept{Reason: fmt.Sprintf("its annotation %s: %v names another owner: it is dropped from the record", key, found), Forget: true}
+			return &Kept{
+				Reason: fmt.Sprintf("its annotation %s: %v names another owner: it is dropped from the record",
+					key, found),
+				Forget: true,
+			}
 		}
 	}
 	return nil

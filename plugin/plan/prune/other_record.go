@@ -26,7 +26,8 @@ func (f OtherRecord) Keep(c Candidate) *Kept {
 	case err != nil:
 		return &Kept{Reason: "the check for other records that list it failed: " + err.Error(), ReadErr: err}
 	case manifest != "":
-		return Forget(fmt.Sprintf("is in the record of manifest %s too: it is kept and dropped from the record of %s", manifest, c.Entry.Manifest))
+		return Forget(fmt.Sprintf("is in the record of manifest %s too: it is kept and dropped from the record of %s",
+			manifest, c.Entry.Manifest))
 	default:
 		return nil
 	}

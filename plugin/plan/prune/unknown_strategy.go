@@ -17,5 +17,8 @@ func (UnknownStrategy) Keep(c Candidate) *Kept {
 	if !there || value == "" {
 		return nil
 	}
-	return &Kept{Reason: fmt.Sprintf("its annotation %s has an unknown value: wanted orphan or an empty value", key), Refused: true}
+	return &Kept{
+		Reason:  fmt.Sprintf("its annotation %s has an unknown value: wanted orphan or an empty value", key),
+		Refused: true,
+	}
 }

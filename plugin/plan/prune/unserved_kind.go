@@ -21,8 +21,14 @@ func (f UnservedKind) Keep(c Candidate) *Kept {
 	case c.Entry.UnservedErr == nil:
 		return nil
 	case f.Asked && errors.As(c.Entry.UnservedErr, &none) && len(none.Served) == 0:
-		return &Kept{Reason: "its kind is no longer served, so there is nothing to delete: it is dropped from the record", Forget: true}
+		return &Kept{
+			Reason: "its kind is no longer served, so there is nothing to delete: it is dropped from the record",
+			Forget: true,
+		}
 	default:
-		return &Kept{Reason: "its kind can't be looked up: " + c.Entry.UnservedErr.Error(), ReadErr: c.Entry.UnservedErr}
+		return &Kept{
+			Reason:  "its kind can't be looked up: " + c.Entry.UnservedErr.Error(),
+			ReadErr: c.Entry.UnservedErr,
+		}
 	}
 }

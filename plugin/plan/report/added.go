@@ -47,8 +47,15 @@ func NewAdded(o *plan.Object, masker mask.Masker) []AddedField {
 		}
 		at := withoutSetValue(o.Live, f.At, masker)
 		shown := AddedField{
-			Manifest: o.Manifest, APIVersion: o.Key.APIVersion(), Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
-			At: at, Path: at.String(), Author: f.Author, Removed: o.Removes(f),
+			Manifest:   o.Manifest,
+			APIVersion: o.Key.APIVersion(),
+			Kind:       o.Ref.Kind,
+			Namespace:  o.Ref.Namespace,
+			Name:       o.Ref.Name,
+			At:         at,
+			Path:       at.String(),
+			Author:     f.Author,
+			Removed:    o.Removes(f),
 		}
 		if !shown.Removed {
 			shown.Protected = f.Protected
@@ -177,5 +184,7 @@ func selectAdded(list []AddedField, objects []Object) []AddedField {
 	for _, o := range objects {
 		selected[[4]string{o.APIVersion, o.Kind, o.Namespace, o.Name}] = true
 	}
-	return slice.Filter(list, func(f AddedField) bool { return selected[[4]string{f.APIVersion, f.Kind, f.Namespace, f.Name}] })
+	return slice.Filter(list, func(f AddedField) bool {
+		return selected[[4]string{f.APIVersion, f.Kind, f.Namespace, f.Name}]
+	})
 }

@@ -30,7 +30,8 @@ func (r *Plan) noteAdoptions(planned []*plan.Object) {
 	}
 	for i, o := range planned {
 		if o.Untracked && (!isAdopted(o) || len(adopted[o.Manifest]) == 1) {
-			note := fmt.Sprintf("the object exists and is not tracked yet: manifest %s will track it%s", o.Manifest, describeManagers(o))
+			note := fmt.Sprintf("the object exists and is not tracked yet: manifest %s will track it%s",
+				o.Manifest, describeManagers(o))
 			r.Objects[i].Notes = append([]string{note}, o.Notes...)
 		}
 	}
@@ -52,15 +53,18 @@ func describeAdoption(manifest string, objects []*plan.Object) string {
 			changed = append(changed, o.Ref)
 		}
 	}
-	text := fmt.Sprintf("%d objects exist and are not tracked yet: manifest %s will adopt them%s", len(objects), manifest, describeManagers(objects...))
+	text := fmt.Sprintf("%d objects exist and are not tracked yet: manifest %s will adopt them%s",
+		len(objects), manifest, describeManagers(objects...))
 	if len(changed)+len(relabeled) == 0 {
 		return text + ". Their values stay"
 	}
 	if len(changed) > 0 {
-		text += fmt.Sprintf(". Values will change in %d of them: %s", len(changed), wording.List(changed, maxAdoptedNames))
+		text += fmt.Sprintf(". Values will change in %d of them: %s",
+			len(changed), wording.List(changed, maxAdoptedNames))
 	}
 	if len(relabeled) > 0 {
-		text += fmt.Sprintf(". Only labels or annotations will change in %d of them: %s", len(relabeled), wording.List(relabeled, maxAdoptedNames))
+		text += fmt.Sprintf(". Only labels or annotations will change in %d of them: %s",
+			len(relabeled), wording.List(relabeled, maxAdoptedNames))
 	}
 	return text
 }

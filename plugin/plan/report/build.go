@@ -56,9 +56,15 @@ func (b builder) maskerFor(o *plan.Object) mask.Masker {
 
 func (b builder) build(p *plan.Plan) *Plan {
 	r := &Plan{
-		APIVersion: plan.APIVersion, Kind: Kind,
-		Context: p.Context.Context, Server: p.Context.Server,
-		Objects: b.objects(p.Objects), Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes, FailOn: p.FailOn,
+		APIVersion: plan.APIVersion,
+		Kind:       Kind,
+		Context:    p.Context.Context,
+		Server:     p.Context.Server,
+		Objects:    b.objects(p.Objects),
+		Leftover:   p.Leftover,
+		Warnings:   p.Warnings,
+		Notes:      p.Notes,
+		FailOn:     p.FailOn,
 	}
 	for _, o := range p.Objects {
 		if len(o.Added) > 0 {
@@ -102,9 +108,19 @@ func (b builder) objects(planned []*plan.Object) []Object {
 func (b builder) object(o *plan.Object) Object {
 	masker := b.maskerFor(o)
 	out := Object{
-		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
-		APIVersion: o.Key.APIVersion(), Op: o.Op, Created: creationTime(o),
-		Missing: o.Missing, Untracked: o.Untracked, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
+		Manifest:   o.Manifest,
+		Kind:       o.Ref.Kind,
+		Namespace:  o.Ref.Namespace,
+		Name:       o.Ref.Name,
+		APIVersion: o.Key.APIVersion(),
+		Op:         o.Op,
+		Created:    creationTime(o),
+		Missing:    o.Missing,
+		Untracked:  o.Untracked,
+		Unverified: o.Unverified,
+		Reason:     o.Reason,
+		Notes:      o.Notes,
+		Dependents: o.Dependents,
 		LostClaims: o.NameLostClaims(),
 		orphans:    o.Strategy.Propagation == metav1.DeletePropagationOrphan,
 	}
@@ -198,7 +214,9 @@ func visibleLabels(body map[string]any, masker mask.Masker) map[string]string {
 
 // maskDifferences takes the values of a path from the masked bodies, so that masking happens
 // in one place. It omits values that it can't find there.
-func maskDifferences(list []plan.Difference, before, after map[string]any, masker mask.Masker, o *plan.Object) []plan.Difference {
+func maskDifferences(
+	list []plan.Difference, before, after map[string]any, masker mask.Masker, o *plan.Object,
+) []plan.Difference {
 	if len(list) == 0 {
 		return nil // the common case, which needs no masking
 	}

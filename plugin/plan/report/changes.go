@@ -67,7 +67,10 @@ func (o Object) Changes() []Change {
 		path := paths.name(d.At, o.Before, o.After)
 		if !index.assign(path, d) {
 			unshown = append(unshown, Change{
-				Path: path, Before: fields.Value{V: d.Live, OK: d.HasLive}, After: fields.Value{V: d.Desired, OK: d.HasDesired}, Difference: d,
+				Path:       path,
+				Before:     fields.Value{V: d.Live, OK: d.HasLive},
+				After:      fields.Value{V: d.Desired, OK: d.HasDesired},
+				Difference: d,
 			})
 		}
 	}

@@ -16,7 +16,8 @@ func walk(path Path, a, b fields.Value) []Change {
 	mapB := asMap(b.V)
 	listA := asList(a.V)
 	listB := asList(b.V)
-	oneSided := a.OK != b.OK && slices.Contains([]string{"metadata", "labels", "annotations", "data", "env"}, path[len(path)-1].Name)
+	oneSided := a.OK != b.OK &&
+		slices.Contains([]string{"metadata", "labels", "annotations", "data", "env"}, path[len(path)-1].Name)
 	switch {
 	case mapA != nil && mapB != nil, oneSided && len(mapA)+len(mapB) > 0:
 		return walkMaps(path, mapA, mapB)

@@ -90,5 +90,6 @@ func hasReadiness(o *plan.Object, config *rules.Config) bool {
 	if o.HasOnlyMetadata() {
 		return false
 	}
-	return o.Live["status"] != nil || (config != nil && readiness.IsRuled(&unstructured.Unstructured{Object: o.Live}, rules.ReadinessRules(o.Strategy, config.WaitRules)...))
+	return o.Live["status"] != nil ||
+		(config != nil && readiness.IsRuled(&unstructured.Unstructured{Object: o.Live}, rules.ReadinessRules(o.Strategy, config.WaitRules)...))
 }

@@ -44,7 +44,9 @@ func listQuotedBodies(o *plan.Object) []map[string]any {
 	if o.Ref.GroupKind().String() == "Secret" { // a message only names the keys of a Secret
 		return nil
 	}
-	return slices.DeleteFunc([]map[string]any{o.Live, o.Desired.Body, o.Diff.FullAfter}, func(body map[string]any) bool { return body == nil })
+	return slices.DeleteFunc([]map[string]any{o.Live, o.Desired.Body, o.Diff.FullAfter}, func(body map[string]any) bool {
+		return body == nil
+	})
 }
 
 // messageWord matches a word of a message, with the equals sign before a value.

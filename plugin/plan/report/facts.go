@@ -129,7 +129,8 @@ func (o Object) NeedsRecreateAnnotation() bool {
 
 // IsChartSecretChanged reports whether a chart changes a value of a Secret.
 func (o Object) IsChartSecretChanged() bool {
-	return o.Kind == kinds.Secret.Kind && strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
+	return o.Kind == kinds.Secret.Kind &&
+		strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
 		return d.Verdict == plan.VerdictChange && mask.IsMark(d.Live) && mask.IsMark(d.Desired)
 	})
 }

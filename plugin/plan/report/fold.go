@@ -81,7 +81,10 @@ func findEqualChanges(plans []*Plan) [][]place {
 // needs attention in each cluster, or if a masked value could hide a difference.
 func (o Object) describeRoutineChange() (text string, ok bool) {
 	isPlainWrite := (o.Op == plan.OpCreate || o.Op == plan.OpUpdate) && !o.Missing
-	hasRemarks := o.Reason != "" || o.Unverified != "" || o.Info != "" || len(o.Notes)+len(o.Dependents)+len(o.WaitsFor) > 0
+	hasRemarks := o.Reason != "" ||
+		o.Unverified != "" ||
+		o.Info != "" ||
+		len(o.Notes)+len(o.Dependents)+len(o.WaitsFor) > 0
 	if !isPlainWrite || hasRemarks {
 		return "", false
 	}

@@ -92,7 +92,8 @@ func (o Object) isKind(want string) bool {
 	if !grouped {
 		have = ""
 	}
-	called := strings.EqualFold(kind, o.Kind) || (kind != "" && slices.ContainsFunc(o.names, func(n string) bool { return strings.EqualFold(kind, n) }))
+	called := strings.EqualFold(kind, o.Kind) ||
+		(kind != "" && slices.ContainsFunc(o.names, func(n string) bool { return strings.EqualFold(kind, n) }))
 	return called && (!qualified || strings.EqualFold(group, have))
 }
 
@@ -143,7 +144,11 @@ func checkSelection(r *Plan, s Selection) error {
 	if len(parts) == 0 {
 		return nil
 	}
-	parts = append(parts, part{"the selected kind, name and labels together", Selection{Kinds: s.Kinds, Names: s.Names, Labels: s.Labels}})
+	parts = append(parts, part{"the selected kind, name and labels together", Selection{
+		Kinds:  s.Kinds,
+		Names:  s.Names,
+		Labels: s.Labels,
+	}})
 	for _, p := range parts {
 		if len(r.Select(p.Selection).Objects) == 0 {
 			return errors.New("no object in the plan has " + p.what + "; " + describeKinds(r))

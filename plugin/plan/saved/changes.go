@@ -58,10 +58,12 @@ func (c Cluster) DescribeMismatch(now Cluster) string {
 	switch {
 	case c.UID != "" && now.UID != "":
 		if c.UID != now.UID {
-			return fmt.Sprintf("the plan was made for another cluster (context %q, %s), this is context %q, %s", c.Context, c.Server, now.Context, now.Server)
+			return fmt.Sprintf("the plan was made for another cluster (context %q, %s), this is context %q, %s",
+				c.Context, c.Server, now.Context, now.Server)
 		}
 	case c.Server != now.Server:
-		return fmt.Sprintf("the plan was made for %s, this is %s; checking that both are the same cluster needs read access to namespace kube-system", c.Server, now.Server)
+		return fmt.Sprintf("the plan was made for %s, this is %s; checking that both are the same cluster needs read access to namespace kube-system",
+			c.Server, now.Server)
 	}
 	return ""
 }

@@ -37,11 +37,19 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 	masker := d.Masker
 	masker.Show = false
 	f := &File{
-		APIVersion: plan.APIVersion, Kind: Kind, Created: about.Created.UTC().Truncate(time.Second),
-		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
-		Cluster:   NewCluster(p, about.ClusterUID),
-		Manifests: []Manifest{}, Objects: []Object{},
-		Report: report.New(withoutDryRuns(p), masker), Format: formatWithGenerated, leftToCluster: map[object.Ref][]fieldpath.Path{},
+		APIVersion:    plan.APIVersion,
+		Kind:          Kind,
+		Created:       about.Created.UTC().Truncate(time.Second),
+		ToolVersion:   about.ToolVersion,
+		Flags:         about.Flags,
+		KeyedBy:       about.KeyedBy,
+		Releases:      about.Releases,
+		Cluster:       NewCluster(p, about.ClusterUID),
+		Manifests:     []Manifest{},
+		Objects:       []Object{},
+		Report:        report.New(withoutDryRuns(p), masker),
+		Format:        formatWithGenerated,
+		leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
 	var err error
 	f.Hooks, err = digestHooks(about.Hooks, d)
@@ -132,7 +140,12 @@ func (d Digester) listInputs(o *plan.Object) ([]any, error) {
 // digestObject computes the digests of one object.
 func digestObject(o *plan.Object, d Digester) (Object, error) {
 	out := Object{
-		Manifest: o.Manifest, Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name, Op: o.Op,
+		Manifest:     o.Manifest,
+		Group:        o.Ref.Group,
+		Kind:         o.Ref.Kind,
+		Namespace:    o.Ref.Namespace,
+		Name:         o.Ref.Name,
+		Op:           o.Op,
 		HasGenerated: o.Desired.Generated != nil,
 	}
 	var err error

@@ -60,7 +60,9 @@ func findAdded(was, now []plan.Dependent) *plan.Dependent {
 }
 
 func samePaths(a, b report.Object) bool {
-	return slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool { return x.Path == y.Path && x.Verdict == y.Verdict })
+	return slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
+		return x.Path == y.Path && x.Verdict == y.Verdict
+	})
 }
 
 // sameValues compares the values of the differences, and the written object without the fields that

@@ -25,7 +25,9 @@ type Adoptables struct {
 // AppliedFields returns the fields of a live object that another tool applied, without that tool's marks and
 // history. It tries kapp's annotation, kubectl's last-applied annotation, the Helm release and the
 // managedFields of adopted managers, in this order. It fails if all of them are missing.
-func (a *Adoptables) AppliedFields(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured) (map[string]any, error) {
+func (a *Adoptables) AppliedFields(
+	ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured,
+) (map[string]any, error) {
 	s, err := a.Reader.Schema(ctx, m.GVK)
 	if err != nil {
 		return nil, fmt.Errorf("read the schema of kind %s: %w", m.GVK.Kind, err)
@@ -52,7 +54,9 @@ func (a *Adoptables) AppliedFields(ctx context.Context, m cluster.Mapping, live 
 
 // AppliedFieldsWithoutHelmLabel is AppliedFields for an object of a Helm release. It omits the
 // label that Helm adds to the rendered object.
-func (a *Adoptables) AppliedFieldsWithoutHelmLabel(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, rendered object.Object) (map[string]any, error) {
+func (a *Adoptables) AppliedFieldsWithoutHelmLabel(
+	ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, rendered object.Object,
+) (map[string]any, error) {
 	body, err := a.AppliedFields(ctx, m, live)
 	if err != nil {
 		return body, err
@@ -89,7 +93,8 @@ func extractAdopted(whole, live map[string]any, s *openapi.Schema) (map[string]a
 	adopted := func(a compare.Author) bool { return IsEarlierTool(a) || a.IsServerSideTool() }
 	set := compare.Ownership{Manager: plan.DefaultFieldManager, Adopted: adopted, Entries: entries}.OwnedOrAdopted()
 	if set.Empty() {
-		return nil, fmt.Errorf("%s: the applied fields are unknown: found no last-applied annotation, Helm release or known field manager", object.RefOf(live))
+		return nil, fmt.Errorf("%s: the applied fields are unknown: found no last-applied annotation, Helm release or known field manager",
+			object.RefOf(live))
 	}
 	body, _ := extract(s, whole, set).(map[string]any)
 	return withKindAndName(body, live), nil

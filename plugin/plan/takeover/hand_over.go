@@ -14,7 +14,9 @@ import (
 // HandOver returns the operations of a JSON patch that give the fields of one manager to the applies of
 // another. Otherwise the other manager would only share them: its changes would conflict, and it
 // couldn't remove a field.
-func HandOver(entries []metav1.ManagedFieldsEntry, from string, by metav1.ManagedFieldsOperationType, to string) (fields.Patch, error) {
+func HandOver(
+	entries []metav1.ManagedFieldsEntry, from string, by metav1.ManagedFieldsOperationType, to string,
+) (fields.Patch, error) {
 	find := func(manager string, by metav1.ManagedFieldsOperationType) int {
 		return slices.IndexFunc(entries, func(e metav1.ManagedFieldsEntry) bool {
 			return e.Manager == manager && e.Operation == by && e.Subresource == "" && e.FieldsV1 != nil
@@ -33,7 +35,8 @@ func HandOver(entries []metav1.ManagedFieldsEntry, from string, by metav1.Manage
 	a := entries[own].APIVersion
 	b := entries[other].APIVersion
 	if a != b && by == metav1.ManagedFieldsOperationApply {
-		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
+		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first",
+			from, a, to, b)
 	}
 	both, err := mergeFields(entries[own].FieldsV1, entries[other].FieldsV1)
 	if err != nil {

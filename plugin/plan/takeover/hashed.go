@@ -35,7 +35,9 @@ type Hashed struct {
 // recorded hash with the fields that Manager and adopted managers own. A field changed by another
 // manager has a new owner, so the hash differs. A mismatch doesn't prove drift, because the server
 // normalises some values. reason then describes the known writes.
-func (h Hashed) IsUnchanged(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, e state.Entry) (same bool, reason string, err error) {
+func (h Hashed) IsUnchanged(
+	ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, e state.Entry,
+) (same bool, reason string, err error) {
 	if e.ContentHash == "" {
 		return false, "an apply of the object started, but its result is unknown", nil
 	}
@@ -120,7 +122,8 @@ func describeLaterWrites(o compare.Ownership) string {
 		if o.IsOurs(e.Author) || o.Adopted(e.Author) || e.Author.Subresource != "" || at == nil || at.Before(last) {
 			continue
 		}
-		parts = append(parts, fmt.Sprintf("%s, last write %s: %s", e.Author.Manager, at.Format(time.RFC3339), listSomePaths(e.Fields)))
+		parts = append(parts, fmt.Sprintf("%s, last write %s: %s",
+			e.Author.Manager, at.Format(time.RFC3339), listSomePaths(e.Fields)))
 	}
 	switch {
 	case last.IsZero():

@@ -37,7 +37,9 @@ type helmRelease struct {
 
 // LastApplied returns the object as its Helm release last applied it, or nil if no release has the
 // object. It fails if the release can't be read.
-func (h *Releases) LastApplied(ctx context.Context, c Reader, ref object.Ref, live map[string]any) (map[string]any, error) {
+func (h *Releases) LastApplied(
+	ctx context.Context, c Reader, ref object.Ref, live map[string]any,
+) (map[string]any, error) {
 	key := helm.FindRelease(live)
 	if key.Name == "" || key.Namespace == "" {
 		return nil, nil

@@ -53,7 +53,8 @@ func isHistory(p fieldpath.Path) bool {
 		return false
 	}
 	at := Mark{*p[1].FieldName, *p[2].FieldName}
-	return (at.field == "annotations" && slices.Contains(compare.HistoryAnnotations(), at.key)) || slices.Contains(marks(), at)
+	return (at.field == "annotations" && slices.Contains(compare.HistoryAnnotations(), at.key)) ||
+		slices.Contains(marks(), at)
 }
 
 // IsEarlierTool reports whether a manager is a tool that wrote the same files earlier with Update

@@ -40,8 +40,11 @@ func (u Update) NewPatch(body map[string]any, apiVersion string) (*plan.Patch, e
 // newOwner returns the entry of managedFields that a server-side apply of the files would leave.
 func (u Update) newOwner(apiVersion string) (metav1.ManagedFieldsEntry, error) {
 	out := metav1.ManagedFieldsEntry{
-		Manager: u.Ownership.Manager, Operation: metav1.ManagedFieldsOperationApply,
-		APIVersion: apiVersion, FieldsType: "FieldsV1", Time: &metav1.Time{Time: time.Unix(0, 0)},
+		Manager:    u.Ownership.Manager,
+		Operation:  metav1.ManagedFieldsOperationApply,
+		APIVersion: apiVersion,
+		FieldsType: "FieldsV1",
+		Time:       &metav1.Time{Time: time.Unix(0, 0)},
 	}
 	for _, entry := range u.Ownership.Entries {
 		// The clock of this machine may be wrong, so the time is one that the server wrote.
@@ -61,7 +64,9 @@ func (u Update) newOwner(apiVersion string) (metav1.ManagedFieldsEntry, error) {
 // replaceContent replaces the top-level fields and the fields of metadata that differ, each
 // as a whole. That is safe since the patch is valid for one version of the object.
 func replaceContent(from, to map[string]any) fields.Patch {
-	top := replaceFields("", from, to, func(k string) bool { return k == "metadata" || k == "apiVersion" || k == "kind" })
+	top := replaceFields("", from, to, func(k string) bool {
+		return k == "metadata" || k == "apiVersion" || k == "kind"
+	})
 	return top.Concat(replaceFields("/metadata", fields.MapAt(from, "metadata"), fields.MapAt(to, "metadata"), isServerOwnedMetadata))
 }
 
