@@ -22,7 +22,9 @@ func applicationRule(live *unstructured.Unstructured) Verdict {
 	main := cmp.Or(FindCondition(live.Object, "Ready"), installed) // a first installation has only Installed
 	message := cmp.Or(fields.TextAt(live.Object, "status", "summary", "message"), main.Text())
 	isOld := func(c Condition) bool { return c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration() }
-	hasCause := strings.HasSuffix(main.Reason, "Failed") || main.Reason == "SettingsInvalid" || main.Reason == "Degraded"
+	hasCause := strings.HasSuffix(main.Reason, "Failed") ||
+		main.Reason == "SettingsInvalid" ||
+		main.Reason == "Degraded"
 	found := FindCondition(live.Object, "VersionFound")
 	switch {
 	case main.Type == "", isOld(main) && isOld(cmp.Or(installed, main)):
@@ -68,5 +70,6 @@ func notChecked(reason string, after time.Duration) Verdict {
 }
 
 func isAppliedButUnscaled(body map[string]any) bool {
-	return FindCondition(body, "Scaled").Status == "Unknown" && FindCondition(body, "ConfigurationApplied").Status == "True"
+	return FindCondition(body, "Scaled").Status == "Unknown" &&
+		FindCondition(body, "ConfigurationApplied").Status == "True"
 }

@@ -44,7 +44,11 @@ func pausedRule(live *unstructured.Unstructured) Verdict {
 	updated := count("updatedReplicas")
 	switch {
 	case existing > updated, updated == 0 && replicas > 0:
-		return Verdict{State: Waiting, Held: true, Reason: fmt.Sprintf("it is paused: %d of %d Pods have the new version", min(updated, replicas), replicas)}
+		return Verdict{
+			State:  Waiting,
+			Held:   true,
+			Reason: fmt.Sprintf("it is paused: %d of %d Pods have the new version", min(updated, replicas), replicas),
+		}
 	case updated != replicas:
 		return waiting(fmt.Sprintf("Replicas: %d/%d", updated, replicas))
 	case count("availableReplicas") < updated:
@@ -82,7 +86,11 @@ func MinimumAvailable(enough func(replicas int) int) Rule {
 		available := max(0, count("availableReplicas")-oldPods)
 		minimum := int64(enough(replicas))
 		if available >= minimum {
-			return Verdict{State: Ready, Note: fmt.Sprintf("%d of %d new Pods are available, which meets the minimum; the rollout continues", available, replicas)}, true
+			return Verdict{
+				State: Ready,
+				Note: fmt.Sprintf("%d of %d new Pods are available, which meets the minimum; the rollout continues",
+					available, replicas),
+			}, true
 		}
 		verdict.Reason += fmt.Sprintf("; %d of %d required new Pods are available", available, minimum)
 		return verdict, true

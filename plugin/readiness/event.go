@@ -30,8 +30,13 @@ func EventOf(body map[string]any) Event {
 	text := func(path ...string) string { s, _, _ := unstructured.NestedString(body, path...); return s }
 	_, container, _ := strings.Cut(text("involvedObject", "fieldPath"), "{")
 	return Event{
-		Type: text("type"), Kind: text("involvedObject", "kind"), Name: text("involvedObject", "name"), Container: strings.TrimSuffix(container, "}"),
-		Reason: text("reason"), Message: strings.TrimSpace(text("message")), Last: lastSeen(text),
+		Type:      text("type"),
+		Kind:      text("involvedObject", "kind"),
+		Name:      text("involvedObject", "name"),
+		Container: strings.TrimSuffix(container, "}"),
+		Reason:    text("reason"),
+		Message:   strings.TrimSpace(text("message")),
+		Last:      lastSeen(text),
 	}
 }
 

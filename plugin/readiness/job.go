@@ -24,7 +24,8 @@ func jobRule(live *unstructured.Unstructured) Verdict {
 		return Verdict{State: Ready, Note: "it is suspended and doesn't run until a user resumes it"}
 	}
 	count := counts(live)
-	return waiting(fmt.Sprintf("not complete: %d active, %d succeeded, %d failed", count("active"), count("succeeded"), count("failed")))
+	return waiting(fmt.Sprintf("not complete: %d active, %d succeeded, %d failed",
+		count("active"), count("succeeded"), count("failed")))
 }
 
 func isComplete(job *unstructured.Unstructured) bool {

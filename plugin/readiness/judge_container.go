@@ -70,7 +70,9 @@ func listContainers(pod *corev1.Pod) []container {
 	}
 	restartsAll := pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
 	isOver := pod.Status.Phase == corev1.PodFailed || (!restartsAll && len(pod.Status.ContainerStatuses) > 0 &&
-		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil }))
+		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+			return c.State.Terminated == nil
+		}))
 	var all []container
 	for _, status := range pod.Status.InitContainerStatuses {
 		spec := specs[status.Name]
@@ -105,7 +107,13 @@ func (c container) isDown() bool {
 
 func (c container) judge(events []Event) Trouble {
 	events = c.selectEvents(events)
-	t := Trouble{Container: c.Name, Waiting: c.waitingReason(), Restarts: int(c.RestartCount), Fault: waitingFaults[c.waitingReason()], rank: rankBroken}
+	t := Trouble{
+		Container: c.Name,
+		Waiting:   c.waitingReason(),
+		Restarts:  int(c.RestartCount),
+		Fault:     waitingFaults[c.waitingReason()],
+		rank:      rankBroken,
+	}
 	last := c.LastTerminationState.Terminated
 	switch {
 	case c.isDown() && c.State.Terminated != nil:
@@ -221,7 +229,9 @@ func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) 
 	wasStopped := end.ExitCode == 0 || end.ExitCode == byKill || end.ExitCode == byTerm
 	for _, probe := range []string{"liveness probe", "startup probe"} {
 		find := func(reason string) int {
-			return slices.IndexFunc(events, func(e Event) bool { return e.Reason == reason && strings.Contains(strings.ToLower(e.Message), probe) })
+			return slices.IndexFunc(events, func(e Event) bool {
+				return e.Reason == reason && strings.Contains(strings.ToLower(e.Message), probe)
+			})
 		}
 		kill := find("Killing")
 		failure := find("Unhealthy")

@@ -90,7 +90,9 @@ func JudgePod(p Pod) Trouble {
 	worst := Trouble{}
 	containers := listContainers(pod)
 	events := p.Events
-	hasStarted := slices.ContainsFunc(containers, func(c container) bool { return c.State.Waiting == nil || !isCreating(c.waitingReason()) })
+	hasStarted := slices.ContainsFunc(containers, func(c container) bool {
+		return c.State.Waiting == nil || !isCreating(c.waitingReason())
+	})
 	if hasStarted || slices.ContainsFunc(events, func(e Event) bool { return e.Reason == "Pulling" }) {
 		// The Pod has its volumes and its network, so the warnings about them are over.
 		events = slice.Filter(events, func(e Event) bool { return e.Reason == "Unhealthy" || e.Reason == "Killing" })
@@ -109,7 +111,12 @@ func JudgePod(p Pod) Trouble {
 	case pod.Status.Phase == corev1.PodSucceeded && pod.Status.Reason == "":
 		worst = Trouble{}
 	case hasFailed && pod.Status.Reason == "DeadlineExceeded":
-		worst = Trouble{Reason: joinTexts(pod.Status.Reason, pod.Status.Message), Container: worst.Container, Ending: Exited, rank: rankBroken}
+		worst = Trouble{
+			Reason:    joinTexts(pod.Status.Reason, pod.Status.Message),
+			Container: worst.Container,
+			Ending:    Exited,
+			rank:      rankBroken,
+		}
 	case kinds.HasEnded(p.Object) && pod.Status.Reason != "":
 		worst = Trouble{Reason: joinTexts(pod.Status.Reason, pod.Status.Message), Ending: Evicted, rank: rankBroken}
 	case hasFailed && disrupted.Status == "True":
@@ -121,7 +128,10 @@ func JudgePod(p Pod) Trouble {
 	case pod.Status.Phase == corev1.PodPending && pod.Spec.NodeName == "" && len(containers) == 0:
 		worst = Trouble{Reason: "not scheduled yet", rank: rankCreating}
 	case worst.rank == rankReady && ready.Status == "False" && ready.Reason != "ContainersNotReady":
-		worst = Trouble{Reason: joinTexts("its containers are ready, but the Pod isn't", ready.Message), rank: rankWarned}
+		worst = Trouble{
+			Reason: joinTexts("its containers are ready, but the Pod isn't", ready.Message),
+			rank:   rankWarned,
+		}
 	}
 	worst.Pod = p
 	return worst

@@ -37,7 +37,8 @@ func HasAnswered(written, now *unstructured.Unstructured) bool {
 	if IsSilent(now) {
 		return false
 	}
-	return readObservedGeneration(now) == now.GetGeneration() || !object.Equal(written.Object["status"], now.Object["status"])
+	return readObservedGeneration(now) == now.GetGeneration() ||
+		!object.Equal(written.Object["status"], now.Object["status"])
 }
 
 // explainStaleStatus returns "" unless the status is about an earlier generation.

@@ -58,7 +58,8 @@ func hasSign(all []sign, wanted meaning) bool {
 // isAtWork reports whether the operator says that it is still under way. Many call an object degraded meanwhile.
 func isAtWork(live *unstructured.Unstructured) bool {
 	phase := readMeaning(fields.TextAt(live.Object, "status", "phase"))
-	return phase == progress || (phase != failure && readConditionSign(FindCondition(live.Object, "Progressing")).meaning == progress)
+	return phase == progress ||
+		(phase != failure && readConditionSign(FindCondition(live.Object, "Progressing")).meaning == progress)
 }
 
 func listSigns(live *unstructured.Unstructured) []sign {
@@ -136,7 +137,11 @@ func listCountSigns(live *unstructured.Unstructured) (all []sign) {
 	for _, key := range []string{"readyReplicas", "availableReplicas"} {
 		count, isKnown := fields.MapAt(live.Object, "status")[key].(int64)
 		if isKnown && count < desired {
-			all = append(all, sign{meaning: progress, text: fmt.Sprintf("%s %d of %d", key, count, desired), isMinor: true})
+			all = append(all, sign{
+				meaning: progress,
+				text:    fmt.Sprintf("%s %d of %d", key, count, desired),
+				isMinor: true,
+			})
 		}
 	}
 	return all

@@ -72,7 +72,10 @@ func NewImagesRun(before map[string]any) Rule {
 		old := listContainers(readPod(&unstructured.Unstructured{Object: before}))
 		for _, c := range listContainers(readPod(live)) {
 			hasOldImage := func(was container) bool {
-				return was.Name == c.Name && was.spec.Image != c.spec.Image && was.ContainerID == c.ContainerID && was.Image == c.Image
+				return was.Name == c.Name &&
+					was.spec.Image != c.spec.Image &&
+					was.ContainerID == c.ContainerID &&
+					was.Image == c.Image
 			}
 			if c.State.Running != nil && slices.ContainsFunc(old, hasOldImage) {
 				return waiting(c.role + " " + c.Name + " still runs its old image"), true

@@ -61,7 +61,8 @@ func unobserved(live *unstructured.Unstructured) string {
 func staleCondition(live *unstructured.Unstructured) string {
 	for _, c := range Conditions(live.Object) {
 		if c.Type == "Ready" && c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration() {
-			return fmt.Sprintf("condition Ready refers to generation %d of %d", c.ObservedGeneration, live.GetGeneration())
+			return fmt.Sprintf("condition Ready refers to generation %d of %d",
+				c.ObservedGeneration, live.GetGeneration())
 		}
 	}
 	return ""
