@@ -12,5 +12,6 @@ type ChangedError struct {
 
 // Error names the manifest and tells the user to run the command again.
 func (e *ChangedError) Error() string {
-	return fmt.Sprintf("the record of manifest %s changed since the diff, so nothing was applied: run the command again", e.Manifest)
+	return fmt.Sprintf("the record of manifest %s changed since the diff, so nothing was applied: run the command again",
+		e.Manifest)
 }

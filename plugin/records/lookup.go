@@ -50,8 +50,13 @@ func NewLookup(ctx context.Context, loader *input.Loader, l *input.Loaded, reque
 		return nil, err
 	}
 	k := &Lookup{
-		Client: client, Store: newStore(loader, client, l, home), Loader: loader, Loaded: l,
-		files: map[string]*input.Loaded{}, guards: map[string]error{}, rights: &cluster.Cache[cluster.Right, bool]{},
+		Client: client,
+		Store:  newStore(loader, client, l, home),
+		Loader: loader,
+		Loaded: l,
+		files:  map[string]*input.Loaded{},
+		guards: map[string]error{},
+		rights: &cluster.Cache[cluster.Right, bool]{},
 	}
 	k.Store.Namespaces = map[string]string{}
 	for _, e := range l.File.Declared {
@@ -73,7 +78,9 @@ func (k *Lookup) Refresh() {
 
 // ReadHistory reads the history of a record once, without the hash key. It is safe for concurrent use.
 func (k *Lookup) ReadHistory(ctx context.Context, rec *state.Record) (*history.History, error) {
-	return k.histories.Get(rec.Address(), func() (*history.History, error) { return history.Read(ctx, k.Store, rec, mask.Hasher{}) })
+	return k.histories.Get(rec.Address(), func() (*history.History, error) {
+		return history.Read(ctx, k.Store, rec, mask.Hasher{})
+	})
 }
 
 // CheckGuards applies context_matches and cluster to a record whose environment -e doesn't name.
@@ -118,7 +125,8 @@ func (k *Lookup) LoadEnvironment(name string) (*input.Loaded, error) {
 func (k *Lookup) SuggestMigration(rec *state.Record) {
 	if !k.hasSuggested && rec.NeedsMigration() {
 		k.hasSuggested = true
-		k.Loader.Note("the environments of manifest %s share one lock. `%s state migrate %[1]s%[3]s` separates them", rec.Manifest, k.Loader.Program, k.Store.ClusterFlags)
+		k.Loader.Note("the environments of manifest %s share one lock. `%s state migrate %[1]s%[3]s` separates them",
+			rec.Manifest, k.Loader.Program, k.Store.ClusterFlags)
 	}
 }
 
@@ -131,12 +139,21 @@ func DescribeMissing(rec *state.Record) string {
 	if len(others) == 0 {
 		return fmt.Sprintf("manifest %s has no record", rec.Manifest)
 	}
-	return fmt.Sprintf("manifest %s has no record for environment %s, only for %s", rec.Manifest, cmp.Or(rec.Qualifier, "(none)"), strings.Join(others, ", "))
+	return fmt.Sprintf("manifest %s has no record for environment %s, only for %s",
+		rec.Manifest, cmp.Or(rec.Qualifier, "(none)"), strings.Join(others, ", "))
 }
 
 // newStore returns the store for a client of ConnectFor.
 func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, home state.Home) *state.Store {
-	store := &state.Store{Client: c, Home: home, FindMapping: c.Mapping, IsPreview: l.File.IsPreview, Clock: loader.Clock, Identity: loader.Identity, LazyBodies: true}
+	store := &state.Store{
+		Client:      c,
+		Home:        home,
+		FindMapping: c.Mapping,
+		IsPreview:   l.File.IsPreview,
+		Clock:       loader.Clock,
+		Identity:    loader.Identity,
+		LazyBodies:  true,
+	}
 	if loader.ClusterFlags != nil {
 		store.ClusterFlags = loader.ClusterFlags(l.Defaults())
 	}
@@ -144,7 +161,8 @@ func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, home sta
 		store.ClusterFlags += " --record-namespace " + home.String()
 	}
 	store.OnWait = func(l state.Lock) {
-		loader.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it", l, loader.Program, l.Address, store.ClusterFlags)
+		loader.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it",
+			l, loader.Program, l.Address, store.ClusterFlags)
 	}
 	return store
 }

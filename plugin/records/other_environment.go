@@ -23,7 +23,8 @@ func (k *Lookup) OpenEnvironment(ctx context.Context, name string) (*Lookup, err
 		return nil, err
 	}
 	if l == nil {
-		return nil, fmt.Errorf("wanted an environment of the tazuna.yaml%s", wording.DidYouMean(name, config.Names(k.Loaded.File.Declared)))
+		return nil, fmt.Errorf("wanted an environment of the tazuna.yaml%s",
+			wording.DidYouMean(name, config.Names(k.Loaded.File.Declared)))
 	}
 	loader := *k.Loader
 	loader.TypedNamespace = ""

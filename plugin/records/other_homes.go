@@ -32,7 +32,9 @@ func (k *Lookup) listLasting() ([]config.Environment, error) {
 // findEnvironmentsElsewhere returns the records that the file's other environments have outside the
 // namespace of the Lookup. A run with files only looks if the file names such a place: it prunes nothing
 // without -e, and an unchanged run must stay cheap.
-func (k *Lookup) findEnvironmentsElsewhere(ctx context.Context, q target.Request, local []state.Header) ([]state.Header, error) {
+func (k *Lookup) findEnvironmentsElsewhere(
+	ctx context.Context, q target.Request, local []state.Header,
+) ([]state.Header, error) {
 	declared := q.File.Declared
 	hasOwnHome := func(e config.Environment) bool { return e.RecordNamespace != "" }
 	if len(declared) == 0 || (q.Use == target.Build && !slices.ContainsFunc(declared, hasOwnHome)) {

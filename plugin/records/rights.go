@@ -34,7 +34,8 @@ func (k *Lookup) CheckNames(ctx context.Context, at state.Address) error {
 		return fmt.Errorf("check the rights for the record of %s: %w", at, err)
 	}
 	if len(missing) > 0 {
-		return host.Refuse("for the record of %s, the user's Role in namespace %s needs these rules:\n%s", at, k.Store.Home, at.FormatRoleRules())
+		return host.Refuse("for the record of %s, the user's Role in namespace %s needs these rules:\n%s",
+			at, k.Store.Home, at.FormatRoleRules())
 	}
 	return nil
 }
@@ -69,7 +70,9 @@ func (k *Lookup) FindMissingRights(ctx context.Context, needed []cluster.Right) 
 const maxParallelQuestions = 16
 
 // findMissingRight returns the first right that the user lacks, or a zero one. group includes all of them.
-func (k *Lookup) findMissingRight(ctx context.Context, group cluster.Right, needed []cluster.Right) (cluster.Right, error) {
+func (k *Lookup) findMissingRight(
+	ctx context.Context, group cluster.Right, needed []cluster.Right,
+) (cluster.Right, error) {
 	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
 	for _, right := range needed {
 		isAllowed, err := k.hasAnyRight(ctx, everything, group, right)

@@ -15,12 +15,20 @@ import (
 
 // FindUnlisted finds objects that have the label of a record and were applied by the field manager,
 // but aren't in the record.
-func FindUnlisted(ctx context.Context, loader *input.Loader, lookup *Lookup, rec *state.Record, manager string) ([]state.Found, error) {
+func FindUnlisted(
+	ctx context.Context, loader *input.Loader, lookup *Lookup, rec *state.Record, manager string,
+) ([]state.Found, error) {
 	uids := map[object.Ref]string{}
 	keys, err := Search(ctx, loader, lookup.Client, inventory.Search{
-		Manifest: rec.Manifest, Selector: state.PartOfLabel + "=" + rec.ApplySetID(),
+		Manifest: rec.Manifest,
+		Selector: state.PartOfLabel + "=" + rec.ApplySetID(),
 		Belongs: func(m cluster.Mapping, u *unstructured.Unstructured) bool {
-			uids[object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = string(u.GetUID())
+			uids[object.Ref{
+				Group:     m.GVK.Group,
+				Kind:      m.GVK.Kind,
+				Namespace: u.GetNamespace(),
+				Name:      u.GetName(),
+			}] = string(u.GetUID())
 			return inventory.AppliedBy(manager, m, u)
 		},
 	})
@@ -43,7 +51,9 @@ func FindUnlisted(ctx context.Context, loader *input.Loader, lookup *Lookup, rec
 }
 
 // Search searches all kinds that the cluster serves. It warns about kinds that it can't read.
-func Search(ctx context.Context, loader *input.Loader, client *cluster.Client, s inventory.Search) ([]state.Key, error) {
+func Search(
+	ctx context.Context, loader *input.Loader, client *cluster.Client, s inventory.Search,
+) ([]state.Key, error) {
 	kinds, complete, err := client.Kinds(ctx)
 	if err != nil {
 		return nil, err

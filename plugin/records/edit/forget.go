@@ -22,7 +22,14 @@ import (
 // Forget removes entries from a record, and the label of the record from their live objects. It
 // deletes no object. If heir isn't empty, that field manager gets the applied fields. If an object
 // can't be written, its entry is kept.
-func Forget(ctx context.Context, lookup *records.Lookup, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
+func Forget(
+	ctx context.Context,
+	lookup *records.Lookup,
+	rec *state.Record,
+	entries []state.Entry,
+	live map[state.Key]inventory.Found,
+	heir string,
+) error {
 	return Rewrite(ctx, lookup, rec, "state forget", func(s *state.Session) error {
 		u := untracking{label: rec.ApplySetID(), manager: cmp.Or(rec.FieldManager, "tazuna"), heir: heir}
 		var failed []error

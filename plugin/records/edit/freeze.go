@@ -15,7 +15,12 @@ func Freeze(ctx context.Context, lookup *records.Lookup, rec *state.Record, mess
 	if message != "" {
 		user, _ := lookup.Client.Username(ctx) // the local name stands in
 		who := lookup.Loader.Identity
-		mark = &state.Freeze{User: cmp.Or(user, who.User), Time: lookup.Loader.Clock.Now().UTC().Truncate(time.Second), Message: lookup.Loader.Masker(false).Scrub(message), JobURL: who.JobURL}
+		mark = &state.Freeze{
+			User:    cmp.Or(user, who.User),
+			Time:    lookup.Loader.Clock.Now().UTC().Truncate(time.Second),
+			Message: lookup.Loader.Masker(false).Scrub(message),
+			JobURL:  who.JobURL,
+		}
 	}
 	return lookup.Store.SetFreeze(ctx, rec, mark)
 }

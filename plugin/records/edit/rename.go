@@ -136,13 +136,16 @@ func CheckRenamable(rec *state.Record) error {
 	case len(rec.Damaged) > 0:
 		return host.Refuse("the record of manifest %s has unreadable entries: see state show", rec.Manifest)
 	case !rec.BodiesKnown && !rec.BodiesLost && !rec.LastRun.Time.IsZero() && len(rec.Notes) > 0:
-		return host.Refuse("the last applied objects in Secret %s/%s can't be read", rec.Home, state.BodiesName(rec.Address().Name()))
+		return host.Refuse("the last applied objects in Secret %s/%s can't be read",
+			rec.Home, state.BodiesName(rec.Address().Name()))
 	}
 	return nil
 }
 
 // inherit saves the entries of old in another record. A record that already exists keeps its history.
-func inherit(ctx context.Context, loader *input.Loader, client *cluster.Client, old *state.Record, session *state.Session) error {
+func inherit(
+	ctx context.Context, loader *input.Loader, client *cluster.Client, old *state.Record, session *state.Session,
+) error {
 	metadata := session.Record().Metadata
 	if !session.Record().Exists {
 		metadata = old.Metadata

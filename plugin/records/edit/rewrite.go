@@ -18,7 +18,13 @@ import (
 // Rewrite changes a record under its lock, without a run. It saves the record even if change
 // returns an error, since a part of the change may have succeeded. It deletes a record without
 // entries.
-func Rewrite(ctx context.Context, lookup *records.Lookup, rec *state.Record, operation string, change func(s *state.Session) error) error {
+func Rewrite(
+	ctx context.Context,
+	lookup *records.Lookup,
+	rec *state.Record,
+	operation string,
+	change func(s *state.Session) error,
+) error {
 	loader := lookup.Loader
 	store := lookup.Store
 	s, err := store.Begin(ctx, rec.Address(), operation)
