@@ -46,7 +46,12 @@ type ChangeOrder struct {
 // ChangeOrderOf applies the groups and rules of all objects of a run. They are in annotations and
 // in the bindings of the configuration. The error lists every invalid rule of every object.
 func ChangeOrderOf(c *Config, changes []Change) (ChangeOrder, error) {
-	r := changeReader{config: c, order: ChangeOrder{Members: map[ChangeGroup][]int{}}, names: map[string]bool{}, warned: map[string]bool{}}
+	r := changeReader{
+		config: c,
+		order:  ChangeOrder{Members: map[ChangeGroup][]int{}},
+		names:  map[string]bool{},
+		warned: map[string]bool{},
+	}
 	if c == nil {
 		r.config = &Config{}
 	}
@@ -174,7 +179,10 @@ func (r *changeReader) rules(o changing) {
 				why = "default rule " + binding.At.Rule
 			}
 			r.relate(o, rule, Relation{
-				Optional: binding.IgnoreIfCyclical, Weight: weight + 1, Default: binding.At.Default(), Why: why,
+				Optional: binding.IgnoreIfCyclical,
+				Weight:   weight + 1,
+				Default:  binding.At.Default(),
+				Why:      why,
 			}, place)
 		}
 	}

@@ -26,7 +26,8 @@ type ChangeRule struct {
 func ParseChangeRule(text string) (ChangeRule, error) {
 	words := strings.Fields(text)
 	if len(words) != 4 {
-		return ChangeRule{}, fmt.Errorf("wanted four words such as \"upsert after upserting GROUP\", found %d", len(words))
+		return ChangeRule{}, fmt.Errorf("wanted four words such as \"upsert after upserting GROUP\", found %d",
+			len(words))
 	}
 	var rule ChangeRule
 	for i, choice := range []struct {

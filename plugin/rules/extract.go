@@ -79,7 +79,8 @@ func (l *Loader) readKappConfigMap(o object.Object) *reader {
 	text, ok := data[ConfigKey].(string)
 	if !ok || strings.TrimSpace(text) == "" {
 		r := l.newReader(place)
-		r.FoundAt(0, "data", "the ConfigMap %s/%s has label %s but no %s", o.Namespace(), o.Name(), ConfigLabel, ConfigKey)
+		r.FoundAt(0, "data", "the ConfigMap %s/%s has label %s but no %s",
+			o.Namespace(), o.Name(), ConfigLabel, ConfigKey)
 		return r
 	}
 	r := l.newReader(fmt.Sprintf("%s: %s of ConfigMap %s", place, ConfigKey, o.Name()))

@@ -115,7 +115,10 @@ func (r *reader) matcher(n *yamlio.Node, at string) ResourceMatcher {
 
 // oldName reports a matcher that has been renamed.
 func (r *reader) oldName(name string, now MatcherType) yamlio.Field {
-	return yamlio.Field{Key: name, Read: func(v *yamlio.Node, at string) { r.Found(v, at, "this matcher is called %s now", now) }}
+	return yamlio.Field{
+		Key:  name,
+		Read: func(v *yamlio.Node, at string) { r.Found(v, at, "this matcher is called %s now", now) },
+	}
 }
 
 func (r *reader) nothingInside(n *yamlio.Node, at string, _ *ResourceMatcher) {

@@ -14,7 +14,9 @@ import (
 //go:embed operators.yaml
 var operatorsText string
 
-var readOperators = sync.OnceValues(func() (Config, error) { return Parse([]byte(operatorsText), "table of operators") })
+var readOperators = sync.OnceValues(func() (Config, error) {
+	return Parse([]byte(operatorsText), "table of operators")
+})
 
 // judgeByOperator is the rule for the kinds in the table of operators.
 func judgeByOperator(live *unstructured.Unstructured) (readiness.Verdict, bool) {

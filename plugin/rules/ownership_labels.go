@@ -13,7 +13,8 @@ type LabelScopingRule struct {
 func (r *reader) labelScopingRule(n *yamlio.Node, at string) LabelScopingRule {
 	var rule LabelScopingRule
 	rule.FieldRule = r.ruleAbout(n, at, pathUse{}, yamlio.Field{
-		Key: "isDefault", Read: func(v *yamlio.Node, at string) { rule.IsDefault = r.Bool(v, at) },
+		Key:  "isDefault",
+		Read: func(v *yamlio.Node, at string) { rule.IsDefault = r.Bool(v, at) },
 	})
 	return rule
 }

@@ -100,7 +100,10 @@ func (r *reader) part(n *yamlio.Node, at string, use pathUse) PathPart {
 		{Key: "index", Read: func(v *yamlio.Node, at string) { forms++; part.Index = r.listIndex(v, at) }},
 	}
 	if use.regex {
-		fields = append(fields, yamlio.Field{Key: "regex", Read: func(v *yamlio.Node, at string) { forms++; part.Regex = r.regex(v, at) }})
+		fields = append(fields, yamlio.Field{
+			Key:  "regex",
+			Read: func(v *yamlio.Node, at string) { forms++; part.Regex = r.regex(v, at) },
+		})
 	}
 	r.Mapping(n, at, fields...)
 	if forms != 1 && r.Findings() == before {

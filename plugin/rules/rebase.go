@@ -181,7 +181,9 @@ func identity(p fieldpath.Path) bool {
 
 // aboveIdentity reports whether a path is a parent of one of the identityPaths.
 func aboveIdentity(p fieldpath.Path) bool {
-	return slices.ContainsFunc(identityPaths(), func(q fieldpath.Path) bool { return len(p) < len(q) && fields.Related(p, q) })
+	return slices.ContainsFunc(identityPaths(), func(q fieldpath.Path) bool {
+		return len(p) < len(q) && fields.Related(p, q)
+	})
 }
 
 // RebaseType is the effect of a rebase rule on its fields.

@@ -30,7 +30,8 @@ func Renewed(o object.Object, live map[string]any, now time.Time) (object.Object
 	}
 	period, err := time.ParseDuration(o.Annotation(KappRenewDuration))
 	if err != nil || period < 0 {
-		return o, fmt.Errorf("annotation %s: wanted a duration such as 24h, found %q", KappRenewDuration, brief(o.Annotation(KappRenewDuration)))
+		return o, fmt.Errorf("annotation %s: wanted a duration such as 24h, found %q",
+			KappRenewDuration, brief(o.Annotation(KappRenewDuration)))
 	}
 	if live == nil {
 		return o, nil

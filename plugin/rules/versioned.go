@@ -69,7 +69,9 @@ func IsVersion(body map[string]any) bool {
 // An object gets a new version if it differs from the newest existing one. This changes the
 // references to it, so other versioned objects may differ too. PlanVersions repeats the comparison
 // until there are no further new versions.
-func PlanVersions(objects []object.Object, existing []object.Ref, rules []TemplateRule, same sameAs) (Versioning, error) {
+func PlanVersions(
+	objects []object.Object, existing []object.Ref, rules []TemplateRule, same sameAs,
+) (Versioning, error) {
 	v := newVersioner(objects, existing)
 	if err := v.firstNames(); err != nil {
 		return Versioning{}, err

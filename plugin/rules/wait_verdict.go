@@ -27,7 +27,10 @@ func (r WaitRule) judge(live map[string]any) readiness.Verdict {
 	if r.ObservedGeneration && !object.Equal(generation, status["observedGeneration"]) {
 		return readiness.Verdict{Reason: fmt.Sprintf("generation %v is not observed yet", generation)}
 	}
-	verdict := r.judgeState(live, conditionJudge{generation: generation, conditions: fields.MapsAt(status, "conditions")})
+	verdict := r.judgeState(live, conditionJudge{
+		generation: generation,
+		conditions: fields.MapsAt(status, "conditions"),
+	})
 	switch {
 	case verdict.State == readiness.Failed || !isTrue(r.Paused, live):
 		return verdict
