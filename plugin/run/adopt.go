@@ -87,7 +87,8 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 		return nil, err
 	}
 	p.addRecorded(rec.Without(otherEntries(rec, objects)), planner.Input{
-		Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, chooseAdoptionNamespace(objects, namespace)),
+		Objects:          objects,
+		DefaultNamespace: cmp.Or(rec.DefaultNamespace, chooseAdoptionNamespace(objects, namespace)),
 	})
 	if a.Tool == Helm {
 		p.takeovers = []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}
@@ -169,7 +170,9 @@ func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption, namespace str
 }
 
 // findAdoptable finds the objects of the tool.
-func findAdoptable(ctx context.Context, loader *input.Loader, client *cluster.Client, a Adoption, namespace string) ([]state.Key, error) {
+func findAdoptable(
+	ctx context.Context, loader *input.Loader, client *cluster.Client, a Adoption, namespace string,
+) ([]state.Key, error) {
 	var s inventory.Search
 	var err error
 	switch a.Tool {

@@ -34,7 +34,10 @@ func (r *Run) undo(ctx context.Context, held locks, runErr error) error {
 	r.announceUndo(back)
 	err := r.applyRollback(ctx, held, &back)
 	if ctx.Err() != nil {
-		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", runErr)}
+		return &host.Error{
+			Ending: host.Interrupted,
+			Err:    fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", runErr),
+		}
 	}
 	for _, l := range back.Lost {
 		r.result.AddWarning("not rolled back: %s", l)
@@ -42,7 +45,10 @@ func (r *Run) undo(ctx context.Context, held locks, runErr error) error {
 	r.noteOutliving(back.Outliving)
 	switch {
 	case err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, r.keepsInterruptedRollback):
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", runErr)}
+		return &host.Error{
+			Ending: host.Failed,
+			Err:    fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", runErr),
+		}
 	case err == nil && len(back.Lost) == 0 && len(back.LeftAlone) > 0:
 		return fmt.Errorf("%w\nthe other changes of the run were rolled back", runErr)
 	}
@@ -75,7 +81,8 @@ func (r *Run) describeFailedRun(ctx context.Context, written map[object.Ref]bool
 // announceUndo notes where a rollback does more or less than usual.
 func (r *Run) announceUndo(back rollback.Rollback) {
 	for _, name := range slices.Sorted(maps.Keys(r.interrupted)) {
-		r.result.AddNote("manifest %s: the rollback also undoes revision %d, which was interrupted", name, r.interrupted[name].Revision.Number)
+		r.result.AddNote("manifest %s: the rollback also undoes revision %d, which was interrupted",
+			name, r.interrupted[name].Revision.Number)
 	}
 	for _, ref := range back.Unready {
 		r.result.AddNote("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
@@ -92,11 +99,20 @@ func describeRollback(runErr, err error, complete bool) error {
 	var unready *unreadyError
 	switch {
 	case errors.As(err, &unready) && complete:
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nall changes of the run were rolled back: %w", runErr, err)}
+		return &host.Error{
+			Ending: host.Failed,
+			Err:    fmt.Errorf("%w\nall changes of the run were rolled back: %w", runErr, err),
+		}
 	case err != nil:
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: %w", runErr, err)}
+		return &host.Error{
+			Ending: host.Failed,
+			Err:    fmt.Errorf("%w\nthe run could not be rolled back completely: %w", runErr, err),
+		}
 	case !complete:
-		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: see above", runErr)}
+		return &host.Error{
+			Ending: host.Failed,
+			Err:    fmt.Errorf("%w\nthe run could not be rolled back completely: see above", runErr),
+		}
 	}
 	return fmt.Errorf("%w\nall changes of the run were rolled back", runErr)
 }
@@ -169,7 +185,11 @@ func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollb
 		}
 		rec.Siblings = m.Record.Siblings
 		p.addRecorded(rec, planner.Input{
-			Manifest: m.Name, Objects: back.ByManifest[m.Name], Kept: back.ListUntouchedWorkloads(rec), Hidden: back.MaskRules(), DefaultNamespace: m.DefaultNamespace,
+			Manifest:         m.Name,
+			Objects:          back.ByManifest[m.Name],
+			Kept:             back.ListUntouchedWorkloads(rec),
+			Hidden:           back.MaskRules(),
+			DefaultNamespace: m.DefaultNamespace,
 		})
 	}
 	policy := newRestoringPolicy(r.options.Plan)

@@ -79,7 +79,11 @@ func readPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod) (
 		if len(only) > 0 && !slices.Contains(only, name) {
 			continue
 		}
-		lines, err := reader.Tail(ctx, podlog.Source{Namespace: pod.GetNamespace(), Pod: pod.GetName(), Container: name}, false, deployLogLines)
+		lines, err := reader.Tail(ctx, podlog.Source{
+			Namespace: pod.GetNamespace(),
+			Pod:       pod.GetName(),
+			Container: name,
+		}, false, deployLogLines)
 		if err != nil {
 			lines = []string{podlog.DescribeError(err)}
 		}

@@ -60,7 +60,9 @@ func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err err
 		c.Typed.Insert(item.Key)
 	}
 	awaitOwn := cluster.ReadAhead(func() (map[string]images.Overrides, error) {
-		return readDeployedOverrides(ctx, p, p.lookup, func(name string) (*state.Record, error) { return p.records[name], nil })
+		return readDeployedOverrides(ctx, p, p.lookup, func(name string) (*state.Record, error) {
+			return p.records[name], nil
+		})
 	})
 	if c.From != "" {
 		c.Source, err = readSourceImages(ctx, p, c.From)
@@ -90,7 +92,9 @@ func readSourceImages(ctx context.Context, p *Prepared, environment string) (map
 
 // readDeployedOverrides also reads the manifests that aren't selected, since they may share objects with the others.
 // The run doesn't write them, so an error only makes their overrides unknown.
-func readDeployedOverrides(ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error)) (map[string]images.Overrides, error) {
+func readDeployedOverrides(
+	ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error),
+) (map[string]images.Overrides, error) {
 	names := slices.Sorted(maps.Keys(p.records))
 	found := make([]images.Overrides, len(names))
 	failed := forEachHistory(names, func(i int) error {
@@ -173,13 +177,15 @@ func (d deployedImages) describe(r build.Result, typed override.Images) (notes [
 		case slices.Contains(r.Overrides, item):
 			notes = append(notes, fmt.Sprintf("image %s is from %s", item.FormatImage(), toImageSource(i)))
 		default:
-			notes = append(notes, fmt.Sprintf("image %s of %s is dropped, because the files no longer use it", item.FormatImage(), toImageSource(i)))
+			notes = append(notes, fmt.Sprintf("image %s of %s is dropped, because the files no longer use it",
+				item.FormatImage(), toImageSource(i)))
 		}
 	}
 	for _, name := range images.ListFromFiles(r) {
 		ended := d.choice.Own[r.Manifest].ByName[name]
 		if ended.Revision > 0 {
-			notes = append(notes, fmt.Sprintf("image %s is from the files, because revision %d has no override for it", name, ended.Revision))
+			notes = append(notes, fmt.Sprintf("image %s is from the files, because revision %d has no override for it",
+				name, ended.Revision))
 		}
 	}
 	return notes

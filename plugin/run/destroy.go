@@ -90,7 +90,8 @@ func checkMayDestroy(loader *input.Loader, l *input.Loaded) error {
 	}
 	allowed, err := strconv.ParseBool(loader.Getenv(DestroyVariable))
 	if err != nil || !allowed {
-		return host.Refuse("nothing was deleted: set %s=true to destroy the objects of %s", DestroyVariable, l.File.Path)
+		return host.Refuse("nothing was deleted: set %s=true to destroy the objects of %s",
+			DestroyVariable, l.File.Path)
 	}
 	return nil
 }
@@ -108,7 +109,9 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, cov
 	if err := findTargetsToDestroy(ctx, p, names); err != nil {
 		return err
 	}
-	hasOthers := slices.ContainsFunc(names, func(name string) bool { return p.targets[name].IsInstallation && p.targets[name].HasOthers })
+	hasOthers := slices.ContainsFunc(names, func(name string) bool {
+		return p.targets[name].IsInstallation && p.targets[name].HasOthers
+	})
 	for _, name := range slices.Backward(names) {
 		rec := p.records[name]
 		if err := cmp.Or(p.loaded.CheckProject(rec), p.lookup.RefuseIfElsewhere(ctx, rec, "")); err != nil {
@@ -177,5 +180,6 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 		r.noteOutliving(r.planned.Plan.Leftover)
 		return nil
 	}
-	return host.Refuse("some objects could not be deleted and remain in the records of %s: see above", strings.Join(left, ", "))
+	return host.Refuse("some objects could not be deleted and remain in the records of %s: see above",
+		strings.Join(left, ", "))
 }

@@ -39,7 +39,12 @@ func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, 
 		return nil, explainUnknownHooks(err)
 	}
 	installed := installedRevisions{}
-	options := input.BuildOptions{Client: p.client, Namespaces: map[string]string{}, Images: map[string]override.Images{}, History: p.releases().History}
+	options := input.BuildOptions{
+		Client:     p.client,
+		Namespaces: map[string]string{},
+		Images:     map[string]override.Images{},
+		History:    p.releases().History,
+	}
 	for _, m := range charts.Manifests {
 		var err error
 		installed[m.Name], err = readInstalledRevisions(ctx, p, p.records[m.Name])
@@ -128,9 +133,11 @@ func checkDeletionHooks(p *Planned, installed installedRevisions) error {
 		}
 		_, err := p.hashKey()
 		if isFailedRequest(err) { // a changed value would pass by its name
-			return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again", r.Manifest, err)
+			return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
+				r.Manifest, err)
 		}
-		text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s", r.Manifest, wording.List(changed, maxRefusals))
+		text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s",
+			r.Manifest, wording.List(changed, maxRefusals))
 		listUnmatched := func(revision history.Revision) []string {
 			return listUnmatchedOverrides(revision.Overrides, p.loaded.Overrides.Items(), p.hasher.Key)
 		}
@@ -155,7 +162,8 @@ func listUnmatchedOverrides(recorded []history.Override, given []override.Item, 
 			}
 			isFile := item.Flag == override.FlagValues && o.Flag == override.FlagValues // its path may change
 			wanted.Value = item.Value
-			return (isFile || normalizeOverride(item.String()) == normalizeOverride(wanted.String())) && wanted.Hash(key) == o.Hash
+			return (isFile || normalizeOverride(item.String()) == normalizeOverride(wanted.String())) &&
+				wanted.Hash(key) == o.Hash
 		}
 		if o.Flag != override.FlagImage && !slices.ContainsFunc(given, matches) {
 			names = append(names, wanted.String())

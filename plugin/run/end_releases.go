@@ -51,7 +51,9 @@ func (r *Run) hasEndedReleases(m plan.Manifest, session *state.Session) bool {
 		return false
 	}
 	return !slices.ContainsFunc(session.Entries(), func(e state.Entry) bool {
-		isInUse := slices.ContainsFunc(p.Leftover, func(l plan.Leftover) bool { return l.InUse && l.Ref() == e.Key.Ref() })
+		isInUse := slices.ContainsFunc(p.Leftover, func(l plan.Leftover) bool {
+			return l.InUse && l.Ref() == e.Key.Ref()
+		})
 		return !isInUse && !prune.IsProtected(e.Key.Ref())
 	})
 }
@@ -72,7 +74,8 @@ func (r *Run) keepsPreview(manifest string, leftover []plan.Leftover) bool {
 	t := r.planned.targets[manifest]
 	file := r.planned.loaded.File
 	mayBePreview := t.Qualifier != "" && !t.IsInstallation && (file.IsPreview(t.Qualifier) || !file.DescribesProject)
-	return mayBePreview && slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
+	return mayBePreview &&
+		slices.ContainsFunc(listOutliving(leftover, manifest), func(ref object.Ref) bool { return ref.Kind == kinds.Namespace.Kind })
 }
 
 // forgetOutliving empties a record that only has objects that outlive its releases. It reports whether the record
@@ -102,6 +105,7 @@ func (r *Run) noteOutliving(leftover []plan.Leftover) {
 		if r.keepsPreview(m.Name, leftover) {
 			advice = "The record stays for the Namespace, until you run destroy with --prune-protected"
 		}
-		r.result.AddNote("manifest %s leaves these objects in the cluster: %s. %s", m.Name, wording.List(refs, maxRefusals), advice)
+		r.result.AddNote("manifest %s leaves these objects in the cluster: %s. %s",
+			m.Name, wording.List(refs, maxRefusals), advice)
 	}
 }

@@ -24,7 +24,8 @@ func (p *Prepared) announceStrays(current *plan.Plan, prunes bool) {
 		}
 		former, _, continues := rec.FormerEnvironment()
 		if continues {
-			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s", rec.Qualifier, records.DescribeStray(former))
+			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s",
+				rec.Qualifier, records.DescribeStray(former))
 			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", m.Name, current.Manifests[i].Repair))
 		}
 		if continues || prunes || !rec.Exists {
@@ -61,9 +62,11 @@ func confinePreviewHooks(ctx context.Context, p *Planned) error {
 			return err
 		}
 		if len(live) > 0 && !strings.Contains(ref.Name, p.loaded.File.Environment.Name) {
-			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s", ref, environment, planner.PreviewAdvice)
+			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
+				ref, environment, planner.PreviewAdvice)
 		}
-		p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf("%s: the preview runs this hook in the namespace of environment %s", ref, environment))
+		p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf("%s: the preview runs this hook in the namespace of environment %s",
+			ref, environment))
 	}
 	return nil
 }

@@ -20,7 +20,9 @@ import (
 
 // withoutExisting returns the results without IfMissing objects that others have created.
 // Objects in the record of the manifest stay, and so do those that have outlived an earlier installation.
-func withoutExisting(ctx context.Context, client *cluster.Client, results []build.Result, records map[string]*state.Record) ([]build.Result, error) {
+func withoutExisting(
+	ctx context.Context, client *cluster.Client, results []build.Result, records map[string]*state.Record,
+) ([]build.Result, error) {
 	for i := range results {
 		r := &results[i]
 		var kept []object.Object

@@ -60,5 +60,8 @@ func (r *Run) explainStop(ctx context.Context, err error) error {
 	if !isStopped || len(r.outcome.Unsaved) > 0 {
 		return err
 	}
-	return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("%w while waiting for readiness\nthis run has undone nothing and deleted nothing more", stopped)}
+	return &host.Error{
+		Ending: host.Interrupted,
+		Err:    fmt.Errorf("%w while waiting for readiness\nthis run has undone nothing and deleted nothing more", stopped),
+	}
 }

@@ -35,7 +35,8 @@ func (r *Run) findInterrupted(ctx context.Context) {
 		}
 		found, err := r.planned.findUndeployed(ctx, m, r.histories[m.Name])
 		if err != nil && ctx.Err() == nil {
-			r.result.AddWarning("manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v", m.Name, err)
+			r.result.AddWarning("manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v",
+				m.Name, err)
 		}
 		if found != nil {
 			r.interrupted[m.Name] = found
@@ -44,7 +45,9 @@ func (r *Run) findInterrupted(ctx context.Context) {
 }
 
 // findUndeployed returns the interrupted runs before the current revision, unless their result is complete and ready.
-func (p *Planned) findUndeployed(ctx context.Context, m plan.Manifest, w *history.Writer) (*rollback.Interrupted, error) {
+func (p *Planned) findUndeployed(
+	ctx context.Context, m plan.Manifest, w *history.Writer,
+) (*rollback.Interrupted, error) {
 	if w == nil {
 		return nil, errors.New("the history is unavailable")
 	}
@@ -80,7 +83,13 @@ func (p *Planned) isDeployed(ctx context.Context, m plan.Manifest, earlier *roll
 	if !isComplete {
 		return false, nil
 	}
-	input := planner.Input{Manifest: m.Name, Record: m.Record, Objects: wanted.Objects, Hidden: wanted.MaskRules(), DefaultNamespace: m.DefaultNamespace}
+	input := planner.Input{
+		Manifest:         m.Name,
+		Record:           m.Record,
+		Objects:          wanted.Objects,
+		Hidden:           wanted.MaskRules(),
+		DefaultNamespace: m.DefaultNamespace,
+	}
 	again, err := p.newComparer().Plan(ctx, []planner.Input{input})
 	if err != nil {
 		return false, err

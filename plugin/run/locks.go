@@ -63,7 +63,10 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 			held[m.Name] = s
 		}
 		if held[m.Name].Record().Revision() != m.Record.Revision() {
-			return &records.ChangedError{Manifest: m.Name, IsExpected: isExpectedChange(m.Record, held[m.Name].Record())}
+			return &records.ChangedError{
+				Manifest:   m.Name,
+				IsExpected: isExpectedChange(m.Record, held[m.Name].Record()),
+			}
 		}
 	}
 	return r.checkStillNew(ctx, manifests)
@@ -91,7 +94,11 @@ func (r *Run) manifestsToLock() []plan.Manifest {
 	written := r.findWrittenManifests()
 	out := slices.Clone(r.planned.Plan.Manifests)
 	out = slices.DeleteFunc(out, func(m plan.Manifest) bool {
-		return !written[m.Name] && m.Repair == "" && !r.removesRecord(m) && !r.continuesInterrupted(m) && !r.queuesBehindRun(m)
+		return !written[m.Name] &&
+			m.Repair == "" &&
+			!r.removesRecord(m) &&
+			!r.continuesInterrupted(m) &&
+			!r.queuesBehindRun(m)
 	})
 	slices.SortFunc(out, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
 	return out
@@ -116,7 +123,9 @@ func (r *Run) findWrittenManifests() map[string]bool {
 // isExpectedChange reports whether a record only has a new revision because of another environment, or
 // because this run has finished its move.
 func isExpectedChange(planned, now *state.Record) bool {
-	return planned.OldCopy != nil || (len(now.Neighbours()) > 0 && now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision)
+	return planned.OldCopy != nil ||
+		(len(now.Neighbours()) > 0 &&
+			now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision)
 }
 
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the

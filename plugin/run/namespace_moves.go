@@ -25,9 +25,11 @@ import (
 func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record, current string) {
 	switch {
 	case t.IsInstallation && t.HasOthers && !rec.Exists:
-		remarks.AddNote("%s is a new installation of manifest %s, in namespace %s. The other installations stay. To move one, use --change-namespace", t.Name, t.Manifest, t.Namespace)
+		remarks.AddNote("%s is a new installation of manifest %s, in namespace %s. The other installations stay. To move one, use --change-namespace",
+			t.Name, t.Manifest, t.Namespace)
 	case t.FormerNamespace != "":
-		remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s", t.Manifest, t.FormerNamespace, t.Namespace)
+		remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s",
+			t.Manifest, t.FormerNamespace, t.Namespace)
 	case t.Namespace != current && t.Name == t.Manifest:
 		remarks.AddWarning("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 			t.Manifest, t.Namespace, current)
@@ -162,7 +164,9 @@ func (p *Planned) namespaceToRecord(m plan.Manifest) string {
 		return chooseRemainingNamespace(m)
 	}
 	from := p.targets[m.Name].FormerNamespace
-	left := slices.ContainsFunc(p.Plan.Leftover, func(l plan.Leftover) bool { return l.Manifest == m.Name && l.Namespace == from })
+	left := slices.ContainsFunc(p.Plan.Leftover, func(l plan.Leftover) bool {
+		return l.Manifest == m.Name && l.Namespace == from
+	})
 	if from != "" && from != m.DefaultNamespace && (left || p.Plan.Partial(m.Name)) {
 		return ""
 	}
@@ -170,7 +174,9 @@ func (p *Planned) namespaceToRecord(m plan.Manifest) string {
 }
 
 func chooseRemainingNamespace(m plan.Manifest) string {
-	rest := slices.DeleteFunc(m.Record.Namespaces(), func(namespace string) bool { return namespace == m.OnlyNamespace })
+	rest := slices.DeleteFunc(m.Record.Namespaces(), func(namespace string) bool {
+		return namespace == m.OnlyNamespace
+	})
 	if len(rest) == 1 {
 		return rest[0]
 	}
@@ -190,14 +196,17 @@ func warnAboutIgnoredNamespace(inputs []planner.Input, all targets) []string {
 	if len(used) == 0 || used.Has(typed) {
 		return nil
 	}
-	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s", typed, wording.List(sets.List(used), maxRefusals))}
+	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s",
+		typed, wording.List(sets.List(used), maxRefusals))}
 }
 
 // renameMovedInstallations names each further installation after the namespace that it has moved to.
 func (r *Run) renameMovedInstallations(ctx context.Context) error {
 	for _, m := range r.planned.Plan.Manifests {
 		t := r.planned.targets[m.Name]
-		hasMoved := t.IsFurtherInstallation() && t.Qualifier == t.FormerNamespace && r.planned.namespaceToRecord(m) == t.Namespace
+		hasMoved := t.IsFurtherInstallation() &&
+			t.Qualifier == t.FormerNamespace &&
+			r.planned.namespaceToRecord(m) == t.Namespace
 		isInNamespace := func(at state.Address) bool { return at.Qualifier == t.Namespace }
 		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, isInNamespace) {
 			continue

@@ -30,7 +30,9 @@ func (r *Run) findNextCommands(ctx context.Context, runErr error) (next NextComm
 	}
 	next.Logs = r.inspectCommand("logs", func(o apply.ObjectResult) bool { return o.HasLog })
 	if next.Logs == "" {
-		next.Status = r.inspectCommand("status", func(o apply.ObjectResult) bool { return o.Unready || (o.Outcome == apply.OutcomeFailed && o.Written) })
+		next.Status = r.inspectCommand("status", func(o apply.ObjectResult) bool {
+			return o.Unready || (o.Outcome == apply.OutcomeFailed && o.Written)
+		})
 	}
 	return next
 }

@@ -49,7 +49,8 @@ func (r *Run) findObstacle() error {
 // areAllWritesHeld reports whether known failures leave nothing of a plan's writes.
 func (p *Planned) areAllWritesHeld() bool {
 	holds := p.releases().FindHolds(p.Plan)
-	return len(holds) > 0 && !slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op.Writes() && holds[o].By == nil })
+	return len(holds) > 0 &&
+		!slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op.Writes() && holds[o].By == nil })
 }
 
 // isStoppedByHolds reports whether the run can't leave its held deletions to the next one. Either it must be
@@ -101,14 +102,20 @@ func refusalError(p *plan.Plan) error {
 		return nil
 	}
 	join := func(lines []string) string { return strings.Join(wording.Shorten(lines, maxRefusals), "\n  ") }
-	return host.Refuse("refused: %d of %s\n  %w", len(full), wording.Count(len(p.Objects), "object"), &host.RepeatError{Err: errors.New(join(full)), Brief: join(brief)})
+	return host.Refuse("refused: %d of %s\n  %w", len(full), wording.Count(len(p.Objects), "object"), &host.RepeatError{
+		Err:   errors.New(join(full)),
+		Brief: join(brief),
+	})
 }
 
 // SeeAbove replaces a reason that the plan has shown.
 const SeeAbove = "see the diff above"
 
 func joinFailures(failures []error) error {
-	return &host.RepeatError{Err: errors.Join(failures...), Brief: fmt.Sprintf("%s can't be applied: %s", wording.Count(len(failures), "object"), SeeAbove)}
+	return &host.RepeatError{
+		Err:   errors.Join(failures...),
+		Brief: fmt.Sprintf("%s can't be applied: %s", wording.Count(len(failures), "object"), SeeAbove),
+	}
 }
 
 // unwritableError returns an error with all objects that the cluster would refuse in any case, or nil. The

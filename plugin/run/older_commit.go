@@ -34,7 +34,8 @@ func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
 			known[deployed] = p.describeOlderHead(ctx, deployed)
 		}
 		if known[deployed] != "" {
-			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf("manifest %s: %s. Applying the files undoes the newer changes", m.Name, known[deployed]))
+			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf("manifest %s: %s. Applying the files undoes the newer changes",
+				m.Name, known[deployed]))
 		}
 	}
 }
@@ -82,5 +83,6 @@ func (p *Prepared) describeOlderHead(ctx context.Context, deployed git.Commit) s
 	if !isOlder {
 		return ""
 	}
-	return fmt.Sprintf("commit %.*s of the files is older than the deployed commit %.*s", shortCommitDigits, head.Hash, shortCommitDigits, deployed.Hash)
+	return fmt.Sprintf("commit %.*s of the files is older than the deployed commit %.*s",
+		shortCommitDigits, head.Hash, shortCommitDigits, deployed.Hash)
 }

@@ -28,9 +28,15 @@ func judgeOutcome(result apply.Result) error {
 		return host.Refuse("%s", listObjects(result, apply.OutcomeRefused, apply.OutcomeSkipped))
 	case apply.VerdictInterrupted:
 		if len(result.Left) == 0 {
-			return &host.Error{Ending: host.Interrupted, Err: errors.New("interrupted while waiting; run the same command again to continue")}
+			return &host.Error{
+				Ending: host.Interrupted,
+				Err:    errors.New("interrupted while waiting; run the same command again to continue"),
+			}
 		}
-		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("interrupted: %s not started; run the same command again to continue", left)}
+		return &host.Error{
+			Ending: host.Interrupted,
+			Err:    fmt.Errorf("interrupted: %s not started; run the same command again to continue", left),
+		}
 	case apply.VerdictFailed:
 	}
 	var all []error
@@ -57,7 +63,8 @@ func listObjects(result apply.Result, outcomes ...apply.Outcome) string {
 			}
 		}
 		if len(refs) > 0 {
-			return fmt.Sprintf("%d of %s %s: %s%s", len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals), describeSkippedDeletions(result))
+			return fmt.Sprintf("%d of %s %s: %s%s",
+				len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals), describeSkippedDeletions(result))
 		}
 	}
 	return "the run has reached its time limit"
@@ -86,7 +93,8 @@ func explainUnsaved(result apply.Result, err error) error {
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", wording.Count(len(result.Left), "object")))
 	}
-	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s", strings.Join(result.Unsaved, ", "), adviseOnUnsavedRecord(err)))
+	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s",
+		strings.Join(result.Unsaved, ", "), adviseOnUnsavedRecord(err)))
 }
 
 // adviseOnUnsavedRecord describes the state of a record that couldn't be saved, and what to do.

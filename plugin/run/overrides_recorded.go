@@ -26,7 +26,9 @@ const (
 // listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
 func (p *Prepared) listOverrides(manifest string) []override.Item {
 	return slices.DeleteFunc(append(p.images.listItems(manifest), p.loaded.Overrides.Items()...), func(item override.Item) bool {
-		return !slices.ContainsFunc(p.results, func(r build.Result) bool { return r.Manifest == manifest && slices.Contains(r.Overrides, item) })
+		return !slices.ContainsFunc(p.results, func(r build.Result) bool {
+			return r.Manifest == manifest && slices.Contains(r.Overrides, item)
+		})
 	})
 }
 
@@ -70,7 +72,9 @@ func (p *Planned) warnAboutMissingOverrides() {
 		if m.Record == nil {
 			continue
 		}
-		hasChanges := m.Repair != "" || slices.ContainsFunc(p.Plan.Objects, differs) || slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
+		hasChanges := m.Repair != "" ||
+			slices.ContainsFunc(p.Plan.Objects, differs) ||
+			slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
 		if !hasChanges {
 			continue
 		}
@@ -102,7 +106,9 @@ func isImageOverride(name string) bool { return override.ParseName(name).Flag ==
 // findMissingOverrides returns the names in last that aren't given.
 func findMissingOverrides(last, given []string) []string {
 	return slice.Filter(last, func(name string) bool {
-		return !slices.ContainsFunc(given, func(other string) bool { return normalizeOverride(other) == normalizeOverride(name) })
+		return !slices.ContainsFunc(given, func(other string) bool {
+			return normalizeOverride(other) == normalizeOverride(name)
+		})
 	})
 }
 

@@ -43,11 +43,20 @@ func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]pl
 			return nil, fmt.Errorf("find the claims of %s: %w", e.Key.Ref(), err)
 		}
 		for _, claim := range claims {
-			key := state.Key{Manifest: rec.Manifest, Version: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.GetNamespace(), Name: claim.GetName()}
+			key := state.Key{
+				Manifest:  rec.Manifest,
+				Version:   "v1",
+				Kind:      "PersistentVolumeClaim",
+				Namespace: claim.GetNamespace(),
+				Name:      claim.GetName(),
+			}
 			mark, owned := claim.GetAnnotations()[rules.KappOwnedForDeletion]
 			_, recorded := rec.Find(key.Ref())
 			if owned && !recorded {
-				all = append(all, planner.Former{Entry: state.Entry{Key: key, UID: string(claim.GetUID())}, Marks: map[string]string{rules.KappOwnedForDeletion: mark}})
+				all = append(all, planner.Former{
+					Entry: state.Entry{Key: key, UID: string(claim.GetUID())},
+					Marks: map[string]string{rules.KappOwnedForDeletion: mark},
+				})
 				p.claimOwners[key.Ref()] = e.Key.Ref()
 			}
 		}
@@ -56,7 +65,9 @@ func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]pl
 }
 
 // listClaims lists the claims that a StatefulSet has created from templates with the annotation.
-func (p *Prepared) listClaims(ctx context.Context, set *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+func (p *Prepared) listClaims(
+	ctx context.Context, set *unstructured.Unstructured,
+) ([]*unstructured.Unstructured, error) {
 	var names []string
 	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
 	for _, item := range templates {
@@ -73,9 +84,15 @@ func (p *Prepared) listClaims(ctx context.Context, set *unstructured.Unstructure
 	if err != nil {
 		return nil, err
 	}
-	all, err := p.client.List(ctx, m, cluster.ListOptions{Namespace: set.GetNamespace(), LabelSelector: selector.String(), MetadataOnly: true})
+	all, err := p.client.List(ctx, m, cluster.ListOptions{
+		Namespace:     set.GetNamespace(),
+		LabelSelector: selector.String(),
+		MetadataOnly:  true,
+	})
 	made := regexp.MustCompile(`^(` + strings.Join(names, "|") + `)-\d+$`)
-	return slices.DeleteFunc(all, func(u *unstructured.Unstructured) bool { return !made.MatchString(u.GetName()) }), err
+	return slices.DeleteFunc(all, func(u *unstructured.Unstructured) bool {
+		return !made.MatchString(u.GetName())
+	}), err
 }
 
 // dropKeptClaims removes the claims whose StatefulSet the plan doesn't delete from the inputs. It
@@ -84,7 +101,9 @@ func (p *Prepared) dropKeptClaims(planned *plan.Plan) (dropped bool) {
 	for i := range p.inputs {
 		p.inputs[i].Former = slices.DeleteFunc(p.inputs[i].Former, func(f planner.Former) bool {
 			owner := p.claimOwners[f.Entry.Key.Ref()]
-			kept := !slices.ContainsFunc(planned.Objects, func(o *plan.Object) bool { return o.Ref == owner && o.Op == plan.OpDelete })
+			kept := !slices.ContainsFunc(planned.Objects, func(o *plan.Object) bool {
+				return o.Ref == owner && o.Op == plan.OpDelete
+			})
 			dropped = dropped || kept
 			return kept
 		})

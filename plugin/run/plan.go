@@ -107,7 +107,9 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 	})
 	charts.UpdateDeletionHooks(current)
 	order.CheckStages(current, orderStages(p.loaded, charts.ToHook(current)))
-	p.takeovers = slices.DeleteFunc(append(p.takeovers, takeovers...), func(t releases.Takeover) bool { return current.Partial(t.Manifest) })
+	p.takeovers = slices.DeleteFunc(append(p.takeovers, takeovers...), func(t releases.Takeover) bool {
+		return current.Partial(t.Manifest)
+	})
 	releases.AnnounceTakeovers(current, p.takeovers, policy.Prune)
 	charts.AnnounceHolds(current)
 	current.Hide(p.liveSecrets)
@@ -130,10 +132,18 @@ func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, e
 }
 
 // compare runs the planner with the local cache of unchanged objects.
-func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims) (*planner.Result, error) {
+func (p *Prepared) compare(
+	ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims,
+) (*planner.Result, error) {
 	settings := planner.Planner{
-		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.loader.Version, ClusterFingerprint: p.clusterFingerprint(),
-		Claims: claims, Settings: p.settings, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
+		Cluster:               p.client,
+		Policy:                policy,
+		Hasher:                p.hasher,
+		ToolVersion:           p.loader.Version,
+		ClusterFingerprint:    p.clusterFingerprint(),
+		Claims:                claims,
+		Settings:              p.settings,
+		CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
 		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) (map[*plan.Object]plan.Hold, error) {
 			return effects.Finder{Cluster: p.client, Pods: live}.FindHeldBack(ctx, current)
 		},
@@ -142,7 +152,9 @@ func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy p
 		settings.PreviewClaims = p.loader.NewClaimsPreview(p.loaded.Defaults())
 	}
 	if p.restoration != nil {
-		settings.CheckNeededSecrets = p.restoration.CheckNeededSecrets(func(ref object.Ref) rollback.Live { return p.readSecret(ctx, ref) })
+		settings.CheckNeededSecrets = p.restoration.CheckNeededSecrets(func(ref object.Ref) rollback.Live {
+			return p.readSecret(ctx, ref)
+		})
 	}
 	cache := p.openCache(settings.ClusterFingerprint, policy.Refresh)
 	if cache != nil {

@@ -83,7 +83,9 @@ type Prepared struct {
 
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It
 // writes nothing. started is the time for renewals.
-func prepare(ctx context.Context, loader *input.Loader, o Options, started time.Time, willPlan bool) (*Prepared, error) {
+func prepare(
+	ctx context.Context, loader *input.Loader, o Options, started time.Time, willPlan bool,
+) (*Prepared, error) {
 	l, err := loader.Load(o.Source)
 	if err != nil {
 		return nil, err
@@ -170,8 +172,16 @@ func (p *Prepared) placeRecords(ctx context.Context) (err error) {
 // releases returns the releases of the run's charts.
 func (p *Prepared) releases() releases.Set {
 	return releases.Set{
-		Client: p.client, Results: p.results, Records: p.records, Selected: p.loaded.Selected, RecordOnly: p.recordOnly,
-		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Remarks: &p.remarks, Hide: p.hideLiveSecrets,
+		Client:     p.client,
+		Results:    p.results,
+		Records:    p.records,
+		Selected:   p.loaded.Selected,
+		RecordOnly: p.recordOnly,
+		Saved:      p.saved,
+		Listed:     p.helmReleases,
+		HashKey:    p.hasher.Key,
+		Remarks:    &p.remarks,
+		Hide:       p.hideLiveSecrets,
 	}
 }
 
@@ -223,7 +233,12 @@ func (p *Prepared) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	options := input.BuildOptions{Client: p.client, Namespaces: p.targets.listNamespaces(), History: p.releases().History, Images: deployed}
+	options := input.BuildOptions{
+		Client:     p.client,
+		Namespaces: p.targets.listNamespaces(),
+		History:    p.releases().History,
+		Images:     deployed,
+	}
 	built, err := p.loader.Build(ctx, p.loaded, options)
 	if err != nil {
 		return err

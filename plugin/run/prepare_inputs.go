@@ -31,10 +31,17 @@ func (p *Prepared) makeInputs(ctx context.Context, started time.Time) error {
 		}
 		declared, _ := p.loaded.File.FindManifest(r.Manifest)
 		p.addInput(planner.Input{
-			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
-			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
-			Authoritative: r.AlwaysSync, Project: p.loaded.Project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
-			Releases: p.releases().Keys(r), WaitTimeout: declared.Timeout,
+			Manifest:         r.Manifest,
+			Objects:          r.Objects,
+			Record:           p.records[r.Manifest],
+			DefaultNamespace: r.DefaultNamespace,
+			Unselected:       !p.loaded.Selected[r.Manifest],
+			Authoritative:    r.AlwaysSync,
+			Project:          p.loaded.Project(),
+			Refused:          duplicateObjects(r),
+			Hooks:            p.releases().HookRefs(r),
+			Releases:         p.releases().Keys(r),
+			WaitTimeout:      declared.Timeout,
 		})
 	}
 	p.dropUndeclared(ctx)
@@ -77,7 +84,8 @@ func (p *Prepared) awaitHashKey(ctx context.Context) ([]byte, error) {
 		return p.store.HashKey(ctx, false)
 	}
 	key, err := p.hashKey()
-	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) && slices.ContainsFunc(slices.Collect(maps.Values(p.records)), hasKeyedHashes)
+	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) &&
+		slices.ContainsFunc(slices.Collect(maps.Values(p.records)), hasKeyedHashes)
 	if lacksNeededKey {
 		return p.store.HashKey(ctx, false)
 	}
@@ -85,7 +93,9 @@ func (p *Prepared) awaitHashKey(ctx context.Context) ([]byte, error) {
 }
 
 func hasKeyedHashes(rec *state.Record) bool {
-	hasHooks := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool { return r.Hooks != nil && len(r.Hooks.Hashes) > 0 })
+	hasHooks := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool {
+		return r.Hooks != nil && len(r.Hooks.Hashes) > 0
+	})
 	return hasHooks || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
 }
 

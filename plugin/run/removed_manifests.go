@@ -102,7 +102,8 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	name := m.record.Manifest
 	program := p.loader.Program
 	cluster := p.store.ClusterFlags
-	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
+	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s",
+		name, p.loaded.File.Path, wording.Count(m.objects, "object"))
 	rec := p.records[m.heir]
 	if rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",
@@ -119,9 +120,11 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	}
 	advice := "To delete them"
 	if m.inherited > 0 { // destroy only keeps the objects that another record already lists
-		advice = fmt.Sprintf("Manifest %s builds %d of them, so apply it first. To delete the others", m.heir, m.inherited)
+		advice = fmt.Sprintf("Manifest %s builds %d of them, so apply it first. To delete the others",
+			m.heir, m.inherited)
 	}
-	return fmt.Sprintf("%s. %s, run: %s=true %s destroy --manifest %s%s%s", text, advice, DestroyVariable, program, name, flags, cluster)
+	return fmt.Sprintf("%s. %s, run: %s=true %s destroy --manifest %s%s%s",
+		text, advice, DestroyVariable, program, name, flags, cluster)
 }
 
 // describeReleaseRenames warns if a new manifest would install a release in place of one that was named
@@ -135,7 +138,8 @@ func (p *Prepared) describeReleaseRenames(m removedManifest) []string {
 	for _, r := range p.results {
 		isNew := p.records[r.Manifest].Manifest == old || !p.records[r.Manifest].Exists
 		if isNew && slices.ContainsFunc(r.Releases, func(release build.Release) bool { return release.Name == r.Manifest }) {
-			out = append(out, fmt.Sprintf("manifest %s installs a new release %[1]s. If it is the new name of manifest %s, keep that release with helm.release: %[2]s", r.Manifest, old))
+			out = append(out, fmt.Sprintf("manifest %s installs a new release %[1]s. If it is the new name of manifest %s, keep that release with helm.release: %[2]s",
+				r.Manifest, old))
 		}
 	}
 	return out

@@ -16,7 +16,8 @@ func refuseReserved(home state.Home, results []build.Result) error {
 	for _, r := range results {
 		for _, o := range r.Objects {
 			if isReserved(home, o.Ref()) {
-				found = append(found, fmt.Errorf("%s: the name of %s is reserved for this tool's records: choose another name or namespace", o.Origin, o.Ref()))
+				found = append(found, fmt.Errorf("%s: the name of %s is reserved for this tool's records: choose another name or namespace",
+					o.Origin, o.Ref()))
 			}
 		}
 	}
@@ -24,7 +25,8 @@ func refuseReserved(home state.Home, results []build.Result) error {
 }
 
 func isReserved(home state.Home, ref object.Ref) bool {
-	return state.IsSecretHistory(ref) || ((ref.Namespace == state.Namespace || ref.Namespace == home.String()) && state.IsReserved(ref))
+	return state.IsSecretHistory(ref) ||
+		((ref.Namespace == state.Namespace || ref.Namespace == home.String()) && state.IsReserved(ref))
 }
 
 // duplicateObjects returns the refused objects with the reason. An earlier manifest has the same object

@@ -53,5 +53,11 @@ func (p *Planned) newComparer() planner.Planner {
 	policy.RecreateRuns = used.RecreateRuns
 	policy.RemoveAdded = used.RemoveAdded
 	policy.IsPreview = used.IsPreview
-	return planner.Planner{Cluster: used.Cluster, Policy: policy, Hasher: used.Hasher, ToolVersion: used.ToolVersion, Settings: used.Settings}
+	return planner.Planner{
+		Cluster:     used.Cluster,
+		Policy:      policy,
+		Hasher:      used.Hasher,
+		ToolVersion: used.ToolVersion,
+		Settings:    used.Settings,
+	}
 }

@@ -33,15 +33,24 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 	masker.Secrets = p.Plan.Secrets
 	m := p.Plan.Manifests[slices.IndexFunc(p.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == manifest })]
 	rev := history.Revision{
-		Time: r.loader.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
-		User: cmp.Or(r.origin.Username, history.LocalUser(r.loader.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
-		JobURL: r.loader.Identity.JobURL, Message: masker.Scrub(r.options.Message),
-		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
-		Overrides: r.describeOverrides(manifest),
+		Time:        r.loader.Clock.Now().UTC().Truncate(time.Second),
+		Operation:   r.options.Operation,
+		User:        cmp.Or(r.origin.Username, history.LocalUser(r.loader.Identity.User)),
+		Commit:      r.origin.Commit,
+		Uncommitted: r.origin.Uncommitted,
+		JobURL:      r.loader.Identity.JobURL,
+		Message:     masker.Scrub(r.options.Message),
+		Charts:      p.releases().DescribeCharts(manifest),
+		FilesDigest: p.filesDigest(manifest),
+		Leftover:    p.findLeftover(manifest),
+		Overrides:   r.describeOverrides(manifest),
 		Settings: history.Settings{
-			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.FieldManager,
-			Renderings: p.releases().Renderings(manifest), DeleteHooks: p.releases().HooksToRecord(p.Plan, manifest),
-			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.RecreateRuns,
+			DefaultNamespace: p.namespaceToRecord(m),
+			FieldManager:     p.result.Planner.FieldManager,
+			Renderings:       p.releases().Renderings(manifest),
+			DeleteHooks:      p.releases().HooksToRecord(p.Plan, manifest),
+			Rules:            p.encodeOwnRules(),
+			RecreateRuns:     p.result.Planner.RecreateRuns,
 		},
 	}
 	to := r.destination
@@ -100,7 +109,9 @@ func judgeRevision(recorded string, hasSucceeded, isInterrupted bool) history.Re
 }
 
 // summarizeWrites counts the written objects of a manifest, and lists the drift that they overwrite.
-func (p *Planned) summarizeWrites(manifest string, isWritten func(*plan.Object) bool) (c history.Counts, drift []history.Drift) {
+func (p *Planned) summarizeWrites(
+	manifest string, isWritten func(*plan.Object) bool,
+) (c history.Counts, drift []history.Drift) {
 	for _, o := range p.Plan.Objects {
 		switch {
 		case o.Manifest != manifest || !isWritten(o):
@@ -159,7 +170,9 @@ func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
 
 // findObjects returns the objects of a manifest, including those that the user didn't select.
 func (p *Planned) findObjects(manifest string) []*plan.Object {
-	return slices.DeleteFunc(slices.Concat(p.Plan.Objects, p.Plan.Omitted), func(o *plan.Object) bool { return o.Manifest != manifest })
+	return slices.DeleteFunc(slices.Concat(p.Plan.Objects, p.Plan.Omitted), func(o *plan.Object) bool {
+		return o.Manifest != manifest
+	})
 }
 
 func (p *Planned) findDesired(manifest string) (desired []object.Object) {
@@ -235,7 +248,9 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 		}
 		entries[e.Key] = e
 	}
-	return slices.SortedFunc(maps.Values(entries), func(a, b state.Entry) int { return object.CompareRefs(a.Key.Ref(), b.Key.Ref()) })
+	return slices.SortedFunc(maps.Values(entries), func(a, b state.Entry) int {
+		return object.CompareRefs(a.Key.Ref(), b.Key.Ref())
+	})
 }
 
 // findNewlyHidden returns the written objects of a manifest with hidden values in places that its record
@@ -246,7 +261,8 @@ func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object
 		if o.Manifest == manifest && o.Op.Writes() && !o.IsRemovedFromFiles() {
 			e, _ := rec.Find(o.Ref)
 			hidden := p.hasher.Hidden(o.Desired.Body)
-			found[o.Ref] = len(hidden) > 0 && !slices.EqualFunc(mask.AnchorPaths(o.Desired.Body, hidden), mask.AnchorPaths(e.LastApplied(), e.Hidden), slices.Equal)
+			found[o.Ref] = len(hidden) > 0 &&
+				!slices.EqualFunc(mask.AnchorPaths(o.Desired.Body, hidden), mask.AnchorPaths(e.LastApplied(), e.Hidden), slices.Equal)
 		}
 	}
 	return found
@@ -254,7 +270,9 @@ func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object
 
 // findMovedIn returns the entries that other manifests have for the objects that are new to a record, and
 // a revision for them.
-func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.Record) (r history.Revision, moved []state.Entry) {
+func (p *Planned) findMovedIn(
+	ctx context.Context, manifest string, rec *state.Record,
+) (r history.Revision, moved []state.Entry) {
 	reader := p.store.NewReader()
 	for _, o := range p.Plan.Objects {
 		e, _ := rec.Find(o.Ref)
@@ -263,7 +281,9 @@ func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.R
 			continue
 		}
 		claims, err := p.result.Planner.Claims(ctx, o.Ref)
-		i := slices.IndexFunc(claims, func(c planner.Claim) bool { return c.Manifest != rec.Manifest && c.ContentHash != "" })
+		i := slices.IndexFunc(claims, func(c planner.Claim) bool {
+			return c.Manifest != rec.Manifest && c.ContentHash != ""
+		})
 		if i >= 0 {
 			e := state.Entry{Key: o.Key, ContentHash: claims[i].ContentHash} // without its body, it still isn't deleted
 			var other *state.Record

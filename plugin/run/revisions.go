@@ -62,7 +62,8 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		case err != nil && ctx.Err() == nil:
 			r.result.AddWarning("manifest %s: this run may be missing in the history: %v", name, err)
 		case w != nil && w.WasDamaged:
-			r.result.AddWarning("manifest %s: Secret %s/%s was damaged, so the history starts again", name, r.planned.store.Home, state.HistoryName(held[name].Record().Address().Name()))
+			r.result.AddWarning("manifest %s: Secret %s/%s was damaged, so the history starts again",
+				name, r.planned.store.Home, state.HistoryName(held[name].Record().Address().Name()))
 		}
 		if w != nil {
 			r.histories[name] = w
@@ -89,7 +90,11 @@ func isMissingRight(forbiddenErr error) bool {
 // beginRevision returns the writer even with an error, if it could read the history.
 func (r *Run) beginRevision(ctx context.Context, manifest string, session *state.Session) (*history.Writer, error) {
 	p := r.planned
-	w, err := history.Open(ctx, session.Client(), session, history.Options{Hasher: p.hasher, Desired: p.findDesired(manifest), MaxRevisions: r.options.MaxRevisions})
+	w, err := history.Open(ctx, session.Client(), session, history.Options{
+		Hasher:       p.hasher,
+		Desired:      p.findDesired(manifest),
+		MaxRevisions: r.options.MaxRevisions,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +149,9 @@ func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Resu
 		case hasStarted && session.Pending(false):
 			return nil
 		}
-		return r.histories[name].Finish(ctx, func(rev *history.Revision) { r.completeRevision(rev, name, held[name], result) })
+		return r.histories[name].Finish(ctx, func(rev *history.Revision) {
+			r.completeRevision(rev, name, held[name], result)
+		})
 	})
 	for i, err := range failed {
 		if err != nil {

@@ -53,7 +53,9 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Rig
 // clusters make the creator of a Namespace its administrator.
 func (r *Run) mayGrantRights(ctx context.Context) bool {
 	granting := slice.Filter(r.planned.Plan.Objects, func(o *plan.Object) bool {
-		return o.Op.Writes() && !o.IsRemovedFromFiles() && (o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
+		return o.Op.Writes() &&
+			!o.IsRemovedFromFiles() &&
+			(o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
 	})
 	i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == kinds.Namespace.Kind })
 	if i >= 0 {
@@ -68,7 +70,12 @@ func recordRights(manifests []plan.Manifest) []cluster.Right {
 	var out []cluster.Right
 	var home state.Home
 	add := func(verb, resource, name string) {
-		out = append(out, cluster.Right{Verb: verb, Resource: schema.ParseGroupResource(resource), Namespace: home.String(), Name: name})
+		out = append(out, cluster.Right{
+			Verb:      verb,
+			Resource:  schema.ParseGroupResource(resource),
+			Namespace: home.String(),
+			Name:      name,
+		})
 	}
 	for _, m := range manifests {
 		if m.Record == nil {

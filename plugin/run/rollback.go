@@ -47,7 +47,8 @@ type RollbackOptions struct {
 func PlanRollback(ctx context.Context, loader *input.Loader, o Options, back RollbackOptions) (*Run, error) {
 	names, file, err := loader.FindRecorded(o.Source)
 	if err != nil {
-		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s", err, input.DefaultFile)
+		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s",
+			err, input.DefaultFile)
 	}
 	if len(names) != 1 {
 		return nil, errors.New(`rollback needs one manifest: use "rollback NAME". "history" shows the names`)
@@ -79,7 +80,8 @@ func (r *Run) SecretsQuestion() string {
 	if len(restorable) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Revision %d has other secret values in %s. They may have been revoked since.\nRestore them too", r.destination.Number, wording.List(restorable, maxRefusals))
+	return fmt.Sprintf("Revision %d has other secret values in %s. They may have been revoked since.\nRestore them too",
+		r.destination.Number, wording.List(restorable, maxRefusals))
 }
 
 // WithSecrets plans a rollback again, and restores the secret values too.
@@ -90,7 +92,9 @@ func (r *Run) WithSecrets(ctx context.Context) (*Run, error) {
 }
 
 // planReturn plans the rollback to the given revision, or else to the newest target that isn't live.
-func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, back RollbackOptions) (chosen *Planned, err error) {
+func (r *Run) planReturn(
+	ctx context.Context, file *input.Loaded, name string, back RollbackOptions,
+) (chosen *Planned, err error) {
 	p, err := r.prepareRollback(ctx, file, name)
 	if err != nil {
 		return nil, err
@@ -140,7 +144,8 @@ func (r *Run) planReturn(ctx context.Context, file *input.Loaded, name string, b
 		p.remarks.AddWarning("revision %d is skipped, because the live objects already match it", number)
 	}
 	if chosen == nil {
-		return nil, p.suggestHistory(name, host.Refuse("its record has two installations, and no such revision was applied to namespace %s", onlyNamespace))
+		return nil, p.suggestHistory(name, host.Refuse("its record has two installations, and no such revision was applied to namespace %s",
+			onlyNamespace))
 	}
 	return chosen, nil
 }
@@ -175,7 +180,8 @@ func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name stri
 		return nil, errors.New(strings.Join(append([]string{records.DescribeMissing(rec)}, p.lookup.DescribeStrays(rec)...), "\n"))
 	}
 	if !rec.Exists {
-		return nil, fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests", p.client.Context().Context)
+		return nil, fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests",
+			p.client.Context().Context)
 	}
 	if err := file.CheckProject(rec); err != nil {
 		return nil, err
@@ -184,7 +190,8 @@ func (r *Run) prepareRollback(ctx context.Context, file *input.Loaded, name stri
 	p.warnAboutDamage(rec)
 	manager := rec.FieldManager
 	if manager != "" && manager != r.options.Plan.FieldManager {
-		p.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s", rec.Manifest, manager)
+		p.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
+			rec.Manifest, manager)
 	}
 	return p, p.readHashKeyOnly(ctx)
 }
@@ -202,7 +209,11 @@ func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
 // readDestination returns a revision with its objects, and the settings for the record after the rollback.
 func (p *Prepared) readDestination(past *history.History, number int) (destination rollback.Destination, err error) {
 	timeline := rollback.Timeline(past.Revisions)
-	destination = rollback.Destination{Record: p.records[past.Manifest], HashKey: p.hasher.Key, WasRecorded: past.HasHad}
+	destination = rollback.Destination{
+		Record:      p.records[past.Manifest],
+		HashKey:     p.hasher.Key,
+		WasRecorded: past.HasHad,
+	}
 	destination.Revision, err = past.Find(number)
 	if err != nil {
 		return destination, err
@@ -218,7 +229,13 @@ func (p *Prepared) readDestination(past *history.History, number int) (destinati
 }
 
 // planRestoration compares the objects of a revision with the cluster. It works on a copy of p.
-func (p *Prepared) planRestoration(ctx context.Context, destination rollback.Destination, current history.Revision, policy planner.Policy, keepsSecrets bool) (*Planned, error) {
+func (p *Prepared) planRestoration(
+	ctx context.Context,
+	destination rollback.Destination,
+	current history.Revision,
+	policy planner.Policy,
+	keepsSecrets bool,
+) (*Planned, error) {
 	p = new(*p)
 	destination.DeletesClaims = policy.PruneProtected
 	policy.RecreateRuns = destination.Settings.RecreateRuns
@@ -233,7 +250,10 @@ func (p *Prepared) planRestoration(ctx context.Context, destination rollback.Des
 	p.restoration = back
 	p.hasher = back.Hasher(rules.HiddenBy(p.rules))
 	p.addRecorded(destination.Record, planner.Input{
-		Objects: back.Objects, Kept: back.Kept, Refused: maps.Clone(back.Refused), Hidden: back.MaskRules(),
+		Objects:          back.Objects,
+		Kept:             back.Kept,
+		Refused:          maps.Clone(back.Refused),
+		Hidden:           back.MaskRules(),
 		DefaultNamespace: cmp.Or(destination.Settings.DefaultNamespace, destination.Record.DefaultNamespace),
 	})
 	planned, err := p.plan(ctx, policy)

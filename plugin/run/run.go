@@ -187,7 +187,10 @@ func (r *Run) Question() string {
 // are all missing.
 func (r *Run) hasWork() bool {
 	p := r.planned.Plan
-	return hasWork(p) || slices.ContainsFunc(p.Manifests, r.removesRecord) || slices.ContainsFunc(p.Manifests, r.continuesInterrupted) || r.resumesWaiting(p)
+	return hasWork(p) ||
+		slices.ContainsFunc(p.Manifests, r.removesRecord) ||
+		slices.ContainsFunc(p.Manifests, r.continuesInterrupted) ||
+		r.resumesWaiting(p)
 }
 
 // removesRecord reports whether the run deletes the record of a manifest.

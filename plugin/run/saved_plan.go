@@ -69,7 +69,9 @@ func (p *Planned) DescribeObstacle() string {
 
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
 // allows any source.
-func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource) (*saved.File, error) {
+func (p *Planned) makePlanFile(
+	ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource,
+) (*saved.File, error) {
 	key, from, err := planKey(p.loader, p.hasher, keyFrom)
 	if err != nil {
 		return nil, err
@@ -79,10 +81,17 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 		return nil, err
 	}
 	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: p.masker(false)}, saved.About{
-		Created: p.loader.Clock.Now(), ToolVersion: p.loader.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HooksToSave(p.Plan), Releases: p.releases().ToSave(),
+		Created:     p.loader.Clock.Now(),
+		ToolVersion: p.loader.Version,
+		ClusterUID:  uid,
+		Flags:       flags,
+		KeyedBy:     from,
+		Hooks:       p.releases().HooksToSave(p.Plan),
+		Releases:    p.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
-		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply", err, PlanKeyVariable, minPlanKey)
+		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply",
+			err, PlanKeyVariable, minPlanKey)
 	}
 	if err != nil {
 		return nil, err
@@ -107,7 +116,8 @@ func planKey(loader *input.Loader, hasher mask.Hasher, required *saved.KeySource
 	}
 	switch {
 	case from == saved.KeyEnvironment && len(secret) < minPlanKey:
-		return nil, from, fmt.Errorf("%s: wanted the plan's secret key of at least %d bytes, found %d", PlanKeyVariable, minPlanKey, len(secret))
+		return nil, from, fmt.Errorf("%s: wanted the plan's secret key of at least %d bytes, found %d",
+			PlanKeyVariable, minPlanKey, len(secret))
 	case from == saved.KeyEnvironment:
 		return saved.NewKey([]byte(secret)), from, nil
 	case from == saved.KeyCluster && len(hasher.Key) == 0:
@@ -148,7 +158,8 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 }
 
 func (s *SavedPlan) outdatedError(changes []string) error {
-	return host.Refuse("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s", s.Path, strings.Join(changes, "\n  "))
+	return host.Refuse("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s",
+		s.Path, strings.Join(changes, "\n  "))
 }
 
 // digest returns a hash of the saved plan for the record; empty without a saved plan.

@@ -42,7 +42,9 @@ func (s *SavedPlan) checkValues(given []saved.Value) error {
 		problems = append(problems, fmt.Sprintf("--%s %s %s", v.Flag, v.Key, text))
 	}
 	find := func(list []saved.Value, v saved.Value) int {
-		return slices.IndexFunc(list, func(other saved.Value) bool { return other.Flag == v.Flag && other.Key == v.Key })
+		return slices.IndexFunc(list, func(other saved.Value) bool {
+			return other.Flag == v.Flag && other.Key == v.Key
+		})
 	}
 	for _, v := range s.File.Values {
 		i := find(given, v)

@@ -19,7 +19,11 @@ import (
 )
 
 func (p *Prepared) openSecretHistory(manifest string) secrethistory.Store {
-	return secrethistory.Store{Client: p.client, Record: p.records[manifest].Address(), Hasher: mask.Hasher{Key: p.hasher.Key}}
+	return secrethistory.Store{
+		Client: p.client,
+		Record: p.records[manifest].Address(),
+		Hasher: mask.Hasher{Key: p.hasher.Key},
+	}
 }
 
 // keepsSecrets reports whether a run keeps the secret values that it replaces. Generated Secrets have their provider.
@@ -42,7 +46,8 @@ func (r *Run) keepSecrets(ctx context.Context) {
 		}
 		err := p.openSecretHistory(name).Keep(ctx, past, p.listReplacements(ctx, name))
 		if err != nil && ctx.Err() == nil {
-			r.result.AddNote("manifest %s: a rollback can't restore the secret values that this run replaces: %v", name, err)
+			r.result.AddNote("manifest %s: a rollback can't restore the secret values that this run replaces: %v",
+				name, err)
 		}
 	}
 }
@@ -74,7 +79,8 @@ func (r *Run) trimSecrets(ctx context.Context) {
 			continue
 		}
 		last, _ := w.History().Last()
-		isDestroyed := r.coversRecord(m) && (r.outcome.Verdict == apply.VerdictDone || r.outcome.Verdict == apply.VerdictRefused)
+		isDestroyed := r.coversRecord(m) &&
+			(r.outcome.Verdict == apply.VerdictDone || r.outcome.Verdict == apply.VerdictRefused)
 		switch {
 		case isDestroyed || p.dropsSecrets:
 			r.deleteSecrets(ctx, m.Name)
@@ -116,7 +122,9 @@ func (r *Run) dropUnchangedSecrets(ctx context.Context) {
 }
 
 // readEarlierValues returns the kept secret values of namespaces. It notes those that it can't read.
-func (p *Prepared) readEarlierValues(ctx context.Context, manifest string, namespaces sets.Set[string], remarks *plan.Remarks) map[string]mask.Originals {
+func (p *Prepared) readEarlierValues(
+	ctx context.Context, manifest string, namespaces sets.Set[string], remarks *plan.Remarks,
+) map[string]mask.Originals {
 	found := map[string]mask.Originals{}
 	for _, namespace := range sets.List(namespaces) {
 		values, err := p.openSecretHistory(manifest).Read(ctx, namespace)

@@ -33,8 +33,11 @@ func orderStages(l *input.Loaded, hooked []releases.Hooked) []order.Stage {
 		}
 		before, after := releases.HooksAround(m.Name, hooked)
 		out = append(out, order.Stage{
-			Manifest: m.Name, After: dependencies[m.Name], Why: why,
-			Before: len(before) > 0, Behind: len(after)+len(m.Tests) > 0,
+			Manifest: m.Name,
+			After:    dependencies[m.Name],
+			Why:      why,
+			Before:   len(before) > 0,
+			Behind:   len(after)+len(m.Tests) > 0,
 		})
 	}
 	return out
@@ -111,7 +114,8 @@ func (r *Run) adviseOnWaits() map[string]string {
 		if i < 0 || (r.options.Apply.NoWait && !m.Wait) {
 			continue
 		}
-		advice[m.Name] = fmt.Sprintf("the post-install hooks of release %s wait until its objects are ready. If its Pods need these hooks, use --wait=false", after[i].Release)
+		advice[m.Name] = fmt.Sprintf("the post-install hooks of release %s wait until its objects are ready. If its Pods need these hooks, use --wait=false",
+			after[i].Release)
 		if m.Wait {
 			advice[m.Name] += ", and remove wait from the manifest"
 		}
@@ -151,7 +155,9 @@ func (r *Run) hookNamespaces(manifest string) []string {
 
 // runHooks runs hooks one after the other. Hooks need the lock of their manifest. A manifest that
 // isn't locked has no objects to write, and so no hooks either.
-func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []releases.EventHooks, report func(apply.Event)) error {
+func (r *Run) runHooks(
+	ctx context.Context, held locks, manifest string, list []releases.EventHooks, report func(apply.Event),
+) error {
 	session := held[manifest]
 	if session == nil {
 		return nil
@@ -176,7 +182,9 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 }
 
 // restoreShared applies the objects again that were applied before hooks replaced them.
-func (r *Run) restoreShared(ctx context.Context, held locks, manifest string, h releases.EventHooks, report func(apply.Event)) error {
+func (r *Run) restoreShared(
+	ctx context.Context, held locks, manifest string, h releases.EventHooks, report func(apply.Event),
+) error {
 	again := &plan.Plan{}
 	for _, o := range h.FindSharedObjects(r.planned.Plan, manifest) {
 		if h.Event == helm.PostInstall || h.Event == helm.PostUpgrade || order.PrecedesHooks(o.Ref) {
@@ -215,7 +223,14 @@ func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Run
 	namespace := cmp.Or(p.findInput(manifest).DefaultNamespace, p.targets[manifest].Namespace)
 	policy.WaitRules = p.rules.WaitRules
 	return hooks.Runner{
-		Cluster: p.client, Clock: p.loader.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,
+		Cluster:   p.client,
+		Clock:     p.loader.Clock,
+		Manifest:  manifest,
+		Record:    p.records[manifest],
+		Namespace: namespace,
+		Policy:    policy,
+		Logs:      p.client,
+		Hasher:    p.hasher,
 	}
 }
 

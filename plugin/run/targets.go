@@ -138,7 +138,9 @@ func describeBuilt(r build.Result, namespace string, kinds build.Scoper) *target
 			named.Insert(cmp.Or(o.Home, r.DefaultNamespace))
 		}
 	}
-	hasOpenRelease := slices.ContainsFunc(r.Releases, func(release build.Release) bool { return release.Namespace == "" })
+	hasOpenRelease := slices.ContainsFunc(r.Releases, func(release build.Release) bool {
+		return release.Namespace == ""
+	})
 	follows := named.Has("") || (hasOpenRelease && named.Has(namespace))
 	return &target.Built{FollowsNamespace: follows, Namespaces: sets.List(named.Delete(""))}
 }

@@ -100,5 +100,9 @@ func (r *Run) addTestGates(gates map[string]apply.Gate) (names []string, err err
 
 // isAwaitedDeletion reports whether a test checks that the object of a deletion is missing.
 func isAwaitedDeletion(t config.Test, o *plan.Object) bool {
-	return o.Op == plan.OpDelete && t.Type == config.ExistNonExist && !t.ShouldExist && t.Kind == o.Ref.Kind && t.Name == o.Ref.Name
+	return o.Op == plan.OpDelete &&
+		t.Type == config.ExistNonExist &&
+		!t.ShouldExist &&
+		t.Kind == o.Ref.Kind &&
+		t.Name == o.Ref.Name
 }

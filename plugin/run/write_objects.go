@@ -51,7 +51,9 @@ func (r *Run) writeObjects(ctx context.Context, held locks) (apply.Result, error
 }
 
 // runExecutor runs an executor and reports its progress.
-func (r *Run) runExecutor(ctx context.Context, executor *apply.Executor, p *plan.Plan, graph order.Graph) (apply.Result, error) {
+func (r *Run) runExecutor(
+	ctx context.Context, executor *apply.Executor, p *plan.Plan, graph order.Graph,
+) (apply.Result, error) {
 	receive, end, err := r.observer.Begin(executor.Undoes != nil)
 	if err != nil {
 		return apply.Result{}, err
@@ -72,12 +74,21 @@ func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 	policy.WaitRules = p.rules.WaitRules
 	mask := r.planned.masker(r.options.ShowSecrets)
 	return &apply.Executor{
-		Client: p.client, Sessions: held.sessions(), Policy: policy,
-		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.loader.Clock,
-		Logs: p.client, Replan: p.replan, Holders: p.listOutsideHolders, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
-		Admitted:  p.result.Admitted,
-		FindUsers: deletion.Recheck(p.client, p.Plan, p.result.Planner.Policy.Policy, r.loader.Clock.Now),
-		Metadata:  state.Metadata{GitCommitHash: r.origin.Commit},
+		Client:      p.client,
+		Sessions:    held.sessions(),
+		Policy:      policy,
+		Concurrency: r.options.Requests,
+		Window:      p.client.Limiter().Window,
+		Clock:       r.loader.Clock,
+		Logs:        p.client,
+		Replan:      p.replan,
+		Holders:     p.listOutsideHolders,
+		Hasher:      p.result.Planner.Hasher,
+		Proof:       p.result.Proof,
+		Masker:      &mask,
+		Admitted:    p.result.Admitted,
+		FindUsers:   deletion.Recheck(p.client, p.Plan, p.result.Planner.Policy.Policy, r.loader.Clock.Now),
+		Metadata:    state.Metadata{GitCommitHash: r.origin.Commit},
 	}
 }
 

@@ -33,12 +33,19 @@ func (h *hook) writeAndWait(ctx context.Context) error {
 }
 
 // planWrite plans one object. live is as for planner.Planner.
-func (h *hook) planWrite(ctx context.Context, o object.Object, live map[object.Ref]*unstructured.Unstructured) (*plan.Plan, error) {
+func (h *hook) planWrite(
+	ctx context.Context, o object.Object, live map[object.Ref]*unstructured.Unstructured,
+) (*plan.Plan, error) {
 	policy := planner.ManifestPolicy()
 	policy.FieldManager = h.Policy.FieldManager
 	policy.ForceConflicts = true
 	policy.Strategies = readStrategy
-	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy, Hasher: h.Hasher, Live: live}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{o}}})
+	planned, err := planner.Planner{
+		Cluster: h.Cluster,
+		Policy:  policy,
+		Hasher:  h.Hasher,
+		Live:    live,
+	}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{o}}})
 	if err != nil {
 		return nil, err
 	}
@@ -65,11 +72,22 @@ func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 		return err
 	}
 	policy := apply.Policy{
-		FieldManager: h.Policy.FieldManager, Validation: h.Policy.Validation, WaitRules: h.Policy.WaitRules, CollectLogs: h.Policy.CollectLogs,
-		ObjectTimeout: h.Policy.ObjectTimeout, WaitTimeout: h.Policy.WaitTimeout, RequireAllReady: true, Stuck: h.Policy.Stuck,
+		FieldManager:    h.Policy.FieldManager,
+		Validation:      h.Policy.Validation,
+		WaitRules:       h.Policy.WaitRules,
+		CollectLogs:     h.Policy.CollectLogs,
+		ObjectTimeout:   h.Policy.ObjectTimeout,
+		WaitTimeout:     h.Policy.WaitTimeout,
+		RequireAllReady: true,
+		Stuck:           h.Policy.Stuck,
 	}
 	executor := apply.Executor{
-		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report, Masker: h.Masker,
+		Client:   h.Cluster,
+		Clock:    h.Clock,
+		Logs:     h.Logs,
+		Policy:   policy,
+		Events:   h.report,
+		Masker:   h.Masker,
 		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Lock}},
 	}
 	if h.ref().GroupKind() == kinds.PersistentVolumeClaim { // a Pod may have started since the plan
@@ -101,7 +119,11 @@ func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted, o.Outcome == apply.OutcomeKept:
 		return nil
 	default:
-		return &host.RepeatError{Err: errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")), Brief: "see above", Cause: o.Reason}
+		return &host.RepeatError{
+			Err:   errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")),
+			Brief: "see above",
+			Cause: o.Reason,
+		}
 	}
 }
 

@@ -159,7 +159,8 @@ func (h *hook) explain(err error) error {
 	if text != err.Error() {
 		err = errors.New(text)
 	}
-	return fmt.Errorf("the %s hook %s %s of release %s %w: %w", h.event, h.Object.GVK().Kind, h.Object.Name(), h.release, ErrFailed, err)
+	return fmt.Errorf("the %s hook %s %s of release %s %w: %w",
+		h.event, h.Object.GVK().Kind, h.Object.Name(), h.release, ErrFailed, err)
 }
 
 // delete deletes a live object and waits for the end of the deletion.
@@ -169,7 +170,13 @@ func (h *hook) delete(ctx context.Context, live *unstructured.Unstructured) erro
 
 func (h *hook) newDeletion(live *unstructured.Unstructured) *plan.Object {
 	return &plan.Object{
-		Manifest: h.Manifest, Ref: h.ref(), Mapping: h.mapping, MappingKnown: true, Op: plan.OpDelete,
-		Live: live.Object, UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(),
+		Manifest:        h.Manifest,
+		Ref:             h.ref(),
+		Mapping:         h.mapping,
+		MappingKnown:    true,
+		Op:              plan.OpDelete,
+		Live:            live.Object,
+		UID:             live.GetUID(),
+		ResourceVersion: live.GetResourceVersion(),
 	}
 }

@@ -15,7 +15,9 @@ import (
 
 // PlanDeletion passes the live object that a hook's delete policy would remove through the gate. It adds the
 // result to the plan of the run. Jobs, ConfigMaps, accounts and similar hooks cause no request.
-func (r Runner) PlanDeletion(ctx context.Context, gate deletion.Gate, run *plan.Plan, release string, desired helm.Hook) error {
+func (r Runner) PlanDeletion(
+	ctx context.Context, gate deletion.Gate, run *plan.Plan, release string, desired helm.Hook,
+) error {
 	ref := desired.Object.Ref()
 	isSecret := object.IsSecret(desired.Object.Body)
 	keepsRunning := kinds.IsWorkload(ref) && ref.GroupKind() != kinds.Pod && !kinds.FindWorkload(ref.GroupKind()).Ends
@@ -77,7 +79,8 @@ func (h *hook) judgeDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 	}
 	losesData := deletion.LosesData(o)
 	if losesData {
-		run.Warnings = append(run.Warnings, fmt.Sprintf("manifest %s: the delete policy of the hook %s deletes the existing object with its data", h.Manifest, o.Ref))
+		run.Warnings = append(run.Warnings, fmt.Sprintf("manifest %s: the delete policy of the hook %s deletes the existing object with its data",
+			h.Manifest, o.Ref))
 	}
 	isCertain := h.Deletes(helm.BeforeCreation) || h.Deletes(helm.OnSuccess)
 	if losesData || (isCertain && kinds.IsWorkload(o.Ref)) {
@@ -88,5 +91,6 @@ func (h *hook) judgeDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 
 func (h *hook) spare(run *plan.Plan, reason string) {
 	run.SparedHooks = append(run.SparedHooks, h.Object.Ref())
-	run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: the hook %s is updated in place and not deleted: %s", h.Manifest, h.ref(), reason))
+	run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: the hook %s is updated in place and not deleted: %s",
+		h.Manifest, h.ref(), reason))
 }

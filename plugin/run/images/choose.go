@@ -50,13 +50,21 @@ func (c Choice) choose(manifest, name string) (saved.Image, error) {
 	case source.ReadErr != nil:
 		return saved.Image{}, fmt.Errorf("the image %s of environment %s is unknown: %w", name, c.From, source.ReadErr)
 	case source.Image != "" && last.isComplete() && source.Revision != last.Number:
-		return saved.Image{}, fmt.Errorf("environment %s runs %s, but its last run had no such override", c.From, source.Image)
+		return saved.Image{}, fmt.Errorf("environment %s runs %s, but its last run had no such override",
+			c.From, source.Image)
 	case source.Image != "":
-		return saved.Image{Manifest: manifest, Name: name, Image: source.Image, Environment: c.From, Revision: source.Revision}, nil
+		return saved.Image{
+			Manifest:    manifest,
+			Name:        name,
+			Image:       source.Image,
+			Environment: c.From,
+			Revision:    source.Revision,
+		}, nil
 	case own.ReadErr != nil:
 		return saved.Image{}, fmt.Errorf("the deployed image %s is unknown: %w", name, own.ReadErr)
 	case own.Image != "" && !c.Keeps:
-		return saved.Image{}, fmt.Errorf("environment %s has no override for %s. Add --keep-images to keep %s", c.From, name, own.Image)
+		return saved.Image{}, fmt.Errorf("environment %s has no override for %s. Add --keep-images to keep %s",
+			c.From, name, own.Image)
 	}
 	return saved.Image{Manifest: manifest, Name: name, Image: own.Image, Revision: own.Revision}, nil
 }
@@ -79,7 +87,8 @@ func (c Choice) Check(results []build.Result) error {
 func (c Choice) checkManifest(r build.Result) error {
 	source := c.Source[r.Manifest]
 	if source.Result != "" && source.Result != history.Done && source.Result != history.Partial {
-		return fmt.Errorf("the last run in environment %s didn't succeed (%s): repeat it or roll it back first", c.From, source.Result)
+		return fmt.Errorf("the last run in environment %s didn't succeed (%s): repeat it or roll it back first",
+			c.From, source.Result)
 	}
 	var failed []error
 	for _, name := range ListFromFiles(r) {
@@ -104,7 +113,8 @@ func (c Choice) checkName(r build.Result, name string) error {
 	for _, other := range sets.List(sets.KeySet(c.Source)) {
 		found := c.Source[other].ByName[name]
 		if found.Image != "" || found.ReadErr != nil || c.Source[other].ReadErr != nil {
-			return fmt.Errorf("it has no record in environment %s, where manifest %s may have an override for %s", c.From, other, name)
+			return fmt.Errorf("it has no record in environment %s, where manifest %s may have an override for %s",
+				c.From, other, name)
 		}
 	}
 	return nil
@@ -128,7 +138,9 @@ func ListFromFiles(r build.Result) []string {
 }
 
 func isOverridden(image string, overrides []override.Item) bool {
-	return slices.ContainsFunc(overrides, func(item override.Item) bool { return item.Flag == override.FlagImage && item.HasProduced(image) })
+	return slices.ContainsFunc(overrides, func(item override.Item) bool {
+		return item.Flag == override.FlagImage && item.HasProduced(image)
+	})
 }
 
 func suggestImageFlag(err error, name string) error {

@@ -118,7 +118,8 @@ func (all timeline) findConfirmed(name string, live map[place]string) Deployed {
 	for at, image := range live {
 		texts.Insert(at.ref.Brief() + " has " + image)
 	}
-	return Deployed{ReadErr: fmt.Errorf("no revision matches the live images (%s)", wording.List(sets.List(texts), maxNamedContainers))}
+	return Deployed{ReadErr: fmt.Errorf("no revision matches the live images (%s)",
+		wording.List(sets.List(texts), maxNamedContainers))}
 }
 
 // findLastComplete decides about a name that no live container has.

@@ -86,7 +86,9 @@ func describeRecord(rec *state.Record, reasonErr error) Overrides {
 func newTimeline(past *history.History) timeline {
 	var all timeline
 	for _, r := range past.Revisions {
-		all = append(all, revision{r, sync.OnceValues(func() (map[place]string, error) { return listApplied(past, r) })})
+		all = append(all, revision{r, sync.OnceValues(func() (map[place]string, error) {
+			return listApplied(past, r)
+		})})
 	}
 	return all
 }

@@ -111,7 +111,9 @@ func (s Set) listDestroyed(current *plan.Plan, manifest string) []build.Release 
 		if len(r.Objects) == len(r.Definitions) && isInstalled(s.Records[manifest], r) {
 			return true // a chart of only hooks and crds/
 		}
-		return slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r, built.Releases) })
+		return slices.ContainsFunc(deleted, func(ref object.Ref) bool {
+			return belongsToRelease(ref, r, built.Releases)
+		})
 	})
 }
 
@@ -131,11 +133,13 @@ func belongsToRelease(ref object.Ref, release build.Release, all []build.Release
 func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
 	for _, built := range s.Results {
 		if current.Partial(built.Manifest) && len(s.releasesWithDeletionHooks(built.Manifest)) > 0 {
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only some objects are selected", built.Manifest))
+			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only some objects are selected",
+				built.Manifest))
 		}
 		for _, r := range s.ToDestroy(current, built.Manifest) {
 			for _, text := range r.describeHooks("destroy runs the %s hook %s") {
-				current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s of release %s", r.manifest, text, r.Name))
+				current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s of release %s",
+					r.manifest, text, r.Name))
 			}
 		}
 	}
@@ -151,7 +155,8 @@ func (s Set) CheckLostHooks(noHooks bool) error {
 			known = append(known, state.ReleaseHooks{Release: r.Name, Namespace: r.Namespace})
 		}
 		for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
-			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
+			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)",
+				name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {
 				s.Remarks.AddNote("%s: they don't run", text)
 				continue

@@ -102,7 +102,13 @@ func (s Set) ToSave() []saved.Release {
 	for _, result := range s.Results {
 		for _, r := range result.Releases {
 			if s.Selected[result.Manifest] && r.Revision > 0 {
-				out = append(out, saved.Release{Manifest: result.Manifest, Name: r.Name, Namespace: r.Namespace, Revision: r.Revision, Exists: r.Exists})
+				out = append(out, saved.Release{
+					Manifest:  result.Manifest,
+					Name:      r.Name,
+					Namespace: r.Namespace,
+					Revision:  r.Revision,
+					Exists:    r.Exists,
+				})
 			}
 		}
 	}
@@ -116,8 +122,14 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 	var out []state.Rendering
 	for _, r := range result.Releases {
 		next := state.Rendering{
-			Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs, EmptyFiles: baseNames(result.EmptyValues),
-			Hooks: s.hashHooks(r), Chart: r.Chart.Name, Version: r.Chart.Version,
+			Release:    r.Name,
+			Namespace:  r.Namespace,
+			Revision:   r.Revision,
+			Inputs:     r.Inputs,
+			EmptyFiles: baseNames(result.EmptyValues),
+			Hooks:      s.hashHooks(r),
+			Chart:      r.Chart.Name,
+			Version:    r.Chart.Version,
 		}
 		if !r.Exists && s.Listed[newKey(r)] > 0 { // this chart doesn't read the revision, but a later version may
 			next.Revision = max(next.Revision, s.Listed[newKey(r)]+1)

@@ -91,7 +91,9 @@ func (s Set) describeChangedHooks(r Hooked) (changes []string) {
 }
 
 // CompareHooks returns the diffs of the changed hooks. compare returns nil for a hook that is already live.
-func (s Set) CompareHooks(current *plan.Plan, compare func(manifest, release string, h helm.Hook) *plan.Object) (all []*plan.Object) {
+func (s Set) CompareHooks(
+	current *plan.Plan, compare func(manifest, release string, h helm.Hook) *plan.Object,
+) (all []*plan.Object) {
 	for _, r := range s.toDeploy(current) {
 		hooks, _ := s.findChangedHooks(r)
 		for _, h := range hooks {
@@ -111,7 +113,8 @@ func (s Set) findChangedHooks(r Hooked) (changed []helm.Hook, isComparable bool)
 	if !recorded || last.IsBorrowed {
 		return nil, false
 	}
-	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || (last.Hooks.KeyID == s.hash(nil) && r.HasHookSamples()))
+	isComparable = last.Hooks != nil &&
+		(len(last.Hooks.Hashes) == 0 || (last.Hooks.KeyID == s.hash(nil) && r.HasHookSamples()))
 	for i, h := range r.Hooks {
 		if !canRun(h) {
 			continue
@@ -128,7 +131,8 @@ func (s Set) findChangedHooks(r Hooked) (changed []helm.Hook, isComparable bool)
 }
 
 func (s Set) isHookRecorded(hashes []string, r build.Release, i int) bool {
-	return len(hashes) > 0 && (slices.Contains(hashes, s.hashHook(r.HookSamples[i])) || slices.Contains(hashes, s.hashHook(r.Hooks[i])))
+	return len(hashes) > 0 &&
+		(slices.Contains(hashes, s.hashHook(r.HookSamples[i])) || slices.Contains(hashes, s.hashHook(r.Hooks[i])))
 }
 
 // canRun reports whether a hook has an event of apply or destroy.

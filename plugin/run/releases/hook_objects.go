@@ -27,7 +27,9 @@ func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
 }
 
 // VisitHooks calls a function once for each hook that runs around a plan, until it fails.
-func (s Set) VisitHooks(current *plan.Plan, destroys bool, visit func(manifest, release string, h helm.Hook) error) error {
+func (s Set) VisitHooks(
+	current *plan.Plan, destroys bool, visit func(manifest, release string, h helm.Hook) error,
+) error {
 	hooked := s.ToHook(current)
 	for _, built := range s.Results {
 		if destroys {

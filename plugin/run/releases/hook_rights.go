@@ -25,18 +25,25 @@ func (s Set) mayHookDelete(r Hooked, o *plan.Object) bool {
 			accounts = append(accounts, cmp.Or(fields.TextAt(spec, "serviceAccountName"), fields.TextAt(spec, "serviceAccount"), "default"))
 		}
 	}
-	return slices.ContainsFunc(listBoundRoles(all, accounts), func(role object.Ref) bool { return allowsDeletion(all, role, o) })
+	return slices.ContainsFunc(listBoundRoles(all, accounts), func(role object.Ref) bool {
+		return allowsDeletion(all, role, o)
+	})
 }
 
 // listBoundRoles returns the kinds and names of the roles that objects bind to ServiceAccounts.
 func listBoundRoles(all []object.Object, accounts []string) (roles []object.Ref) {
 	for _, binding := range all {
 		isBound := slices.ContainsFunc(fields.MapsAt(binding.Body, "subjects"), func(subject map[string]any) bool {
-			return subject["kind"] == rbacv1.ServiceAccountKind && slices.Contains(accounts, fields.TextAt(subject, "name"))
+			return subject["kind"] == rbacv1.ServiceAccountKind &&
+				slices.Contains(accounts, fields.TextAt(subject, "name"))
 		})
 		if isBound && binding.Ref().Group == rbacv1.GroupName {
 			role := fields.MapAt(binding.Body, "roleRef")
-			roles = append(roles, object.Ref{Group: rbacv1.GroupName, Kind: fields.TextAt(role, "kind"), Name: fields.TextAt(role, "name")})
+			roles = append(roles, object.Ref{
+				Group: rbacv1.GroupName,
+				Kind:  fields.TextAt(role, "kind"),
+				Name:  fields.TextAt(role, "name"),
+			})
 		}
 	}
 	return roles

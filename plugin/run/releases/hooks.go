@@ -91,7 +91,10 @@ func (s Set) listApplied() []Hooked {
 func (s Set) toDeploy(current *plan.Plan) []Hooked {
 	return slices.DeleteFunc(s.listApplied(), func(r Hooked) bool {
 		rec := s.Records[r.manifest]
-		due := r.before == helm.PreInstall || isUnfinished(rec) || hasNewHook(rec, r) || len(s.describeChangedHooks(r)) > 0
+		due := r.before == helm.PreInstall ||
+			isUnfinished(rec) ||
+			hasNewHook(rec, r) ||
+			len(s.describeChangedHooks(r)) > 0
 		return ((!due || current.Partial(r.manifest)) && !s.writesObjects(current, r)) || s.isHeld(current, r)
 	})
 }
@@ -101,7 +104,9 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 func (s Set) writesObjects(current *plan.Plan, r Hooked) bool {
 	last, recorded := findRendering(s.Records[r.manifest], r.Release)
 	return slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
-		return o.Manifest == r.manifest && o.Op.Writes() && (contains(r.Release, o.Ref) || (o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs))
+		return o.Manifest == r.manifest &&
+			o.Op.Writes() &&
+			(contains(r.Release, o.Ref) || (o.IsRemovedFromFiles() && recorded && last.Inputs != r.Inputs))
 	})
 }
 
@@ -138,7 +143,9 @@ func (s Set) AnnounceHooks(current *plan.Plan) {
 
 // setRepair gives the reason to write the record of a manifest, unless the plan already writes it.
 func setRepair(current *plan.Plan, manifest, reason string) {
-	writes := slices.ContainsFunc(current.Objects, func(o *plan.Object) bool { return o.Manifest == manifest && o.Op.Writes() })
+	writes := slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
+		return o.Manifest == manifest && o.Op.Writes()
+	})
 	for i := range current.Manifests {
 		m := &current.Manifests[i]
 		if m.Name == manifest && !writes {
@@ -202,13 +209,15 @@ func (s Set) HookRefs(r build.Result) []object.Ref {
 func hasNewHook(rec *state.Record, release Hooked) bool {
 	return rec != nil && slices.ContainsFunc(slices.Concat(release.hooksAt(release.before), release.hooksAt(release.after)), func(h helm.Hook) bool {
 		hook := build.Release{Objects: []object.Ref{hookRef(h, "")}}
-		return !contains(release.Release, hook.Objects[0]) && slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return contains(hook, e.Key.Ref()) })
+		return !contains(release.Release, hook.Objects[0]) &&
+			slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return contains(hook, e.Key.Ref()) })
 	})
 }
 
 // isUnfinished reports whether the last run of a manifest was killed, failed or left changes out.
 func isUnfinished(rec *state.Record) bool {
-	return rec != nil && slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial, state.ResultInterrupted}, rec.LastRun.Result)
+	return rec != nil &&
+		slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial, state.ResultInterrupted}, rec.LastRun.Result)
 }
 
 // contains reports whether an object belongs to a release.
@@ -247,12 +256,18 @@ func (s Set) HooksToSave(current *plan.Plan) []saved.Hook {
 	var out []saved.Hook
 	for _, o := range current.HookDeletions {
 		if deletion.LosesData(o) {
-			out = append(out, saved.Hook{When: "deletes " + string(o.UID), Object: object.Object{Body: map[string]any{}}})
+			out = append(out, saved.Hook{
+				When:   "deletes " + string(o.UID),
+				Object: object.Object{Body: map[string]any{}},
+			})
 		}
 	}
 	for _, r := range s.listApplied() {
 		for _, h := range r.Hooks {
-			out = append(out, saved.Hook{When: fmt.Sprint(r.manifest, " ", r.Name, " ", h.Events, " ", h.Weight, " ", h.DeletePolicies), Object: h.Object})
+			out = append(out, saved.Hook{
+				When:   fmt.Sprint(r.manifest, " ", r.Name, " ", h.Events, " ", h.Weight, " ", h.DeletePolicies),
+				Object: h.Object,
+			})
 		}
 	}
 	return out

@@ -48,9 +48,15 @@ func installOnlyRules(release string, of build.Release, paths [][]any, objects [
 			continue
 		}
 		rule := rules.RebaseRule{
-			At:       rules.Place{Rule: "the chart of release " + release + ", which sets it only for an installation"},
-			Matchers: []rules.ResourceMatcher{{Type: rules.MatchKindNamespaceName, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}},
-			Type:     rules.RebaseCopy, Sources: []rules.RebaseSource{rules.SourceExisting, rules.SourceNew},
+			At: rules.Place{Rule: "the chart of release " + release + ", which sets it only for an installation"},
+			Matchers: []rules.ResourceMatcher{{
+				Type:      rules.MatchKindNamespaceName,
+				Kind:      ref.Kind,
+				Namespace: ref.Namespace,
+				Name:      ref.Name,
+			}},
+			Type:    rules.RebaseCopy,
+			Sources: []rules.RebaseSource{rules.SourceExisting, rules.SourceNew},
 		}
 		for _, path := range paths {
 			rule.Paths = append(rule.Paths, rulePath(path))

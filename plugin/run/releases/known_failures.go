@@ -31,15 +31,19 @@ func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 	for _, r := range s.listApplied() {
 		by := s.findBlockedWorkload(current, r)
 		if by != nil {
-			reason := fmt.Sprintf("apply writes nothing of release %s, because its pre-upgrade hook would run although %s can't be updated", r.Name, by.Ref.Brief())
-			add(plan.Hold{By: by, Reason: reason}, func(o *plan.Object) bool { return o.IsRemovedFromFiles() || contains(r.Release, o.Ref) })
+			reason := fmt.Sprintf("apply writes nothing of release %s, because its pre-upgrade hook would run although %s can't be updated",
+				r.Name, by.Ref.Brief())
+			add(plan.Hold{By: by, Reason: reason}, func(o *plan.Object) bool {
+				return o.IsRemovedFromFiles() || contains(r.Release, o.Ref)
+			})
 		}
 	}
 	invalidManifests := sets.New[string]()
 	for _, o := range current.Objects {
 		if !invalidManifests.Has(o.Manifest) && isIncurable(current, o) {
 			invalidManifests.Insert(o.Manifest)
-			reason := fmt.Sprintf("apply writes nothing of manifest %s, because %s is invalid", o.Manifest, o.Ref.Brief())
+			reason := fmt.Sprintf("apply writes nothing of manifest %s, because %s is invalid",
+				o.Manifest, o.Ref.Brief())
 			add(plan.Hold{By: o, Reason: reason}, func(other *plan.Object) bool { return holds[other].By == nil })
 		}
 	}

@@ -36,7 +36,9 @@ func (s Set) DescribeOutliving(in *planner.Input) {
 	}
 	for _, n := range in.ListCreatedNamespaces() {
 		hasObject := slices.ContainsFunc(in.Objects, func(o object.Object) bool { return o.Namespace() == n.Name })
-		hasRelease := slices.ContainsFunc(built.Releases, func(r build.Release) bool { return newKey(r).Namespace == n.Name })
+		hasRelease := slices.ContainsFunc(built.Releases, func(r build.Release) bool {
+			return newKey(r).Namespace == n.Name
+		})
 		if hasObject || hasRelease {
 			keep(object.Ref{Kind: "Namespace", Name: n.Name})
 		}

@@ -14,7 +14,13 @@ import (
 func (s Set) DescribeCharts(manifest string) (charts []revisions.Chart) {
 	result, _ := s.findResult(manifest)
 	for _, r := range result.Releases {
-		c := revisions.Chart{Release: r.Name, Namespace: newKey(r).Namespace, Name: r.Chart.Name, Version: r.Chart.Version, AppVersion: r.Chart.AppVersion}
+		c := revisions.Chart{
+			Release:    r.Name,
+			Namespace:  newKey(r).Namespace,
+			Name:       r.Chart.Name,
+			Version:    r.Chart.Version,
+			AppVersion: r.Chart.AppVersion,
+		}
 		for _, event := range []helm.Event{helm.PreRollback, helm.PostRollback} {
 			for _, h := range helm.HooksAt(r.Hooks, event) {
 				c.RollbackHooks = append(c.RollbackHooks, fmt.Sprintf("%s %s", event, h.Object.Ref()))
@@ -30,9 +36,17 @@ func (s Set) DescribeCharts(manifest string) (charts []revisions.Chart) {
 func (t Takeover) Revision(hasher mask.Hasher) (revisions.Revision, []state.Entry) {
 	stored := t.stored
 	r := revisions.Revision{
-		Time: stored.Time, Result: revisions.Done, Operation: "helm",
-		Imported: fmt.Sprintf("Helm release %s/%s, revision %d", t.Namespace, t.Name, stored.Revision),
-		Charts:   []revisions.Chart{{Release: t.Name, Namespace: t.Namespace, Name: stored.Chart.Name, Version: stored.Chart.Version, AppVersion: stored.Chart.AppVersion}},
+		Time:      stored.Time,
+		Result:    revisions.Done,
+		Operation: "helm",
+		Imported:  fmt.Sprintf("Helm release %s/%s, revision %d", t.Namespace, t.Name, stored.Revision),
+		Charts: []revisions.Chart{{
+			Release:    t.Name,
+			Namespace:  t.Namespace,
+			Name:       stored.Chart.Name,
+			Version:    stored.Chart.Version,
+			AppVersion: stored.Chart.AppVersion,
+		}},
 		Settings: revisions.Settings{DefaultNamespace: t.Namespace},
 	}
 	if !stored.IsDeployed {

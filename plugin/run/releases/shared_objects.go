@@ -19,7 +19,10 @@ func (h EventHooks) FindSharedObjects(current *plan.Plan, manifest string) []*pl
 		hooks.Objects = append(hooks.Objects, hookRef(hook, ""))
 	}
 	return slice.Filter(current.Objects, func(o *plan.Object) bool {
-		return o.Manifest == manifest && !o.IsRemovedFromFiles() && (o.Op == plan.OpNone || o.Op.Writes()) && contains(hooks, o.Ref)
+		return o.Manifest == manifest &&
+			!o.IsRemovedFromFiles() &&
+			(o.Op == plan.OpNone || o.Op.Writes()) &&
+			contains(hooks, o.Ref)
 	})
 }
 
@@ -29,7 +32,8 @@ func markSharedObjects(current *plan.Plan, r Hooked) {
 	for _, event := range []helm.Event{r.before, r.after} {
 		for _, o := range (EventHooks{r.Name, r.Hooks, event}).FindSharedObjects(current, r.manifest) {
 			o.FollowsHook = o.FollowsHook || event == r.before
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s is also a %s hook, so apply writes it again after the hook", r.manifest, o.Ref, event))
+			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s is also a %s hook, so apply writes it again after the hook",
+				r.manifest, o.Ref, event))
 		}
 	}
 }

@@ -50,7 +50,9 @@ type takeoverPlanner struct {
 
 // PlanTakeovers adds the objects that were removed from the charts of Helm's releases to the
 // inputs.
-func (s Set) PlanTakeovers(ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims) ([]planner.Input, []Takeover, error) {
+func (s Set) PlanTakeovers(
+	ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims,
+) ([]planner.Input, []Takeover, error) {
 	t := takeoverPlanner{Set: s, inputs: inputs, claims: claims}
 	inputs = slices.Clone(inputs)
 	var out []Takeover
@@ -94,21 +96,30 @@ func (s Set) noteUnknownReleases(manifest string) {
 	for _, r := range built.Releases {
 		key := newKey(r)
 		if s.Listed[key] == 0 && s.Selected[manifest] {
-			s.Remarks.AddNote("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
+			s.Remarks.AddNote("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace",
+				manifest, key.Name, key.Namespace)
 		}
 	}
 }
 
 // planTakeover reads a release. It returns nil if the release stays with Helm, with a remark.
-func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key helm.Key, adopt bool) (*Takeover, error) {
-	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s", manifest, key.Name, key.Namespace)
+func (s takeoverPlanner) planTakeover(
+	ctx context.Context, manifest string, key helm.Key, adopt bool,
+) (*Takeover, error) {
+	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s",
+		manifest, key.Name, key.Namespace)
 	stored, err := storage.Read(ctx, s.Client, key)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		s.Remarks.AddWarning("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
-		return &Takeover{Key: key, Manifest: manifest, incompleteErr: fmt.Errorf("the release can't be read: %w", err)}, nil
+		s.Remarks.AddWarning("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",
+			found, err)
+		return &Takeover{
+			Key:           key,
+			Manifest:      manifest,
+			incompleteErr: fmt.Errorf("the release can't be read: %w", err),
+		}, nil
 	}
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {
@@ -119,7 +130,8 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 	if stored.ServerSide {
 		command = "With --adopt, apply"
 	}
-	s.Remarks.AddNote("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
+	s.Remarks.AddNote("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release",
+		found, command)
 	t := &Takeover{Key: key, Manifest: manifest, stored: stored}
 	return t, s.findFormerObjects(ctx, t)
 }
@@ -146,7 +158,8 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 	for _, e := range entries {
 		found := live[e.Key]
 		if found.Err != nil {
-			s.Remarks.AddWarning("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), t.Name, found.Err)
+			s.Remarks.AddWarning("%s was removed from the chart of release %s and can't be read: %v",
+				e.Key.Ref(), t.Name, found.Err)
 			t.incompleteErr = fmt.Errorf("%s can't be read", e.Key.Ref())
 		}
 		if found.Object == nil || helm.FindRelease(found.Object.Object) != t.Key {
@@ -157,7 +170,8 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 			return err
 		}
 		if owner.Manifest != "" {
-			s.Remarks.AddNote("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), t.Name, owner.Manifest)
+			s.Remarks.AddNote("%s was removed from the chart of release %s and stays with manifest %s",
+				e.Key.Ref(), t.Name, owner.Manifest)
 			continue
 		}
 		e.UID = string(found.Object.GetUID())

@@ -20,7 +20,9 @@ func (s Set) CheckGeneratedSecrets(ctx context.Context, _ *plan.Plan, o *plan.Ob
 		return "", nil
 	}
 	result, _ := s.findResult(o.Manifest)
-	at := slices.IndexFunc(result.Releases, func(r build.Release) bool { return r.FindUnstable != nil && contains(r, o.Ref) })
+	at := slices.IndexFunc(result.Releases, func(r build.Release) bool {
+		return r.FindUnstable != nil && contains(r, o.Ref)
+	})
 	if at < 0 {
 		return "", nil
 	}
@@ -53,7 +55,9 @@ func (s Set) FindUnstableHook(ctx context.Context, current *plan.Plan) (reason s
 }
 
 // explainUnstable returns the reason why a live Secret must not be overwritten, or "".
-func explainUnstable(ctx context.Context, r build.Release, ref object.Ref, live, desired map[string]any) (string, error) {
+func explainUnstable(
+	ctx context.Context, r build.Release, ref object.Ref, live, desired map[string]any,
+) (string, error) {
 	old, _ := live["data"].(map[string]any)
 	replaced := map[string]bool{}
 	for key, value := range old {

@@ -79,7 +79,12 @@ func (r Run) Rollback() Rollback {
 			out.undo(r, o, earlier.findOrigin(o))
 		case r.Written[o.Ref]:
 			entry, manifest := r.findEntryBefore(o)
-			out.undo(r, o, origin{entry: entry, manifest: manifest, isCreated: o.Live == nil, wasReady: o.Live == nil || r.Plan.WasReady(o)})
+			out.undo(r, o, origin{
+				entry:     entry,
+				manifest:  manifest,
+				isCreated: o.Live == nil,
+				wasReady:  o.Live == nil || r.Plan.WasReady(o),
+			})
 		default:
 			out.unwritten[o.Ref] = (o.Op == plan.OpCreate && !o.Missing) || o.IsNewToRecord
 		}
@@ -184,7 +189,8 @@ func (b *Rollback) reportLosses(o *plan.Object) {
 	slices.Sort(managers)
 	if len(paths) > 0 {
 		author := cmp.Or(wording.List(managers, maxNames), "another user")
-		b.lose(o.Ref, o.Scrub(fmt.Sprintf("the run overwrote the change that %s had made to %s, and doesn't restore it", author, wording.List(paths, maxNames))))
+		b.lose(o.Ref, o.Scrub(fmt.Sprintf("the run overwrote the change that %s had made to %s, and doesn't restore it",
+			author, wording.List(paths, maxNames))))
 	}
 }
 
@@ -236,7 +242,9 @@ func (b *Rollback) Restrict(p *plan.Plan) {
 	}
 	for i := range p.Manifests {
 		m := &p.Manifests[i]
-		m.Gone = slices.DeleteFunc(m.Gone, func(k state.Key) bool { return !b.allowed[k.Ref()] && !b.unwritten[k.Ref()] })
+		m.Gone = slices.DeleteFunc(m.Gone, func(k state.Key) bool {
+			return !b.allowed[k.Ref()] && !b.unwritten[k.Ref()]
+		})
 		for _, k := range m.Gone {
 			if b.unwritten[k.Ref()] {
 				continue

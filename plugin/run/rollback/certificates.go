@@ -59,7 +59,9 @@ func (r *Restoration) certifyDefinitions(live map[object.Ref]Live, secrets []map
 }
 
 func changesOnlyBundles(o *plan.Object) bool {
-	return !slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return !strings.HasSuffix(d.Path, "."+bundleField) })
+	return !slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
+		return !strings.HasSuffix(d.Path, "."+bundleField)
+	})
 }
 
 func hasBundle(value any) bool {
@@ -108,7 +110,9 @@ func takeBundles(body, other map[string]any, prefers func(own, other string) boo
 // isNeededBy prefers the other bundle if only that one accepts the certificate of one of the Secrets.
 func isNeededBy(secrets []map[string]any) func(own, other string) bool {
 	return func(own, other string) bool {
-		return slices.ContainsFunc(secrets, func(secret map[string]any) bool { return accepts(other, secret) && !accepts(own, secret) })
+		return slices.ContainsFunc(secrets, func(secret map[string]any) bool {
+			return accepts(other, secret) && !accepts(own, secret)
+		})
 	}
 }
 
@@ -120,7 +124,9 @@ func accepts(bundle string, secret map[string]any) bool {
 	}
 	authorities, _ := cert.ParseCertsPEM(trusted) // the contents are still compared
 	isTrusted := func(c *x509.Certificate) bool {
-		return slices.ContainsFunc(authorities, func(ca *x509.Certificate) bool { return c.Equal(ca) || c.CheckSignatureFrom(ca) == nil })
+		return slices.ContainsFunc(authorities, func(ca *x509.Certificate) bool {
+			return c.Equal(ca) || c.CheckSignatureFrom(ca) == nil
+		})
 	}
 	for key := range fields.MapAt(secret, "data") {
 		value, _ := object.DecodeBase64(fields.TextAt(secret, "data", key))

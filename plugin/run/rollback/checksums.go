@@ -52,7 +52,9 @@ func (r *Restoration) followChecksums(live map[object.Ref]Live) {
 		if len(kept) == 0 || len(keys) == 0 {
 			continue
 		}
-		used := links.ListTargets(o.Ref(), o.Body, func(l links.Link) bool { return isSecret(l.Target) || l.Target.Kind == kinds.ConfigMap.Kind })
+		used := links.ListTargets(o.Ref(), o.Body, func(l links.Link) bool {
+			return isSecret(l.Target) || l.Target.Kind == kinds.ConfigMap.Kind
+		})
 		if !slices.ContainsFunc(used, func(ref object.Ref) bool { return slices.Contains(kept, ref) }) {
 			continue
 		}

@@ -27,7 +27,8 @@ func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers 
 	current := t.Current()
 	switch {
 	case current.RollbackTo > 0 && current.Result == history.Done:
-		return nil, fmt.Errorf("revision %d is already a rollback to revision %d: use --to to choose a revision", current.Number, current.RollbackTo)
+		return nil, fmt.Errorf("revision %d is already a rollback to revision %d: use --to to choose a revision",
+			current.Number, current.RollbackTo)
 	case current.RollbackTo > 0:
 		return []int{current.RollbackTo}, nil
 	case len(t) < 2:
@@ -43,7 +44,8 @@ func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers 
 	}
 	switch {
 	case len(numbers) == 0:
-		return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one", current.Number)
+		return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one",
+			current.Number)
 	case !hasRun(current):
 		return numbers[:1], nil
 	}

@@ -46,7 +46,11 @@ func FindInterrupted(past *history.History, number int, isApply func(history.Rev
 	if err != nil {
 		return nil, err
 	}
-	found := &Interrupted{Before: state.RecordOf(past.Manifest, before), Changed: sets.New[object.Ref](), Created: sets.New[object.Ref]()}
+	found := &Interrupted{
+		Before:  state.RecordOf(past.Manifest, before),
+		Changed: sets.New[object.Ref](),
+		Created: sets.New[object.Ref](),
+	}
 	for _, r := range earlier[first:] {
 		entries, err := past.Objects(r.Number)
 		if err != nil {
@@ -79,7 +83,10 @@ func (i *Interrupted) add(r history.Revision, entries []state.Entry) {
 // ToRead returns the entries of the objects for Live.
 func (i *Interrupted) ToRead() []state.Entry {
 	earlier := slice.Filter(i.Before.Entries, func(e state.Entry) bool { return i.Changed.Has(e.Key.Ref()) })
-	added := slice.Filter(i.Last, func(e state.Entry) bool { _, isKnown := i.Before.Find(e.Key.Ref()); return !isKnown })
+	added := slice.Filter(i.Last, func(e state.Entry) bool {
+		_, isKnown := i.Before.Find(e.Key.Ref())
+		return !isKnown
+	})
 	return slices.Concat(earlier, added)
 }
 

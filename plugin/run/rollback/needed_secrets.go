@@ -25,7 +25,9 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 		if restored == nil {
 			restored = map[object.Ref]bool{}
 			for _, other := range p.Objects {
-				restored[other.Ref] = (other.Op == plan.OpNone && other.Live != nil) || other.Op.Writes() || other.Op == plan.OpExists
+				restored[other.Ref] = (other.Op == plan.OpNone && other.Live != nil) ||
+					other.Op.Writes() ||
+					other.Op == plan.OpExists
 			}
 		}
 		for _, use := range links.Find(o.Ref, o.Desired.Body) {
@@ -41,14 +43,16 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 			case cluster.IsFailedRead(known[ref].Err):
 				return "", fmt.Errorf("check the Secrets of %s: %w", o.Ref, known[ref].Err)
 			case known[ref].Err != nil:
-				p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists", ref, o.Ref))
+				p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists",
+					ref, o.Ref))
 			case lack == "":
 			case r.destination.WasRecorded(ref):
 				r.Refused[o.Ref] = "its Pods need " + lack
 				r.restorable[o.Ref] = r.restorable[ref]
 				return r.Refused[o.Ref], nil
 			case use.Use != links.AsPullSecret: // Pods often name one that they don't need
-				p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s. No revision has that Secret, so a controller or a hook must create it", o.Ref, lack))
+				p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s. No revision has that Secret, so a controller or a hook must create it",
+					o.Ref, lack))
 			}
 		}
 		return "", nil
@@ -57,7 +61,8 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 
 // startsPods reports whether writing an object may start Pods.
 func startsPods(o *plan.Object) bool {
-	changesSpec := o.Op == plan.OpUpdate && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under("spec") })
+	changesSpec := o.Op == plan.OpUpdate &&
+		slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under("spec") })
 	return kinds.IsWorkload(o.Ref) && (changesSpec || o.Op == plan.OpCreate || o.Op == plan.OpReplace)
 }
 

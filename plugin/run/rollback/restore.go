@@ -43,7 +43,10 @@ func (t Destination) isOutside(e state.Entry) bool {
 // IsOfOtherInstallation reports whether the run of the revision has applied nothing to OnlyNamespace.
 func (t Destination) IsOfOtherInstallation() bool {
 	leftover := sets.New(t.Leftover...)
-	return t.OnlyNamespace != "" && !slices.ContainsFunc(t.Entries, func(e state.Entry) bool { return !t.isOutside(e) && !leftover.Has(e.Key.Ref()) })
+	return t.OnlyNamespace != "" &&
+		!slices.ContainsFunc(t.Entries, func(e state.Entry) bool {
+			return !t.isOutside(e) && !leftover.Has(e.Key.Ref())
+		})
 }
 
 // Live is the result of reading an object. If both fields are nil, the object doesn't exist.
@@ -91,11 +94,19 @@ func (t Destination) ToRead() []state.Entry {
 // sortEntries returns the entries in the order of their apply.
 func (t Destination) sortEntries() []state.Entry {
 	inside := slice.Reject(t.Entries, t.isOutside)
-	return slices.SortedStableFunc(slices.Values(inside), func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
+	return slices.SortedStableFunc(slices.Values(inside), func(a, b state.Entry) int {
+		return cmp.Compare(a.Order, b.Order)
+	})
 }
 
 func newRestoration(t Destination, origin string) *Restoration {
-	return &Restoration{destination: t, origin: origin, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}, restorable: map[object.Ref]bool{}}
+	return &Restoration{
+		destination: t,
+		origin:      origin,
+		hidden:      map[object.Ref][]object.Path{},
+		Refused:     map[object.Ref]string{},
+		restorable:  map[object.Ref]bool{},
+	}
 }
 
 // ListFollowers returns the entries with fields that belong to the values of a Secret.
@@ -186,7 +197,8 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 // IsLive reports whether the cluster already has all objects of the revision, and no later ones.
 func (r *Restoration) IsLive(p *plan.Plan) bool {
 	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.IsRemovedFromFiles() }
-	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 && !slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)
+	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 &&
+		!slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)
 }
 
 func (r *Restoration) add(e state.Entry, body map[string]any) {

@@ -81,9 +81,11 @@ func (r *Restoration) describeChange(names []string, live Live) string {
 	case live.Err != nil:
 		return fmt.Sprintf("its values can't be read, so they weren't compared with revision %d", r.destination.Number)
 	case len(r.destination.HashKey) == 0:
-		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with revision %d", r.destination.Number)
+		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with revision %d",
+			r.destination.Number)
 	}
-	return fmt.Sprintf("its secret values differ from revision %d: %s", r.destination.Number, wording.List(names, maxNames))
+	return fmt.Sprintf("its secret values differ from revision %d: %s",
+		r.destination.Number, wording.List(names, maxNames))
 }
 
 // findChangedKeys returns the keys of a Secret that still have a hash, and those that a later apply

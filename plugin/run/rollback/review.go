@@ -16,7 +16,8 @@ import (
 // Announce adds to a plan what the rollback from the current revision doesn't restore.
 func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 	t := r.destination
-	notes := []string{fmt.Sprintf("manifest %s returns from revision %d (%s) to revision %d (%s)", t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision))}
+	notes := []string{fmt.Sprintf("manifest %s returns from revision %d (%s) to revision %d (%s)",
+		t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision))}
 	if !t.IsGood() {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("revision %d didn't succeed: its result is %s", t.Number, t.Result))
 	}
@@ -33,7 +34,8 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 		}
 	}
 	if len(r.restored) > 0 {
-		notes = append(notes, fmt.Sprintf("the secret values of revision %d are restored in %s", t.Number, wording.List(r.restored, maxNames)))
+		notes = append(notes, fmt.Sprintf("the secret values of revision %d are restored in %s",
+			t.Number, wording.List(r.restored, maxNames)))
 	}
 	if len(r.definitions) > 0 {
 		notes = append(notes, "a rollback leaves these definitions at their current version: "+wording.List(r.definitions, maxNames))
@@ -64,7 +66,9 @@ func describe(r history.Revision) string {
 // describeRecreation returns the surprising effect of creating an object again, or "".
 func describeRecreation(o *plan.Object) string {
 	spec := o.Desired.Body["spec"]
-	hasSource := object.Field(spec, "volumeName") != nil || object.Field(spec, "dataSource") != nil || object.Field(spec, "dataSourceRef") != nil
+	hasSource := object.Field(spec, "volumeName") != nil ||
+		object.Field(spec, "dataSource") != nil ||
+		object.Field(spec, "dataSourceRef") != nil
 	kind := o.Ref.GroupKind().String()
 	switch {
 	case o.Op != plan.OpCreate && o.Op != plan.OpReplace:
@@ -81,7 +85,8 @@ func describeRecreation(o *plan.Object) string {
 func describeHooks(charts []history.Chart) (notes []string) {
 	for _, c := range charts {
 		if len(c.RollbackHooks) > 0 {
-			notes = appendOnce(notes, fmt.Sprintf("the rollback hooks of release %s don't run: %s", c.Release, strings.Join(c.RollbackHooks, ", ")))
+			notes = appendOnce(notes, fmt.Sprintf("the rollback hooks of release %s don't run: %s",
+				c.Release, strings.Join(c.RollbackHooks, ", ")))
 		}
 	}
 	return notes
@@ -150,7 +155,8 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 		all = append(all, errors.New(line))
 	}
 	if len(lost) > 0 {
-		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects", r.destination.Number))
+		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects",
+			r.destination.Number))
 	}
 	if len(advice.Kept) > 0 && !keepsSecrets {
 		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",
