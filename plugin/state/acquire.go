@@ -17,7 +17,9 @@ import (
 
 // acquire takes the Lease of a manifest. createdNamespace reports that the namespace of the records
 // didn't exist, so there can be no record.
-func (s *Store) acquire(ctx context.Context, at Address, operation string) (l *lease, createdNamespace bool, err error) {
+func (s *Store) acquire(
+	ctx context.Context, at Address, operation string,
+) (l *lease, createdNamespace bool, err error) {
 	manifest := at.Name()
 	l, err = s.newLease(at, operation)
 	if err != nil {
@@ -47,7 +49,9 @@ func (s *Store) acquire(ctx context.Context, at Address, operation string) (l *l
 // takeOver polls an existing Lease until the run holds it, it is deleted, or its holder is known to
 // be alive. If the Lease was deleted, takeOver returns false without an error, and the caller
 // recreates the Lease. sentAt is when the caller tried to create it.
-func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watched *watchedLease) (taken bool, err error) {
+func (s *Store) takeOver(
+	ctx context.Context, l *lease, sentAt time.Time, watched *watchedLease,
+) (taken bool, err error) {
 	for {
 		u, err := s.Client.Get(ctx, leases(), s.Home.String(), LockName(l.manifest))
 		if apierrors.IsNotFound(err) {
@@ -79,7 +83,9 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 
 // awaitHolder pauses before the next read of a held Lease. isLate says that Store.Wait has ended, and that the holder
 // is alive. That is an error, unless the holder was asked to stop and may still do so.
-func (s *Store) awaitHolder(ctx context.Context, l *lease, u *unstructured.Unstructured, watched *watchedLease, isLate bool) error {
+func (s *Store) awaitHolder(
+	ctx context.Context, l *lease, u *unstructured.Unstructured, watched *watchedLease, isLate bool,
+) error {
 	held := readLock(l.address, u)
 	if !watched.reported {
 		watched.reported = true

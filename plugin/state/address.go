@@ -62,7 +62,12 @@ func chooseOwnName(manifest, qualifier string, isTaken func(name string) bool) s
 func (a Address) ListRights() (rights []cluster.Right) {
 	add := func(m cluster.Mapping, name string) {
 		for _, verb := range []string{"get", "update"} {
-			rights = append(rights, cluster.Right{Verb: verb, Resource: m.GVR.GroupResource(), Namespace: a.Home.String(), Name: name})
+			rights = append(rights, cluster.Right{
+				Verb:      verb,
+				Resource:  m.GVR.GroupResource(),
+				Namespace: a.Home.String(),
+				Name:      name,
+			})
 		}
 	}
 	add(configMaps(), StateName(a.Name()))

@@ -53,7 +53,9 @@ func (r *Record) ApplySetID() string {
 // parentMetadata returns label and annotations for the parent of these objects. It returns nil if
 // their namespaces don't fit into an annotation: a parent with an incomplete list would hide
 // objects from other tools.
-func (h Home) parentMetadata(configMap, toolVersion string, members iter.Seq[Key]) (labels, annotations map[string]string) {
+func (h Home) parentMetadata(
+	configMap, toolVersion string, members iter.Seq[Key],
+) (labels, annotations map[string]string) {
 	kinds := map[string]bool{}
 	spaces := map[string]bool{}
 	for k := range members {

@@ -68,7 +68,8 @@ func decodeBodies(packed []byte) ([]bodyEntry, error) {
 		return nil, fmt.Errorf("reading the bodies: %w: invalid JSON", errDamagedBodies) // err may quote a value
 	}
 	if doc.Format != bodiesFormat {
-		return nil, fmt.Errorf("reading the bodies: format %d, this version supports format %d", doc.Format, bodiesFormat)
+		return nil, fmt.Errorf("reading the bodies: format %d, this version supports format %d",
+			doc.Format, bodiesFormat)
 	}
 	return doc.Entries, nil
 }
@@ -100,8 +101,17 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 // entry returns the entry of the record that the body belongs to. Its body isn't decoded.
 func (b bodyEntry) entry(k Key) Entry {
 	return Entry{
-		Key: k, ContentHash: b.ContentHash, UID: b.UID, ResourceVersion: b.ResourceVersion, InputKey: b.InputKey,
-		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, environments: b.Environments, Admitted: b.Admitted, packed: b.Body,
+		Key:             k,
+		ContentHash:     b.ContentHash,
+		UID:             b.UID,
+		ResourceVersion: b.ResourceVersion,
+		InputKey:        b.InputKey,
+		Order:           b.Order,
+		Hidden:          b.Hidden,
+		Awaited:         b.Awaited,
+		environments:    b.Environments,
+		Admitted:        b.Admitted,
+		packed:          b.Body,
 	}
 }
 
@@ -161,9 +171,17 @@ func encodeEach(entries []Entry) (texts [][]byte, notes []string, err error) {
 // encodeBody encodes one entry. It leaves out a body that contains secret values.
 func encodeBody(e Entry) (text []byte, note string, err error) {
 	b := bodyEntry{
-		Key: e.Key.String(), ContentHash: e.ContentHash, UID: e.UID,
-		ResourceVersion: e.ResourceVersion, InputKey: e.InputKey, Order: e.Order, Hidden: e.Hidden, Awaited: e.Awaited, Environments: e.environments, Owner: e.owner,
-		Admitted: e.Admitted,
+		Key:             e.Key.String(),
+		ContentHash:     e.ContentHash,
+		UID:             e.UID,
+		ResourceVersion: e.ResourceVersion,
+		InputKey:        e.InputKey,
+		Order:           e.Order,
+		Hidden:          e.Hidden,
+		Awaited:         e.Awaited,
+		Environments:    e.environments,
+		Owner:           e.owner,
+		Admitted:        e.Admitted,
 	}
 	switch {
 	case e.Body == nil:

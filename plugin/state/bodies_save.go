@@ -92,7 +92,9 @@ func (s *Session) shrink(refusedBytes int) bool {
 
 // writePart writes one Secret, even if that overwrites the version of another run. This is safe,
 // since bodies that don't match the ConfigMap are ignored.
-func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, renderings []storedRendering) (*unstructured.Unstructured, error) {
+func (s *Session) writePart(
+	ctx context.Context, i, count int, packed []byte, renderings []storedRendering,
+) (*unstructured.Unstructured, error) {
 	live := s.parts[i].live
 	for range 3 {
 		u, err := s.sendPart(ctx, live, s.renderPart(i, count, packed, renderings, live))
@@ -111,7 +113,9 @@ func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, re
 	return nil, fmt.Errorf("other writers keep changing the Secret")
 }
 
-func (s *Session) sendPart(ctx context.Context, live *unstructured.Unstructured, body map[string]any) (*unstructured.Unstructured, error) {
+func (s *Session) sendPart(
+	ctx context.Context, live *unstructured.Unstructured, body map[string]any,
+) (*unstructured.Unstructured, error) {
 	if live == nil {
 		u, _, err := s.store.create(ctx, secrets(), body)
 		return u, err
@@ -137,10 +141,15 @@ func (s *Session) foreignPart(ctx context.Context, i int) (*unstructured.Unstruc
 }
 
 // renderPart returns the Secret to send.
-func (s *Session) renderPart(i, count int, packed []byte, renderings []storedRendering, live *unstructured.Unstructured) map[string]any {
+func (s *Session) renderPart(
+	i, count int, packed []byte, renderings []storedRendering, live *unstructured.Unstructured,
+) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": bodiesType,
-		"metadata": map[string]any{"name": shardName(BodiesName(s.draft.manifest), i), "namespace": s.store.Home.String()},
+		"metadata": map[string]any{
+			"name":      shardName(BodiesName(s.draft.manifest), i),
+			"namespace": s.store.Home.String(),
+		},
 	}}
 	if live != nil {
 		u.SetUID(live.GetUID())

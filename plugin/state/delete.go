@@ -40,7 +40,8 @@ func (s *Session) Delete(ctx context.Context) error {
 		}
 	}
 	if err := s.deleteBodies(ctx); err != nil {
-		s.addNotes(fmt.Sprintf("Secret %s/%s could not be deleted: %v", s.store.Home.String(), BodiesName(s.draft.manifest), err))
+		s.addNotes(fmt.Sprintf("Secret %s/%s could not be deleted: %v",
+			s.store.Home.String(), BodiesName(s.draft.manifest), err))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -78,7 +79,8 @@ func (s *Session) deleteShard(ctx context.Context, sh *shard) error {
 		return nil
 	}
 	err := s.store.Client.Delete(ctx, configMaps(), s.store.Home.String(), sh.name, cluster.DeleteOptions{
-		UID: sh.live.GetUID(), ResourceVersion: sh.live.GetResourceVersion(),
+		UID:             sh.live.GetUID(),
+		ResourceVersion: sh.live.GetResourceVersion(),
 	})
 	switch {
 	case apierrors.IsNotFound(err):

@@ -41,8 +41,11 @@ type place struct {
 // that can't be read.
 func newDraft(manifest string, shards []*shard) (*draft, []DamagedEntry) {
 	d := &draft{
-		manifest: manifest, shards: shards, limit: shardLimit,
-		places: map[object.Ref][]place{}, namespaced: map[object.Ref][]object.Ref{},
+		manifest:   manifest,
+		shards:     shards,
+		limit:      shardLimit,
+		places:     map[object.Ref][]place{},
+		namespaced: map[object.Ref][]object.Ref{},
 	}
 	var damaged []DamagedEntry
 	for i, s := range shards {
@@ -226,7 +229,8 @@ func (d *draft) dropDamaged(damaged DamagedEntry) error {
 		}
 		_, _, err := parseEntry(d.manifest, damaged.DataKey, value)
 		if err == nil || (damaged.DataKey == metadataKey && i == 0) {
-			return fmt.Errorf("ConfigMap %s/%s, key %s: this entry is not damaged", damaged.Home, damaged.ConfigMap, damaged.DataKey)
+			return fmt.Errorf("ConfigMap %s/%s, key %s: this entry is not damaged",
+				damaged.Home, damaged.ConfigMap, damaged.DataKey)
 		}
 		s.remove(damaged.DataKey)
 		return nil

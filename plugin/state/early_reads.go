@@ -29,7 +29,9 @@ func readSecretsEarly(ctx context.Context, c Client, home Home, names []string) 
 	return early
 }
 
-func (c *earlyClient) Get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error) {
+func (c *earlyClient) Get(
+	ctx context.Context, m cluster.Mapping, namespace, name string,
+) (*unstructured.Unstructured, error) {
 	ref := object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: namespace, Name: name}
 	c.mu.Lock()
 	await := c.started[ref]

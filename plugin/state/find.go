@@ -102,8 +102,15 @@ func (r *Reader) listManifest(ctx context.Context, manifest, qualifier string) (
 	}
 	exists := false
 	if apierrors.IsForbidden(err) { // RBAC can't limit create to names
-		probe := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()}}
-		_, err = r.store.Client.Create(ctx, configMaps(), probe, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
+		probe := map[string]any{
+			"apiVersion": "v1",
+			"kind":       "ConfigMap",
+			"metadata":   map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()},
+		}
+		_, err = r.store.Client.Create(ctx, configMaps(), probe, cluster.WriteOptions{
+			Manager: fieldManager,
+			DryRun:  true,
+		})
 		exists = apierrors.IsAlreadyExists(err)
 		if exists || apierrors.IsForbidden(err) {
 			err = nil
@@ -157,13 +164,17 @@ func (r *Reader) newRecord(ctx context.Context, at Address, plain *group, listed
 }
 
 func (r *Reader) addSiblings(ctx context.Context, rec *Record, listed []Header) {
-	rec.Siblings = slices.DeleteFunc(listAddresses(listed), func(at Address) bool { return at.Qualifier == rec.Qualifier })
+	rec.Siblings = slices.DeleteFunc(listAddresses(listed), func(at Address) bool {
+		return at.Qualifier == rec.Qualifier
+	})
 	isUnderSharedName := func(h Header) bool { return h.Qualifier == rec.Qualifier && h.name == "" }
 	if rec.OldCopy == nil && rec.name != "" && slices.ContainsFunc(listed, isUnderSharedName) {
 		rec.OldCopy = &OldCopy{Manifest: rec.Manifest, Environment: rec.Qualifier} // an older version has stored it there again
 	}
 	_, _ = r.List(ctx) // without the list, Begin refuses a name that is taken
-	rec.ownName = chooseOwnName(rec.Manifest, rec.Qualifier, func(name string) bool { return r.wanted.Has(name) || r.stored.Has(name) })
+	rec.ownName = chooseOwnName(rec.Manifest, rec.Qualifier, func(name string) bool {
+		return r.wanted.Has(name) || r.stored.Has(name)
+	})
 }
 
 // AtOwnName returns an empty record for the same environment under a free name. r is a result of Find.

@@ -30,7 +30,8 @@ type Freeze struct {
 
 // String says who has set the mark, when and why.
 func (f *Freeze) String() string {
-	return fmt.Sprintf("locked by %s%s since %s: %s", f.User, describeJob(f.JobURL), f.Time.UTC().Format(time.RFC3339), f.Message)
+	return fmt.Sprintf("locked by %s%s since %s: %s",
+		f.User, describeJob(f.JobURL), f.Time.UTC().Format(time.RFC3339), f.Message)
 }
 
 // ErrFrozen is returned by Delete if a user has set the mark during the run. The empty record stays, and keeps it.

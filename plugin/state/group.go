@@ -95,7 +95,12 @@ func newEmptyGroup(at Address) *group {
 // newGroup divides the content of a name's objects into records.
 func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 	g := &group{manifest: d.manifest, records: map[string]*Record{}, blank: Record{
-		Home: s.Home, Project: whole.Project, Damaged: whole.Damaged, PartBytes: whole.PartBytes, revision: whole.revision, configMap: whole.configMap,
+		Home:      s.Home,
+		Project:   whole.Project,
+		Damaged:   whole.Damaged,
+		PartBytes: whole.PartBytes,
+		revision:  whole.revision,
+		configMap: whole.configMap,
 	}}
 	if !whole.Exists {
 		return g
@@ -221,7 +226,8 @@ func (r *Record) Neighbours() []string {
 
 // NeedsMigration reports whether the record shares its objects with that of another known environment.
 func (r *Record) NeedsMigration() bool {
-	return !r.IsUnclear && slices.ContainsFunc(r.Neighbours(), func(qualifier string) bool { return !r.group.records[qualifier].IsUnclear })
+	return !r.IsUnclear &&
+		slices.ContainsFunc(r.Neighbours(), func(qualifier string) bool { return !r.group.records[qualifier].IsUnclear })
 }
 
 // FindEnvironments returns those of this record and its Neighbours that list an object. For any other

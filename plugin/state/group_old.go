@@ -31,7 +31,9 @@ func assign(entries map[string][]Entry, unassigned []Entry, whole *Record, known
 		}
 	}
 	// A namespace without a known environment shows a further one. It may use a common namespace too.
-	hasStranger := slices.ContainsFunc(unassigned, func(e Entry) bool { return e.Key.Namespace != "" && users[e.Key.Namespace] == nil })
+	hasStranger := slices.ContainsFunc(unassigned, func(e Entry) bool {
+		return e.Key.Namespace != "" && users[e.Key.Namespace] == nil
+	})
 	for _, e := range unassigned {
 		owner := findOnly(users[e.Key.Namespace])
 		isOfOriginalTool := whole.BodiesKnown && e.ContentHash != "" && e.UID == ""
@@ -79,7 +81,8 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 		f.SyncedAt = last.Time
 	}
 	isForeign := func(namespace string) bool {
-		return g.isOfOthers(namespace, environment) || (whole.LastRun.Effective().Environment != last.Environment && !rec.namespaces.Has(namespace))
+		return g.isOfOthers(namespace, environment) ||
+			(whole.LastRun.Effective().Environment != last.Environment && !rec.namespaces.Has(namespace))
 	}
 	if isForeign(f.DefaultNamespace) {
 		f.DefaultNamespace = findOnly(rec.namespaces)

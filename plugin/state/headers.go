@@ -55,7 +55,11 @@ func (s *Store) listHeaders(ctx context.Context) ([]Header, error) {
 // ListOtherHomes returns the headers of the records outside the store's Home, with one request. It looks in one
 // namespace, or in all if namespace is empty.
 func (s *Store) ListOtherHomes(ctx context.Context, namespace string) ([]Header, error) {
-	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: namespace, LabelSelector: ParentIDLabel, MetadataOnly: true})
+	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{
+		Namespace:     namespace,
+		LabelSelector: ParentIDLabel,
+		MetadataOnly:  true,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("list the records in other namespaces: %w", err)
 	}
@@ -117,7 +121,9 @@ func sortByRecord(list []*unstructured.Unstructured) map[string][]*unstructured.
 		}
 	}
 	for _, parts := range found {
-		slices.SortFunc(parts, func(a, b *unstructured.Unstructured) int { return cmp.Compare(a.GetName(), b.GetName()) })
+		slices.SortFunc(parts, func(a, b *unstructured.Unstructured) int {
+			return cmp.Compare(a.GetName(), b.GetName())
+		})
 	}
 	return found
 }

@@ -41,8 +41,18 @@ const HomeAdvice = "to keep records in a namespace that you may edit, use --reco
 // At returns a store for the records in another namespace.
 func (s *Store) At(home Home) *Store {
 	return &Store{
-		Client: s.Client, Home: home, FindMapping: s.FindMapping, Identity: s.Identity, Clock: s.Clock, Rand: s.Rand, Wait: s.Wait,
-		LazyBodies: s.LazyBodies, OnWait: s.OnWait, ClusterFlags: s.ClusterFlags, Namespaces: s.Namespaces, IsPreview: s.IsPreview,
+		Client:       s.Client,
+		Home:         home,
+		FindMapping:  s.FindMapping,
+		Identity:     s.Identity,
+		Clock:        s.Clock,
+		Rand:         s.Rand,
+		Wait:         s.Wait,
+		LazyBodies:   s.LazyBodies,
+		OnWait:       s.OnWait,
+		ClusterFlags: s.ClusterFlags,
+		Namespaces:   s.Namespaces,
+		IsPreview:    s.IsPreview,
 	}
 }
 
@@ -54,7 +64,8 @@ type OutsideError struct {
 
 // Error names the object.
 func (e *OutsideError) Error() string {
-	return fmt.Sprintf("a record in namespace %s may only list objects of that namespace, but %s isn't in it", e.Home, e.Object)
+	return fmt.Sprintf("a record in namespace %s may only list objects of that namespace, but %s isn't in it",
+		e.Home, e.Object)
 }
 
 // CheckInside returns an *OutsideError for an object outside the Home. The namespace in a reference proves

@@ -31,9 +31,15 @@ func (s *Session) Inherit(old *Record) {
 	}
 	s.mu.Unlock()
 	s.Describe(RunInfo{
-		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,
-		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings, Source: from.Source, IsInstallation: &from.IsInstallation,
-		CreatedNamespaces: from.CreatedNamespaces, ChartDefinitions: from.ChartDefinitions,
+		DefaultNamespace:  from.DefaultNamespace,
+		FieldManager:      from.FieldManager,
+		Project:           from.Project,
+		DeleteHooks:       from.DeleteHooks,
+		Renderings:        from.Renderings,
+		Source:            from.Source,
+		IsInstallation:    &from.IsInstallation,
+		CreatedNamespaces: from.CreatedNamespaces,
+		ChartDefinitions:  from.ChartDefinitions,
 	})
 }
 

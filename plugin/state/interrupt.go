@@ -107,7 +107,9 @@ type interruption struct {
 
 // interrupt asks the holder of a Lease to stop, or follows its answer. It reports whether the run should wait for the
 // holder although Store.Wait has ended. A refused request is repeated until then.
-func (s *Store) interrupt(ctx context.Context, l *lease, u *unstructured.Unstructured, w *watchedLease, asked *interruption) (isPending bool, err error) {
+func (s *Store) interrupt(
+	ctx context.Context, l *lease, u *unstructured.Unstructured, w *watchedLease, asked *interruption,
+) (isPending bool, err error) {
 	now := s.clock().Now()
 	if asked.holder != w.session {
 		*asked = interruption{holder: w.session}

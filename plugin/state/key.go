@@ -23,8 +23,12 @@ type Key struct {
 func KeyOf(manifest string, o object.Object) Key {
 	gvk := o.GVK()
 	return Key{
-		Manifest: manifest, Group: gvk.Group, Version: gvk.Version, Kind: gvk.Kind,
-		Namespace: o.Namespace(), Name: o.Name(),
+		Manifest:  manifest,
+		Group:     gvk.Group,
+		Version:   gvk.Version,
+		Kind:      gvk.Kind,
+		Namespace: o.Namespace(),
+		Name:      o.Name(),
 	}
 }
 
@@ -72,8 +76,12 @@ func ParseKey(s string) (Key, error) {
 		k = Key{Manifest: parts[0], Group: parts[1], Version: parts[2], Kind: parts[3], Name: parts[4]}
 	case 6:
 		k = Key{
-			Manifest: parts[0], Group: parts[1], Version: parts[2], Kind: parts[3],
-			Namespace: parts[4], Name: parts[5],
+			Manifest:  parts[0],
+			Group:     parts[1],
+			Version:   parts[2],
+			Kind:      parts[3],
+			Namespace: parts[4],
+			Name:      parts[5],
 		}
 		if k.Namespace == "" {
 			return Key{}, fmt.Errorf("state key %q: the namespace is empty", s)

@@ -295,6 +295,7 @@ func (l *lease) remove(ctx context.Context, live *unstructured.Unstructured) err
 		return l.handOver(ctx, live)
 	}
 	return l.client.Delete(ctx, leases(), l.address.Home.String(), LockName(l.manifest), cluster.DeleteOptions{
-		UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(),
+		UID:             live.GetUID(),
+		ResourceVersion: live.GetResourceVersion(),
 	})
 }

@@ -60,9 +60,11 @@ func (e *LockedError) Error() string {
 	unlock := fmt.Sprintf("kubectl tazuna state unlock %s%s", e.Lock.Address, e.ClusterFlags)
 	switch {
 	case e.Refusal != "":
-		return fmt.Sprintf("%s\nthat run can't be stopped now, because %s. To keep trying, add --lock-timeout 10m", text, e.Refusal)
+		return fmt.Sprintf("%s\nthat run can't be stopped now, because %s. To keep trying, add --lock-timeout 10m",
+			text, e.Refusal)
 	case e.WasAsked:
-		return fmt.Sprintf("%s\nthat run doesn't answer, so it may be an older version. End its process or its CI job. If you can't, use: %s --force", text, unlock)
+		return fmt.Sprintf("%s\nthat run doesn't answer, so it may be an older version. End its process or its CI job. If you can't, use: %s --force",
+			text, unlock)
 	}
 	return fmt.Sprintf("%s\nwait for that run with --lock-timeout. If it only waits for a broken release, stop it with rollback --interrupt. "+
 		"If it is no longer running, use: %s", text, unlock)

@@ -114,7 +114,10 @@ func IsReserved(ref object.Ref) bool {
 	case object.Ref{Kind: "ConfigMap"}:
 		return strings.HasPrefix(ref.Name, StateName(""))
 	case object.Ref{Kind: "Secret"}:
-		return strings.HasPrefix(ref.Name, BodiesName("")) || strings.HasPrefix(ref.Name, HistoryName("")) || ref.Name == HashKeyName || IsSecretHistory(ref)
+		return strings.HasPrefix(ref.Name, BodiesName("")) ||
+			strings.HasPrefix(ref.Name, HistoryName("")) ||
+			ref.Name == HashKeyName ||
+			IsSecretHistory(ref)
 	case object.Ref{Group: "coordination.k8s.io", Kind: "Lease"}:
 		return strings.HasPrefix(ref.Name, LockName(""))
 	default:

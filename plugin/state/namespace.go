@@ -12,7 +12,9 @@ import (
 
 // create creates an object in the namespace of the records. If the default one is missing, create
 // adds it first and returns createdNamespace.
-func (s *Store) create(ctx context.Context, m cluster.Mapping, body map[string]any) (u *unstructured.Unstructured, createdNamespace bool, err error) {
+func (s *Store) create(
+	ctx context.Context, m cluster.Mapping, body map[string]any,
+) (u *unstructured.Unstructured, createdNamespace bool, err error) {
 	u, err = s.Client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
 	if !apierrors.IsNotFound(err) || s.Home != "" {
 		return u, false, err

@@ -149,7 +149,9 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	rec.FieldManager = first.annotation(AnnotationFieldManager)
 	rec.markFound(first.annotation(AnnotationFoundByLabel))
 	rec.CreatedNamespaces = decodeCreatedNamespaces(first.annotation(AnnotationCreatedNamespaces))
-	rec.ChartDefinitions = strings.FieldsFunc(first.annotation(AnnotationChartDefinitions), func(r rune) bool { return r == ',' })
+	rec.ChartDefinitions = strings.FieldsFunc(first.annotation(AnnotationChartDefinitions), func(r rune) bool {
+		return r == ','
+	})
 	rec.DeleteHooks = deleteHooks(first.live)
 	rec.Project = readProject(first.live)
 	rec.LastRun = lastRun(first.live)

@@ -156,7 +156,9 @@ func listRecords(ctx context.Context, c Client) Client {
 	return listed
 }
 
-func (c listedClient) Get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error) {
+func (c listedClient) Get(
+	ctx context.Context, m cluster.Mapping, namespace, name string,
+) (*unstructured.Unstructured, error) {
 	objects, listed := c.objects[m.GVK.Kind]
 	switch {
 	case !listed:

@@ -52,5 +52,7 @@ func encodeDeleteHooks(hooks []ReleaseHooks) string {
 
 // EqualHooks compares two lists. An empty list equals nil.
 func EqualHooks(a, b []ReleaseHooks) bool {
-	return slices.EqualFunc(a, b, func(x, y ReleaseHooks) bool { return sameRelease(x, y) && slices.Equal(x.Hooks, y.Hooks) })
+	return slices.EqualFunc(a, b, func(x, y ReleaseHooks) bool {
+		return sameRelease(x, y) && slices.Equal(x.Hooks, y.Hooks)
+	})
 }

@@ -89,7 +89,8 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 		}
 	}
 	if len(environments) > 1 && s.record.Qualifier == "" {
-		return nil, fmt.Errorf("manifest %s has the environments %s: use -e to choose one", s.record.Manifest, strings.Join(sets.List(environments), ", "))
+		return nil, fmt.Errorf("manifest %s has the environments %s: use -e to choose one",
+			s.record.Manifest, strings.Join(sets.List(environments), ", "))
 	}
 	s.mu.Lock()
 	s.parts = parts
@@ -98,7 +99,8 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 		e := known[o.Key.Ref()]
 		switch {
 		case len(environments) > 1 && len(e.environments) > 0 && !slices.Contains(e.environments, s.record.Qualifier):
-			s.addNotes(fmt.Sprintf("%s is left out, because it belongs to environment %s", o.Key.Ref(), e.environments[0]))
+			s.addNotes(fmt.Sprintf("%s is left out, because it belongs to environment %s",
+				o.Key.Ref(), e.environments[0]))
 		case e.UID != "" && e.UID == o.UID:
 			s.Applied(e)
 		default:

@@ -75,7 +75,11 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 func (s *Session) Pending(final bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.draft.dirty() || s.bodiesDirty || s.announced || s.failed || (final && (s.touched || !s.isSaved(s.renderingsToSave(true))))
+	return s.draft.dirty() ||
+		s.bodiesDirty ||
+		s.announced ||
+		s.failed ||
+		(final && (s.touched || !s.isSaved(s.renderingsToSave(true))))
 }
 
 // holdLock checks the lock before a save. If the server was unavailable for longer than the TTL,
@@ -190,7 +194,9 @@ func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*u
 // sent, the response to an earlier write was lost, and the ConfigMap is returned. If it is a shard
 // that the record didn't count, its entries are added to the draft, and nil is returned. The same holds
 // for a new mark of "state lock". Otherwise another user wrote it, which is an error.
-func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[string]string) (*unstructured.Unstructured, error) {
+func (s *Session) resolveConflict(
+	ctx context.Context, sh *shard, sent map[string]string,
+) (*unstructured.Unstructured, error) {
 	u, err := s.store.Client.Get(ctx, configMaps(), s.store.Home.String(), sh.name)
 	if apierrors.IsNotFound(err) {
 		return nil, s.store.Home.movedError(s.draft.manifest, sh, nil)
@@ -252,9 +258,15 @@ func (s *Session) render(sh *shard, result string) map[string]any {
 func (s *Session) describeOwner(sh *shard, result string, annotations map[string]string) {
 	rec := s.record
 	own := facts{
-		LastRun: s.run(result), Commit: s.metadata.GitCommitHash, SyncedAt: s.metadata.LastSyncedAt, DeleteHooks: rec.DeleteHooks, IsUnclear: rec.IsUnclear,
-		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace), FieldManager: cmp.Or(s.info.FieldManager, rec.FieldManager),
-		Source: cmp.Or(s.info.Source, rec.Source), IsInstallation: rec.Qualifier != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
+		LastRun:          s.run(result),
+		Commit:           s.metadata.GitCommitHash,
+		SyncedAt:         s.metadata.LastSyncedAt,
+		DeleteHooks:      rec.DeleteHooks,
+		IsUnclear:        rec.IsUnclear,
+		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace),
+		FieldManager:     cmp.Or(s.info.FieldManager, rec.FieldManager),
+		Source:           cmp.Or(s.info.Source, rec.Source),
+		IsInstallation:   rec.Qualifier != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
 	}
 	own.CreatedNamespaces = rec.CreatedNamespaces
 	if s.info.CreatedNamespaces != nil {
@@ -337,9 +349,17 @@ func (s *Session) run(result string) Run {
 	run := s.inherited
 	if run.Time.IsZero() {
 		run = Run{
-			User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion, Operation: s.operation,
-			Time: s.store.clock().Now().UTC().Truncate(time.Second), PlanDigest: s.info.PlanDigest, Result: result,
-			IsCancelled: result != ResultDone && result != ResultRunning && s.isCancelled(), Origin: s.origin, Earlier: s.record.LastRun.keepFor(s.origin),
+			User:        who.User,
+			Host:        who.Host,
+			PID:         who.PID,
+			ToolVersion: who.ToolVersion,
+			Operation:   s.operation,
+			Time:        s.store.clock().Now().UTC().Truncate(time.Second),
+			PlanDigest:  s.info.PlanDigest,
+			Result:      result,
+			IsCancelled: result != ResultDone && result != ResultRunning && s.isCancelled(),
+			Origin:      s.origin,
+			Earlier:     s.record.LastRun.keepFor(s.origin),
 		}
 	}
 	run.Session = s.lease.session

@@ -90,7 +90,13 @@ func (s *Store) begin(ctx context.Context, at Address, operation string, neededS
 	l.keep(ctx)
 	locked := s.At(s.Home)
 	locked.Client = readSecretsEarly(ctx, s.Client, s.Home, neededSecrets)
-	session := &Session{store: locked, lease: l, operation: operation, bodies: map[object.Ref]Entry{}, found: map[Key]bool{}}
+	session := &Session{
+		store:     locked,
+		lease:     l,
+		operation: operation,
+		bodies:    map[object.Ref]Entry{},
+		found:     map[Key]bool{},
+	}
 	session.isCancelled = func() bool { return ctx.Err() != nil }
 	if err := session.load(ctx, at, fresh); err != nil {
 		_ = l.release(context.WithoutCancel(ctx)) // err is the more important error
@@ -117,7 +123,8 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 	rec := s.record
 	first := s.draft.first()
 	if g.manifest != at.Manifest {
-		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name", s.store.Home.String(), first.name, g.manifest)
+		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name",
+			s.store.Home.String(), first.name, g.manifest)
 	}
 	s.savedRenderings = rec.Renderings
 	s.metadata = rec.Metadata
@@ -319,7 +326,8 @@ func (s *Session) addNotes(notes ...string) {
 func (s *Session) End(ctx context.Context) error {
 	if err := s.lease.release(ctx); err != nil {
 		live, _ := s.lease.state()
-		return fmt.Errorf("unlocking manifest %q: %w (the lock expires after %s)", s.draft.manifest, err, leaseTTL(live))
+		return fmt.Errorf("unlocking manifest %q: %w (the lock expires after %s)",
+			s.draft.manifest, err, leaseTTL(live))
 	}
 	return nil
 }

@@ -128,8 +128,12 @@ func (g *group) withSuccession(qualifier string, s *succession) *group {
 // withoutClaimed returns the entries whose environment is still unclear, or nil. While namespaced ones
 // remain, their environment may need the cluster-scoped objects too.
 func (r *Record) withoutClaimed(isClaimed func(object.Ref) bool) *Record {
-	hasMore := slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Key.Namespace != "" && !isClaimed(e.Key.Ref()) })
-	rest := slice.Filter(r.Entries, func(e Entry) bool { return !isClaimed(e.Key.Ref()) || (e.Key.Namespace == "" && hasMore) })
+	hasMore := slices.ContainsFunc(r.Entries, func(e Entry) bool {
+		return e.Key.Namespace != "" && !isClaimed(e.Key.Ref())
+	})
+	rest := slice.Filter(r.Entries, func(e Entry) bool {
+		return !isClaimed(e.Key.Ref()) || (e.Key.Namespace == "" && hasMore)
+	})
 	if len(rest) == 0 {
 		return nil
 	}

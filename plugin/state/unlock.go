@@ -64,7 +64,9 @@ func (s *Store) Unlock(ctx context.Context, at Address, force bool) error {
 
 // watchDead watches a Lease until its holder should have renewed it. It returns the last state of
 // the Lease, nil if it was deleted, or a *LockedError if the holder is alive.
-func (s *Store) watchDead(ctx context.Context, at Address, u *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func (s *Store) watchDead(
+	ctx context.Context, at Address, u *unstructured.Unstructured,
+) (*unstructured.Unstructured, error) {
 	watched := watchedLease{}
 	first := leaseHolder(u)
 	for watched.look(u, s.clock().Now()); first != ""; watched.look(u, s.clock().Now()) {

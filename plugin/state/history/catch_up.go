@@ -59,7 +59,10 @@ func describeRecord(rec *state.Record) Revision {
 	}
 	r.Imported = FromRecord
 	r.Settings = Settings{
-		DefaultNamespace: rec.DefaultNamespace, FieldManager: rec.FieldManager, Renderings: rec.Renderings, DeleteHooks: rec.DeleteHooks,
+		DefaultNamespace: rec.DefaultNamespace,
+		FieldManager:     rec.FieldManager,
+		Renderings:       rec.Renderings,
+		DeleteHooks:      rec.DeleteHooks,
 	}
 	return r
 }

@@ -91,7 +91,8 @@ func decode(packed []byte) (*document, error) {
 	var d document
 	err = json.Unmarshal(plain, &d)
 	if d.Format > sharedFormat {
-		return nil, fmt.Errorf("it has format %d, and this version supports format %d: upgrade the plugin", d.Format, sharedFormat)
+		return nil, fmt.Errorf("it has format %d, and this version supports format %d: upgrade the plugin",
+			d.Format, sharedFormat)
 	}
 	if err != nil || !d.isValid() {
 		return nil, ErrDamaged
@@ -118,7 +119,12 @@ func (d document) toHistory(rec *state.Record) (*History, error) {
 		if err != nil {
 			return nil, ErrDamaged
 		}
-		h.learn([]state.Entry{state.Entry{Key: key, ContentHash: b.ContentHash, Order: b.Order, Hidden: b.Hidden}.WithPackedBody(b.Body)})
+		h.learn([]state.Entry{state.Entry{
+			Key:         key,
+			ContentHash: b.ContentHash,
+			Order:       b.Order,
+			Hidden:      b.Hidden,
+		}.WithPackedBody(b.Body)})
 	}
 	return h, nil
 }

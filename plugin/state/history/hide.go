@@ -81,7 +81,10 @@ func (x hider) hide(e state.Entry) map[string]any {
 	if len(paths) == 0 {
 		return body
 	}
-	hasher := mask.Hasher{Key: current.Key, Hide: func(map[string]any) []mask.Rule { return mask.HidePaths(ref, paths) }}
+	hasher := mask.Hasher{
+		Key:  current.Key,
+		Hide: func(map[string]any) []mask.Rule { return mask.HidePaths(ref, paths) },
+	}
 	if len(current.Key) == 0 {
 		hasher.Key = []byte("only to find the values")
 	}

@@ -51,7 +51,12 @@ func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mas
 }
 
 func newHistory(rec *state.Record) *History {
-	return &History{Manifest: rec.Manifest, qualifier: rec.Qualifier, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
+	return &History{
+		Manifest:  rec.Manifest,
+		qualifier: rec.Qualifier,
+		bodies:    map[contentID]state.Entry{},
+		encoded:   map[contentID]storedBody{},
+	}
 }
 
 // Last returns the newest revision, and false for an empty history.
@@ -74,7 +79,8 @@ func (h *History) Find(number int) (Revision, error) {
 	if len(numbers) == 0 {
 		return Revision{}, fmt.Errorf("manifest %s has no revisions", h.Manifest)
 	}
-	return Revision{}, fmt.Errorf("manifest %s has no revision %d: use one of %s", h.Manifest, number, strings.Join(numbers, ", "))
+	return Revision{}, fmt.Errorf("manifest %s has no revision %d: use one of %s",
+		h.Manifest, number, strings.Join(numbers, ", "))
 }
 
 // Objects returns the entries of the record after a revision, sorted by key. The Body of an entry is

@@ -24,7 +24,13 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 	hider := h.newHider()
 	encoded := h.encoded
 	for withSpares := true; ; withSpares = false {
-		d := document{Format: format, MaxRevisions: h.maxRevisions, Revisions: h.Revisions, Versions: h.versions, Environment: &h.qualifier}
+		d := document{
+			Format:       format,
+			MaxRevisions: h.maxRevisions,
+			Revisions:    h.Revisions,
+			Versions:     h.versions,
+			Environment:  &h.qualifier,
+		}
 		for _, id := range h.selectBodies(recorded, withSpares) {
 			if _, done := encoded[id]; !done {
 				b, err := encodeBody(h.bodies[id], hider)

@@ -182,8 +182,13 @@ func LocalUser(name string) string {
 func DescribeLastRun(rec *state.Record) Revision {
 	run := rec.LastRun
 	r := Revision{
-		Number: run.Revision, Time: run.Time, Result: Failed, Operation: run.Operation,
-		User: cmp.Or(run.Username, LocalUser(run.User)), Commit: run.Commit, Uncommitted: run.Uncommitted,
+		Number:      run.Revision,
+		Time:        run.Time,
+		Result:      Failed,
+		Operation:   run.Operation,
+		User:        cmp.Or(run.Username, LocalUser(run.User)),
+		Commit:      run.Commit,
+		Uncommitted: run.Uncommitted,
 	}
 	switch run.Result {
 	case state.ResultDone, "": // the original tool records no result

@@ -62,7 +62,11 @@ func newSecret(client state.Client, rec *state.Record) *secret {
 }
 
 func secrets() cluster.Mapping {
-	return cluster.Mapping{GVK: corev1.SchemeGroupVersion.WithKind("Secret"), GVR: corev1.SchemeGroupVersion.WithResource("secrets"), Namespaced: true}
+	return cluster.Mapping{
+		GVK:        corev1.SchemeGroupVersion.WithKind("Secret"),
+		GVR:        corev1.SchemeGroupVersion.WithResource("secrets"),
+		Namespaced: true,
+	}
 }
 
 // name returns the name of a part. The first one has number 0.
@@ -213,7 +217,10 @@ func (s *secret) reserveParts(ctx context.Context, count int) (parts []int, err 
 func (s *secret) putFirst(ctx context.Context, data []byte, parts []int) error {
 	var annotations map[string]string
 	if s.lastPart > 0 {
-		annotations = map[string]string{annotationParts: strings.Trim(fmt.Sprint(parts), "[]"), annotationLastPart: strconv.Itoa(s.lastPart)}
+		annotations = map[string]string{
+			annotationParts:    strings.Trim(fmt.Sprint(parts), "[]"),
+			annotationLastPart: strconv.Itoa(s.lastPart),
+		}
 	}
 	u, err := s.put(ctx, 0, s.first, data, annotations)
 	if err == nil {
@@ -224,7 +231,9 @@ func (s *secret) putFirst(ctx context.Context, data []byte, parts []int) error {
 }
 
 // put creates a part if live is nil, and otherwise replaces that version of it.
-func (s *secret) put(ctx context.Context, part int, live *unstructured.Unstructured, data []byte, annotations map[string]string) (*unstructured.Unstructured, error) {
+func (s *secret) put(
+	ctx context.Context, part int, live *unstructured.Unstructured, data []byte, annotations map[string]string,
+) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": state.HistoryType,
 		"metadata": map[string]any{"name": s.name(part), "namespace": s.record.Home.String()},

@@ -24,7 +24,10 @@ func (h *History) HasRun(r Revision) bool {
 		}
 	}
 	return len(isBad) == 0 || !slices.ContainsFunc(h.versions, func(v version) bool {
-		return v.existsAt(runEnd(r.Number)) && isBad[v.contentID] && !isLeftOver.Has(v.ref()) && (v.IsNeverReady || !h.hasSucceededWith(v.contentID))
+		return v.existsAt(runEnd(r.Number)) &&
+			isBad[v.contentID] &&
+			!isLeftOver.Has(v.ref()) &&
+			(v.IsNeverReady || !h.hasSucceededWith(v.contentID))
 	})
 }
 
@@ -45,7 +48,9 @@ func (h *History) isConfirmed(v version) bool {
 
 // HasHad reports whether any revision has an object.
 func (h *History) HasHad(ref object.Ref) bool {
-	return slices.ContainsFunc(h.versions, func(v version) bool { return strings.HasSuffix(v.Key, "/"+ref.Name) && v.ref() == ref })
+	return slices.ContainsFunc(h.versions, func(v version) bool {
+		return strings.HasSuffix(v.Key, "/"+ref.Name) && v.ref() == ref
+	})
 }
 
 // NoteReadiness notes what a run has seen of the current contents of objects. A content that has failed to

@@ -119,7 +119,9 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 func hasOtherCharts(last, next Revision) bool {
 	a := last.Settings.Renderings
 	b := next.Settings.Renderings
-	return len(a) > 0 && len(b) > 0 && !slices.EqualFunc(a, b, func(x, y state.Rendering) bool { return x.Inputs == y.Inputs })
+	return len(a) > 0 &&
+		len(b) > 0 &&
+		!slices.EqualFunc(a, b, func(x, y state.Rendering) bool { return x.Inputs == y.Inputs })
 }
 
 // hasOtherImages reports whether the overrides of images differ. They may only concern a hook.

@@ -34,7 +34,9 @@ func (s Store) Keep(ctx context.Context, past *history.History, replacements map
 			lost[e.Key.Namespace] = found
 		}
 	}
-	return s.edit(ctx, sets.KeySet(lost), func(namespace string, values mask.Originals) { maps.Copy(values, lost[namespace]) })
+	return s.edit(ctx, sets.KeySet(lost), func(namespace string, values mask.Originals) {
+		maps.Copy(values, lost[namespace])
+	})
 }
 
 // findLost returns the values of an entry that the live object has, and that the desired one lacks.

@@ -45,7 +45,11 @@ type Store struct {
 var errOtherType = errors.New("it has another type")
 
 func secrets() cluster.Mapping {
-	return cluster.Mapping{GVK: corev1.SchemeGroupVersion.WithKind("Secret"), GVR: corev1.SchemeGroupVersion.WithResource("secrets"), Namespaced: true}
+	return cluster.Mapping{
+		GVK:        corev1.SchemeGroupVersion.WithKind("Secret"),
+		GVR:        corev1.SchemeGroupVersion.WithResource("secrets"),
+		Namespaced: true,
+	}
 }
 
 func (s Store) name() string { return state.SecretHistoryName(s.Record.Name()) }
@@ -81,7 +85,9 @@ func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set
 }
 
 // edit lets a function add and remove values, for several namespaces at a time. It returns the first error.
-func (s Store) edit(ctx context.Context, namespaces sets.Set[string], change func(namespace string, values mask.Originals)) error {
+func (s Store) edit(
+	ctx context.Context, namespaces sets.Set[string], change func(namespace string, values mask.Originals),
+) error {
 	var group errgroup.Group
 	group.SetLimit(maxParallelNamespaces)
 	for _, namespace := range sets.List(namespaces) {
@@ -90,7 +96,9 @@ func (s Store) edit(ctx context.Context, namespaces sets.Set[string], change fun
 	return group.Wait()
 }
 
-func (s Store) editOne(ctx context.Context, namespace string, change func(namespace string, values mask.Originals)) error {
+func (s Store) editOne(
+	ctx context.Context, namespace string, change func(namespace string, values mask.Originals),
+) error {
 	before, live, err := s.get(ctx, namespace)
 	if err != nil {
 		return err
@@ -112,7 +120,9 @@ func (s Store) editOne(ctx context.Context, namespace string, change func(namesp
 }
 
 // get returns the values as they are stored. live is nil if the Secret is missing.
-func (s Store) get(ctx context.Context, namespace string) (stored mask.Originals, live *unstructured.Unstructured, err error) {
+func (s Store) get(
+	ctx context.Context, namespace string,
+) (stored mask.Originals, live *unstructured.Unstructured, err error) {
 	stored = mask.Originals{}
 	live, err = s.Client.Get(ctx, secrets(), namespace, s.name())
 	switch {
@@ -140,8 +150,12 @@ func (s Store) newSecret(namespace string, values mask.Originals) map[string]any
 		"apiVersion": "v1",
 		"kind":       "Secret",
 		"type":       secretType,
-		"metadata":   map[string]any{"name": s.name(), "namespace": namespace, "annotations": map[string]any{state.AnnotationManifest: s.Record.Name()}},
-		"data":       data,
+		"metadata": map[string]any{
+			"name":        s.name(),
+			"namespace":   namespace,
+			"annotations": map[string]any{state.AnnotationManifest: s.Record.Name()},
+		},
+		"data": data,
 	}
 }
 
