@@ -31,12 +31,14 @@ func (q Request) listEnvironments(candidates []state.Header) error {
 	if names.Has("") {
 		rest = ", and objects without an environment"
 	}
-	text := fmt.Sprintf("manifest %s has the environments %s%s: use -e to choose one", q.Manifest, strings.Join(sets.List(names.Delete("")), ", "), rest)
+	text := fmt.Sprintf("manifest %s has the environments %s%s: use -e to choose one",
+		q.Manifest, strings.Join(sets.List(names.Delete("")), ", "), rest)
 	return &AmbiguousError{Candidates: candidates, text: text}
 }
 
 func (q Request) listInstallations(candidates []state.Header, advice string) error {
-	text := fmt.Sprintf("manifest %s is installed as %s: %s", q.Manifest, wording.List(formatNames(candidates), maxNames), advice)
+	text := fmt.Sprintf("manifest %s is installed as %s: %s",
+		q.Manifest, wording.List(formatNames(candidates), maxNames), advice)
 	return &AmbiguousError{Candidates: candidates, text: text}
 }
 
@@ -49,7 +51,8 @@ func (q Request) explainUnknownQualifier(records []state.Header) error {
 	for _, e := range q.File.Declared {
 		known.Insert(q.Manifest + "/" + e.Name)
 	}
-	return fmt.Errorf("manifest %s has no environment or installation %q; known: %s", q.Manifest, *q.Qualifier, wording.ListOrNone(wording.Shorten(sets.List(known), maxNames)))
+	return fmt.Errorf("manifest %s has no environment or installation %q; known: %s",
+		q.Manifest, *q.Qualifier, wording.ListOrNone(wording.Shorten(sets.List(known), maxNames)))
 }
 
 func formatNames(records []state.Header) []string {

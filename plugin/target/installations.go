@@ -91,7 +91,8 @@ func (q Request) sharesNamespace(h state.Header) bool {
 func (q Request) newInstallation(records []state.Header) (state.Header, error) {
 	environment := q.findEnvironmentInNamespace(records)
 	if environment != "" && q.Built != nil {
-		return state.Header{}, fmt.Errorf("-n %s would install manifest %s beside its environment %s: use -e %[3]s, or another --manifest", q.Namespace, q.Manifest, environment)
+		return state.Header{}, fmt.Errorf("-n %s would install manifest %s beside its environment %s: use -e %[3]s, or another --manifest",
+			q.Namespace, q.Manifest, environment)
 	}
 	h, isTaken := q.findByEnvironment(records, q.Namespace)
 	for n := 2; isTaken; n++ { // another installation has moved away, or was renamed

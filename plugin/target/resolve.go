@@ -46,7 +46,9 @@ func (q Request) describeAll(chosen, installations []state.Header) []Target {
 	var targets []Target
 	for _, h := range chosen {
 		t := q.Describe(h)
-		t.HasOthers = slices.ContainsFunc(installations, func(other state.Header) bool { return other.Qualifier != h.Qualifier })
+		t.HasOthers = slices.ContainsFunc(installations, func(other state.Header) bool {
+			return other.Qualifier != h.Qualifier
+		})
 		targets = append(targets, t)
 	}
 	return targets
@@ -54,12 +56,14 @@ func (q Request) describeAll(chosen, installations []state.Header) []Target {
 
 // checkEmptyNames keeps an unset variable from selecting another record for a deletion or a rollback.
 func (q Request) checkEmptyNames(records []state.Header) error {
-	hasEnvironments := len(q.File.Declared) > 0 || slices.ContainsFunc(records, func(h state.Header) bool { return h.Qualifier != "" })
+	hasEnvironments := len(q.File.Declared) > 0 ||
+		slices.ContainsFunc(records, func(h state.Header) bool { return h.Qualifier != "" })
 	switch {
 	case q.Use != Undo:
 		return nil
 	case q.Qualifier != nil && *q.Qualifier == "":
-		return fmt.Errorf("%s/ has an empty environment, which may be an unset variable: name the environment, or omit the slash", q.Manifest)
+		return fmt.Errorf("%s/ has an empty environment, which may be an unset variable: name the environment, or omit the slash",
+			q.Manifest)
 	case q.IsEnvironmentEmpty && hasEnvironments:
 		return errors.New("-e is empty, which may be an unset variable: name the environment, or omit the flag")
 	}
@@ -131,11 +135,13 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 		return nil
 	}
 	if !q.Moves {
-		return fmt.Errorf("installation %s isn't in namespace %s: omit -n, or use --change-namespace to move it", FormatName(h), q.Namespace)
+		return fmt.Errorf("installation %s isn't in namespace %s: omit -n, or use --change-namespace to move it",
+			FormatName(h), q.Namespace)
 	}
 	others := findInNamespace(installations, q.Namespace)
 	if len(others) > 0 {
-		return fmt.Errorf("installation %s can't move to namespace %s, which has the installation %s", FormatName(h), q.Namespace, FormatName(others[0]))
+		return fmt.Errorf("installation %s can't move to namespace %s, which has the installation %s",
+			FormatName(h), q.Namespace, FormatName(others[0]))
 	}
 	return nil
 }
