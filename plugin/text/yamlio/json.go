@@ -50,7 +50,8 @@ func explainJSON(text []byte, line int, err error) *Finding {
 	column := len(bytes.Runes(before[bytes.LastIndexByte(before, '\n')+1:])) + 1
 	return &Finding{
 		Line: line + bytes.Count(before, []byte("\n")),
-		Text: fmt.Sprintf("not JSON in column %d: %s", column, quotedCharacter.ReplaceAllString(err.Error(), "invalid character")),
+		Text: fmt.Sprintf("not JSON in column %d: %s",
+			column, quotedCharacter.ReplaceAllString(err.Error(), "invalid character")),
 	}
 }
 

@@ -17,7 +17,8 @@ func (l *loader) add(body map[string]any, n *Node) {
 	c.metadata()
 	if l.Findings() == before {
 		l.objects = append(l.objects, object.Object{
-			Body: body, Origin: object.Origin{File: l.File, Document: l.number, Line: n.Line},
+			Body:   body,
+			Origin: object.Origin{File: l.File, Document: l.number, Line: n.Line},
 			Source: l.text.Source(n.Line),
 		})
 	}

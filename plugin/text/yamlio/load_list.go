@@ -12,7 +12,8 @@ import (
 func (l *loader) expand(value any, n *Node) {
 	body, ok := value.(map[string]any)
 	if !ok {
-		l.Found(n, "", "the document is %s; wanted a mapping with apiVersion, kind and metadata", object.TypeName(value))
+		l.Found(n, "", "the document is %s; wanted a mapping with apiVersion, kind and metadata",
+			object.TypeName(value))
 		return
 	}
 	if isList(body) {

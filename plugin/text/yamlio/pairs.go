@@ -74,7 +74,8 @@ func (r *Reader) override(all *pairList, key *Node, merged []Pair, written map[s
 	}
 	slices.Sort(lost)
 	if len(lost) > 0 {
-		r.doubt(key, at, "the merge key << overrides %s, which is defined before it; put << first", strings.Join(lost, ", "))
+		r.doubt(key, at, "the merge key << overrides %s, which is defined before it; put << first",
+			strings.Join(lost, ", "))
 	}
 }
 
