@@ -52,7 +52,8 @@ func PrintSections(sections []Section, markdown bool, o Options) error {
 		case !markdown:
 			p.Text(Paint(p.Paint.Header, "== "+s.title()))
 		case room < 0:
-			p.Line(fmt.Sprintf("> **This comment is incomplete:** the last %d of %d parts are left out. Compare fewer environments at once.", len(sections)-i, len(sections)))
+			p.Line(fmt.Sprintf("> **This comment is incomplete:** the last %d of %d parts are left out. Compare fewer environments at once.",
+				len(sections)-i, len(sections)))
 			return p.Flush()
 		default:
 			p.Line(heading)

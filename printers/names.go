@@ -77,7 +77,8 @@ func (n Names) ShortenRef(r object.Ref) object.Ref {
 }
 
 func (n Names) isShared(kind, group string) bool {
-	return slices.Contains(coreKinds, kind) || slices.ContainsFunc(n.groups[kind], func(other string) bool { return other != group })
+	return slices.Contains(coreKinds, kind) ||
+		slices.ContainsFunc(n.groups[kind], func(other string) bool { return other != group })
 }
 
 var (

@@ -40,7 +40,8 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 		who string
 	}{{r.Summary.Hidden - byRules, "the server undoes"}, {byRules, "rules leave to the cluster"}} {
 		if hidden.n > 0 && !showIgnored {
-			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)", wording.Count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
+			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)",
+				wording.Count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
 		}
 	}
 	if unverified(r.Objects) > 0 {
@@ -54,7 +55,8 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 		if only.Reason == plan.RepairForMoves { // a warning names each object
 			continue
 		}
-		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s", CleanCell(only.Manifest), CleanParagraph(only.Reason, "    ")))
+		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s",
+			CleanCell(only.Manifest), CleanParagraph(only.Reason, "    ")))
 	}
 	for _, l := range r.Leftover {
 		lines = append(lines, "left over: "+name(l)+" ("+explainLeftover(l)+")")

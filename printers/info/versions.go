@@ -81,7 +81,8 @@ func (v *Versions) Print(o printers.Options) error {
 		if version == "" {
 			version = "version unknown"
 		}
-		p.Line("packages controller " + printers.CleanCell(fmt.Sprintf("%s (namespace %s, %s, last seen %s)", version, c.Namespace, c.Holder, c.Renewed)))
+		p.Line("packages controller " + printers.CleanCell(fmt.Sprintf("%s (namespace %s, %s, last seen %s)",
+			version, c.Namespace, c.Holder, c.Renewed)))
 	}
 	return p.Flush()
 }

@@ -124,7 +124,8 @@ func (p *printer) printBriefState(i *report.Instance) {
 	}
 	progress, err := i.Status.DecodeTracking()
 	if err == nil && progress != nil { // Deckhouse may have another format
-		p.Text(fmt.Sprintf("Last apply: %d of %d operations done.", progress.Completed, progress.Completed+progress.Remaining))
+		p.Text(fmt.Sprintf("Last apply: %d of %d operations done.",
+			progress.Completed, progress.Completed+progress.Remaining))
 	}
 	p.Text("-o yaml shows everything.")
 }

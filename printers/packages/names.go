@@ -30,7 +30,11 @@ func (p *printer) applicationName(instance string) string {
 }
 
 // statusMarks has the marks for the statuses of an operation that has started.
-var statusMarks = map[string]printers.Mark{"Completed": printers.MarkDone, "Failed": printers.MarkProblem, "Progressing": printers.MarkWaiting}
+var statusMarks = map[string]printers.Mark{
+	"Completed":   printers.MarkDone,
+	"Failed":      printers.MarkProblem,
+	"Progressing": printers.MarkWaiting,
+}
 
 // operationStatus is a mark on a terminal, and a padded word elsewhere.
 func (p *printer) operationStatus(status string) string {

@@ -28,7 +28,8 @@ func Queues(q *report.Queues, o printers.Options) error {
 				t.Name += fmt.Sprintf(" and %d more", n)
 				i += n
 			}
-			p.Text(fmt.Sprintf("  %d. %s (enqueued %s, next retry %s)", t.Index, printers.CleanCell(t.Name), printers.CleanCell(t.Enqueued), printers.CleanCell(t.NextRetry)))
+			p.Text(fmt.Sprintf("  %d. %s (enqueued %s, next retry %s)",
+				t.Index, printers.CleanCell(t.Name), printers.CleanCell(t.Enqueued), printers.CleanCell(t.NextRetry)))
 			if t.Running != nil {
 				p.Text("     now: ", printers.CleanCell(t.Running.String()))
 			}

@@ -35,7 +35,8 @@ func RecordedRuns(all *report.RecordedRuns, o printers.Options) error {
 func Replay(r *report.Replay, o printers.Options) error {
 	p := newPrinter(o)
 	run := r.Recorded
-	p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(fmt.Sprintf("Run %d: %s (%s), recorded at %s", run.Number, run.Hook, run.Binding, run.Began.Format(time.RFC3339)))))
+	p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(fmt.Sprintf("Run %d: %s (%s), recorded at %s",
+		run.Number, run.Hook, run.Binding, run.Began.Format(time.RFC3339)))))
 	if len(r.StandIns) > 0 {
 		p.Note(printers.CleanCell("placeholders replace these secrets: " + strings.Join(r.StandIns, ", ")))
 	}

@@ -44,7 +44,8 @@ func NewLive(out io.Writer, colors bool, environment []string) *Live {
 	}
 	l := &Live{
 		lines: NewProgress(out, colors),
-		over:  make(chan struct{}), drawn: make(chan struct{}),
+		over:  make(chan struct{}),
+		drawn: make(chan struct{}),
 	}
 	model := newLiveModel(printers.NewPalette(colors))
 	if f, ok := out.(*os.File); ok { // a short run may end before the program reports the size

@@ -49,7 +49,11 @@ func (m *liveModel) results() []string {
 	}
 	more := len(plain) - len(first)
 	if more > 0 {
-		first = append(first, printers.ObjectRow{Mark: printers.MarkDone, Name: fmt.Sprintf("and %d more", more), Facts: "done"})
+		first = append(first, printers.ObjectRow{
+			Mark:  printers.MarkDone,
+			Name:  fmt.Sprintf("and %d more", more),
+			Facts: "done",
+		})
 	}
 	return printers.ObjectLines(append(first, last...), m.paint, m.width)
 }
@@ -93,7 +97,11 @@ func mergeAlike(groups []alike, limit int) []printers.ObjectRow {
 		rows = append(rows, g.ObjectRow)
 	}
 	if more > 0 {
-		rows = append(rows, printers.ObjectRow{Mark: groups[limit].Mark, Name: fmt.Sprintf("and %d more", more), Facts: "--progress lines prints every reason"})
+		rows = append(rows, printers.ObjectRow{
+			Mark:  groups[limit].Mark,
+			Name:  fmt.Sprintf("and %d more", more),
+			Facts: "--progress lines prints every reason",
+		})
 	}
 	return rows
 }

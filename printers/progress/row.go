@@ -43,7 +43,8 @@ func (r *row) isProblem() bool { return r.last.Type == EventFailed || r.last.Typ
 
 // isUndone reports whether the object has ended without its planned result.
 func (r *row) isUndone() bool {
-	return !r.isBusy() && !slices.Contains([]string{"", EventApplied, EventReady, EventDeleted, EventUnchanged}, r.last.Type)
+	return !r.isBusy() &&
+		!slices.Contains([]string{"", EventApplied, EventReady, EventDeleted, EventUnchanged}, r.last.Type)
 }
 
 // hasRemarks reports whether there is more to say than the result.
@@ -52,7 +53,12 @@ func (r *row) hasRemarks() bool { return r.isUndone() || r.last.Reason != "" || 
 func (r *row) isHidden() bool { return r.last.Type == EventUnchanged && !r.hasRemarks() }
 
 // pastTense names the finished operations.
-var pastTense = map[plan.Op]string{plan.OpCreate: "created", plan.OpUpdate: "updated", plan.OpAdopt: "adopted", plan.OpReplace: "replaced"}
+var pastTense = map[plan.Op]string{
+	plan.OpCreate:  "created",
+	plan.OpUpdate:  "updated",
+	plan.OpAdopt:   "adopted",
+	plan.OpReplace: "replaced",
+}
 
 // state returns the mark of a row and the words after its name.
 func (m *liveModel) state(r *row) (printers.Mark, string) {

@@ -180,7 +180,8 @@ func (r Revision) describeOperation() string {
 // Describe returns the facts of a revision as escaped lines, for the top of its diff.
 func (r Revision) Describe() []string {
 	c := r.Counts
-	lines := []string{fmt.Sprintf("Revision %d of manifest %s: %s", r.Number, r.Manifest, joinTexts(", ", string(r.Result), r.describeOperation()))}
+	lines := []string{fmt.Sprintf("Revision %d of manifest %s: %s",
+		r.Number, r.Manifest, joinTexts(", ", string(r.Result), r.describeOperation()))}
 	add := func(label, text string) {
 		if text != "" {
 			lines = append(lines, fmt.Sprintf("  %-13s%s", label+":", text))
@@ -197,7 +198,8 @@ func (r Revision) Describe() []string {
 	for _, o := range r.Overrides {
 		add("Override", "--"+o.Flag+" "+joinTexts("=", o.Key, o.Image)+withPrefix(", from ", o.Source.String()))
 	}
-	add("Objects", fmt.Sprintf("%d created, %d updated, %d deleted, %d failed", c.Created, c.Updated, c.Deleted, c.Failed))
+	add("Objects", fmt.Sprintf("%d created, %d updated, %d deleted, %d failed",
+		c.Created, c.Updated, c.Deleted, c.Failed))
 	for _, d := range r.Drift {
 		add("Overwrote", joinTexts(" ", d.Object+":", cmp.Or(d.Path, "its deletion"), withPrefix("by ", strings.Join(d.Managers, ", "))))
 	}

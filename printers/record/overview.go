@@ -181,7 +181,11 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 	}
 	rows := byUrgency[urgencyUnchecked]
 	if len(rows) > maxUnchecked && !v.All {
-		more := printers.ObjectRow{Mark: printers.MarkUnknown, Name: wording.Count(len(rows)-maxUnchecked+1, "more object"), Facts: "not checked: --all lists them"}
+		more := printers.ObjectRow{
+			Mark:  printers.MarkUnknown,
+			Name:  wording.Count(len(rows)-maxUnchecked+1, "more object"),
+			Facts: "not checked: --all lists them",
+		}
 		byUrgency[urgencyUnchecked] = append(rows[:maxUnchecked-1], more)
 	}
 	byUrgency[urgencyUnchecked] = append(byUrgency[urgencyUnchecked], v.listAllNotes()...)
@@ -191,7 +195,11 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 func (v Overview) listAllNotes() []printers.ObjectRow {
 	rows := listNotes(v.Manifests)
 	if v.WarningsNotChecked != "" {
-		rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: "Warnings", Facts: "not checked: " + printers.CleanCell(v.WarningsNotChecked)})
+		rows = append(rows, printers.ObjectRow{
+			Mark:  printers.MarkUnknown,
+			Name:  "Warnings",
+			Facts: "not checked: " + printers.CleanCell(v.WarningsNotChecked),
+		})
 	}
 	return rows
 }
@@ -202,11 +210,19 @@ func listNotes(manifests []facts.ManifestStatus) []printers.ObjectRow {
 	for _, m := range manifests {
 		name := "Manifest " + printers.CleanCell(formatManifest(m))
 		if m.Locked != nil {
-			rows = append(rows, printers.ObjectRow{Mark: printers.MarkProblem, Name: name, Facts: printers.CleanCell(m.Locked.String())})
+			rows = append(rows, printers.ObjectRow{
+				Mark:  printers.MarkProblem,
+				Name:  name,
+				Facts: printers.CleanCell(m.Locked.String()),
+			})
 		}
 		for _, text := range slices.Concat([]string{withPrefix("drift not checked: ", m.DriftUnknown)}, m.Notes) {
 			if text != "" {
-				rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: name, Facts: printers.CleanParagraph(text, "")})
+				rows = append(rows, printers.ObjectRow{
+					Mark:  printers.MarkUnknown,
+					Name:  name,
+					Facts: printers.CleanParagraph(text, ""),
+				})
 			}
 		}
 	}
@@ -331,7 +347,8 @@ func (v Overview) suggestCommand() string {
 			best = judgeUrgency(o)
 			next = v.driftCommand(m)
 			if best != urgencyDrifted {
-				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
+				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s",
+					v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
 			}
 		}
 	}
@@ -355,5 +372,7 @@ func rateManifest(m facts.ManifestStatus) urgency {
 }
 
 func sortByUrgency(manifests []facts.ManifestStatus) []facts.ManifestStatus {
-	return slices.SortedStableFunc(slices.Values(manifests), func(a, b facts.ManifestStatus) int { return cmp.Compare(rateManifest(a), rateManifest(b)) })
+	return slices.SortedStableFunc(slices.Values(manifests), func(a, b facts.ManifestStatus) int {
+		return cmp.Compare(rateManifest(a), rateManifest(b))
+	})
 }

@@ -96,7 +96,11 @@ func (d *StateDiff) review(o printers.Options) error {
 		}
 		var rows []printers.ObjectRow
 		for _, c := range m.Changes {
-			rows = append(rows, printers.ObjectRow{Mark: c.mark(), Name: o.Names.Object(c.Ref()), Facts: printers.CleanCell(c.Status)})
+			rows = append(rows, printers.ObjectRow{
+				Mark:  c.mark(),
+				Name:  o.Names.Object(c.Ref()),
+				Facts: printers.CleanCell(c.Status),
+			})
 		}
 		p.Manifest(m.Manifest)
 		p.Objects(rows)

@@ -146,7 +146,8 @@ func (d *StateDrift) Print(o printers.Options) error {
 
 // empty reports whether all objects were compared and none has drifted.
 func (d *StateDrift) empty() bool {
-	return len(d.Added) == 0 && !slices.ContainsFunc(d.Manifests, func(m facts.ManifestDrift) bool { return m.Failed || len(m.Objects) > 0 })
+	return len(d.Added) == 0 &&
+		!slices.ContainsFunc(d.Manifests, func(m facts.ManifestDrift) bool { return m.Failed || len(m.Objects) > 0 })
 }
 
 func (p *printer) drifted(o facts.DriftedObject, width int) {

@@ -31,7 +31,8 @@ func listRemarks(o facts.ObjectStatus, now time.Time) (lines []string) {
 		if c.Revision > 0 {
 			author = fmt.Sprint("revision ", c.Revision)
 		}
-		lines = append(lines, fmt.Sprintf("shortly before, %s changed %s %s (%s)", author, c.Kind, c.Name, formatTime(c.Time)))
+		lines = append(lines, fmt.Sprintf("shortly before, %s changed %s %s (%s)",
+			author, c.Kind, c.Name, formatTime(c.Time)))
 	}
 	return lines
 }

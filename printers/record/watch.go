@@ -69,6 +69,10 @@ func (v Overview) findCursor() (problems []facts.ObjectStatus, at int) {
 			}
 		}
 	}
-	slices.SortStableFunc(problems, func(a, b facts.ObjectStatus) int { return cmp.Compare(judgeUrgency(a), judgeUrgency(b)) })
-	return problems, max(0, slices.IndexFunc(problems, func(o facts.ObjectStatus) bool { return o.Resource == v.cursor }))
+	slices.SortStableFunc(problems, func(a, b facts.ObjectStatus) int {
+		return cmp.Compare(judgeUrgency(a), judgeUrgency(b))
+	})
+	return problems, max(0, slices.IndexFunc(problems, func(o facts.ObjectStatus) bool {
+		return o.Resource == v.cursor
+	}))
 }

@@ -24,7 +24,9 @@ type Choice struct {
 
 // Choose shows a list in which the user switches objects on and off. It returns the choices in
 // their order, or nil if the user cancels. After Ctrl-C the error is context.Canceled.
-func Choose(ctx context.Context, terminal io.Reader, choices []Choice, o printers.Options, environment []string) ([]Choice, error) {
+func Choose(
+	ctx context.Context, terminal io.Reader, choices []Choice, o printers.Options, environment []string,
+) ([]Choice, error) {
 	if len(choices) == 0 {
 		return nil, nil
 	}
@@ -102,7 +104,8 @@ func (m *chooser) page() int { return max(1, m.height/2) }
 func (m *chooser) View() tea.View {
 	on := len(slice.Filter(m.choices, func(c Choice) bool { return !c.Off }))
 	lines := []styled{
-		{{fmt.Sprintf("%d of %d selected", on, len(m.choices)), styleName}, {"  ↑↓ move, space switch, a all, n none, enter done, q cancel", styleNote}}, nil,
+		{{fmt.Sprintf("%d of %d selected",
+			on, len(m.choices)), styleName}, {"  ↑↓ move, space switch, a all, n none, enter done, q cancel", styleNote}}, nil,
 	}
 	first := m.cursor - m.cursor%m.page()
 	for i := first; i < min(first+m.page(), len(m.choices)); i++ {

@@ -82,8 +82,9 @@ func (o layout) describeObject(r report.Object) entry {
 	for _, d := range r.Hidden {
 		if o.ShowIgnored {
 			e.items = append(e.items, item{
-				label: printers.CleanCell(strings.TrimPrefix(d.Path, ".")), remark: piece{"ignored: " + printers.CleanCell(cmp.Or(d.Because, o.Comment(d))), styleNote},
-				brief: unstyled("files: " + printers.OneLine(d.HasDesired, d.Desired) + ", live: " + printers.OneLine(d.HasLive, d.Live)),
+				label:  printers.CleanCell(strings.TrimPrefix(d.Path, ".")),
+				remark: piece{"ignored: " + printers.CleanCell(cmp.Or(d.Because, o.Comment(d))), styleNote},
+				brief:  unstyled("files: " + printers.OneLine(d.HasDesired, d.Desired) + ", live: " + printers.OneLine(d.HasLive, d.Live)),
 			})
 		}
 	}
@@ -108,7 +109,12 @@ func deprecates(c report.Change) bool {
 }
 
 func (o layout) describeChange(r report.Object, c report.Change) item {
-	it := item{label: shortenPath(c.Path, r.Kind), change: c, remark: o.remarkOn(c.Difference), shareable: r.Op == plan.OpUpdate && c.IsRoutine()}
+	it := item{
+		label:     shortenPath(c.Path, r.Kind),
+		change:    c,
+		remark:    o.remarkOn(c.Difference),
+		shareable: r.Op == plan.OpUpdate && c.IsRoutine(),
+	}
 	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
 		it.label = strings.TrimSuffix(it.label, ".value")
 	}
@@ -227,7 +233,11 @@ func (o layout) head(e *entry, changes []report.Change) {
 
 // describeWaits returns a text such as "after Deployment store is ready", or "". A mere order of writes isn't shown.
 func describeWaits(all []report.Wait) string {
-	states := map[plan.Milestone]string{plan.UntilHalfway: "is halfway", plan.UntilReady: "is ready", plan.UntilDeleted: "is deleted"}
+	states := map[plan.Milestone]string{
+		plan.UntilHalfway: "is halfway",
+		plan.UntilReady:   "is ready",
+		plan.UntilDeleted: "is deleted",
+	}
 	var texts []string
 	for _, w := range all {
 		state := states[w.Until]

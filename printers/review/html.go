@@ -59,8 +59,13 @@ func HTML(r *report.Plan, options printers.Options) error {
 	o.Columns = printers.DefaultColumns
 	hash := sha256.Sum256([]byte(pageScript))
 	data := page{
-		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: o.documentNotes(r), Effects: o.effectLines(o.effects),
-		Style: template.CSS(pageStyle), Script: template.JS(pageScript), ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
+		Context:    printers.CleanCell(r.Context),
+		Closing:    closing(r),
+		Notes:      o.documentNotes(r),
+		Effects:    o.effectLines(o.effects),
+		Style:      template.CSS(pageStyle),
+		Script:     template.JS(pageScript),
+		ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
 	}
 	data.Entries, err = o.pageEntries(r)
 	if err != nil {
@@ -89,7 +94,14 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 	var out []pageEntry
 	for _, e := range urgentFirst(entries) {
 		r := e.object
-		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0 || r.Missing, Title: e.title, Facts: e.facts, Lines: o.ownItemLines(e)}
+		shown := pageEntry{
+			ID:    anchor(r),
+			Open:  open[anchor(r)],
+			Drift: e.drift > 0 || r.Missing,
+			Title: e.title,
+			Facts: e.facts,
+			Lines: o.ownItemLines(e),
+		}
 		if shown.ID != "" {
 			shown.Op = printers.HeadingWord(r)
 			shown.Kind = printers.CleanCell(r.Kind)

@@ -74,7 +74,10 @@ func Markdown(r *report.Plan, options printers.Options) error {
 // newFold returns the part for an entry. A refusal is unfolded. It starts with its reason, since a long
 // part loses its end.
 func (o layout) newFold(e entry) (fold, error) {
-	f := fold{summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String()), open: e.attention == attentionRefusal}
+	f := fold{
+		summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String()),
+		open:    e.attention == attentionRefusal,
+	}
 	if f.open {
 		isReason := func(it item) bool { return it.remark.Style == styleBad }
 		isOther := func(it item) bool { return !isReason(it) }
@@ -138,7 +141,8 @@ func fitFolds(folds []fold, room int) string {
 	var gaps []string
 	dropped := len(folds) - len(parts)
 	if shortened+dropped > 0 {
-		gaps = append(gaps, fmt.Sprintf("%d of %d entries are shortened, and the last %d are left out. ", shortened, len(folds), dropped))
+		gaps = append(gaps, fmt.Sprintf("%d of %d entries are shortened, and the last %d are left out. ",
+			shortened, len(folds), dropped))
 	}
 	cut := addContents(folds, parts, room-size)
 	if cut > 0 {

@@ -59,7 +59,8 @@ func (e *entry) foldConsequences(successors report.Successors) {
 			continue
 		}
 		folded.shareable = folded.shareable && it.shareable
-		folded.change.Difference.RestartsPods = folded.change.Difference.RestartsPods || it.change.Difference.RestartsPods
+		folded.change.Difference.RestartsPods = folded.change.Difference.RestartsPods ||
+			it.change.Difference.RestartsPods
 	}
 	folded.folds = len(names) + len(checksums)
 	if folded.folds == 0 {

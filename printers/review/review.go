@@ -22,7 +22,9 @@ func Review(r *report.Plan, options printers.Options) error {
 		groups[i].entries = foldAdoptions(o.share(groups[i].entries))
 	}
 	// The entries already name the objects that the server didn't verify.
-	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.ShowIgnored), func(line string) bool { return line == printers.UnverifiedLine(r) })
+	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.ShowIgnored), func(line string) bool {
+		return line == printers.UnverifiedLine(r)
+	})
 	return o.printReview(r, groups, notes)
 }
 

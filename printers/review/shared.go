@@ -125,7 +125,12 @@ func (g sharing) entry(all []entry, names printers.Names) entry {
 		facts = fmt.Sprintf("restarts %s of %d; %s", g.countPods(all), len(g.restarted), facts)
 	}
 	title := fmt.Sprintf("%s %d objects", what, len(objects))
-	return entry{title: as(styleName, title), facts: unstyled(printers.CleanCell(facts)), attention: attentionShared, items: g.items}
+	return entry{
+		title:     as(styleName, title),
+		facts:     unstyled(printers.CleanCell(facts)),
+		attention: attentionShared,
+		items:     g.items,
+	}
 }
 
 // countPods sums up the restarts, since an object whose changes are all shared has no line of its own.
@@ -151,7 +156,9 @@ func describeSharers(objects []object.Ref) string {
 		}
 		names[kind] = append(names[kind], name)
 	}
-	kinds := slices.SortedFunc(maps.Keys(names), func(a, b string) int { return cmp.Or(len(names[b])-len(names[a]), cmp.Compare(a, b)) })
+	kinds := slices.SortedFunc(maps.Keys(names), func(a, b string) int {
+		return cmp.Or(len(names[b])-len(names[a]), cmp.Compare(a, b))
+	})
 	var parts []string
 	rest := len(objects)
 	if rest <= maxSharerNames {

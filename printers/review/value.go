@@ -63,7 +63,12 @@ func quoteUnclear(text, marks string) string {
 }
 
 func isAmbiguous(text, marks string) bool {
-	return text == "" || text == hiddenValue || text == printers.NotSet || text != strings.TrimSpace(text) || text != printers.CleanCell(text) || strings.ContainsAny(text, marks+"→")
+	return text == "" ||
+		text == hiddenValue ||
+		text == printers.NotSet ||
+		text != strings.TrimSpace(text) ||
+		text != printers.CleanCell(text) ||
+		strings.ContainsAny(text, marks+"→")
 }
 
 // formatValue returns a value on one line.

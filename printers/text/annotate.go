@@ -10,7 +10,9 @@ import (
 // annotate adds comments about differences to the lines that show them. It returns the
 // remaining comments as notes. These are for differences whose line is unchanged,
 // hidden or can't be found.
-func annotate(rs []printers.Row, before, after printers.Encoded, differences []plan.Difference, o printers.Options) []string {
+func annotate(
+	rs []printers.Row, before, after printers.Encoded, differences []plan.Difference, o printers.Options,
+) []string {
 	var notes []string
 	var index *lineIndex
 	for _, d := range differences {

@@ -101,7 +101,8 @@ func (p *printer) printExplanations(o report.Object) {
 }
 
 func (p *printer) heading(word string, o report.Object) {
-	p.Line(printers.Paint(p.Paint.Header, fmt.Sprintf("@@ %s %s @@", printers.CleanCell(word), printers.ObjectTitle(o))))
+	p.Line(printers.Paint(p.Paint.Header, fmt.Sprintf("@@ %s %s @@",
+		printers.CleanCell(word), printers.ObjectTitle(o))))
 }
 
 // diff prints the text diff of an object. If both texts are equal, it prints the

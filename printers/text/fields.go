@@ -42,7 +42,8 @@ func Fields(r *report.Plan, o printers.Options) error {
 }
 
 func (p *printer) fieldLine(d plan.Difference) {
-	text := fmt.Sprintf("  %-11s %s: %s -> %s", d.Verdict, printers.Clean(d.Path), printers.OneLine(d.HasLive, d.Live), printers.OneLine(d.HasDesired, d.Desired))
+	text := fmt.Sprintf("  %-11s %s: %s -> %s",
+		d.Verdict, printers.Clean(d.Path), printers.OneLine(d.HasLive, d.Live), printers.OneLine(d.HasDesired, d.Desired))
 	comment := p.Options.Comment(d)
 	if comment != "" {
 		text += "  " + printers.Paint(p.Paint.Comment, "# "+comment)
