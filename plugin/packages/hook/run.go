@@ -83,6 +83,8 @@ type Result struct {
 	// Stdout and Stderr are the output of the hook, without values of Secrets.
 	Stdout, Stderr string
 	Took           time.Duration
+	// Panic is set if module-sdk has recovered from a panic. Run returns no error for it.
+	Panic *PanicError
 	// Secrets are all secrets that the hook received or wrote, as bodies for Masker.
 	Secrets []map[string]any
 	// Masker is that of the Runner.
@@ -127,6 +129,7 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	result.input = input
 	result.Stdout = r.Masker.Scrub(string(ran.Stdout.Bytes()), secrets...)
 	result.Stderr = r.Masker.Scrub(string(ran.Stderr.Bytes()), secrets...)
+	result.Panic = findPanic(ran, r.Masker, secrets)
 	var exit *process.ExitError
 	switch {
 	case errors.As(runErr, &exit):

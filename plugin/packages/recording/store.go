@@ -61,7 +61,7 @@ func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
 	if err != nil {
 		return run.Number, err
 	}
-	h.runs = append(h.runs, kept{run.Number, run.Hook, run.Began, run.Result.Error != "", data})
+	h.runs = append(h.runs, kept{run.Number, run.Hook, run.Began, run.Result.Failure() != "", data})
 	h.size = h.size + len(data)
 	s.size = s.size + len(data)
 	s.trim(h, run.Began)

@@ -42,6 +42,8 @@ type Instance struct {
 	Hooks      []string          `json:"hooks"`
 	// LastRuns has the last run of each hook since the package was loaded.
 	LastRuns map[string]LastRun `json:"lastRuns,omitempty"`
+	// HookStates has the state of each binding of each hook.
+	HookStates []HookState `json:"hookStates,omitempty"`
 	// Origins maps the path of each value to "default", "settings" or a hook.
 	Origins map[string]string `json:"origins,omitempty"`
 	// Warnings are problems that no condition shows.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -49,10 +50,15 @@ type RunResult struct {
 	Error    string   `json:"error,omitempty"`
 	Stdout   []string `json:"stdout,omitempty"`
 	Stderr   []string `json:"stderr,omitempty"`
+	// Panic is set if module-sdk has recovered from a panic. The exit code is 0 then.
+	Panic string `json:"panic,omitempty"`
 	// Values is the effect of the values patch, as "PATH: OLD → NEW".
 	Values     []string `json:"values,omitempty"`
 	Operations []any    `json:"operations,omitempty"`
 }
+
+// Failure returns the error of the run, or else its panic. It returns "" after a success.
+func (r RunResult) Failure() string { return cmp.Or(r.Error, r.Panic) }
 
 // Replay is the result of "packages hooks replay".
 type Replay struct {
