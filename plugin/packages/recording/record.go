@@ -43,6 +43,9 @@ func (r Run) Record() report.RecordedRun {
 	} else if r.Err != nil {
 		result.Error = m.Scrub(r.Err.Error())
 	}
+	if r.Result.Panic != nil {
+		result.Panic = r.Result.Panic.Error()
+	}
 	after, err := r.Result.Patch.Apply(r.Request.Values)
 	if err == nil && !r.Result.Patch.Empty() { // r.Err has the error
 		result.Values = report.ValueChanges(r.Request.Values, after, hideValues)
