@@ -14,8 +14,9 @@ func newApply(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("apply")
 	var planFile string
 	cmd := &cobra.Command{
-		Use:   "apply [-f FILE|DIR|-] [-k DIR]",
-		Short: "Show the diff, ask for confirmation, then apply and record it",
+		Use:     "apply [-f FILE|DIR|-] [-k DIR]",
+		GroupID: groupChange,
+		Short:   "Show the diff, ask for confirmation, then apply and record it",
 		Long: `Shows the diff, asks, and applies exactly that diff with server-side apply.
 It records the applied objects in the cluster.
 
@@ -58,6 +59,9 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
 		return o.applyEach(ctx, env, names)
 	}, "plan")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
+	setDaily(cmd, dailyInputFlags+" chart-version create-namespace atomic dry-run plan yes force-conflicts timeout")
 	return cmd
 }
 

@@ -118,11 +118,8 @@ func readObjectArguments(object *string) cobra.PositionalArgs {
 	})
 }
 
-// refuseEmptyArguments makes a command and those below it fail for an empty argument.
+// refuseEmptyArguments makes a command fail for an empty argument.
 func refuseEmptyArguments(cmd *cobra.Command) {
-	for _, sub := range cmd.Commands() {
-		refuseEmptyArguments(sub)
-	}
 	check := cmd.Args
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if slices.Contains(args, "") {

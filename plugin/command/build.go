@@ -21,8 +21,9 @@ type buildOptions struct {
 func newBuild(env *cli.Env) *cobra.Command {
 	o := &buildOptions{}
 	cmd := &cobra.Command{
-		Use:   "build [-f FILE|DIR|-] [-k DIR]",
-		Short: "Print the objects built from the files",
+		Use:     "build [-f FILE|DIR|-] [-k DIR]",
+		GroupID: groupLook,
+		Short:   "Print the objects built from the files",
 		Long: `Builds the manifests and prints their objects as YAML. An object has a namespace only
 if its manifest or its environment sets one. Values of Secrets and all values from 1Password are masked
 unless you use --show-secrets. Only that flag makes the command read 1Password and
@@ -40,6 +41,7 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 	cmd.Flags().BoolVar(&o.print.IncludeHooks, "include-hooks", false,
 		"Also print the hooks of charts, after the other objects")
 	cmd.Flags().BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets")
+	acceptManifestArgument(cmd)
 	return cmd
 }
 

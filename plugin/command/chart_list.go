@@ -21,10 +21,11 @@ type chartListOptions struct {
 
 func newChart(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "chart",
-		Short: "Inspect the charts of a tazuna.yaml",
-		Args:  noArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Use:     "chart",
+		GroupID: groupOther,
+		Short:   "Inspect the charts of a tazuna.yaml",
+		Args:    noArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newChartList(env))
 	return cmd
@@ -57,6 +58,7 @@ Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up
 	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts without using the cache")
 	f.BoolVar(&o.checkLatest, "check-latest", false, "Ask repositories and registries for the highest version")
 	o.output.AddFlag(cmd, &info.ChartList{}).Usage += "; name lists the outdated charts with --check-latest"
+	acceptManifestArgument(cmd)
 	return cmd
 }
 

@@ -28,8 +28,9 @@ type checkOptions struct {
 func newCheck(env *cli.Env) *cobra.Command {
 	o := &checkOptions{}
 	cmd := &cobra.Command{
-		Use:   "check [-f FILE|DIR|-] [-k DIR]",
-		Short: "Validate and build the files, without a cluster",
+		Use:     "check [-f FILE|DIR|-] [-k DIR]",
+		GroupID: groupLook,
+		Short:   "Validate and build the files, without a cluster",
 		Long: `Reads the files, builds every manifest, parses the conditions of tests, and checks
 the objects for dependency cycles and forbidden names. It also checks that the
 providers of generated Secrets exist, without reading their values.
@@ -47,6 +48,8 @@ unchanged.`,
 	addBuildOverrideFlags(cmd, &o.source)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml")
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Also check the objects with a cluster: none, client or server")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }
 

@@ -28,11 +28,14 @@ const completionTime = 2 * time.Second
 // tazuna.yaml. It only asks a cluster for namespaces, kinds and records, and builds nothing. If it
 // can't find values, it returns none, without an error. The command itself reports the
 // error when it runs.
-type completer struct{ env *cli.Env }
+type completer struct {
+	env *cli.Env
+	// byFlag has the completion for each name of a flag.
+	byFlag map[string]cobra.CompletionFunc
+}
 
-// addCompletions adds completions for the flags of all commands.
-func addCompletions(root *cobra.Command, env *cli.Env) {
-	c := completer{env}
+func newCompleter(env *cli.Env) completer {
+	c := completer{env: env}
 	flags := map[string]cobra.CompletionFunc{
 		"context": c.contexts, "namespace": c.namespaces,
 		"manifest": c.manifests, "tags": c.tags, "environment": c.environments, "against-environment": c.environments,
@@ -53,14 +56,15 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 	} {
 		flags[flag] = cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 	}
-	c.register(root, flags)
+	c.byFlag = flags
+	return c
 }
 
-// register adds completions to a command and its subcommands. It also adds the time
+// register adds completions to a command. It also adds the time
 // limit to the completion of arguments, including those that commands define
 // themselves.
-func (c completer) register(cmd *cobra.Command, flags map[string]cobra.CompletionFunc) {
-	for name, complete := range flags {
+func (c completer) register(cmd *cobra.Command) {
+	for name, complete := range c.byFlag {
 		f := cmp.Or(cmd.Flags().Lookup(name), cmd.PersistentFlags().Lookup(name))
 		if f == nil || f.Value.Type() == "bool" || (name == "name" && cmd.Flag("kind") == nil) { // packages has another --name
 			continue
@@ -75,9 +79,6 @@ func (c completer) register(cmd *cobra.Command, flags map[string]cobra.Completio
 	}
 	if cmd.ValidArgsFunction != nil {
 		cmd.ValidArgsFunction = withTimeLimit(cmd.ValidArgsFunction)
-	}
-	for _, sub := range cmd.Commands() {
-		c.register(sub, flags)
 	}
 }
 
@@ -280,9 +281,7 @@ func (c completer) listHeaders(ctx context.Context) []state.Header {
 	if err != nil {
 		return nil
 	}
-	headers, _ := (&state.Store{
-		Client: client,
-		Home:   state.NewHome(c.env.Host().RecordNamespace),
-	}).NewReader().List(ctx) // empty after an error
+	store := &state.Store{Client: client, Home: state.NewHome(c.env.Host().RecordNamespace)}
+	headers, _ := store.NewReader().List(ctx) // empty after an error
 	return headers
 }

@@ -21,11 +21,13 @@ const (
 	completionScript  = "#!/bin/sh\n# kubectl calls this to complete \"kubectl tazuna\".\nexec kubectl-tazuna __complete \"$@\"\n"
 )
 
-// addCompletionForKubectl adds the subcommand kubectl to cobra's command completion.
-func addCompletionForKubectl(root *cobra.Command, env *cli.Env) {
+// addCompletionCommand adds cobra's command completion, with the further subcommand kubectl.
+func addCompletionCommand(root *cobra.Command, env *cli.Env) {
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "completion" {
+			cmd.GroupID = groupOther
+			annotate(cmd, noOldLevelLetter, "true")
 			cmd.AddCommand(newCompletionForKubectl(env))
 		}
 	}

@@ -20,17 +20,18 @@ import (
 
 func newConfig(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "config",
-		Short: "Inspect the diff rules and their effects",
-		Args:  noArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Use:     "config",
+		GroupID: groupOther,
+		Short:   "Inspect the diff rules and their effects",
+		Args:    noArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newConfigDefaults(env), newConfigExplain(env))
 	return cmd
 }
 
 func newConfigDefaults(env *cli.Env) *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "defaults",
 		Short: "Print the built-in rules as a kapp Config document",
 		Args:  noArgs,
@@ -39,6 +40,8 @@ func newConfigDefaults(env *cli.Env) *cobra.Command {
 			return err
 		},
 	}
+	addRecordNamespaceFlag(cmd, env)
+	return cmd
 }
 
 type explainOptions struct {
@@ -63,6 +66,7 @@ func newConfigExplain(env *cli.Env) *cobra.Command {
 	addPlanFlags(cmd, &o.plan)
 	o.output.AddFlag(cmd, &text.ExplanationList{})
 	cmd.Flags().BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
+	addRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 

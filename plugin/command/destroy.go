@@ -14,8 +14,9 @@ func newDestroy(env *cli.Env) *cobra.Command {
 	o := newWriteOptions(releases.OperationDestroy)
 	var force, noHooks bool
 	cmd := &cobra.Command{
-		Use:   "destroy [-f FILE]",
-		Short: "Delete recorded objects in reverse order, then their records",
+		Use:     "destroy [-f FILE]",
+		GroupID: groupChange,
+		Short:   "Delete recorded objects in reverse order, then their records",
 		Long: `Deletes the recorded objects of the manifests, dependents first, and waits for the
 deletion. Each object must still have the uid that was read. Then the command removes
 the records. It deletes no unrecorded objects. It renders only charts, for their
@@ -65,5 +66,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks")
 	f.BoolVar(&force, "force", false, "Accepted for old scripts: the same as --yes")
 	hideFlags(cmd, "force")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
+	setDaily(cmd, "filename manifest environment dry-run yes prune-protected no-hooks timeout")
 	return cmd
 }

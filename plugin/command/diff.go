@@ -33,8 +33,9 @@ type diffOptions struct {
 func newDiff(env *cli.Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
-		Use:   "diff [-f FILE|DIR|-] [-k DIR]",
-		Short: "Show pending changes, and drift since the last apply",
+		Use:     "diff [-f FILE|DIR|-] [-k DIR]",
+		GroupID: groupLook,
+		Short:   "Show pending changes, and drift since the last apply",
 		Long: `Compares the desired, last applied and live objects, and shows only the
 differences. It writes nothing.
 
@@ -53,14 +54,18 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	o.addFlags(cmd)
 	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
 	addEnvironmentsFlag(cmd, several, "against", "against-environment")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
+	setDaily(cmd, dailyInputFlags+" against-ref fail-on output summary exit-code")
 	return cmd
 }
 
 func newPlan(env *cli.Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
-		Use:   "plan [-f FILE|DIR|-] [-k DIR]",
-		Short: "Show what apply would do, and save it as a plan",
+		Use:     "plan [-f FILE|DIR|-] [-k DIR]",
+		GroupID: groupLook,
+		Short:   "Show what apply would do, and save it as a plan",
 		Long: `Compares objects as diff does. Without a terminal, it prints only the table of
 operations. It writes nothing to the cluster.
 
@@ -77,6 +82,8 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fai
 	}
 	o.addFlags(cmd)
 	cmd.Flags().StringVar(&o.save, "save", "", "Save the plan in this file, for apply --plan")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }
 

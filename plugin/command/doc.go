@@ -1,5 +1,6 @@
 // Package command is the command line. Each command has its own file, with its flags,
-// its options, and one call of package run or inventory. The command prints the result.
+// its options, and one call of package run or inspect. The command prints the result. Its constructor
+// declares what it needs, and conventions.go adds what all commands share.
 //
 // # Flow
 //

@@ -34,8 +34,9 @@ type historyOptions struct {
 func newHistory(env *cli.Env) *cobra.Command {
 	o := &historyOptions{}
 	cmd := &cobra.Command{
-		Use:   "history [--revision N]",
-		Short: "List the revisions of manifests, or show the changes of one",
+		Use:     "history [--revision N]",
+		GroupID: groupLook,
+		Short:   "List the revisions of manifests, or show the changes of one",
 		Long: `Lists the revisions of the file's manifests, or of all records if there is no file. Each
 run that changes objects stores a revision, also if it fails.
 
@@ -69,6 +70,8 @@ stay masked, because revisions have only their hashes. The command builds and wr
 			return own.run(ctx, env)
 		})
 	}, "revision")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }
 

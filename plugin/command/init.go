@@ -87,8 +87,9 @@ type initOptions struct {
 func newInit(env *cli.Env) *cobra.Command {
 	o := &initOptions{}
 	cmd := &cobra.Command{
-		Use:   "init [-f FILE]",
-		Short: "Create a tazuna.yaml for the kustomizations, charts and helmfiles of a directory",
+		Use:     "init [-f FILE]",
+		GroupID: groupOther,
+		Short:   "Create a tazuna.yaml for the kustomizations, charts and helmfiles of a directory",
 		Long: `Looks for kustomizations, charts and helmfiles below the file's directory, and lists them in
 the file. It leaves out bases, components and charts that others include.
 

@@ -33,8 +33,9 @@ type logsOptions struct {
 func newLogs(env *cli.Env) *cobra.Command {
 	o := &logsOptions{}
 	cmd := &cobra.Command{
-		Use:   "logs [MANIFEST] [KIND/NAME] [-f]",
-		Short: "Print the logs of a manifest's Pods",
+		Use:     "logs [MANIFEST] [KIND/NAME] [-f]",
+		GroupID: groupLook,
+		Short:   "Print the logs of a manifest's Pods",
 		Long: `Prints the logs of all Pods that the recorded objects own, each line with its Pod and
 container. KIND/NAME selects one workload or Pod. It needs no files.
 
@@ -67,6 +68,7 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time")
 	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow")
 	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
+	addRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 

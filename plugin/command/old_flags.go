@@ -19,12 +19,15 @@ const (
 	oldLevelLetter = "l"
 )
 
+// noOldLevelLetter annotates a command that doesn't accept -l LEVEL. It also covers the commands below.
+const noOldLevelLetter = "tazuna/no-old-level-letter"
+
 // debugVerbosity is the verbosity for --log-level=debug. It logs every request.
 const debugVerbosity = 6
 
 // addOldFlags adds the old flags to all commands. --file-path is an alias for
 // --filename, and --log-level an alias for -v.
-func addOldFlags(root *cobra.Command, env *cli.Env) {
+func addOldFlags(root *cobra.Command) {
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		switch name {
 		case oldFilePath:
@@ -37,18 +40,15 @@ func addOldFlags(root *cobra.Command, env *cli.Env) {
 	f := root.PersistentFlags()
 	f.String(oldLogLevel, "", "Accepted for old scripts: debug is -v 6")
 	_ = f.MarkHidden(oldLogLevel)
-	then := root.PersistentPreRunE
-	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		readOldFlags(env, cmd)
-		return then(cmd, args)
-	}
 }
 
-// addOldLevelLetter adds the original tool's -l LEVEL to each command without its own
+// addOldLevelLetter adds the original tool's -l LEVEL to a command without its own
 // -l. In the other commands, -l is kubectl's label selector.
 func addOldLevelLetter(cmd *cobra.Command) {
-	for _, c := range cmd.Commands() {
-		addOldLevelLetter(c)
+	for c := cmd; c != nil; c = c.Parent() {
+		if c.Annotations[noOldLevelLetter] != "" {
+			return
+		}
 	}
 	f := cmd.Flags()
 	if f.ShorthandLookup(oldLevelLetter) == nil {

@@ -160,14 +160,8 @@ func explainMissing(rec *state.Record) error {
 
 const recordNamespaceFlag = "record-namespace"
 
-// addRecordNamespaceFlag adds the flag to commands that use records, and to those below them.
-func addRecordNamespaceFlag(env *cli.Env, commands ...*cobra.Command) []*cobra.Command {
-	for _, cmd := range commands {
-		addRecordNamespaceFlag(env, cmd.Commands()...)
-		if !cmd.HasSubCommands() {
-			cmd.Flags().StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
-				"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)")
-		}
-	}
-	return commands
+// addRecordNamespaceFlag adds the flag of a command that uses records.
+func addRecordNamespaceFlag(cmd *cobra.Command, env *cli.Env) {
+	cmd.Flags().StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
+		"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)")
 }

@@ -15,8 +15,9 @@ func newRollback(env *cli.Env) *cobra.Command {
 	o := newWriteOptions(run.OperationRollback)
 	var back run.RollbackOptions
 	cmd := &cobra.Command{
-		Use:   "rollback [MANIFEST] [REVISION]",
-		Short: "Return a manifest to an earlier revision, without its files",
+		Use:     "rollback [MANIFEST] [REVISION]",
+		GroupID: groupChange,
+		Short:   "Return a manifest to an earlier revision, without its files",
 		Long: `Compares the objects of an earlier revision with the cluster, asks, and applies
 that diff like apply. The result is a new revision.
 
@@ -76,6 +77,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		cmd.Flag(name).Usage = usage
 	}
 	hideFlags(cmd, "tags", "refresh")
+	addRecordNamespaceFlag(cmd, env)
+	setDaily(cmd, "manifest environment to prune dry-run yes interrupt restore-secrets keep-current-secrets force-conflicts")
 	return cmd
 }
 

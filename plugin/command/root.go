@@ -1,8 +1,6 @@
 package command
 
 import (
-	"strings"
-
 	"github.com/spf13/cobra"
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 
@@ -12,9 +10,47 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
+// The sections of the root help. Each command names one as its GroupID.
+const (
+	groupLook     = "Look"
+	groupChange   = "Change"
+	groupRecord   = "Record"
+	groupPackages = "Packages"
+	groupOther    = "Other"
+)
+
 // NewRoot creates the command tree. It does nothing else, because the command reference
 // is generated from it too.
 func NewRoot(env *cli.Env) *cobra.Command {
+	root := newBareRoot(env)
+	root.AddCommand(
+		newDiff(env),
+		newPlan(env),
+		newStatus(env),
+		newLogs(env),
+		newHistory(env),
+		newBuild(env),
+		newCheck(env),
+		newApply(env),
+		newRollback(env),
+		newDestroy(env),
+		newState(env),
+		newPackages(env),
+		newChart(env),
+		newConfig(env),
+		newInit(env),
+		newOptions(env),
+		newSecretToGenesisSecret(env),
+		newTags(env),
+		newVersion(env),
+	)
+	addCompletionCommand(root, env)
+	applyConventions(root, newCompleter(env))
+	return root
+}
+
+// newBareRoot creates the root command with the global flags and the help, but without subcommands.
+func newBareRoot(env *cli.Env) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-tazuna",
 		Short: "Diff, apply and track sets of manifests",
@@ -33,57 +69,36 @@ Manual: ` + manual.Start,
 	root.SetOut(env.Out)
 	root.SetErr(env.ErrOut)
 	env.AddFlags(root)
-	addOldFlags(root, env)
-	addViewVariable(root, env)
-	setHelp(root, env)
-	root.AddCommand(addRecordNamespaceFlag(env,
-		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newLogs(env), newHistory(env), newCheck(env), newState(env), newConfig(env),
-	)...)
-	root.AddCommand(newBuild(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env), newVersion(env), newOptions(env))
-	addOldLevelLetter(root)
-	// After addOldLevelLetter, because the original tool has no such command.
-	root.AddCommand(packages.New(env, packages.Engine{
-		PlanView: &planView{env: env},
-		Applier:  newPackagesApplier(env),
-		Remover:  newPackagesRemover(env),
-	}))
-	env.NewClaimsPreview = packages.NewClaimsPreview
-	for _, path := range []string{"diff", "plan", "apply", "destroy", "history", "build", "check", "chart list", "state list", "state diff", "state drift", "state sync"} {
-		cmd, _, _ := root.Find(strings.Fields(path)) // a test checks the paths
-		acceptManifestArgument(cmd)
+	addOldFlags(root)
+	startDiagnostics := root.PersistentPreRunE // AddFlags has set it
+	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+		if err := setDefaultView(cmd, env.Getenv(viewVariable)); err != nil {
+			return flagError(cmd, err)
+		}
+		readOldFlags(env, cmd)
+		return startDiagnostics(cmd, args)
 	}
-	addCompletionForKubectl(root, env)
-	addCompletions(root, env)
-	groupCommands(root)
-	suggestCommands(root)
-	refuseEmptyArguments(root)
-	addHelpAllFlag(root)
 	root.SetFlagErrorFunc(flagError)
+	setHelp(root, env)
+	setDaily(root, "diff plan status logs history build check apply rollback destroy state packages init version")
+	for _, id := range []string{groupLook, groupChange, groupRecord, groupPackages, groupOther} {
+		root.AddGroup(&cobra.Group{ID: id, Title: id + ":"})
+	}
+	root.SetHelpCommandGroupID(groupOther) // cobra adds help later, during Execute
 	return root
 }
 
-// groupCommands sorts the commands into the sections of the root help, as kubectl does.
-// Call it after all commands are added.
-func groupCommands(root *cobra.Command) {
-	const look, change, record, packages, other = "Look", "Change", "Record", "Packages", "Other"
-	for _, id := range []string{look, change, record, packages, other} {
-		root.AddGroup(&cobra.Group{ID: id, Title: id + ":"})
-	}
-	for _, cmd := range root.Commands() {
-		switch cmd.Name() {
-		case "diff", "plan", "status", "logs", "history", "build", "check":
-			cmd.GroupID = look
-		case "apply", "rollback", "destroy":
-			cmd.GroupID = change
-		case "state":
-			cmd.GroupID = record
-		case "packages":
-			cmd.GroupID = packages
-		default:
-			cmd.GroupID = other
-		}
-	}
-	root.SetHelpCommandGroupID(other) // cobra adds help later, during Execute
+// newPackages connects the commands for packages with the commands for manifests.
+func newPackages(env *cli.Env) *cobra.Command {
+	env.NewClaimsPreview = packages.NewClaimsPreview
+	cmd := packages.New(env, packages.Engine{
+		PlanView: &planView{env: env},
+		Applier:  newPackagesApplier(env),
+		Remover:  newPackagesRemover(env),
+	})
+	cmd.GroupID = groupPackages
+	annotate(cmd, noOldLevelLetter, "true")
+	return cmd
 }
 
 // flagError adds the exit code for invalid flags. For diff and plan it is 2, as in

@@ -20,8 +20,9 @@ type exportOptions struct {
 func newSecretToGenesisSecret(env *cli.Env) *cobra.Command {
 	o := &exportOptions{}
 	cmd := &cobra.Command{
-		Use:   "secret-to-genesissecret --op-host HOST [--vault VAULT]",
-		Short: "Export live Secrets to 1Password, and write GenesisSecret files that recreate them",
+		Use:     "secret-to-genesissecret --op-host HOST [--vault VAULT]",
+		GroupID: groupOther,
+		Short:   "Export live Secrets to 1Password, and write GenesisSecret files that recreate them",
 		Long: `Uses op to create a 1Password item NAMESPACE.NAME for each Secret of a namespace, and
 writes a GenesisSecret file for it. Existing items are never changed. If an item has
 different values, the command skips the Secret. It writes nothing to the cluster, prints

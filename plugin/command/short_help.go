@@ -8,36 +8,31 @@ import (
 	"github.com/spf13/pflag"
 )
 
-const helpAllFlag = "help-all"
+const (
+	helpAllFlag     = "help-all"
+	dailyAnnotation = "tazuna/daily"
+	dailyInputFlags = "filename kustomize chart manifest environment image values set prune"
+)
 
-// listDaily returns the flags or subcommands that --help shows for a command, or nil for all of them.
-func listDaily(cmd *cobra.Command) []string {
-	const input = "filename kustomize chart manifest environment image values set prune "
-	switch {
-	case cmd.Flags().Changed(helpAllFlag):
-		return nil
-	case !cmd.HasParent():
-		return strings.Fields("diff plan status logs history build check apply rollback destroy state packages init version")
-	case cmd.Parent().HasParent():
-		return nil
-	}
-	return strings.Fields(map[string]string{
-		"diff":     input + "against-ref fail-on output summary exit-code",
-		"apply":    input + "chart-version create-namespace atomic dry-run plan yes force-conflicts timeout",
-		"rollback": "manifest environment to prune dry-run yes interrupt restore-secrets keep-current-secrets force-conflicts",
-		"destroy":  "filename manifest environment dry-run yes prune-protected no-hooks timeout",
-	}[cmd.Name()])
+// setDaily limits --help to the flags or subcommands of daily use. Spaces separate their names.
+func setDaily(cmd *cobra.Command, names string) {
+	annotate(cmd, dailyAnnotation, names)
 }
 
-// addHelpAllFlag adds --help-all to a command and to those below it.
+// listDaily returns the flags or subcommands that --help shows for a command. An empty list means all.
+func listDaily(cmd *cobra.Command) []string {
+	if cmd.Flags().Changed(helpAllFlag) {
+		return nil
+	}
+	return strings.Fields(cmd.Annotations[dailyAnnotation])
+}
+
+// addHelpAllFlag adds --help-all to a command.
 func addHelpAllFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolFunc(helpAllFlag, "Show all flags and commands", func(string) error {
 		return cmd.Flags().Set("help", "true")
 	})
 	hideFlags(cmd, helpAllFlag)
-	for _, sub := range cmd.Commands() {
-		addHelpAllFlag(sub)
-	}
 }
 
 // shortenDescription returns the first paragraph, and the last one with the exit codes.

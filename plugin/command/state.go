@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,20 +17,27 @@ import (
 
 func newState(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "state",
-		Short: "Inspect the records of applied objects",
-		Args:  noArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Use:     "state",
+		GroupID: groupRecord,
+		Short:   "Inspect the records of applied objects",
+		Args:    noArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		newStateList(env), newStateDiff(env), newStateDrift(env), newStateSync(env), newStateShow(env), newStateWhich(env), newStateForget(env),
-		newStateAdopt(env), newStateRename(env), newStateRebuild(env), newStateMigrate(env), newStateLock(env), newStateUnlock(env),
+		newStateList(env),
+		newStateDiff(env),
+		newStateDrift(env),
+		newStateSync(env),
+		newStateShow(env),
+		newStateWhich(env),
+		newStateForget(env),
+		newStateAdopt(env),
+		newStateRename(env),
+		newStateRebuild(env),
+		newStateMigrate(env),
+		newStateLock(env),
+		newStateUnlock(env),
 	)
-	for _, sub := range cmd.Commands() {
-		if strings.Contains(sub.Use, "MANIFEST") {
-			acceptManifestFlag(sub)
-		}
-	}
 	return cmd
 }
 
@@ -49,6 +55,8 @@ manifest. It writes nothing.`,
 	}
 	s.addFlags(cmd)
 	output.AddFlag(cmd, &record.StateList{})
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }
 
@@ -124,6 +132,8 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
 	output.AddFlag(cmd, &record.StateDiff{})
 	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }
 
@@ -176,5 +186,7 @@ func newStateSync(env *cli.Env) *cobra.Command {
 		},
 	}
 	o.addApplyFlags(cmd)
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }

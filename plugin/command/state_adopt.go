@@ -52,6 +52,8 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
 	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

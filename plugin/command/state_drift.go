@@ -57,6 +57,8 @@ Other objects are reported as "unknown", with the managers that wrote them since
 		})
 	})
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestArgument(cmd)
 	return cmd
 }
 

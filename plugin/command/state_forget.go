@@ -56,6 +56,8 @@ may have written them.`,
 	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries")
 	cli.AddYesFlag(cmd, &o.yes)
 	cmd.MarkFlagsMutuallyExclusive("hand-over", "damaged")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

@@ -33,6 +33,8 @@ Older versions of the plugin ignore the mark.`,
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	cmd.Flags().StringVar(&message, "message", "", "Reason, which refused runs print")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 
@@ -78,6 +80,8 @@ lock that its run still renews.`,
 	cli.AddYesFlag(cmd, &yes)
 	cmd.Flags().BoolVar(&force, "force", false,
 		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

@@ -41,6 +41,8 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 	addEnvironmentFlag(cmd, &o.source)
 	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
 	cli.AddYesFlag(cmd, &o.yes)
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

@@ -39,6 +39,8 @@ apply finds them in the files and completes their entries.`,
 	addEnvironmentFlag(cmd, &o.source)
 	cli.AddFieldManagerFlag(cmd, &o.manager)
 	cli.AddYesFlag(cmd, &o.yes)
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

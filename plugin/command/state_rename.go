@@ -45,6 +45,8 @@ flag, it moves the record from the namespace of -n back to the default one.`,
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

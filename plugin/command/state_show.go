@@ -40,6 +40,8 @@ output of "state list". The command writes nothing.`,
 	output.AddFlag(cmd, &record.StateShow{})
 	addEnvironmentFlag(cmd, &o.source)
 	addAllNamespaces(cmd, &all)
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestFlag(cmd)
 	return cmd
 }
 

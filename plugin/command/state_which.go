@@ -29,6 +29,7 @@ Exit codes: 0, or 1 if no manifest records the object.`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.which(cmd.Context(), env, args[0]) },
 	}
 	addEnvironmentFlag(cmd, &o.source)
+	addRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 

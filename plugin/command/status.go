@@ -36,8 +36,9 @@ type statusOptions struct {
 func newStatus(env *cli.Env) *cobra.Command {
 	o := &statusOptions{records: recordOptions{findsTeams: true, readsObjects: true}}
 	cmd := &cobra.Command{
-		Use:   "status [MANIFEST] [KIND/NAME] [-f FILE]",
-		Short: "Show which recorded objects are ready, and why the others aren't",
+		Use:     "status [MANIFEST] [KIND/NAME] [-f FILE]",
+		GroupID: groupLook,
+		Short:   "Show which recorded objects are ready, and why the others aren't",
 		Long: `Shows whether the recorded objects are ready, with the cause from their Pods, events and
 logs. It reads the records of the file, or all records if there is no file. -n selects a
 namespace. -n and -A also find the records that teams keep in their own namespaces.
@@ -88,6 +89,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 		})
 	}, "watch", "follow")
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	addRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 

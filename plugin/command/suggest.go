@@ -14,16 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// suggestCommands makes every group of commands answer an unknown word with the nearest command.
-func suggestCommands(cmd *cobra.Command) {
-	for _, sub := range cmd.Commands() {
-		suggestCommands(sub)
-	}
-	if isGroup(cmd) {
-		cmd.Args = unknownCommand
-	}
-}
-
 func isGroup(cmd *cobra.Command) bool {
 	return cmd.HasSubCommands() && !strings.Contains(cmd.Use, " ")
 }

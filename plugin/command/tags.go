@@ -14,10 +14,11 @@ import (
 func newTags(env *cli.Env) *cobra.Command {
 	s := &input.Source{}
 	cmd := &cobra.Command{
-		Use:   "tags [-f FILE]",
-		Short: "List the tags of a tazuna.yaml and their manifests",
-		Args:  noArgs,
-		RunE:  func(*cobra.Command, []string) error { return listTags(env, s) },
+		Use:     "tags [-f FILE]",
+		GroupID: groupOther,
+		Short:   "List the tags of a tazuna.yaml and their manifests",
+		Args:    noArgs,
+		RunE:    func(*cobra.Command, []string) error { return listTags(env, s) },
 	}
 	cmd.Flags().StringSliceVarP(&s.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)")
 	cmd.Flags().StringSliceVarP(&s.Tags, "tags", "t", nil, "Tags to list")

@@ -51,9 +51,10 @@ func setHelp(root *cobra.Command, env *cli.Env) {
 
 func newOptions(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
-		Use:   "options",
-		Short: "List the flags that every command accepts",
-		Args:  noArgs,
+		Use:     "options",
+		GroupID: groupOther,
+		Short:   "List the flags that every command accepts",
+		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			page := newHelpPage(env)
 			page.addTables(describeFlags([]FlagGroup{{"These flags can be passed to any command", ListVisibleFlags(cmd.InheritedFlags())}}))

@@ -59,8 +59,9 @@ func addVersionFlag(root *cobra.Command, env *cli.Env) {
 
 func (o *versionOptions) command(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "version",
-		Short: "Print the versions of this program and of the server",
+		Use:     "version",
+		GroupID: groupOther,
+		Short:   "Print the versions of this program and of the server",
 		Long: `Prints the versions of this program, its Kubernetes libraries and the server. It warns
 if the server is older than ` + cluster.OldestServer + `, or more than one minor version newer than the libraries.
 If a Lease names a packages controller, the command also prints that controller's

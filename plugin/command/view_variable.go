@@ -4,8 +4,6 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 const (
@@ -14,18 +12,8 @@ const (
 	hasAllViews = "tazuna/all-views"
 )
 
-// addViewVariable makes $TAZUNA_VIEW the default of --view in every command that has the flag.
-func addViewVariable(root *cobra.Command, env *cli.Env) {
-	then := root.PersistentPreRunE
-	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		if err := setDefaultView(cmd, env.Getenv(viewVariable)); err != nil {
-			return flagError(cmd, err)
-		}
-		return then(cmd, args)
-	}
-}
-
-// setDefaultView ignores the variable with -o, so that the environment can't change what a program reads.
+// setDefaultView makes the value of $TAZUNA_VIEW the default of --view, if the command has that flag.
+// It ignores the variable with -o, so that the environment can't change what a program reads.
 func setDefaultView(cmd *cobra.Command, view string) error {
 	flag := cmd.Flag("view")
 	output := cmd.Flag("output")
