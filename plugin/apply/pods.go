@@ -110,7 +110,7 @@ func (r *run) lookAtPods(reader *pods.Reader, live *unstructured.Unstructured, r
 func (p *podWatch) handleReport(n *node, found podReport) {
 	r := p.run
 	r.warnUnchecked(n, found.err)
-	if found.err != nil && found.all == nil {
+	if pods.IsListFailure(found.err) {
 		p.denied[n.planned.Ref.Namespace] = apierrors.IsForbidden(found.err)
 		return
 	}

@@ -112,7 +112,7 @@ func (r *run) readIfSuspect(
 		}
 	}
 	all, err := reader.Find(r.requests, live)
-	if all == nil {
+	if pods.IsListFailure(err) {
 		return found, err
 	}
 	running := slice.Filter(all, func(pod readiness.Pod) bool { return !kinds.HasEnded(pod.Object) })

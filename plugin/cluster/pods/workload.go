@@ -2,6 +2,7 @@ package pods
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,7 +24,7 @@ func HasPods(live *unstructured.Unstructured) bool {
 
 // Find returns the Pods of a workload, or a bare Pod itself. Owners decide, because selectors may
 // overlap. If only the owners can't be read, it returns Pods of unknown age together with the error.
-// The result is only nil if there is no list of Pods.
+// IsListFailure tells the two kinds of errors apart.
 func (r *Reader) Find(ctx context.Context, live *unstructured.Unstructured) ([]readiness.Pod, error) {
 	gk := live.GroupVersionKind().GroupKind()
 	selector := kinds.PodSelector(live.Object)
@@ -49,13 +50,27 @@ func (r *Reader) Find(ctx context.Context, live *unstructured.Unstructured) ([]r
 		options.MetadataOnly = true
 		children, err = r.list(ctx, newMapping(w.Child), options)
 	}
-	found := []readiness.Pod{}
+	var found []readiness.Pod
 	for _, pod := range selected {
 		if age, isOwn := w.place(pod, children); isOwn {
 			found = append(found, readiness.Pod{Unstructured: pod, Age: age})
 		}
 	}
-	return found, err
+	if err != nil {
+		return found, ownersError{err}
+	}
+	return found, nil
+}
+
+// ownersError says that Find has listed the Pods, but not their owners.
+type ownersError struct{ error }
+
+func (e ownersError) Unwrap() error { return e.error }
+
+// IsListFailure reports whether an error of Find leaves the Pods unknown.
+func IsListFailure(err error) bool {
+	_, hasPods := errors.AsType[ownersError](err)
+	return err != nil && !hasPods
 }
 
 type workload struct {

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -183,7 +184,7 @@ func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Obj
 // listUnfinishedPods returns the Pods of a workload that haven't finished. Terminating ones may still run.
 func (s *search) listUnfinishedPods(ctx context.Context, d *Departing) ([]readiness.Pod, error) {
 	all, err := s.Pods.Find(ctx, &unstructured.Unstructured{Object: d.Live})
-	if all == nil {
+	if pods.IsListFailure(err) {
 		return nil, err
 	}
 	return slices.DeleteFunc(all, func(pod readiness.Pod) bool {
