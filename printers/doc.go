@@ -11,6 +11,16 @@
 // and its line breaks from [Wrap]. Messages name objects as object.Ref does, since logs and programs
 // need the group. [Options.Fit] respells and wraps them for a terminal.
 //
+// # Packages below
+//
+//	text       plans in kapp's layout
+//	review     plans for a terminal, as Markdown and as HTML
+//	progress   a run while it writes and waits
+//	record     status, history and the state commands
+//	info       versions and the list of charts
+//	packages   the commands for application packages
+//	formats    the values of -o
+//
 // # Invariants
 //
 //   - Text from files or a cluster is escaped by [Clean] before it is printed. Plain

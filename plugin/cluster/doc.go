@@ -17,6 +17,12 @@
 // Mappings come from kubectl's discovery cache. Schemas come from the OpenAPI v3
 // document of a group version, which is cached on disk under its hash.
 //
+// # Packages below
+//
+//	follow   shares one watch among the listeners of a query
+//	pods     the only reader of live Pods and their owners
+//	podlog   the only reader of their logs, which it masks or withholds
+//
 // # Invariants
 //
 //   - A body is sent as the caller passed it. Numbers keep their digits, and no field

@@ -9,6 +9,10 @@
 // file replace the entry that includes it. At the end, Load checks unique names and
 // dependencies. Parse does the same for content that the caller has already read.
 //
+// # Packages below
+//
+//	tfstate   values from Terraform states
+//
 // # Invariants
 //
 //   - Unknown fields, duplicate keys and values of the wrong type are errors with file

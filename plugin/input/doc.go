@@ -8,4 +8,9 @@
 //
 // No step changes its Source or writes to a cluster. Warnings about files go to Host.Notify at once,
 // since a later error may end the build.
+//
+// # Packages below
+//
+//	repository     finds the kustomizations, charts and helmfiles in a directory
+//	secretexport   exports Secrets to 1Password
 package input

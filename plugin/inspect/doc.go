@@ -4,4 +4,12 @@
 // # Flow
 //
 //	input.Source ─ Find ─► Set ─► Set.Read, Set.Status, Set.FollowStatus, Set.Revisions, Set.CompareRevisions
+//
+// # Packages below
+//
+//	inventory   the live objects of a record, and the objects that it could adopt
+//	cause       why an object isn't ready: its events, its worst Pod, the log, and the next step
+//	warnings    the trouble of ready objects
+//	facts       the status and the drift of objects as plain data, for the printers
+//	logs        selects and follows the logs of the Pods that recorded objects own
 package inspect

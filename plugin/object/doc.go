@@ -18,6 +18,14 @@
 //	server → DecodeJSON ┼──→ Normalise, Equal ──→ verdicts
 //	                    └──→ mask.Masker → yamlio.Encode ──→ terminal
 //
+// # Packages below
+//
+//	fields      reads, sets, removes and patches single fields
+//	kinds       facts about kinds: their names, the built-in groups, the table of workloads
+//	links       the table of links: which object points to which
+//	openapi     the schemas of kinds, without a client
+//	placement   which nodes a Pod may run on
+//
 // # Invariants
 //
 //   - Numbers are int64 if they fit. Otherwise they are json.Number with the original

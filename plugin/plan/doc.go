@@ -14,4 +14,20 @@
 //   - Only [Object.SetOp] changes an operation. It drops the requests that the operation doesn't
 //     send.
 //   - [Change] defines when two plans of an object are the same.
+//
+// # Packages below
+//
+//	planner    makes a plan. prepare.go, adjust.go and complete.go list its steps
+//	compare    finds the fields that differ
+//	check      checks new objects against their schema
+//	takeover   takes fields over from kubectl, Helm and kapp
+//	added      finds the fields that people have added
+//	apierror   reads the refusals of the API server
+//	prune      the guards that keep an object from being deleted
+//	deletion   what a deletion takes along, and who still needs the object
+//	handover   moves traffic and volumes from an old workload to a new one
+//	order      decides which object waits for which
+//	effects    what a plan will do to the running cluster
+//	report     the masked form of a plan, for the views
+//	saved      a plan in a file
 package plan

@@ -9,6 +9,10 @@
 // key to a rule, change that file. The kinds of rules are listed in reader.sections and
 // Config.Encode.
 //
+// # Packages below
+//
+//	expression   CEL expressions about one object
+//
 // # Invariants
 //
 //   - Rules depend only on objects and schemas, never on a plan or a cluster.

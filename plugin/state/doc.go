@@ -33,6 +33,11 @@
 // WriteAhead records every object that the run is going to create, so that a killed run leaves no
 // unknown object. Save writes the bodies first and the ConfigMaps last.
 //
+// # Packages below
+//
+//	history         the revisions of a manifest, beside its record
+//	secrethistory   the secret values that runs have replaced, in their own namespaces
+//
 // # Invariants
 //
 //   - Only the ConfigMaps decide which objects belong to a manifest. The bodies may be lost,

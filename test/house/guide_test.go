@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"path"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -50,6 +51,16 @@ func TestFoldersInContributingExist(t *testing.T) {
 		for _, within := range quotedName.FindAllStringSubmatch(row[3], -1) {
 			assert.True(t, exists(files, path.Join(folder, within[1])), "%s: %s has no %s", contributing, folder, within[1])
 		}
+	}
+}
+
+func TestScriptFoldersInTheCodeGuideExist(t *testing.T) {
+	files := textFiles(t)
+	_, table, _ := strings.Cut(files[codeGuide], "## To add")
+	cells := regexp.MustCompile("(?m)\\| `([a-z-]+)` \\|$").FindAllStringSubmatch(table, -1)
+	require.NotEmpty(t, cells)
+	for _, cell := range cells {
+		assert.True(t, isDirectory(files, "test/e2e/testdata/script/"+cell[1]), "%s: no scripts in %s", codeGuide, cell[1])
 	}
 }
 

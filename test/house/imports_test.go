@@ -87,7 +87,7 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/records":            {"plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
+	"plugin/records":            {"plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
 	"plugin/inspect":            {"plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
@@ -153,6 +153,9 @@ type goPackage struct {
 func TestImports(t *testing.T) {
 	for _, p := range goPackages(t) {
 		name := strings.TrimPrefix(p.ImportPath, module)
+		if len(p.Imports) == 0 { // such as a folder that only groups packages
+			continue
+		}
 		line, ok := lineOf(name)
 		if !assert.True(t, ok, "%s: mayImport has no rule for this package", name) {
 			continue

@@ -34,6 +34,18 @@
 // CustomResourceDefinitions, the leader's Lease and the namespace of that Lease. Only the
 // Runtime writes the objects of applications.
 //
+// # Packages below
+//
+//	serve       joins the parts into a process
+//	runtime     has a file for each task
+//	queue       runs the tasks
+//	lifecycle   the table of states and events
+//	schedule    decides whether an application's requirements are met
+//	update      the rules and windows for new versions
+//	status      the conditions of an Application
+//	admission   the webhook
+//	debug       answers the questions of commands
+//
 // # Invariants
 //
 //   - An Application has its finalizer before anything is installed. The finalizer is

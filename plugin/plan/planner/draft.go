@@ -41,7 +41,7 @@ type draft struct {
 type subject struct {
 	*plan.Object
 	planner *Planner
-	run     *runFacts
+	run     *planContext
 	// record is nil for an object that isn't tracked. hasCharts is set if its manifest has releases.
 	record    *state.Record
 	hasCharts bool
@@ -79,8 +79,8 @@ type subject struct {
 	comparison *comparison
 }
 
-// runFacts are shared by the subjects of one plan.
-type runFacts struct {
+// planContext are shared by the subjects of one plan.
+type planContext struct {
 	// labels has the ApplySet labels of all manifests.
 	labels      map[string]bool
 	definitions map[schema.GroupKind]*definedKind
@@ -124,7 +124,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 	var out []*subject
 	p := d.planner
 	inputs := d.inputs
-	run := &runFacts{
+	run := &planContext{
 		labels:      map[string]bool{},
 		definitions: findDefinedKinds(inputs),
 		ownReleases: map[helm.Key]bool{},
@@ -156,7 +156,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 
 // newSubject finds the record entries and the resource of an object. It fails or refuses an object
 // that can't be compared.
-func newSubject(ctx context.Context, p *Planner, run *runFacts, in Input, o object.Object) *subject {
+func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o object.Object) *subject {
 	ref := o.Ref()
 	s := &subject{
 		Object:       &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.recordName(), o)},

@@ -147,7 +147,7 @@ func isSameVersion(ctx context.Context, p *Planner, in Input, want object.Object
 			return same, err
 		}
 	}
-	s := newSubject(ctx, p, &runFacts{}, in, want)
+	s := newSubject(ctx, p, &planContext{}, in, want)
 	if s.Err != nil {
 		return true, nil // the plan reports the error
 	}

@@ -1,0 +1,9 @@
+// Package text only groups the packages that read, compare and word texts.
+//
+// # Packages below
+//
+//	yamlio     the only parser of YAML and JSON files. dialect.go lists how kinds of files differ
+//	linediff   the lines in which two texts differ
+//	wording    plurals, short lists and "did you mean"
+//	manual     the addresses of the pages that messages point to
+package text
