@@ -109,10 +109,11 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 		p.Settings, err = p.Sources.Settings(ctx, s.SmallestExample(), values.Change{})
 		if err != nil {
 			_, defaultsErr := p.Sources.Settings(ctx, map[string]any{}, values.Change{})
+			noExampleErr := fmt.Errorf("%w: %s", ErrNoExample, err.Error()) // keepSharedFaults changes err
 			if sharedErr := keepSharedFaults(err, defaultsErr); sharedErr != nil {
 				return sharedErr
 			}
-			return fmt.Errorf("%w: %s", ErrNoExample, err.Error())
+			return noExampleErr
 		}
 	}
 	if err != nil {
