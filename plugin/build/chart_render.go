@@ -75,12 +75,13 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
 	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
-	of.InstallOnly = append(of.InstallOnly, modes{
+	renderer := modes{
 		Builder: b,
 		release: r,
 		chart:   c,
 		request: request,
-	}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
+	}
+	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	var unused []chart.UnusedKey
 	if b.FindUnusedValues || len(b.Overrides.Values.Keys) > 0 {

@@ -87,10 +87,8 @@ func (b Builder) renderWithProgram(ctx context.Context, m Manifest, program helm
 			return nil, fmt.Errorf("release %s: %w", r.Name, err)
 		}
 		result.OmitsCRDs = r.OmitsCRDs
-		parts = append(parts, helmfilePart{r.Release, b.toContent(release{
-			name:      r.Name,
-			namespace: cmp.Or(r.Namespace, m.DefaultNamespace),
-		}, result)})
+		rendered := release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}
+		parts = append(parts, helmfilePart{r.Release, b.toContent(rendered, result)})
 	}
 	return parts, nil
 }

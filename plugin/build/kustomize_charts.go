@@ -102,9 +102,11 @@ func (b Builder) inflationValues(
 		}
 		return b.readPlainText(ctx, m, data, below(dir, file))
 	}
-	values, err := mergedValues(slices.DeleteFunc([]string{c.ValuesFile}, func(f string) bool {
-		return f == ""
-	}), read, nil, "")
+	var valuesFiles []string
+	if c.ValuesFile != "" {
+		valuesFiles = []string{c.ValuesFile}
+	}
+	values, err := mergedValues(valuesFiles, read, nil, "")
 	if err != nil {
 		return nil, err
 	}

@@ -140,9 +140,8 @@ func (c completer) arguments(
 	case next == objectArg:
 		values = c.objects(cmd, c.source(cmd, args), word)
 	}
-	return slices.DeleteFunc(values, func(value string) bool {
-		return slices.Contains(args, value)
-	}), cobra.ShellCompDirectiveNoFileComp
+	isTyped := func(value string) bool { return slices.Contains(args, value) }
+	return slices.DeleteFunc(values, isTyped), cobra.ShellCompDirectiveNoFileComp
 }
 
 // manifestArguments completes NAME, and after a slash its environments and installations.

@@ -128,7 +128,8 @@ func notInCode(c rune) bool {
 
 // isReadable reports whether data is printable text.
 func isReadable(data []byte) bool {
-	return utf8.Valid(data) && bytes.IndexFunc(data, func(c rune) bool {
+	isBinary := func(c rune) bool {
 		return !unicode.IsPrint(c) && !unicode.IsSpace(c)
-	}) < 0
+	}
+	return utf8.Valid(data) && !bytes.ContainsFunc(data, isBinary)
 }

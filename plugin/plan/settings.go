@@ -34,10 +34,11 @@ func (s *SettingsSchemas) FindSecrets(ctx context.Context, app map[string]any) (
 	name := cmp.Or(fields.TextAt(spec, "packageRepositoryName"), "deckhouse") + "-" + fields.TextAt(spec, "packageName") + "-" + kinds.ReadPackageVersion(app)
 	version, err := s.versions.Get(name, func() (*unstructured.Unstructured, error) {
 		gv := object.GVKOf(app).GroupVersion()
-		return s.Cluster.Get(ctx, cluster.Mapping{
+		mapping := cluster.Mapping{
 			GVK: gv.WithKind("ApplicationPackageVersion"),
 			GVR: gv.WithResource("applicationpackageversions"),
-		}, "", name)
+		}
+		return s.Cluster.Get(ctx, mapping, "", name)
 	})
 	if err != nil {
 		return nil, false

@@ -178,12 +178,13 @@ func (r *changeReader) rules(o changing) {
 				place = ""
 				why = "default rule " + binding.At.Rule
 			}
-			r.relate(o, rule, Relation{
+			relation := Relation{
 				Optional: binding.IgnoreIfCyclical,
 				Weight:   weight + 1,
 				Default:  binding.At.Default(),
 				Why:      why,
-			}, place)
+			}
+			r.relate(o, rule, relation, place)
 		}
 	}
 }

@@ -68,13 +68,10 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 		return Release{}, err
 	}
 	for _, status := range []string{"deployed", "failed"} {
+		selector := labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: key.Name, helm.StatusLabel: status}
 		list, err := c.List(ctx, m, cluster.ListOptions{
-			Namespace: key.Namespace,
-			LabelSelector: labels.Set{
-				helm.OwnerLabel:  helm.Owner,
-				helm.NameLabel:   key.Name,
-				helm.StatusLabel: status,
-			}.String(),
+			Namespace:     key.Namespace,
+			LabelSelector: selector.String(),
 		})
 		if apierrors.IsForbidden(err) {
 			return Release{}, errors.New("no permission to read its Secret")

@@ -109,11 +109,8 @@ func (f Finder) readLog(ctx context.Context, t readiness.Trouble, unlockErr erro
 	if !f.ShowsLogs || !t.HasLog() {
 		return nil, nil
 	}
-	lines, err := f.Logs.Tail(ctx, podlog.Source{
-		Namespace: t.Pod.GetNamespace(),
-		Pod:       t.Pod.GetName(),
-		Container: t.Container,
-	}, t.Previous, logLines)
+	source := podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}
+	lines, err := f.Logs.Tail(ctx, source, t.Previous, logLines)
 	if err != nil {
 		if unlockErr != nil {
 			err = unlockErr

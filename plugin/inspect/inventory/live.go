@@ -51,9 +51,10 @@ func Live(ctx context.Context, c Client, entries []state.Entry) (map[state.Key]F
 	for key, err := range unserved {
 		out[key] = Found{Err: err}
 	}
-	err := readKinds(ctx, kinds, func(inner context.Context, k *kind) map[state.Key]Found {
+	readOne := func(inner context.Context, k *kind) map[state.Key]Found {
 		return k.read(inner, c)
-	}, out)
+	}
+	err := readKinds(ctx, kinds, readOne, out)
 	if err != nil {
 		return nil, fmt.Errorf("read the recorded objects: %w", err)
 	}

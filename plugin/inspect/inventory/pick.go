@@ -59,10 +59,11 @@ func names(ctx context.Context, c Client, word string, k state.Key, namespace st
 
 // IsNamedBy reports whether a KIND/NAME, as for Pick, names an object.
 func IsNamedBy(ctx context.Context, c Client, word string, ref object.Ref) bool {
-	return names(ctx, c, word, state.Key{
+	key := state.Key{
 		Group:     ref.Group,
 		Kind:      ref.Kind,
 		Namespace: ref.Namespace,
 		Name:      ref.Name,
-	}, "")
+	}
+	return names(ctx, c, word, key, "")
 }

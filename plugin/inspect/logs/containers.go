@@ -93,11 +93,8 @@ func (c *container) read(ctx context.Context, from *podlog.Reader, follow bool) 
 		options.Since = last
 		options.Tail = -1
 	}
-	return from.Lines(ctx, podlog.Source{
-		Namespace: c.pod.Namespace,
-		Pod:       c.pod.Name,
-		Container: c.status.Name,
-	}, options)
+	source := podlog.Source{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name}
+	return from.Lines(ctx, source, options)
 }
 
 // fail reports why a log can't be read. A Pod that was deleted meanwhile isn't a failure.

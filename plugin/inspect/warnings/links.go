@@ -87,10 +87,8 @@ func (s *search) findTarget(ctx context.Context, ref object.Ref) (map[string]any
 	if live != nil {
 		return live.Object, nil
 	}
-	byName, err := s.lists.Get(links.Scope{
-		Kind:      ref.GroupKind(),
-		Namespace: ref.Namespace,
-	}, func() (map[string]map[string]any, error) {
+	scope := links.Scope{Kind: ref.GroupKind(), Namespace: ref.Namespace}
+	byName, err := s.lists.Get(scope, func() (map[string]map[string]any, error) {
 		list := s.Pods.ListMetadata
 		if s.needsContent.Has(ref.GroupKind()) {
 			list = s.Pods.ListKind

@@ -126,12 +126,13 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 	setLive(o, d.live[e.ref])
 	o.Diff.Before = object.StripServerFields(compare.WithoutStatus(o.Live))
 	var err error
-	o.Added, err = (added.Search{
+	search := added.Search{
 		Live:        o.Live,
 		Rules:       d.planner.Rules,
 		Manager:     d.planner.FieldManager,
 		RecordedUID: e.entry.UID,
-	}).Find()
+	}
+	o.Added, err = search.Find()
 	if err != nil {
 		o.Masking.Unknown = true
 	}

@@ -119,12 +119,13 @@ func (d document) toHistory(rec *state.Record) (*History, error) {
 		if err != nil {
 			return nil, ErrDamaged
 		}
-		h.learn([]state.Entry{state.Entry{
+		entry := state.Entry{
 			Key:         key,
 			ContentHash: b.ContentHash,
 			Order:       b.Order,
 			Hidden:      b.Hidden,
-		}.WithPackedBody(b.Body)})
+		}
+		h.learn([]state.Entry{entry.WithPackedBody(b.Body)})
 	}
 	return h, nil
 }

@@ -99,14 +99,15 @@ func newFormat() (*format, error) {
 	if err != nil {
 		return nil, fmt.Errorf("messages: %w", err)
 	}
-	decode, err := cbor.DecOptions{
+	options := cbor.DecOptions{
 		DefaultMapType:   reflect.TypeFor[map[string]any](),
 		IntDec:           cbor.IntDecConvertSignedOrFail,
 		UTF8:             cbor.UTF8DecodeInvalid,
 		MaxNestedLevels:  deepest,
 		MaxArrayElements: maxElements,
 		MaxMapPairs:      maxElements,
-	}.DecModeWithTags(tags)
+	}
+	decode, err := options.DecModeWithTags(tags)
 	if err != nil {
 		return nil, fmt.Errorf("messages: %w", err)
 	}
