@@ -53,14 +53,13 @@ func readHelmfileOptions(r config.Reader, block *yamlio.Node, at string, m *conf
 	if block == nil {
 		return
 	}
-	field := yamlio.Field{
-		Key:  "templates",
-		Read: func(v *yamlio.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" },
-	}
 	r.Mapping(block, at,
 		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
 		yamlio.Field{Key: "allowProgram", Read: func(v *yamlio.Node, at string) { o.allowProgram = r.Bool(v, at) }},
-		field,
+		yamlio.Field{
+			Key:  "templates",
+			Read: func(v *yamlio.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" },
+		},
 		yamlio.Field{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.includeCRDs = new(r.Bool(v, at)) }},
 		yamlio.Field{
 			Key:  "defaultNamespace",

@@ -27,13 +27,12 @@ func serverFields(r config.Reader, o *serverOptions) []yamlio.Field {
 		{Key: "insecureSkipVerify", Read: func(v *yamlio.Node, at string) { o.insecure = r.Bool(v, at) }},
 		{Key: "caFile", Read: func(v *yamlio.Node, at string) { o.caFile = r.Path(v, at) }},
 		{Key: "auth", Read: func(v *yamlio.Node, at string) {
-			field := yamlio.Field{Key: "password", Read: func(v *yamlio.Node, at string) {
-				o.password = r.Text(v, at)
-				r.Warn(v, at, "anyone who can read this file can read the password: use passwordEnv to name an environment variable")
-			}}
 			r.Mapping(v, at,
 				yamlio.Field{Key: "username", Read: text(&o.username)},
-				field,
+				yamlio.Field{Key: "password", Read: func(v *yamlio.Node, at string) {
+					o.password = r.Text(v, at)
+					r.Warn(v, at, "anyone who can read this file can read the password: use passwordEnv to name an environment variable")
+				}},
 				yamlio.Field{Key: "usernameEnv", Read: text(&o.usernameEnv)},
 				yamlio.Field{Key: "passwordEnv", Read: text(&o.passwordEnv)},
 			)

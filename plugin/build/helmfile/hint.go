@@ -170,15 +170,14 @@ type hintReader struct {
 func (r hintReader) root(n *yamlio.Node) {
 	ignore := func(*yamlio.Node, string) {}
 	var rules []*yamlio.Node
-	field := yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) {
-		r.Entries(v, at, func(key, value *yamlio.Node, at string) {
-			r.hint.Vars = append(r.hint.Vars, r.variable(key.Value, value, at))
-		})
-	}}
 	r.Mapping(n, "",
 		yamlio.Field{Key: "apiVersion", Read: ignore},
 		yamlio.Field{Key: "kind", Read: ignore},
-		field,
+		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) {
+			r.Entries(v, at, func(key, value *yamlio.Node, at string) {
+				r.hint.Vars = append(r.hint.Vars, r.variable(key.Value, value, at))
+			})
+		}},
 		yamlio.Field{Key: "rules", Read: func(v *yamlio.Node, at string) {
 			r.List(v, at, func(v *yamlio.Node, at string) {
 				rules = append(rules, v)
@@ -192,12 +191,11 @@ func (r hintReader) root(n *yamlio.Node) {
 func (r hintReader) variable(name string, n *yamlio.Node, at string) HintVar {
 	v := HintVar{Name: name, Line: r.Line(n)}
 	before := r.Findings()
-	field := yamlio.Field{
-		Key:  "type",
-		Read: func(n *yamlio.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") },
-	}
 	r.Mapping(n, at,
-		field,
+		yamlio.Field{
+			Key:  "type",
+			Read: func(n *yamlio.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") },
+		},
 		yamlio.Field{Key: "required", Read: func(n *yamlio.Node, at string) { v.Required = r.Bool(n, at) }},
 		yamlio.Field{Key: "default", Read: func(n *yamlio.Node, at string) { v.Default = r.readAny(n, at) }},
 		yamlio.Field{Key: "description", Read: func(n *yamlio.Node, at string) { r.Text(n, at) }},

@@ -68,12 +68,11 @@ type parser struct {
 }
 
 func (p parser) root(n *yamlio.Node) {
-	field := yamlio.Field{Key: "repositories", Read: func(v *yamlio.Node, at string) {
-		p.List(v, at, func(v *yamlio.Node, at string) { p.repository(v, at) })
-	}}
 	p.readKnownFields(n, "",
 		yamlio.Field{Key: "helmDefaults", Read: p.defaults},
-		field,
+		yamlio.Field{Key: "repositories", Read: func(v *yamlio.Node, at string) {
+			p.List(v, at, func(v *yamlio.Node, at string) { p.repository(v, at) })
+		}},
 		yamlio.Field{Key: "releases", Read: func(v *yamlio.Node, at string) {
 			p.List(v, at, func(v *yamlio.Node, at string) { p.release(v, at) })
 		}},
@@ -154,14 +153,13 @@ func (p parser) repository(n *yamlio.Node, at string) {
 func (p parser) release(n *yamlio.Node, at string) {
 	r := Release{Line: p.Line(n)}
 	before := p.Findings()
-	field := yamlio.Field{Key: "createNamespace", Read: func(v *yamlio.Node, at string) {
-		create := p.Bool(v, at)
-		r.CreateNamespace = &create
-	}}
 	p.readKnownFields(n, at,
 		yamlio.Field{Key: "name", Read: func(v *yamlio.Node, at string) { r.Name = p.Text(v, at) }},
 		yamlio.Field{Key: "namespace", Read: func(v *yamlio.Node, at string) { r.Namespace = p.Namespace(v, at) }},
-		field,
+		yamlio.Field{Key: "createNamespace", Read: func(v *yamlio.Node, at string) {
+			create := p.Bool(v, at)
+			r.CreateNamespace = &create
+		}},
 		yamlio.Field{Key: "needs", Read: func(v *yamlio.Node, at string) { p.Warn(v, at, NeedsIgnored) }},
 		yamlio.Field{Key: "kubeContext", Read: func(v *yamlio.Node, at string) {
 			r.Context = p.Text(v, at) // a lenient run must not apply the release elsewhere

@@ -108,12 +108,11 @@ func (r varReader) read() Var {
 		statics = append(statics, value)
 	}
 	before := r.Findings()
-	field := yamlio.Field{
-		Key:  "from",
-		Read: func(v *yamlio.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") },
-	}
 	r.Mapping(r.node, r.at,
-		field,
+		yamlio.Field{
+			Key:  "from",
+			Read: func(v *yamlio.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") },
+		},
 		yamlio.Field{Key: "tfstate", Read: func(v *yamlio.Node, at string) {
 			given["tfstate"]++
 			r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address))

@@ -61,14 +61,13 @@ func (p parser) root(n *yamlio.Node) {
 func (p parser) spec(n *yamlio.Node, at string) {
 	s := p.secret
 	before := p.Findings()
-	field := yamlio.Field{Key: "provider", Read: func(v *yamlio.Node, at string) {
-		name := p.Text(v, at)
-		if name != "" {
-			s.Provider = name
-		}
-	}}
 	p.Mapping(n, at,
-		field,
+		yamlio.Field{Key: "provider", Read: func(v *yamlio.Node, at string) {
+			name := p.Text(v, at)
+			if name != "" {
+				s.Provider = name
+			}
+		}},
 		yamlio.Field{Key: "secrets", Read: func(v *yamlio.Node, at string) {
 			p.List(v, at, func(v *yamlio.Node, at string) { s.Sources = append(s.Sources, p.source(v, at)) })
 		}},
@@ -145,18 +144,17 @@ func (p parser) output(n *yamlio.Node, at string) Output {
 func (p parser) kubernetes(n *yamlio.Node, at string, o *Output) {
 	o.Type = opaque
 	before := p.Findings()
-	field := yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) {
-		kind := p.Text(v, at)
-		if kind != "" {
-			o.Type = kind
-		}
-	}}
 	p.Mapping(n, at,
 		yamlio.Field{Key: "namespace", Read: func(v *yamlio.Node, at string) { o.Namespace = p.Namespace(v, at) }},
 		yamlio.Field{Key: "name", Read: func(v *yamlio.Node, at string) { o.Name = p.Text(v, at) }},
 		yamlio.Field{Key: "labels", Read: func(v *yamlio.Node, at string) { o.Labels = p.TextMap(v, at) }},
 		yamlio.Field{Key: "annotations", Read: func(v *yamlio.Node, at string) { o.Annotations = p.TextMap(v, at) }},
-		field,
+		yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) {
+			kind := p.Text(v, at)
+			if kind != "" {
+				o.Type = kind
+			}
+		}},
 		yamlio.Field{Key: "context", Read: func(v *yamlio.Node, at string) {
 			if p.Text(v, at) != "" {
 				p.Warn(v, at, "has no effect: a run always uses its own context. Use context_matches to restrict the context")
