@@ -63,12 +63,13 @@ func (a attempt) addLabel(rep *attemptReport) error {
 	}
 	body := withPreconditions(labelBody(&o, manager), string(o.UID), o.ResourceVersion)
 	live, err := a.exec.Client.Apply(a.requests, o.Mapping, body, cluster.ApplyOptions{Manager: manager})
-	if err == nil {
-		o.Live = live.Object
-		o.ResourceVersion = live.GetResourceVersion()
-		rep.planned = &o
+	if err != nil {
+		return err
 	}
-	return err
+	o.Live = live.Object
+	o.ResourceVersion = live.GetResourceVersion()
+	rep.planned = &o
+	return nil
 }
 
 // labelBody returns the smallest apply that adds the label. If the manager owns fields of the

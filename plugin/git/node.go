@@ -160,13 +160,14 @@ func (t *Tree) enterSubmodule(dir *node) error {
 		return errNotInClone
 	}
 	r, err := findRepository(dir.repository.ctx, dir.path)
-	if err == nil {
-		dir.repository = r
-		dir.name = ""
-		dir.isSubmodule = false
-		t.repositories = append(t.repositories, r)
+	if err != nil {
+		return err
 	}
-	return err
+	dir.repository = r
+	dir.name = ""
+	dir.isSubmodule = false
+	t.repositories = append(t.repositories, r)
+	return nil
 }
 
 func isRepository(dir string) bool {

@@ -44,9 +44,10 @@ func Open(ctx context.Context, path, ref string) (*Tree, error) {
 		shared:       map[string]bool{},
 	}
 	t.Commit, err = r.resolve(ref)
-	if err == nil {
-		t.root.id, err = r.readLine("rev-parse", t.Commit)
+	if err != nil {
+		return t, err
 	}
+	t.root.id, err = r.readLine("rev-parse", t.Commit)
 	return t, err
 }
 

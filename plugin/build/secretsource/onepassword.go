@@ -149,10 +149,11 @@ func (o *onePassword) item(ctx context.Context, of vaultItem) ([]opField, error)
 			return fields, nil
 		}
 		fields, err := o.fetchItem(ctx, of)
-		if err == nil {
-			o.cacheItem(of, fields)
+		if err != nil {
+			return fields, err
 		}
-		return fields, err
+		o.cacheItem(of, fields)
+		return fields, nil
 	})
 	if err != nil {
 		return nil, err

@@ -123,10 +123,11 @@ func (w *world) indexLiveHosts(ctx context.Context, cache map[listKey]hostIndex,
 	for ref, body := range all {
 		index.add(ref, body)
 	}
-	if err == nil {
-		cache[key] = index
+	if err != nil {
+		return index, err
 	}
-	return index, err
+	cache[key] = index
+	return index, nil
 }
 
 // hasBackend reports whether a Service of a host exists. An unreadable one counts.

@@ -48,10 +48,10 @@ func findDefinitionLoss(ctx context.Context, s *subject) (string, error) {
 		if plan.IsUnserved(err) {
 			continue
 		}
-		var stored []*unstructured.Unstructured
-		if err == nil {
-			stored, err = s.planner.Cluster.List(ctx, m, cluster.ListOptions{})
+		if err != nil {
+			return "", err
 		}
+		stored, err := s.planner.Cluster.List(ctx, m, cluster.ListOptions{})
 		if err != nil {
 			return "", err
 		}

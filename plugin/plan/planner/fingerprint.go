@@ -48,10 +48,11 @@ func ClusterFingerprint(ctx context.Context, c FingerprintReader) (string, error
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error {
 		v, err := c.ServerVersion(ctx)
-		if err == nil {
-			facts[0] = v.GitVersion
+		if err != nil {
+			return err
 		}
-		return err
+		facts[0] = v.GitVersion
+		return nil
 	})
 	for i, gk := range mutatingKinds() {
 		g.Go(func() (err error) {

@@ -152,9 +152,10 @@ func digestObject(o *plan.Object, d Digester) (Object, error) {
 	if o.Desired.Body != nil {
 		var input []any
 		input, err = d.listInputs(o)
-		if err == nil {
-			out.Input, err = d.digest(input...)
+		if err != nil {
+			return out, err
 		}
+		out.Input, err = d.digest(input...)
 		if err != nil {
 			return out, err
 		}

@@ -111,16 +111,19 @@ func move(ctx context.Context, lookup *records.Lookup, from state.Address, to *s
 		return &records.ChangedError{Manifest: to.Manifest}
 	}
 	err := CheckRenamable(old.Record())
-	if err == nil {
-		err = inherit(ctx, lookup.Loader, lookup.Client, old.Record(), next)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		copyOldValues(ctx, lookup, old.Record(), next.Record())
-		err = relabel(ctx, lookup.Client, old.Record(), next.Record())
+	err = inherit(ctx, lookup.Loader, lookup.Client, old.Record(), next)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		err = dropRecord(ctx, lookup, stores[from.Home], old)
+	copyOldValues(ctx, lookup, old.Record(), next.Record())
+	err = relabel(ctx, lookup.Client, old.Record(), next.Record())
+	if err != nil {
+		return err
 	}
+	err = dropRecord(ctx, lookup, stores[from.Home], old)
 	if err != nil {
 		return err
 	}

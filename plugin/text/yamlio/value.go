@@ -141,9 +141,10 @@ func (r *Reader) scalar(n *Node, at *path) any {
 func askKubectl(format string, args ...any) (value any, err error) {
 	err = guard(func() error {
 		encoded, err := kubeyaml.YAMLToJSON(fmt.Appendf(nil, format, args...))
-		if err == nil {
-			value, err = object.DecodeValue(encoded)
+		if err != nil {
+			return err
 		}
+		value, err = object.DecodeValue(encoded)
 		return err
 	})
 	return value, err
