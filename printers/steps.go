@@ -40,5 +40,7 @@ func (p *Printer) Steps(steps []readiness.Step, why, next string) {
 // Labelled escapes and prints a text after a label. All its lines start in one column.
 func (p *Printer) Labelled(label, text string) {
 	indent := strings.Repeat(" ", len(label))
-	p.Line(label, strings.TrimPrefix(p.Options.Fit(indent+CleanParagraph(text, indent), 0), indent))
+	// While the text is wrapped, an indent keeps the room for the label.
+	wrapped := p.Options.Fit(indent+CleanParagraph(text, indent), 0)
+	p.Line(label, strings.TrimPrefix(wrapped, indent))
 }

@@ -22,11 +22,11 @@ func (r *run) findFailure() string {
 	return ""
 }
 
-// dryRunSuccessors asks the server about the workloads that start after a deletion. The plan may have
-// been too early for that, since they need other objects of the run. It returns the first refused one.
+// dryRunSuccessors asks the server about the workloads that start after a deletion, and returns the first one that
+// the server refuses. The plan couldn't check a workload that needs new objects, such as a ServiceAccount.
 func (a attempt) dryRunSuccessors() (*plan.Object, error) {
 	for _, o := range a.planned.Handover.Successors {
-		if o.Op == plan.OpReplace || o.Patch != nil { // no apply can make that change, and the plan has tried it
+		if o.Op == plan.OpReplace || o.Patch != nil { // these aren't written by an apply, so its dry run would fail
 			continue
 		}
 		options := cluster.ApplyOptions{
@@ -57,8 +57,9 @@ func (n *node) isHandingOver() bool {
 		return false
 	}
 	return slices.ContainsFunc(n.dependants, func(d dependant) bool {
-		return d.node.planned != nil && d.node.phase != phaseSettled && !d.node.written &&
-			slices.ContainsFunc(n.planned.Handover.Successors, func(o *plan.Object) bool { return o.Ref == d.node.planned.Ref })
+		isUnwritten := d.node.planned != nil && d.node.phase != phaseSettled && !d.node.written
+		isDependant := func(o *plan.Object) bool { return o.Ref == d.node.planned.Ref }
+		return isUnwritten && slices.ContainsFunc(n.planned.Handover.Successors, isDependant)
 	})
 }
 

@@ -110,7 +110,6 @@ type dependant struct {
 	open bool
 }
 
-// explanation explains an outcome to the user.
 type explanation struct {
 	reason  string
 	details []string

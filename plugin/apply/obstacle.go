@@ -52,8 +52,9 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 
 func sharesNodePort(a, b map[string]any) bool {
 	return slices.ContainsFunc(fields.MapsAt(fields.MapAt(a, "spec"), "ports"), func(one map[string]any) bool {
-		return slices.ContainsFunc(fields.MapsAt(fields.MapAt(b, "spec"), "ports"), func(other map[string]any) bool {
+		hasSamePort := func(other map[string]any) bool {
 			return one["nodePort"] != nil && object.Equal(one["nodePort"], other["nodePort"])
-		})
+		}
+		return slices.ContainsFunc(fields.MapsAt(fields.MapAt(b, "spec"), "ports"), hasSamePort)
 	})
 }

@@ -33,11 +33,12 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 		if err == nil && source.Path != "" && filepath.Ext(source.Path) != ".tgz" {
 			_, err = b.Files.Stat(filepath.Join(source.Path, "Chart.yaml")) // helmfile also takes plain objects
 		}
-		return err != nil ||
-			strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, func(v helmfile.ValuesOf) bool {
+		needsProgram := func(v helmfile.ValuesOf) bool {
 			values, _ := v.Read(filepath.Dir(file.Path), b.reader(ctx, m)) // the engine that renders reports the error
 			return strings.ContainsAny(v.File, "{*:") || helmfile.HasAddress(values)
-		})
+		}
+		return err != nil ||
+			strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, needsProgram)
 	})
 }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
-// helmfilePart is a release of a helmfile with its content. Both engines create it.
+// helmfilePart is a release of a helmfile with its content. The built-in engine and the program
+// helmfile both create it.
 type helmfilePart struct {
 	helmfile.Release
 	content
@@ -104,8 +105,9 @@ func inEveryCluster(namespace string) bool {
 // with equal content. Two releases of one chart have the same CRDs.
 func withoutKnownCRDs(known, objects []object.Object) []object.Object {
 	return slices.DeleteFunc(objects, func(o object.Object) bool {
-		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, func(k object.Object) bool {
+		isSame := func(k object.Object) bool {
 			return k.Ref() == o.Ref() && object.Equal(k.Body, o.Body)
-		})
+		}
+		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isSame)
 	})
 }

@@ -38,12 +38,13 @@ type Set struct {
 	// Unrecorded has the manifests for which Read has found no record.
 	Unrecorded []string
 
-	// environment is the value of -e, and environments has those of each manifest's records.
-	environment  string
+	// environment is the value of -e.
+	environment string
+	// environments maps each manifest to the qualifiers of its records.
 	environments map[string][]string
-	// installations has the argument for each record that its manifest's name alone doesn't select.
+	// installations has names such as web/staging, for records that the manifest's name alone doesn't select.
 	installations map[state.Address]string
-	// wasRead has the records that Read has returned. It reads them from the cluster again.
+	// wasRead marks the records that Read has returned. A second Read skips the cache, so a watch sees changes.
 	wasRead map[state.Address]bool
 	causes  map[state.Key]*foundCause
 	changes map[state.Key]foundChange
@@ -92,21 +93,29 @@ func Find(ctx context.Context, loader *input.Loader, s input.Source, scope Scope
 	if scope.IgnoresNamespace {
 		namespace = ""
 	}
-	err = r.addManifests(ctx, names, namespace)
-	if !scope.HasTeams || r.Store.Home != "" || host.IsRefused(ctx, err) {
-		return r, err
+	if scope.HasTeams && r.Store.Home == "" {
+		return r, r.addManifestsAndTeams(ctx, names, namespace)
 	}
-	if teamErr := r.addTeams(ctx, namespace, names); teamErr != nil {
-		if err != nil {
-			return nil, err
-		}
-		return nil, teamErr
+	return r, r.addManifests(ctx, names, namespace)
+}
+
+// addManifestsAndTeams adds the records in the default namespace of records, and those in teams' namespaces. A
+// team often has no access to the default namespace. That is only a note if the team's own records are found.
+func (r *Set) addManifestsAndTeams(ctx context.Context, names []string, namespace string) error {
+	defaultErr := r.addManifests(ctx, names, namespace)
+	if host.IsRefused(ctx, defaultErr) {
+		return defaultErr
 	}
-	if err != nil && slices.ContainsFunc(r.Records, r.IsOfTeam) && isMissingOrForbidden(err) {
-		loader.Note("only the records in teams' namespaces are shown. In namespace %s: %v", r.Store.Home, err)
-		return r, nil
+	teamErr := r.addTeams(ctx, namespace, names)
+	if defaultErr == nil {
+		return teamErr
 	}
-	return r, err
+	hasTeamRecords := teamErr == nil && slices.ContainsFunc(r.Records, r.IsOfTeam)
+	if !hasTeamRecords || !isMissingOrForbidden(defaultErr) {
+		return defaultErr
+	}
+	r.Loader.Note("only the records in teams' namespaces are shown. In namespace %s: %v", r.Store.Home, defaultErr)
+	return nil
 }
 
 // isMissingOrForbidden reports whether an error only says that the user has no such record.
@@ -151,7 +160,9 @@ func (r *Set) addManifests(ctx context.Context, names []string, namespace string
 		if err != nil {
 			return err
 		}
-		if !coversCluster || r.environment == "" || r.isRecorded(found[0]) {
+		// With -e alone, the user asks for the manifests that have this environment.
+		filtersByEnvironment := coversCluster && r.environment != ""
+		if !filtersByEnvironment || r.isRecorded(found[0]) {
 			r.Records = append(r.Records, found...)
 		}
 	}
@@ -164,7 +175,8 @@ func (r *Set) addManifests(ctx context.Context, names []string, namespace string
 // HasRecords reports whether the selected manifests have records, in any namespace.
 func (r *Set) HasRecords() bool { return len(r.Records)+len(r.environments) > 0 }
 
-// IsManifestName reports whether the argument A/B names a record, and no recorded object KIND/NAME.
+// IsManifestName reports whether an argument with a slash names a record, as web/staging does. If it also names a
+// recorded object, as deploy/web may, the object wins.
 func (r *Set) IsManifestName(ctx context.Context, word string) bool {
 	manifest, qualifier, _ := strings.Cut(word, "/")
 	if r.environments[manifest] == nil && !r.Loaded.HasManifest(manifest) {
@@ -184,7 +196,8 @@ func (r *Set) IsManifestName(ctx context.Context, word string) bool {
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
 func (r *Set) FailOn(flag []string) []string { return r.Loaded.FailOn(flag) }
 
-// WithOrphans returns Records and Orphans, and reads the latter ahead.
+// WithOrphans prepares the Set for the records of manifests that were removed from the file. It returns
+// Records, followed by those records.
 func (r *Set) WithOrphans(ctx context.Context) []state.Address {
 	orphans := r.Orphans(ctx)
 	var names []string

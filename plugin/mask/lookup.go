@@ -27,8 +27,9 @@ func FindInLookups(bodies []map[string]any, visibleNames []string) (values []str
 		}
 	}
 	return sortedSet(slices.DeleteFunc(values, func(value string) bool {
+		containsValue := func(name string) bool { return strings.Contains(name, value) }
 		return (isCommon(value) && len(value) < minUncommonBytes) ||
-			slices.ContainsFunc(visibleNames, func(name string) bool { return strings.Contains(name, value) })
+			slices.ContainsFunc(visibleNames, containsValue)
 	}))
 }
 

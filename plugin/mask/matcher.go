@@ -17,23 +17,25 @@ type matcher struct {
 	root   runNode
 }
 
-// runNode is a node of a radix tree of runs. A run is one notation of a value.
+// runNode is a node of a radix tree of patterns. A pattern is one spelling of a secret: the secret "a b c" has
+// the patterns "a b c" and "a+b+c".
 type runNode struct {
 	// text follows the text of the parent. firsts has the first byte of each child's text.
 	text     string
 	firsts   []byte
 	children []*runNode
-	// endsRun marks the end of a run. endsWord marks a run that only counts without a letter, a digit or
+	// endsRun marks the end of a pattern. endsWord marks a pattern that only counts without a letter, a digit or
 	// one of -_./ next to it.
 	endsRun, endsWord bool
 }
 
-// add adds a run exactly as it is.
+// add adds a pattern exactly as it is.
 func (m *matcher) add(text string, word bool) {
 	if len(text) < minSecretBytes {
 		return
 	}
-	m.begins[int(text[0])<<5|int(text[1]>>3)] |= 1 << (text[1] & 7)
+	index, bit := locateBit(text[0], text[1])
+	m.begins[index] |= bit
 	n := &m.root
 	for text != "" {
 		n = n.addChild(text)
@@ -41,6 +43,11 @@ func (m *matcher) add(text string, word bool) {
 	}
 	n.endsRun = n.endsRun || !word
 	n.endsWord = n.endsWord || word
+}
+
+// locateBit returns the place of two bytes in matcher.begins.
+func locateBit(first, second byte) (index int, bit byte) {
+	return int(first)<<5 | int(second>>3), 1 << (second & 7)
 }
 
 // addChild returns a child whose text is the start of this text. It adds or splits one if necessary.
@@ -63,8 +70,8 @@ func (n *runNode) addChild(text string) *runNode {
 	return n.children[i]
 }
 
-// addSecret adds a secret for a search in the layers of a text. A secret may itself look escaped,
-// and a layer then changes it too. So its own layers are added, and its form in a URL's query.
+// addSecret adds the patterns of a secret. A search also looks at the layers of a text, which are the results of
+// unescaping it. The secret "50%25" is "50%" in such a layer, so the secret's own layers are patterns too.
 func (m *matcher) addSecret(secret string, word bool) {
 	for _, spelling := range slices.Compact([]string{secret, strings.ReplaceAll(secret, " ", "+")}) {
 		for layer := range (view{text: spelling}).layers() {
@@ -75,9 +82,13 @@ func (m *matcher) addSecret(secret string, word bool) {
 	}
 }
 
-// at returns the length of the longest run at position i, or 0.
+// at returns the length of the longest pattern at position i, or 0.
 func (m *matcher) at(text string, i int) int {
-	if i+minSecretBytes > len(text) || m.begins[int(text[i])<<5|int(text[i+1]>>3)]&(1<<(text[i+1]&7)) == 0 {
+	if i+minSecretBytes > len(text) {
+		return 0
+	}
+	index, bit := locateBit(text[i], text[i+1])
+	if m.begins[index]&bit == 0 {
 		return 0
 	}
 	longest := 0
@@ -102,7 +113,7 @@ func isWordByte(text string, i int) bool {
 		(isLetter(text[i]) || ('0' <= text[i] && text[i] <= '9') || strings.IndexByte("-_./", text[i]) >= 0)
 }
 
-// isIn reports whether a layer of a text contains one of the runs.
+// isIn reports whether a layer of a text contains one of the patterns.
 func (m *matcher) isIn(text string) bool {
 	for layer := range (view{text: text}).layers() {
 		for i := range len(layer.text) {
@@ -114,7 +125,7 @@ func (m *matcher) isIn(text string) bool {
 	return false
 }
 
-// mark marks the bytes of the original text that a view shows as runs.
+// mark marks the bytes of the original text that a view shows as patterns.
 func (m *matcher) mark(v view, hidden []bool) {
 	for i := range len(v.text) {
 		size := m.at(v.text, i)

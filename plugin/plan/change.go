@@ -105,12 +105,13 @@ func (p *Plan) covers(other *Plan, isSame func(a, b *Object) bool) bool {
 		shown[o.Ref] = append(shown[o.Ref], o)
 	}
 	return !slices.ContainsFunc(other.changedObjects(), func(y *Object) bool {
-		return !slices.ContainsFunc(shown[y.Ref], func(x *Object) bool {
+		isShown := func(x *Object) bool {
 			return x.Manifest == y.Manifest &&
 				x.UID == y.UID &&
 				slices.Equal(x.Dependents, y.Dependents) &&
 				isSame(x, y)
-		})
+		}
+		return !slices.ContainsFunc(shown[y.Ref], isShown)
 	})
 }
 

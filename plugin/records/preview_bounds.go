@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 )
 
-// FindPreviewBounds returns the namespaces in which the selected environment is a guest. They are empty unless
-// it is a preview. An environment that declares no namespace has those of its records.
+// FindPreviewBounds returns the namespaces that a preview must leave to environments such as production. The
+// result is empty unless -e selects a preview. An environment that declares no namespace has those of its records.
 func (k *Lookup) FindPreviewBounds(ctx context.Context) (planner.PreviewBounds, error) {
 	own := k.Loaded.File.Environment
 	if !k.Loaded.File.IsPreview(own.Name) {
@@ -32,11 +32,13 @@ func (k *Lookup) FindPreviewBounds(ctx context.Context) (planner.PreviewBounds, 
 			}
 		}
 		isInOtherCluster := e.Context != "" && e.Context != k.Client.Context().Context && len(recorded) == 0
+		// A preview may reuse the name of a namespace in another cluster, but only as its own declared namespace.
+		isReusedName := isInOtherCluster && e.Namespace == own.Namespace
 		if e.Namespace == "" {
 			for _, namespace := range recorded {
 				bounds.Hosts[namespace] = e.Name
 			}
-		} else if !isInOtherCluster || e.Namespace != own.Namespace {
+		} else if !isReusedName {
 			bounds.Hosts[e.Namespace] = e.Name
 		}
 	}

@@ -68,12 +68,16 @@ func (r *reader) byHandManagers(n *yamlio.Node, at string) map[string]bool {
 }
 
 func encodeByHandManagers(names map[string]bool) node {
-	lists := map[bool][]string{}
+	var added, removed []string
 	for _, name := range slices.Sorted(maps.Keys(names)) {
-		lists[names[name]] = append(lists[names[name]], name)
+		if names[name] {
+			added = append(added, name)
+		} else {
+			removed = append(removed, name)
+		}
 	}
 	n := mappingNode()
-	addRules(n, "add", lists[true], textNode)
-	addRules(n, "remove", lists[false], textNode)
+	addRules(n, "add", added, textNode)
+	addRules(n, "remove", removed, textNode)
 	return n
 }

@@ -38,22 +38,27 @@ func (b storedBodies) selectEntries(qualifier string) (own []bodyEntry) {
 	return own
 }
 
-// selectRenderings returns the renderings of an environment. Without an owner, the namespace decides.
+// selectRenderings returns the renderings of an environment. Format 3 stored no owner, so the
+// namespace of the release decides. Each run of that format overwrote the rendering. It is therefore only
+// reliable if this environment made the last run, which wroteLast says.
 func (b storedBodies) selectRenderings(qualifier string, g *group, wroteLast bool) (own []Rendering) {
 	if len(b.parts) == 0 {
 		return nil
 	}
 	for _, r := range renderings(b.parts[0].live) {
-		if (r.Owner == nil && !g.isOfOthers(r.Namespace, qualifier)) || (r.Owner != nil && *r.Owner == qualifier) {
-			r.IsBorrowed = r.IsBorrowed || (r.Owner == nil && !wroteLast)
+		switch {
+		case r.Owner != nil && *r.Owner == qualifier:
+			own = append(own, r.Rendering)
+		case r.Owner == nil && !g.isOfOthers(r.Namespace, qualifier):
+			r.IsBorrowed = r.IsBorrowed || !wroteLast
 			own = append(own, r.Rendering)
 		}
 	}
 	return own
 }
 
-// readBodies adds the bodies to a record. An error is only a note, since everything works without
-// bodies.
+// readBodies adds the bodies to a record. A record is usable without them, so a failed read isn't returned.
+// The record gets a note instead, and BodiesKnown, BodiesLost and BodiesErr say what happened.
 func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 	parts, found, err := s.fetchBodies(ctx, rec.Manifest)
 	bodies := storedBodies{parts, found}

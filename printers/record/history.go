@@ -79,7 +79,8 @@ func (h *History) Print(o printers.Options, isNamed bool) error {
 		return nil
 	}
 	columns := slices.DeleteFunc(historyColumns(o.Now, isNamed), func(c historyColumn) bool {
-		return c.isOptional && !slices.ContainsFunc(h.Revisions, func(r Revision) bool { return c.text(r) != "" })
+		hasText := func(r Revision) bool { return c.text(r) != "" }
+		return c.isOptional && !slices.ContainsFunc(h.Revisions, hasText)
 	})
 	table := &printers.Table{}
 	for _, c := range columns {

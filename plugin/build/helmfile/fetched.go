@@ -23,18 +23,11 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range rendered {
-		if !in.opaque || !in.templated[r.Name] {
-			continue
-		}
-		for _, text := range r.Files {
-			values, err := scalarsOf([]byte(text))
-			if err != nil { // the error may quote a value
-				return nil, fmt.Errorf("can't mask fetched secrets: the output of release %s isn't valid YAML", r.Name)
-			}
-			passed = append(passed, values...)
-		}
+	templated, err := listTemplatedValues(in, rendered)
+	if err != nil {
+		return nil, err
 	}
+	passed = append(passed, templated...)
 	var secrets []string
 	keepsNoFiles := len(matchPaths(p.valuesDir(), "*")) == 0
 	for _, s := range states {
@@ -58,6 +51,25 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 		secrets = append(secrets, resolved...)
 	}
 	return append(secrets, in.findFetchedValues(passed)...), nil
+}
+
+// listTemplatedValues returns the values in the objects that helmfile's own templates have made. Such a
+// template can put the output of a program straight into an object, without a values file.
+func listTemplatedValues(in *inputs, rendered []Rendered) ([]scalar, error) {
+	var all []scalar
+	for _, r := range rendered {
+		if !in.opaque || !in.templated[r.Name] {
+			continue
+		}
+		for _, text := range r.Files {
+			values, err := scalarsOf([]byte(text))
+			if err != nil { // the error may quote a value
+				return nil, fmt.Errorf("can't mask fetched secrets: the output of release %s isn't valid YAML", r.Name)
+			}
+			all = append(all, values...)
+		}
+	}
+	return all, nil
 }
 
 // hasValues reports whether helmfile must have generated a values file for a release.
@@ -101,7 +113,8 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 	// An address can have a relative path. If helmfile reads several files, it doesn't enter their directory.
 	dirs := []string{filepath.Dir(source)}
 	if source != p.Path {
-		dirs = slices.Compact(append(dirs, filepath.Dir(p.Path), ""))
+		const workingDir = ""
+		dirs = slices.Compact(append(dirs, filepath.Dir(p.Path), workingDir))
 	}
 	var all []string
 	for _, dir := range dirs {
@@ -109,6 +122,7 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 		if !ok {
 			continue
 		}
+		// If two reads differ, the rendering got yet another value, which would stay unmasked.
 		second, _ := p.embed(ctx, dir, file)
 		if !slices.Equal(first, second) {
 			return nil, errors.New("its value changes with every read")

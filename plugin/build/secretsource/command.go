@@ -54,8 +54,9 @@ func RunCommandInput(ctx context.Context, input []byte, name string, args ...str
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("%s was stopped: %w", name, context.Cause(ctx))
 	case err != nil:
-		return nil, &ExitError{fmt.Errorf("%s %s: %w%s",
-			name, strings.Join(args[:min(len(args), 4)], " "), err, formatStderr(stderr.String()))}
+		const maxQuotedArguments = 4
+		arguments := strings.Join(args[:min(len(args), maxQuotedArguments)], " ")
+		return nil, &ExitError{fmt.Errorf("%s %s: %w%s", name, arguments, err, formatStderr(stderr.String()))}
 	}
 	return out.Bytes(), nil
 }

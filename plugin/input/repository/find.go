@@ -58,10 +58,11 @@ func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 		return err
 	})
 	all = slices.DeleteFunc(all, func(m Manifest) bool {
-		return slices.ContainsFunc(included, func(pattern string) bool {
+		matchesPath := func(pattern string) bool {
 			ok, _ := path.Match(pattern, m.Path)
 			return ok
-		})
+		}
+		return slices.ContainsFunc(included, matchesPath)
 	})
 	return withNames(all, rootName), err
 }

@@ -155,10 +155,11 @@ func findOperatedWithoutPods(subjects map[object.Ref]Subject) sets.Set[object.Re
 func checkTargetPorts(ref object.Ref, service map[string]any, selected []*unstructured.Unstructured) []finding {
 	ports := slices.DeleteFunc(links.Find(ref, service), func(l links.Link) bool { return l.Port == "" })
 	broken := slice.Filter(ports, func(l links.Link) bool {
-		return !slices.ContainsFunc(selected, func(pod *unstructured.Unstructured) bool {
+		hasPort := func(pod *unstructured.Unstructured) bool {
 			spec := fields.MapAt(pod.Object, "spec")
 			return links.ListPorts(spec).Has(l.Port) || links.MayListenOn(spec, l.Port)
-		})
+		}
+		return !slices.ContainsFunc(selected, hasPort)
 	})
 	isHeadless := object.Field(service, "spec", "clusterIP") == "None"
 	for _, l := range broken {

@@ -26,9 +26,10 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 		return nil
 	}
 	jobs := slice.Filter(all, func(job *unstructured.Unstructured) bool {
-		return slices.ContainsFunc(job.GetOwnerReferences(), func(o metav1.OwnerReference) bool {
+		isOwner := func(o metav1.OwnerReference) bool {
 			return o.UID == live.GetUID()
-		})
+		}
+		return slices.ContainsFunc(job.GetOwnerReferences(), isOwner)
 	})
 	slices.SortStableFunc(jobs, func(a, b *unstructured.Unstructured) int {
 		return b.GetCreationTimestamp().Compare(a.GetCreationTimestamp().Time)

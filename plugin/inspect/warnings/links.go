@@ -26,6 +26,8 @@ func listNeeded(ref object.Ref, live *unstructured.Unstructured) []links.Link {
 	})
 }
 
+// findContentKinds returns the kinds that must be listed with their content, since a link needs one of their keys
+// or ports. For the other kinds, the names are enough.
 func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind] {
 	found := sets.New(kinds.Service).Insert(kinds.ListLastingWorkloads()...) // see checkEndpoints
 	for ref, subject := range subjects {
@@ -38,7 +40,8 @@ func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind
 	return found
 }
 
-// checkLinks reports each target once. The object's own links come before the trouble behind them.
+// checkLinks reports the broken links of an object, once for each target. Then it reports the linked Services
+// that exist but don't work, such as the backend of an Ingress.
 func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
 	if ref.GroupKind() == kinds.Service {
 		return s.checkEndpoints(ctx, ref, live.Object)
@@ -48,8 +51,10 @@ func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructu
 	followed := sets.New[object.Ref]()
 	for _, l := range listNeeded(ref, live) {
 		target, err := s.findTarget(ctx, l.Target)
+		if s.hasFailed(l.Target.Kind, err) || broken.Has(l.Target) {
+			continue
+		}
 		switch {
-		case s.hasFailed(l.Target.Kind, err), broken.Has(l.Target):
 		case l.DescribeLack(target) != "":
 			broken.Insert(l.Target)
 			own = append(own, reportLack(l, target))
@@ -69,7 +74,7 @@ func reportLack(l links.Link, target map[string]any) finding {
 	return finding{kind: "link", text: effect + ": " + l.DescribeLack(target), cure: cause.CureLink(l, target)}
 }
 
-// checkBackend follows a link to a Service that is no subject itself.
+// checkBackend checks the endpoints of a linked Service. It skips a Service that gets its own warnings.
 func (s *search) checkBackend(ctx context.Context, ref object.Ref, target map[string]any) []finding {
 	if ref.GroupKind() != kinds.Service || s.subjects[ref].Live != nil {
 		return nil

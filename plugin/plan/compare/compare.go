@@ -27,10 +27,9 @@ type Finding struct {
 	custom bool
 	// Order reports that the lists have the same elements in a different order.
 	Order bool
-	// Guessed findings count only if the server's dry-run changes something. One reason is that an
-	// empty mapping, an empty text, false or 0 equals a missing value in some fields of built-in
-	// kinds, but not in others. The planner also guesses if only the fields of an adopted manager
-	// show that a value was applied, since they include defaults.
+	// Guessed findings count only if the server's dry-run changes something. There are two cases:
+	//   - The value is {}, "", false or 0. Only some fields of built-in kinds treat it as missing.
+	//   - Only the fields of an adopted manager show that the value was applied. They include defaults.
 	Guessed bool
 	schema  *openapi.Schema
 }
@@ -170,6 +169,7 @@ func (c *comparer) compareLiveOnly(s scope, l fields.Value) {
 // compareRemoved handles a value that was applied, but is no longer in the files. Only the fields that
 // this tool has applied may be removed.
 func (c *comparer) compareRemoved(s scope, a, l fields.Value) {
+	// An excluded path ignores the live value. So its removal from the files counts, whatever is live.
 	if (!l.OK && !s.excluded) || isKeyField(s.path) {
 		return
 	}
@@ -232,7 +232,10 @@ func (c *comparer) isSame(s scope, d, a, l fields.Value) bool {
 	if s.excluded {
 		return a.OK && object.Equal(d.V, a.V)
 	}
-	return l.OK && (a.OK || c.exact) && object.Equal(d.V, l.V) && (c.exact || object.Equal(d.V, a.V))
+	if c.exact { // there is no last-applied object
+		return l.OK && object.Equal(d.V, l.V)
+	}
+	return l.OK && a.OK && object.Equal(d.V, l.V) && object.Equal(d.V, a.V)
 }
 
 // compareDesired compares a value in the files.
@@ -270,15 +273,17 @@ func (c *comparer) compareContents(s scope, d, a, l fields.Value) bool {
 
 // compareLeaf compares two values as a whole.
 func (c *comparer) compareLeaf(s scope, d, a, l fields.Value) {
-	equal := c.equal(s.schema, d, l) || (!l.OK && !c.exact && HoldsNothing(d.V) && inMetadata(s.path))
+	mayBeDropped := !l.OK && !c.exact // the server may have dropped an empty value
+	isEmptyMetadata := mayBeDropped && HoldsNothing(d.V) && inMetadata(s.path)
+	equal := isEmptyMetadata || c.equal(s.schema, d, l)
 	switch {
 	case c.all:
 		c.report(s, d, a, l)
-	case !l.OK && isZeroScalar(d.V) && !c.custom && !c.exact:
+	case mayBeDropped && !c.custom && isZeroScalar(d.V):
 		c.guess(s, d, a, l)
 	case !equal:
 		c.report(s, d, a, l)
-	case !l.OK && !c.exact && holdsStruct(s.schema, d.V):
+	case mayBeDropped && holdsStruct(s.schema, d.V):
 		c.guess(s, d, a, l)
 	}
 }
@@ -292,8 +297,9 @@ func inMetadata(p fieldpath.Path) bool {
 // equal reports whether two values, which may be missing, are the same to the server. For some
 // built-in kinds the server returns null instead of nothing.
 func (c *comparer) equal(s *openapi.Schema, want, have fields.Value) bool {
-	if !have.OK || (have.V == nil && !c.custom && !c.exact) {
-		return !want.OK || (!c.custom && !c.exact && HoldsNothing(want.V))
+	emptyIsMissing := !c.custom && !c.exact
+	if !have.OK || (emptyIsMissing && have.V == nil) {
+		return !want.OK || (emptyIsMissing && HoldsNothing(want.V))
 	}
 	return want.OK && scalarEqual(s, want.V, have.V)
 }

@@ -147,7 +147,10 @@ func (h servedHost) describeLoss(later []servedHost) string {
 	case len(later) == 0:
 		return "no longer serves " + h.name + ": it had the last rule for that host"
 	case len(h.classes) > 0 && !slices.ContainsFunc(later, keepsClass):
-		noun := map[bool]string{true: "class", false: "parent"}[h.kind == "Ingress"]
+		noun := "parent"
+		if h.kind == "Ingress" {
+			noun = "class"
+		}
 		return fmt.Sprintf("no longer serves %s through the %s %s", h.name, noun, h.classes[0])
 	case h.hasCertificate && !slices.ContainsFunc(later, keepsCertificate):
 		return "no longer has a certificate for " + h.name

@@ -13,7 +13,7 @@ import (
 type PreviewBounds struct {
 	// Own is the namespace that the preview declares, or "".
 	Own string
-	// Hosts maps namespaces to the lasting environments that have them.
+	// Hosts maps namespaces to the environments that use them. Previews don't count.
 	Hosts map[string]string
 }
 

@@ -18,7 +18,9 @@ func ignoreMarks(_ context.Context, s *subject) error {
 	}
 	c.live = takeover.WithoutMarks(c.live, c.marks)
 	if c.applied != nil {
-		c.applied = rules.WithInjected(c.policy.Rules, c.schema, takeover.WithoutMarks(c.applied, c.marks), c.live)
+		c.applied = takeover.WithoutMarks(c.applied, c.marks)
+		// kapp's labels stay in selectors and templates, so they count as applied there.
+		c.applied = rules.WithInjected(c.policy.Rules, c.schema, c.applied, c.live)
 	}
 	return nil
 }

@@ -30,9 +30,10 @@ func marks() []Mark {
 // MarksIn returns the marks that any of the bodies sets. They count as the user's fields.
 func MarksIn(bodies ...map[string]any) []Mark {
 	return slices.DeleteFunc(marks(), func(m Mark) bool {
-		return !slices.ContainsFunc(bodies, func(body map[string]any) bool {
+		hasMark := func(body map[string]any) bool {
 			return fields.MapAt(body, "metadata", m.field)[m.key] != nil
-		})
+		}
+		return !slices.ContainsFunc(bodies, hasMark)
 	})
 }
 

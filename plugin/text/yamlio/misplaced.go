@@ -13,7 +13,8 @@ func (r *Reader) rememberUnset(at string, fields []Field, pairs []Pair) {
 		r.unset = map[string][]string{}
 	}
 	r.unset[at] = slices.DeleteFunc(Keys(fields), func(key string) bool {
-		return slices.ContainsFunc(pairs, func(p Pair) bool { return p.Key.Value == key })
+		hasKey := func(p Pair) bool { return p.Key.Value == key }
+		return slices.ContainsFunc(pairs, hasKey)
 	})
 }
 
