@@ -25,7 +25,7 @@ func (p *Printer) rowText(r Row) string {
 	width := p.Options.MaxLineLength()
 	plain := p.rowColor(r.Kind)
 	if !p.Options.Color || !worthHighlighting(r) || utf8.RuneCountInString(r.Text) > width {
-		return Paint(plain, p.gutter(r)+shortened(r, width))
+		return Paint(plain, p.gutter(r)+shortenRow(r, width))
 	}
 	return Paint(plain, p.gutter(r)+Clean(r.Text[:r.from])) +
 		Paint(p.strong(r.Kind), Clean(r.Text[r.from:r.to])) +

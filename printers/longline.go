@@ -67,10 +67,10 @@ func runeEnd(s string, i int) int {
 	return i
 }
 
-// shortened returns the printed text of a row. If the line has more than width
+// shortenRow returns the printed text of a row. If the line has more than width
 // characters, it only returns the start and the part around the change. It then adds
 // the length of the line and the position of the change.
-func shortened(r Row, width int) string {
+func shortenRow(r Row, width int) string {
 	if len(r.Text) <= width || utf8.RuneCountInString(r.Text) <= width {
 		return Clean(r.Text)
 	}

@@ -42,7 +42,7 @@ func TestShortened(t *testing.T) {
 		"long only in bytes": {Row{Text: strings.Repeat("é", 300)}, strings.Repeat("é", 300)},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, shortened(test.row, 400)) })
+		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, shortenRow(test.row, 400)) })
 	}
 }
 
@@ -64,7 +64,7 @@ func TestShortenedRandom(t *testing.T) {
 		require.Equal(t, l.Text[:l.from], r.Text[:r.from])
 		require.Equal(t, l.Text[l.to:], r.Text[r.to:])
 		for _, x := range []Row{l, r} {
-			got := shortened(x, 200)
+			got := shortenRow(x, 200)
 			fixture.RequireHarmless(t, got)
 			require.LessOrEqual(t, utf8.RuneCountInString(got), 6*400, "an escape has up to six characters")
 		}

@@ -14,18 +14,18 @@ import (
 // It spells objects as kapp does.
 func NoteLines(r *report.Plan, showIgnored bool) []string {
 	return listNotes(r, showIgnored, func(l plan.Leftover) string {
-		return Title(l.Kind, l.Name, l.APIVersion, l.Namespace) + prefixed(" manifest: ", l.Manifest)
+		return Title(l.Kind, l.Name, l.APIVersion, l.Namespace) + addPrefix(" manifest: ", l.Manifest)
 	})
 }
 
 // NoteLines is the function NoteLines with the spelling of the changes view.
 func (n Names) NoteLines(r *report.Plan, showIgnored bool) []string {
 	return listNotes(r, showIgnored, func(l plan.Leftover) string {
-		return n.Object(NewRef(l.APIVersion, l.Kind, l.Namespace, l.Name)) + prefixed(" of manifest ", l.Manifest)
+		return n.Object(NewRef(l.APIVersion, l.Kind, l.Namespace, l.Name)) + addPrefix(" of manifest ", l.Manifest)
 	})
 }
 
-func prefixed(prefix, text string) string {
+func addPrefix(prefix, text string) string {
 	if text == "" {
 		return ""
 	}
@@ -44,7 +44,7 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 				wording.Count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
 		}
 	}
-	if unverified(r.Objects) > 0 {
+	if countUnverified(r.Objects) > 0 {
 		lines = append(lines, UnverifiedLine(r))
 	}
 	n := r.Summary.Omitted
@@ -71,7 +71,7 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 
 // UnverifiedLine is the note about objects without a dry-run.
 func UnverifiedLine(r *report.Plan) string {
-	return "not verified by the server: " + wording.Count(unverified(r.Objects), "object")
+	return "not verified by the server: " + wording.Count(countUnverified(r.Objects), "object")
 }
 
 func verbFor(n int) string {
@@ -94,7 +94,7 @@ func hiddenByRules(objects []report.Object) int {
 	return n
 }
 
-func unverified(objects []report.Object) int {
+func countUnverified(objects []report.Object) int {
 	n := 0
 	for _, o := range objects {
 		if o.Unverified != "" {

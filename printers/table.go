@@ -49,7 +49,7 @@ func (t *Table) Ditto() {
 func (p *Printer) Table(t *Table) {
 	lines := [][]Cell{t.headerCells()}
 	for _, cells := range t.Rows {
-		lines = append(lines, t.wrapped(cells)...)
+		lines = append(lines, t.wrapRow(cells)...)
 	}
 	isFitted := p.Options.Terminal && t.Wrap == nil
 	widths := make([]int, len(t.Header))
@@ -121,9 +121,9 @@ func (t *Table) headerCells() []Cell {
 	return cells
 }
 
-// wrapped returns the lines of one row. A row has several lines if a cell is too long
+// wrapRow returns the lines of one row. A row has several lines if a cell is too long
 // for its column.
-func (t *Table) wrapped(cells []Cell) [][]Cell {
+func (t *Table) wrapRow(cells []Cell) [][]Cell {
 	out := [][]Cell{make([]Cell, len(cells))}
 	copy(out[0], cells)
 	for i, width := range t.Wrap {

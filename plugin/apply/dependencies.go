@@ -25,10 +25,10 @@ func (r *run) openEdgesIf(n *node, isMet func(dependant) bool) {
 	n.succeeded = r.clock.Now()
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if d.open || !isMet(*d) {
+		if d.isSatisfied || !isMet(*d) {
 			continue
 		}
-		d.open = true
+		d.isSatisfied = true
 		if d.edge.Delay > 0 {
 			r.schedule(d.edge.Delay, func() { r.removeEdge(d.node, nil) })
 		} else {
@@ -42,8 +42,8 @@ func (r *run) openEdgesIf(n *node, isMet func(dependant) bool) {
 func (r *run) openLooseEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if !d.open && d.edge.IsLoose() {
-			d.open = true
+		if !d.isSatisfied && d.edge.IsLoose() {
+			d.isSatisfied = true
 			r.removeEdge(d.node, nil)
 		}
 	}
@@ -54,10 +54,10 @@ func (r *run) openLooseEdges(n *node) {
 func (r *run) endEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if d.open {
+		if d.isSatisfied {
 			continue
 		}
-		d.open = true
+		d.isSatisfied = true
 		if d.edge.Hard {
 			r.removeEdge(d.node, dependencyReason(n, d))
 		} else {

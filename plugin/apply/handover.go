@@ -68,7 +68,7 @@ func (r *run) adviseOnTraffic(n *node) {
 	for _, d := range n.dependants {
 		mover := d.node.planned
 		movesTraffic := mover != nil && mover.Handover.MovesTraffic
-		if d.open || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
+		if d.isSatisfied || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
 			continue
 		}
 		r.advised[mover.Ref.String()] = true

@@ -37,14 +37,14 @@ type ChartUse struct {
 // disk for their version. It fetches nothing except the artifact that contains the
 // manifest. The list is empty for manifest types without charts.
 func (b Builder) Charts(ctx context.Context, m Manifest) ([]ChartUse, error) {
-	uses, err := chartsOf(ctx, b, m)
+	uses, err := listCharts(ctx, b, m)
 	if err != nil {
 		return nil, fmt.Errorf("list the charts of %s: %w", describeManifest(m.Name, m.Path), err)
 	}
 	return uses, nil
 }
 
-func chartsOf(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error) {
+func listCharts(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error) {
 	t, known := typeNamed(m.Type)
 	if known && t.charts != nil {
 		return t.charts(ctx, b, m)
@@ -54,7 +54,7 @@ func chartsOf(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error) {
 
 func chartsOfORAS(ctx context.Context, b Builder, m Manifest) (all []ChartUse, err error) {
 	err = unpackArtifact(ctx, b, m, func(o *orasOptions, inner Manifest, dir string) error {
-		all, err = chartsOf(ctx, b, inner)
+		all, err = listCharts(ctx, b, inner)
 		for i := range all {
 			all[i].File = o.replaceTempDir(all[i].File, dir)
 			all[i].Chart = o.replaceTempDir(all[i].Chart, dir)
@@ -151,7 +151,7 @@ func (b Builder) LatestCharts(ctx context.Context, uses []ChartUse) []Latest {
 	for i, use := range uses {
 		g.Go(func() error {
 			version, err := b.fetcher().Latest(ctx, use.source)
-			all[i] = Latest{Version: version, Outdated: chartsource.Outdated(use.Version, version), Err: err}
+			all[i] = Latest{Version: version, Outdated: chartsource.IsOutdated(use.Version, version), Err: err}
 			return nil
 		})
 	}

@@ -122,12 +122,12 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 		read.recordSecret(o.Body)
 	}
 	for _, d := range read.parseDocuments(p.file, p.text) {
-		patches := valueOf(d.Root, "patches")
+		patches := findValue(d.Root, "patches")
 		if patches != nil {
 			forEachItem(patches, kustomization{reading: read, dir: dir, file: p.file}.patch)
 		}
 	}
-	rendered, err := streamOf(objects)
+	rendered, err := encodeStream(objects)
 	if err := errors.Join(append(read.errs, err)...); err != nil {
 		return nil, err
 	}

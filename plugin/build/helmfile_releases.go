@@ -63,7 +63,7 @@ func (b Builder) joinReleases(
 // judgeContext decides whether a release is built for a context, which is empty without a cluster.
 // text continues a sentence about the release. It is empty if the user needn't know.
 func judgeContext(r helmfile.Release, context string, kept []helmfile.Release) (isKept bool, text string) {
-	isSame := func(other helmfile.Release) bool {
+	isCopyForOtherContext := func(other helmfile.Release) bool {
 		return other.Name == r.Name && other.Namespace == r.Namespace && other.Context != r.Context
 	}
 	switch {
@@ -72,7 +72,7 @@ func judgeContext(r helmfile.Release, context string, kept []helmfile.Release) (
 	case context != "":
 		return false, fmt.Sprintf(" is left out: its kubeContext is %q, and the context of this run is %q",
 			r.Context, context)
-	case slices.ContainsFunc(kept, isSame):
+	case slices.ContainsFunc(kept, isCopyForOtherContext):
 		return false, fmt.Sprintf(" for the kubeContext %q is left out: this run has no context, and an earlier release has the same name",
 			r.Context)
 	}
@@ -105,9 +105,9 @@ func inEveryCluster(namespace string) bool {
 // with equal content. Two releases of one chart have the same CRDs.
 func withoutKnownCRDs(known, objects []object.Object) []object.Object {
 	return slices.DeleteFunc(objects, func(o object.Object) bool {
-		isSame := func(k object.Object) bool {
+		isCopyForOtherContext := func(k object.Object) bool {
 			return k.Ref() == o.Ref() && object.Equal(k.Body, o.Body)
 		}
-		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isSame)
+		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isCopyForOtherContext)
 	})
 }

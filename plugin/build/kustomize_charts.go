@@ -138,7 +138,7 @@ func below(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-func streamOf(objects []object.Object) ([]byte, error) {
+func encodeStream(objects []object.Object) ([]byte, error) {
 	all := []byte{}
 	for _, o := range objects {
 		text, err := yamlio.Encode(o.Body)

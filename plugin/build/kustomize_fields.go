@@ -40,8 +40,8 @@ func (k kustomization) readFields(root *yamlio.Node) {
 			k.checkPaths(value)
 		case "replacements", "openapi":
 			k.checkPaths(value)
-			forEachItem(value, func(c *yamlio.Node) { k.checkSize(valueOf(c, "path")) })
-			k.checkSize(valueOf(value, "path"))
+			forEachItem(value, func(c *yamlio.Node) { k.checkSize(findValue(c, "path")) })
+			k.checkSize(findValue(value, "path"))
 		case "crds", "configurations":
 			k.path(value)
 			forEachItem(value, k.checkSize)

@@ -98,5 +98,5 @@ func encodeForKustomize(objects []object.Object) ([]byte, error) {
 		}
 		marked = append(marked, o)
 	}
-	return streamOf(marked)
+	return encodeStream(marked)
 }

@@ -52,8 +52,8 @@ func walkEntries(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, valu
 	}
 }
 
-// valueOf returns the value of a key in a mapping, or nil.
-func valueOf(n *yamlio.Node, name string) (found *yamlio.Node) {
+// findValue returns the value of a key in a mapping, or nil.
+func findValue(n *yamlio.Node, name string) (found *yamlio.Node) {
 	forEachEntry(n, func(key, value *yamlio.Node) {
 		if foldKey(key.Value) == name {
 			found = value

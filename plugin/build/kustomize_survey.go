@@ -76,7 +76,7 @@ func (r *reading) readDirectory(dir string, plugins bool) string {
 	r.addError(err)
 	r.hasCharts = r.hasCharts || mentionsCharts(data)
 	for _, d := range r.parseDocuments(file, data) {
-		r.hasSchema = r.hasSchema || valueOf(d.Root, "openapi") != nil
+		r.hasSchema = r.hasSchema || findValue(d.Root, "openapi") != nil
 		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.readFields(d.Root)
 	}
 	return file

@@ -104,11 +104,11 @@ doesn't build, all of them become comments. You then choose among them.`,
 }
 
 func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
-	found, err := repository.Find(os.DirFS(filepath.Dir(o.file)), projectOf(o.file))
+	found, err := repository.Find(os.DirFS(filepath.Dir(o.file)), guessProject(o.file))
 	if err != nil {
 		return fmt.Errorf("look for manifests in %s: %w", filepath.Dir(o.file), err)
 	}
-	head := fmt.Sprintf(skeleton, schemaAddress, minimumVersion(env.Version), projectOf(o.file))
+	head := fmt.Sprintf(skeleton, schemaAddress, minimumVersion(env.Version), guessProject(o.file))
 	doubt := repository.FindDoubt(found)
 	if err := writeNewFile(o.file, head+listManifests(found, doubt == ""), o.force); err != nil {
 		return err
@@ -172,9 +172,9 @@ func writeNewFile(path, text string, overwrite bool) error {
 	return nil
 }
 
-// projectOf returns the name of the file's directory. If that isn't a valid project
+// guessProject returns the name of the file's directory. If that isn't a valid project
 // name, it returns "tazuna".
-func projectOf(file string) string {
+func guessProject(file string) string {
 	path, err := filepath.Abs(file)
 	name := filepath.Base(filepath.Dir(path))
 	if err != nil || !regexp.MustCompile(`^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$`).MatchString(name) {

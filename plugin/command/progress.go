@@ -164,7 +164,7 @@ func toProgressEvent(ev apply.Event) progress.Event {
 		})
 	}
 	if ev.Counts != nil {
-		out.Counts = countsOf(*ev.Counts)
+		out.Counts = countByOutcome(*ev.Counts)
 	}
 	return out
 }
@@ -178,7 +178,7 @@ func eventObject(ref object.Ref) *progress.EventObject {
 	return &progress.EventObject{Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}
 }
 
-func countsOf(c apply.Counts) map[string]int {
+func countByOutcome(c apply.Counts) map[string]int {
 	return map[string]int{
 		"created": c.Created, "updated": c.Updated, "replaced": c.Replaced, "deleted": c.Deleted, "unchanged": c.Unchanged,
 		"kept": c.Kept, "failed": c.Failed, "refused": c.Refused, "skipped": c.Skipped, "left": c.Left, "adopted": c.Adopted,

@@ -48,7 +48,7 @@ func TestCountsOf(t *testing.T) {
 	for i := range fields.NumField() {
 		fields.Field(i).SetInt(int64(i + 1))
 	}
-	got := countsOf(c)
+	got := countByOutcome(c)
 	assert.Len(t, got, fields.NumField())
 	for i := range fields.NumField() {
 		assert.Equal(t, i+1, got[strings.ToLower(fields.Type().Field(i).Name)])

@@ -66,7 +66,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		return err
 	}
 	var list []record.StateManifest
-	for i, at := range set.WithOrphans(ctx) {
+	for i, at := range set.LoadOrphans(ctx) {
 		orphan := i >= len(set.Records)
 		rec, err := set.Read(ctx, at)
 		if err != nil && orphan { // another program may have created it

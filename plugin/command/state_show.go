@@ -102,12 +102,12 @@ func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.Show
 		out.Live = "present, resource version " + f.Object.GetResourceVersion()
 	}
 	if f.Object != nil {
-		out.Authors = authorsOf(f.Object.GetManagedFields())
+		out.Authors = listAuthors(f.Object.GetManagedFields())
 	}
 	return out
 }
 
-func authorsOf(entries []metav1.ManagedFieldsEntry) []compare.Author {
+func listAuthors(entries []metav1.ManagedFieldsEntry) []compare.Author {
 	var out []compare.Author
 	for _, m := range entries {
 		a := compare.Author{Manager: m.Manager, Operation: string(m.Operation), Subresource: m.Subresource}

@@ -65,7 +65,7 @@ func (l *loader) fix(texts map[string]string) ([]Fixed, error) {
 		byFile[m.File] = append(byFile[m.File], m.insertion())
 	}
 	for _, file := range order {
-		text, err := inserted(texts[file], byFile[file])
+		text, err := insertNames(texts[file], byFile[file])
 		if err != nil {
 			return nil, fmt.Errorf("%s:%w", file, err)
 		}
@@ -93,9 +93,9 @@ func (m *entry) insertion() insertion {
 	return i
 }
 
-// inserted inserts the names into the text. It starts with the last one, so that the
+// insertNames inserts the names into the text. It starts with the last one, so that the
 // positions of the others stay valid.
-func inserted(text string, all []insertion) (string, error) {
+func insertNames(text string, all []insertion) (string, error) {
 	lines := strings.SplitAfter(text, "\n")
 	for n := len(all) - 1; n >= 0; n-- {
 		i := all[n]

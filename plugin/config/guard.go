@@ -66,8 +66,8 @@ func (f *File) CheckContext(selected string) error {
 	return nil
 }
 
-// Guarded reports whether any context_matches applies to the run.
-func (f *File) Guarded() bool { return len(f.guards) > 0 }
+// HasContextGuard reports whether any context_matches applies to the run.
+func (f *File) HasContextGuard() bool { return len(f.guards) > 0 }
 
 func (g guard) check(selected string) error {
 	matches := 0

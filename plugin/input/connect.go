@@ -50,7 +50,7 @@ func (l *Loaded) CheckCluster(ctx context.Context, client *cluster.Client) error
 		return &host.Error{Ending: host.Refused, Err: err}
 	}
 	flag := client.OverridingFlag()
-	if flag != "" && l.File.Guarded() {
+	if flag != "" && l.File.HasContextGuard() {
 		return host.Refuse("%s: %s overrides the cluster of context %q, "+
 			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, name)
 	}

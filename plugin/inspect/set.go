@@ -196,9 +196,9 @@ func (r *Set) IsManifestName(ctx context.Context, word string) bool {
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
 func (r *Set) FailOn(flag []string) []string { return r.Loaded.FailOn(flag) }
 
-// WithOrphans prepares the Set for the records of manifests that were removed from the file. It returns
+// LoadOrphans prepares the Set for the records of manifests that were removed from the file. It returns
 // Records, followed by those records.
-func (r *Set) WithOrphans(ctx context.Context) []state.Address {
+func (r *Set) LoadOrphans(ctx context.Context) []state.Address {
 	orphans := r.Orphans(ctx)
 	var names []string
 	for _, at := range orphans {

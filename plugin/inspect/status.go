@@ -144,7 +144,7 @@ func (r *Set) judgeRecord(
 			o.Note = "a Pod of " + r.pod.owner.Brief()
 			continue
 		}
-		added, err := comparison.Added(ctx, rec, e, live[e.Key])
+		added, err := comparison.FindAdded(ctx, rec, e, live[e.Key])
 		if err != nil {
 			m.Unchecked = append(m.Unchecked, err)
 			o.Drift.Unknown = cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())

@@ -57,7 +57,7 @@ func (h Hasher) Matches(body map[string]any, stored string) (bool, error) {
 			return err == nil, err
 		}
 	}
-	if len(h.hidden(body)) > 0 { // the record may be older than the rule that hides the value
+	if len(h.listHidingRules(body)) > 0 { // the record may be older than the rule that hides the value
 		for _, before := range []Hasher{{Key: h.Key, onlyRules: true}, {Key: h.Key, Hide: h.Hide, onlyRules: true}} {
 			sum, err := before.Content(body)
 			if err == nil && sum == stored {

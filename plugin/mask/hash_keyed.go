@@ -32,7 +32,7 @@ const keyedPrefix = "hmac:"
 // A record may store the result. Two objects can also be compared by their results.
 func (h Hasher) Keyed(body map[string]any) (map[string]any, error) {
 	secret := isSecretObject(body)
-	hidden := h.hidden(body)
+	hidden := h.listHidingRules(body)
 	if !secret && len(hidden) == 0 {
 		return object.Normalise(body), nil
 	}
@@ -57,10 +57,10 @@ func (h Hasher) Keyed(body map[string]any) (map[string]any, error) {
 	return out, nil
 }
 
-// hidden returns mask rules for the secret values of an object: the rules of Hide, and
+// listHidingRules returns mask rules for the secret values of an object: the rules of Hide, and
 // the paths of other secret values. It leaves out the values of a Secret, which are
 // hashed differently.
-func (h Hasher) hidden(body map[string]any) []Rule {
+func (h Hasher) listHidingRules(body map[string]any) []Rule {
 	var rules []Rule
 	if h.Hide != nil {
 		rules = slices.Clone(h.Hide(body))
@@ -90,7 +90,7 @@ func (h Hasher) hidden(body map[string]any) []Rule {
 // secrets can then mask the same values.
 func (h Hasher) Hidden(body map[string]any) []object.Path {
 	var out []object.Path
-	for _, rule := range h.hidden(body) {
+	for _, rule := range h.listHidingRules(body) {
 		out = append(out, rule.Paths...)
 	}
 	slices.SortFunc(out, slices.Compare)

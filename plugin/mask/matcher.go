@@ -14,19 +14,19 @@ const minSecretBytes = 4
 // even if they begin alike.
 type matcher struct {
 	begins [1 << 16 / 8]byte // a bit for the first two bytes, which exclude nearly all positions
-	root   runNode
+	root   patternNode
 }
 
-// runNode is a node of a radix tree of patterns. A pattern is one spelling of a secret: the secret "a b c" has
+// patternNode is a node of a radix tree of patterns. A pattern is one spelling of a secret: the secret "a b c" has
 // the patterns "a b c" and "a+b+c".
-type runNode struct {
+type patternNode struct {
 	// text follows the text of the parent. firsts has the first byte of each child's text.
 	text     string
 	firsts   []byte
-	children []*runNode
-	// endsRun marks the end of a pattern. endsWord marks a pattern that only counts without a letter, a digit or
+	children []*patternNode
+	// endsPattern marks the end of a pattern. endsWord marks a pattern that only counts without a letter, a digit or
 	// one of -_./ next to it.
-	endsRun, endsWord bool
+	endsPattern, endsWord bool
 }
 
 // add adds a pattern exactly as it is.
@@ -41,7 +41,7 @@ func (m *matcher) add(text string, word bool) {
 		n = n.addChild(text)
 		text = text[len(n.text):]
 	}
-	n.endsRun = n.endsRun || !word
+	n.endsPattern = n.endsPattern || !word
 	n.endsWord = n.endsWord || word
 }
 
@@ -51,11 +51,11 @@ func locateBit(first, second byte) (index int, bit byte) {
 }
 
 // addChild returns a child whose text is the start of this text. It adds or splits one if necessary.
-func (n *runNode) addChild(text string) *runNode {
+func (n *patternNode) addChild(text string) *patternNode {
 	i := bytes.IndexByte(n.firsts, text[0])
 	if i < 0 {
 		n.firsts = append(n.firsts, text[0])
-		n.children = append(n.children, &runNode{text: text})
+		n.children = append(n.children, &patternNode{text: text})
 		return n.children[len(n.children)-1]
 	}
 	child := n.children[i]
@@ -65,7 +65,7 @@ func (n *runNode) addChild(text string) *runNode {
 	}
 	if common < len(child.text) {
 		child.text = child.text[common:]
-		n.children[i] = &runNode{text: text[:common], firsts: []byte{child.text[0]}, children: []*runNode{child}}
+		n.children[i] = &patternNode{text: text[:common], firsts: []byte{child.text[0]}, children: []*patternNode{child}}
 	}
 	return n.children[i]
 }
@@ -82,8 +82,8 @@ func (m *matcher) addSecret(secret string, word bool) {
 	}
 }
 
-// at returns the length of the longest pattern at position i, or 0.
-func (m *matcher) at(text string, i int) int {
+// matchLength returns the length of the longest pattern at position i, or 0.
+func (m *matcher) matchLength(text string, i int) int {
 	if i+minSecretBytes > len(text) {
 		return 0
 	}
@@ -99,7 +99,7 @@ func (m *matcher) at(text string, i int) int {
 		}
 		n = n.children[next]
 		end += len(n.text)
-		if n.endsRun || (n.endsWord && !isWordByte(text, i-1) && !isWordByte(text, end)) {
+		if n.endsPattern || (n.endsWord && !isWordByte(text, i-1) && !isWordByte(text, end)) {
 			longest = end - i
 		}
 	}
@@ -117,7 +117,7 @@ func isWordByte(text string, i int) bool {
 func (m *matcher) isIn(text string) bool {
 	for layer := range (view{text: text}).layers() {
 		for i := range len(layer.text) {
-			if m.at(layer.text, i) > 0 {
+			if m.matchLength(layer.text, i) > 0 {
 				return true
 			}
 		}
@@ -128,7 +128,7 @@ func (m *matcher) isIn(text string) bool {
 // mark marks the bytes of the original text that a view shows as patterns.
 func (m *matcher) mark(v view, hidden []bool) {
 	for i := range len(v.text) {
-		size := m.at(v.text, i)
+		size := m.matchLength(v.text, i)
 		if size > 0 {
 			from, _ := v.span(i)
 			_, to := v.span(i + size - 1)

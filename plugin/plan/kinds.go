@@ -17,7 +17,7 @@ func RestartsPods(after map[string]any, d Difference) bool {
 	template := fields.Path(workload.Template)
 	return workload.RollsOut &&
 		len(d.At) > len(template) &&
-		fields.Related(d.At, template) &&
+		fields.AreRelated(d.At, template) &&
 		d.Verdict != VerdictRelease &&
 		object.Field(after, "spec", "paused") != true && object.Field(after, "spec", "updateStrategy", "type") != "OnDelete"
 }

@@ -4,7 +4,7 @@ import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 // carvelRule reads the conditions of kapp-controller, which has no condition Ready.
 func carvelRule(live *unstructured.Unstructured) Verdict {
-	reason := unobserved(live)
+	reason := describeUnobserved(live)
 	if reason != "" {
 		return waiting(reason)
 	}

@@ -12,7 +12,7 @@ func daemonSetRule(live *unstructured.Unstructured) Verdict {
 	if !onDelete(live) {
 		return byKstatus(live)
 	}
-	reason := unobserved(live)
+	reason := describeUnobserved(live)
 	if reason != "" {
 		return waiting(reason)
 	}

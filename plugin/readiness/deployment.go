@@ -17,7 +17,7 @@ func deploymentKind() schema.GroupKind { return kinds.Deployment }
 // paused.
 func deploymentRule(live *unstructured.Unstructured) Verdict {
 	paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
-	if paused && unobserved(live) == "" {
+	if paused && describeUnobserved(live) == "" {
 		return pausedRule(live)
 	}
 	verdict := byKstatus(live)
@@ -39,7 +39,7 @@ func deploymentRule(live *unstructured.Unstructured) Verdict {
 // condition Progressing is meaningless.
 func pausedRule(live *unstructured.Unstructured) Verdict {
 	count := counts(live)
-	replicas := int64(replicasOf(live))
+	replicas := int64(readReplicas(live))
 	existing := count("replicas")
 	updated := count("updatedReplicas")
 	switch {
@@ -58,7 +58,7 @@ func pausedRule(live *unstructured.Unstructured) Verdict {
 	}
 }
 
-func replicasOf(live *unstructured.Unstructured) int {
+func readReplicas(live *unstructured.Unstructured) int {
 	replicas, found, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
 	if found {
 		return int(replicas)
@@ -77,10 +77,10 @@ func MinimumAvailable(enough func(replicas int) int) Rule {
 			return Verdict{}, false
 		}
 		verdict := deploymentRule(live)
-		if verdict.State != Waiting || unobserved(live) != "" {
+		if verdict.State != Waiting || describeUnobserved(live) != "" {
 			return verdict, true
 		}
-		replicas := replicasOf(live)
+		replicas := readReplicas(live)
 		count := counts(live)
 		oldPods := max(0, count("replicas")-count("updatedReplicas"))
 		available := max(0, count("availableReplicas")-oldPods)

@@ -37,7 +37,7 @@ func listConditionSigns(live *unstructured.Unstructured) (all []sign) {
 	for i, c := range own {
 		last[c.Type] = i
 	}
-	isIdle := replicasOf(live) == 0
+	isIdle := readReplicas(live) == 0
 	for i, c := range append(own, listNestedConditions(live)...) {
 		isOutdated := c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration()
 		if isOutdated || (i < len(own) && i != last[c.Type]) || (isIdle && c.Type == "Available") {

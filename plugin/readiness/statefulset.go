@@ -12,7 +12,7 @@ func statefulSetRule(live *unstructured.Unstructured) Verdict {
 	if !onDelete(live) {
 		return observedFirst(live)
 	}
-	reason := unobserved(live)
+	reason := describeUnobserved(live)
 	if reason != "" {
 		return waiting(reason)
 	}

@@ -37,15 +37,15 @@ func byKstatus(live *unstructured.Unstructured) Verdict {
 // observedFirst waits until the controller has seen the object. A count of zero in the
 // status of a new object means nothing.
 func observedFirst(live *unstructured.Unstructured) Verdict {
-	reason := unobserved(live)
+	reason := describeUnobserved(live)
 	if reason != "" {
 		return waiting(reason)
 	}
 	return byKstatus(live)
 }
 
-// unobserved explains that the controller hasn't seen the current generation; empty if it has.
-func unobserved(live *unstructured.Unstructured) string {
+// describeUnobserved explains that the controller hasn't seen the current generation; empty if it has.
+func describeUnobserved(live *unstructured.Unstructured) string {
 	seen, found, err := unstructured.NestedInt64(live.Object, "status", "observedGeneration")
 	switch {
 	case err != nil || !found:

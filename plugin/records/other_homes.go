@@ -20,8 +20,8 @@ type listing struct {
 	err     error
 }
 
-// listLasting returns the declared environments that aren't previews.
-func (k *Lookup) listLasting() ([]config.Environment, error) {
+// listNonPreviews returns the declared environments that aren't previews.
+func (k *Lookup) listNonPreviews() ([]config.Environment, error) {
 	if len(k.Loaded.File.Declared) == 0 {
 		return nil, nil
 	}
@@ -54,7 +54,7 @@ func (k *Lookup) findEnvironmentsElsewhere(
 // listDeclaredHomes looks in the namespaces that the file names. If the user may not read the recordNamespace
 // of an environment, that environment counts as recorded.
 func (k *Lookup) listDeclaredHomes(ctx context.Context, manifest string) ([]state.Header, error) {
-	environments, err := k.listLasting()
+	environments, err := k.listNonPreviews()
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ func (k *Lookup) FindPreviewBounds(ctx context.Context) (planner.PreviewBounds, 
 		return planner.PreviewBounds{}, nil
 	}
 	bounds := planner.PreviewBounds{Own: own.Namespace, Hosts: map[string]string{}}
-	lasting, err := k.listLasting()
+	environments, err := k.listNonPreviews()
 	if err != nil {
 		return bounds, err
 	}
@@ -24,7 +24,7 @@ func (k *Lookup) FindPreviewBounds(ctx context.Context) (planner.PreviewBounds, 
 	if err != nil && !apierrors.IsForbidden(err) {
 		return bounds, err
 	}
-	for _, e := range lasting {
+	for _, e := range environments {
 		var recorded []string
 		for _, h := range headers {
 			if h.Qualifier == e.Name && k.Loaded.HasManifest(h.Manifest) {

@@ -57,7 +57,7 @@ func ChangeOrderOf(c *Config, changes []Change) (ChangeOrder, error) {
 	}
 	var all []changing
 	for _, o := range changes {
-		all = append(all, changing{Change: o, subject: subjectOf(o.Body), values: placeholders(o.Body)})
+		all = append(all, changing{Change: o, subject: newSubject(o.Body), values: placeholders(o.Body)})
 	}
 	for _, o := range all {
 		r.groups(o)
@@ -118,7 +118,7 @@ func (r *changeReader) groups(o changing) {
 		r.join(o, name)
 	}
 	for _, binding := range r.config.ChangeGroupBindings {
-		if !o.subject.anyOf(binding.Matchers) {
+		if !o.subject.matchesAny(binding.Matchers) {
 			continue
 		}
 		name, err := ExpandGroupName(binding.Name, o.values)
@@ -162,7 +162,7 @@ func (r *changeReader) rules(o changing) {
 		r.relate(o, rule, Relation{Why: a.key}, o.Ref.String()+": annotation "+a.key)
 	}
 	for weight, binding := range r.config.ChangeRuleBindings {
-		if !o.subject.anyOf(binding.Matchers) {
+		if !o.subject.matchesAny(binding.Matchers) {
 			continue
 		}
 		for _, rule := range binding.Rules {

@@ -100,7 +100,7 @@ func (r *reader) changeRule(n *yamlio.Node, at string) ChangeRule {
 
 func encodeChangeRuleBinding(b ChangeRuleBinding) node {
 	return mappingNode().
-		add("rules", listOf(b.Rules, func(r ChangeRule) node { return textNode(r.String()) })).
+		add("rules", encodeList(b.Rules, func(r ChangeRule) node { return textNode(r.String()) })).
 		truth("ignoreIfCyclical", b.IgnoreIfCyclical).
 		add("resourceMatchers", matcherNodes(b.Matchers))
 }

@@ -61,14 +61,14 @@ func steps(part PathPart, s *openapi.Schema, nodes []fields.Value) []fieldpath.P
 		return []fieldpath.PathElement{fields.Name(part.Key)}
 	case part.Regex != nil:
 		var out []fieldpath.PathElement
-		for _, key := range fields.Keys(mapsOf(nodes)...) {
+		for _, key := range fields.Keys(selectMaps(nodes)...) {
 			if part.Regex.MatchString(key) {
 				out = append(out, fields.Name(key))
 			}
 		}
 		return out
 	}
-	lists := listsOf(nodes)
+	lists := selectLists(nodes)
 	if len(lists) == 0 {
 		return nil
 	}
@@ -125,7 +125,7 @@ func keyedElements(s *openapi.Schema, lists [][]any) ([]fieldpath.PathElement, b
 	return out, true
 }
 
-func listsOf(nodes []fields.Value) [][]any {
+func selectLists(nodes []fields.Value) [][]any {
 	var out [][]any
 	for _, node := range nodes {
 		if list, ok := node.V.([]any); ok {
@@ -135,7 +135,7 @@ func listsOf(nodes []fields.Value) [][]any {
 	return out
 }
 
-func mapsOf(nodes []fields.Value) []map[string]any {
+func selectMaps(nodes []fields.Value) []map[string]any {
 	var out []map[string]any
 	for _, node := range nodes {
 		if m, ok := node.V.(map[string]any); ok {

@@ -53,11 +53,11 @@ func (c Config) Encode() []byte {
 // addRules adds a list of rules unless it is empty.
 func addRules[T any](doc node, key string, rules []T, encode func(T) node) {
 	if len(rules) > 0 {
-		doc.add(key, listOf(rules, encode))
+		doc.add(key, encodeList(rules, encode))
 	}
 }
 
-func listOf[T any](items []T, encode func(T) node) node {
+func encodeList[T any](items []T, encode func(T) node) node {
 	list := listNode()
 	for _, item := range items {
 		list.Content = append(list.Content, encode(item).Node)
@@ -125,7 +125,7 @@ func valueNode(value any) node {
 		}
 		return n
 	case []any:
-		return listOf(v, valueNode)
+		return encodeList(v, valueNode)
 	case string:
 		return textNode(v)
 	case bool:

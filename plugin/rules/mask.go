@@ -18,7 +18,7 @@ func MaskRules(c *Config) []mask.Rule {
 	}
 	var out []mask.Rule
 	for _, rule := range c.MaskRules {
-		for _, k := range kindsOf(MatchAny, rule.Matchers) {
+		for _, k := range listSelectableKinds(MatchAny, rule.Matchers) {
 			out = append(out, mask.Rule{Group: k.group, Kind: k.kind, Paths: []object.Path{maskPath(rule.Path)}})
 		}
 	}
@@ -54,9 +54,9 @@ func HiddenBy(c *Config) func(body map[string]any) []mask.Rule {
 // kindName selects objects like mask.Rule. An empty kind selects every object.
 type kindName struct{ group, kind string }
 
-// kindsOf returns kinds that include every object which the matchers can select. joined is
+// listSelectableKinds returns kinds that include every object which the matchers can select. joined is
 // MatchEach if all matchers must match, and MatchAny if one is enough.
-func kindsOf(joined MatcherType, matchers []ResourceMatcher) []kindName {
+func listSelectableKinds(joined MatcherType, matchers []ResourceMatcher) []kindName {
 	everything := []kindName{{}}
 	var union []kindName
 	for _, m := range matchers {
@@ -81,11 +81,11 @@ func kindsOf(joined MatcherType, matchers []ResourceMatcher) []kindName {
 func kindsOfOne(m ResourceMatcher) []kindName {
 	switch m.Type {
 	case MatchAny, MatchEach:
-		return kindsOf(m.Type, m.Matchers)
+		return listSelectableKinds(m.Type, m.Matchers)
 	case MatchAPIGroupKind:
 		return []kindName{{m.APIGroup, m.Kind}}
 	case MatchAPIVersionKind:
-		return []kindName{{groupOf(m.APIVersion), m.Kind}}
+		return []kindName{{parseGroup(m.APIVersion), m.Kind}}
 	case MatchKindNamespaceName:
 		return []kindName{{"*", m.Kind}}
 	default:
@@ -93,7 +93,7 @@ func kindsOfOne(m ResourceMatcher) []kindName {
 	}
 }
 
-func groupOf(apiVersion string) string {
+func parseGroup(apiVersion string) string {
 	return object.RefOf(map[string]any{"apiVersion": apiVersion}).Group
 }
 

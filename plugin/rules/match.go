@@ -10,7 +10,7 @@ import (
 
 // selectsAny reports whether one of the matchers selects the object. A nil body is never selected.
 func selectsAny(matchers []ResourceMatcher, body map[string]any) bool {
-	return body != nil && subjectOf(body).anyOf(matchers)
+	return body != nil && newSubject(body).matchesAny(matchers)
 }
 
 // subject is an object with the values that matchers need.
@@ -20,13 +20,13 @@ type subject struct {
 	apiVersion string
 }
 
-func subjectOf(body map[string]any) *subject {
+func newSubject(body map[string]any) *subject {
 	apiVersion, _ := body["apiVersion"].(string)
 	return &subject{body: body, ref: object.RefOf(body), apiVersion: apiVersion}
 }
 
-// anyOf reports whether one of the matchers selects the object, and eachOf whether all of them do.
-func (s *subject) anyOf(matchers []ResourceMatcher) bool {
+// matchesAny reports whether one of the matchers selects the object, and matchesAll whether all of them do.
+func (s *subject) matchesAny(matchers []ResourceMatcher) bool {
 	for i := range matchers {
 		if s.isChosen(&matchers[i]) {
 			return true
@@ -35,7 +35,7 @@ func (s *subject) anyOf(matchers []ResourceMatcher) bool {
 	return false
 }
 
-func (s *subject) eachOf(matchers []ResourceMatcher) bool {
+func (s *subject) matchesAll(matchers []ResourceMatcher) bool {
 	for i := range matchers {
 		if !s.isChosen(&matchers[i]) {
 			return false
@@ -49,11 +49,11 @@ func (s *subject) isChosen(m *ResourceMatcher) bool {
 	case MatchAll:
 		return true
 	case MatchAny:
-		return s.anyOf(m.Matchers)
+		return s.matchesAny(m.Matchers)
 	case MatchEach:
-		return s.eachOf(m.Matchers)
+		return s.matchesAll(m.Matchers)
 	case MatchNot:
-		return !s.anyOf(m.Matchers)
+		return !s.matchesAny(m.Matchers)
 	case MatchAPIGroupKind:
 		return s.ref.Kind == m.Kind && s.ref.Group == m.APIGroup
 	case MatchAPIVersionKind:

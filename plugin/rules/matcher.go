@@ -181,7 +181,7 @@ func (r *reader) emptyField(n *yamlio.Node, at string, m *ResourceMatcher) {
 	}, func() []string { return absent("path", len(m.Path) == 0) })
 }
 
-func matcherNodes(matchers []ResourceMatcher) node { return listOf(matchers, matcherNode) }
+func matcherNodes(matchers []ResourceMatcher) node { return encodeList(matchers, matcherNode) }
 
 // matcherNode writes a matcher on one line, unless it contains other matchers.
 func matcherNode(m ResourceMatcher) node {
@@ -201,10 +201,10 @@ func matcherNode(m ResourceMatcher) node {
 	case MatchKindNamespaceName:
 		inside.text("kind", m.Kind).text("namespace", m.Namespace).text("name", m.Name)
 	case MatchAnnotations:
-		inside.add("keys", listOf(m.Keys, textNode))
+		inside.add("keys", encodeList(m.Keys, textNode))
 	case MatchNamespace:
 		if len(m.Names) > 0 {
-			inside.add("names", listOf(m.Names, textNode))
+			inside.add("names", encodeList(m.Names, textNode))
 		}
 	case MatchEmptyField:
 		inside.add("path", pathNode(m.Path))

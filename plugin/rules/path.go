@@ -141,7 +141,7 @@ func (r *reader) regex(n *yamlio.Node, at string) *regexp.Regexp {
 }
 
 func pathNode(path RulePath) node {
-	return listOf(path, func(p PathPart) node {
+	return encodeList(path, func(p PathPart) node {
 		switch {
 		case p.All:
 			return mappingNode().truth("allIndexes", true)

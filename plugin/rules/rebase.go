@@ -155,12 +155,12 @@ func (r *rebasing) exclude(rules []FieldRule) {
 
 // children returns the path elements of all direct children of the values.
 func children(s *openapi.Schema, values ...fields.Value) []fieldpath.PathElement {
-	lists := listsOf(values)
+	lists := selectLists(values)
 	if len(lists) > 0 {
 		return elements(s, lists...)
 	}
 	var out []fieldpath.PathElement
-	for _, key := range fields.Keys(mapsOf(values)...) {
+	for _, key := range fields.Keys(selectMaps(values)...) {
 		out = append(out, fields.Name(key))
 	}
 	return out
@@ -182,7 +182,7 @@ func identity(p fieldpath.Path) bool {
 // aboveIdentity reports whether a path is a parent of one of the identityPaths.
 func aboveIdentity(p fieldpath.Path) bool {
 	return slices.ContainsFunc(identityPaths(), func(q fieldpath.Path) bool {
-		return len(p) < len(q) && fields.Related(p, q)
+		return len(p) < len(q) && fields.AreRelated(p, q)
 	})
 }
 
@@ -268,11 +268,11 @@ func encodeRebaseRule(r RebaseRule) node {
 	if len(r.Paths) == 1 {
 		n.add("path", pathNode(r.Paths[0]))
 	} else {
-		n.add("paths", listOf(r.Paths, pathNode))
+		n.add("paths", encodeList(r.Paths, pathNode))
 	}
 	n.text("type", string(r.Type))
 	if len(r.Sources) > 0 {
-		n.add("sources", listOf(r.Sources, func(s RebaseSource) node { return textNode(string(s)) }).flow())
+		n.add("sources", encodeList(r.Sources, func(s RebaseSource) node { return textNode(string(s)) }).flow())
 	}
 	return n.add("resourceMatchers", matcherNodes(r.Matchers))
 }

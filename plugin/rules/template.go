@@ -48,7 +48,7 @@ func (r *reader) objectReference(n *yamlio.Node, at string) ObjectReference {
 }
 
 func encodeTemplateRule(r TemplateRule) node {
-	references := listOf(r.References, func(ref ObjectReference) node {
+	references := encodeList(r.References, func(ref ObjectReference) node {
 		return mappingNode().
 			add("path", pathNode(ref.Path)).
 			add("resourceMatchers", matcherNodes(ref.Matchers)).

@@ -78,7 +78,7 @@ func PlanVersions(
 	}
 	for grown := true; grown; {
 		var err error
-		v.out.Objects, err = v.named(rules)
+		v.out.Objects, err = v.withChosenNames(rules)
 		if err != nil {
 			return Versioning{}, err
 		}
@@ -208,8 +208,8 @@ func versionsToKeep(o object.Object) (int, error) {
 	return n, nil
 }
 
-// named returns the objects of the input with the names chosen so far, and with updated references.
-func (v *versioner) named(rules []TemplateRule) ([]object.Object, error) {
+// withChosenNames returns the objects of the input with the names chosen so far, and with updated references.
+func (v *versioner) withChosenNames(rules []TemplateRule) ([]object.Object, error) {
 	at := map[int]*versionedObject{}
 	for _, o := range v.versioned {
 		at[o.at] = o

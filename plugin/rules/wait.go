@@ -142,7 +142,7 @@ func (r *reader) duration(n *yamlio.Node, at string) time.Duration {
 }
 
 func encodeWaitRule(r WaitRule) node {
-	conditions := listOf(r.Conditions, func(c WaitCondition) node {
+	conditions := encodeList(r.Conditions, func(c WaitCondition) node {
 		n := mappingNode().
 			text("type", c.Type).
 			text("status", c.Status).

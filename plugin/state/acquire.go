@@ -187,7 +187,7 @@ const (
 // judge notes the current state of the Lease and classifies it. wait is how long the run waits for
 // a holder that is alive.
 func (w *watchedLease) judge(u *unstructured.Unstructured, now time.Time, wait time.Duration) leaseState {
-	w.look(u, now)
+	w.noteLease(u, now)
 	switch {
 	case leaseHolder(u) == "", w.unchangedFor(now) >= leaseTTL(u):
 		return leaseFree
@@ -198,8 +198,8 @@ func (w *watchedLease) judge(u *unstructured.Unstructured, now time.Time, wait t
 	}
 }
 
-// look notes the state of the Lease during the wait.
-func (w *watchedLease) look(u *unstructured.Unstructured, now time.Time) {
+// noteLease notes the state of the Lease during the wait.
+func (w *watchedLease) noteLease(u *unstructured.Unstructured, now time.Time) {
 	if w.since.IsZero() {
 		w.since = now
 	}

@@ -69,7 +69,7 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 	}
 	why := err.Error()
 	switch {
-	case apierrors.IsNotFound(err) && !rec.applied():
+	case apierrors.IsNotFound(err) && !rec.hasAppliedObjects():
 		return bodies // nothing was applied yet, so no body is missing
 	case apierrors.IsNotFound(err):
 		why = "it does not exist"
@@ -87,8 +87,8 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 	return bodies
 }
 
-// applied reports whether any object was applied successfully. Only those have a body.
-func (r *Record) applied() bool {
+// hasAppliedObjects reports whether any object was applied successfully. Only those have a body.
+func (r *Record) hasAppliedObjects() bool {
 	return slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.ContentHash != "" })
 }
 

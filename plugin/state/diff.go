@@ -92,7 +92,7 @@ func compare(rec *Record, found []int, o object.Object, h mask.Hasher) (c Change
 		return Change{}, false, err
 	}
 	if len(found) == 0 {
-		if rec.damaged(c.Key) {
+		if rec.isDamaged(c.Key) {
 			c.Type = Modified
 		}
 		return c, true, nil
@@ -151,8 +151,8 @@ func asRecorded(o object.Object, k Key) map[string]any {
 	return u.Object
 }
 
-// damaged reports whether there is a damaged entry for a key.
-func (r *Record) damaged(k Key) bool {
+// isDamaged reports whether there is a damaged entry for a key.
+func (r *Record) isDamaged(k Key) bool {
 	k.Manifest = r.Address().Name()
 	return slices.ContainsFunc(r.Damaged, func(d DamagedEntry) bool { return d.DataKey == k.DataKey() })
 }

@@ -93,7 +93,7 @@ func (g *group) deriveFacts(environment string, whole *Record, stored facts, kno
 			f.DeleteHooks[i] = hooks.moveTo(f.DefaultNamespace)
 		}
 	}
-	if len(g.records) > 1 && len(rec.Entries) > 0 && !rec.applied() {
+	if len(g.records) > 1 && len(rec.Entries) > 0 && !rec.hasAppliedObjects() {
 		f.Commit = ""
 		f.SyncedAt = time.Time{}
 	}

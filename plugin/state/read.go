@@ -130,7 +130,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 		legacy:    l.legacy(),
 		PartBytes: l.partSize,
 		Damaged:   damaged,
-		revision:  revisionOf(l.shards),
+		revision:  joinVersions(l.shards),
 		configMap: StateName(l.manifest),
 	}
 	rec.indexEntries()

@@ -160,8 +160,8 @@ func (r *Record) indexEntries() {
 	}
 }
 
-// revisionOf joins uid and resourceVersion of each ConfigMap.
-func revisionOf(shards []*shard) string {
+// joinVersions joins uid and resourceVersion of each ConfigMap.
+func joinVersions(shards []*shard) string {
 	var parts []string
 	for _, s := range shards {
 		if s.live != nil {

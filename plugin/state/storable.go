@@ -40,7 +40,7 @@ func IsStorable(body map[string]any, hidden []object.Path) bool {
 
 // hiddenByAnnotation reports whether an annotation declares values of the object as secret.
 func hiddenByAnnotation(body map[string]any) bool {
-	for name := range annotationsOf(body) {
+	for name := range readAnnotations(body) {
 		if name == "werf.io/sensitive" || name == "werf.io/sensitive-paths" {
 			return true
 		}
@@ -120,7 +120,7 @@ func plainMetadata(value any) bool {
 	return true
 }
 
-func annotationsOf(body map[string]any) map[string]any {
+func readAnnotations(body map[string]any) map[string]any {
 	meta, _ := body["metadata"].(map[string]any)
 	annotations, _ := meta["annotations"].(map[string]any)
 	return annotations

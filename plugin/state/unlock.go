@@ -69,7 +69,7 @@ func (s *Store) watchDead(
 ) (*unstructured.Unstructured, error) {
 	watched := watchedLease{}
 	first := leaseHolder(u)
-	for watched.look(u, s.clock().Now()); first != ""; watched.look(u, s.clock().Now()) {
+	for watched.noteLease(u, s.clock().Now()); first != ""; watched.noteLease(u, s.clock().Now()) {
 		if watched.alive || leaseHolder(u) != first {
 			return nil, &LockedError{Lock: readLock(at, u)}
 		}

@@ -130,7 +130,7 @@ func (d *StateDrift) Print(o printers.Options) error {
 		width := resourceWidth(m.Objects, func(d facts.DriftedObject) string { return d.Resource.String() })
 		p.statusHeader(len(m.Objects), width)
 		for _, object := range m.Objects {
-			p.drifted(object, width)
+			p.printDrifted(object, width)
 		}
 		p.stateNotes(m.Notes)
 		p.Line()
@@ -150,7 +150,7 @@ func (d *StateDrift) empty() bool {
 		!slices.ContainsFunc(d.Manifests, func(m facts.ManifestDrift) bool { return m.Failed || len(m.Objects) > 0 })
 }
 
-func (p *printer) drifted(o facts.DriftedObject, width int) {
+func (p *printer) printDrifted(o facts.DriftedObject, width int) {
 	hash := "(stored: " + shortHash(o.StoredHash) + ")"
 	if o.StoredHash == "" {
 		hash = notApplied

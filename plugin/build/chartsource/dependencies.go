@@ -33,7 +33,7 @@ func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Char
 	seen := map[string]bool{}
 	for _, d := range slices.DeleteFunc(c.Metadata().Dependencies, func(d chart.Dependency) bool { return d.Vendored }) {
 		var child *chart.Chart
-		from, err := sourceOf(d, s, c)
+		from, err := findSource(d, s, c)
 		if err == nil {
 			child, err = f.complete(ctx, from, depth+1)
 		}
@@ -54,7 +54,7 @@ func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Char
 	return chart.New(files)
 }
 
-func sourceOf(d chart.Dependency, parent Source, c *chart.Chart) (Source, error) {
+func findSource(d chart.Dependency, parent Source, c *chart.Chart) (Source, error) {
 	version, err := findLockedVersion(d, c)
 	s := Source{Name: d.Name, Version: version, CAFile: parent.CAFile, PlainHTTP: parent.PlainHTTP}
 	switch {

@@ -81,7 +81,7 @@ func (r *repository) add(t *testing.T, name string, versions ...string) {
 		data := archive(t, name, v)
 		file := name + "-" + v + ".tgz"
 		r.files["/dir/"+file] = data
-		index += fmt.Sprintf("  - {name: %s, version: %q, digest: %s, urls: [%s]}\n", name, v, sumOf(data), file)
+		index += fmt.Sprintf("  - {name: %s, version: %q, digest: %s, urls: [%s]}\n", name, v, computeSum(data), file)
 	}
 	r.files["/dir/index.yaml"] = []byte(index)
 }

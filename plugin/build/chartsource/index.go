@@ -140,7 +140,7 @@ func splitIndex(data []byte, size int) iter.Seq[[]byte] {
 
 // fetchIndex fetches index.yaml. An offline run uses the cached copy.
 func (w *web) fetchIndex(ctx context.Context) ([]byte, error) {
-	kept := w.cachePath("index-" + sumOf([]byte(w.base.String())) + ".yaml")
+	kept := w.cachePath("index-" + computeSum([]byte(w.base.String())) + ".yaml")
 	if w.offline {
 		data, err := os.ReadFile(kept)
 		if err != nil {

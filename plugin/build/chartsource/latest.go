@@ -40,9 +40,9 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 	return latest, nil
 }
 
-// Outdated reports whether latest is higher than wanted allows. wanted is a version, a
+// IsOutdated reports whether latest is higher than wanted allows. wanted is a version, a
 // constraint, or "" for the highest version.
-func Outdated(wanted, latest string) bool {
+func IsOutdated(wanted, latest string) bool {
 	if wanted == "" || latest == "" {
 		return false
 	}
@@ -84,10 +84,10 @@ func (f Fetcher) listIndexVersions(ctx context.Context, s Source) ([]string, err
 	if err != nil {
 		return nil, err
 	}
-	return versionsOf(entries), nil
+	return listVersions(entries), nil
 }
 
-func versionsOf(entries []indexEntry) []string {
+func listVersions(entries []indexEntry) []string {
 	var versions []string
 	for _, e := range entries {
 		versions = append(versions, e.Version)

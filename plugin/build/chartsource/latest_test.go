@@ -60,6 +60,6 @@ func TestOutdated(t *testing.T) {
 		{"newest", "1.0.0", false},
 		{"1.0.0", "odd", false},
 	} {
-		assert.Equal(t, c.want, Outdated(c.wanted, c.latest), "%s against %s", c.wanted, c.latest)
+		assert.Equal(t, c.want, IsOutdated(c.wanted, c.latest), "%s against %s", c.wanted, c.latest)
 	}
 }

@@ -31,7 +31,7 @@ func (f Fetcher) fromRegistry(ctx context.Context, s Source) (*chart.Chart, erro
 		return nil, err
 	}
 	if ref.Tag == "" && ref.Digest == "" {
-		tag, err := tagOf(ctx, client, ref, s.Version)
+		tag, err := findTag(ctx, client, ref, s.Version)
 		if err != nil {
 			return nil, err
 		}
@@ -65,9 +65,9 @@ func readArtifactChart(ctx context.Context, artifact *registry.Artifact) (*chart
 	return chart.LoadArchive(bytes.NewReader(data))
 }
 
-// tagOf returns the tag for a version. It only lists the tags if the version isn't
+// findTag returns the tag for a version. It only lists the tags if the version isn't
 // exact.
-func tagOf(ctx context.Context, client *registry.Client, ref registry.Reference, wanted string) (string, error) {
+func findTag(ctx context.Context, client *registry.Client, ref registry.Reference, wanted string) (string, error) {
 	if _, err := semver.StrictNewVersion(strings.TrimPrefix(wanted, "v")); err == nil {
 		return strings.ReplaceAll(wanted, "+", "_"), nil
 	}

@@ -80,7 +80,7 @@ func (w *web) find(ctx context.Context, s Source) (indexEntry, error) {
 	if err != nil {
 		return indexEntry{}, err
 	}
-	version, err := chooseVersion(s.Version, versionsOf(entries))
+	version, err := chooseVersion(s.Version, listVersions(entries))
 	if err != nil {
 		return indexEntry{}, err
 	}
@@ -102,7 +102,7 @@ func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 	if len(digest) == sha256.Size*2 && filepath.IsLocal(digest) {
 		kept = w.cachePath("sha256-" + digest + ".tgz")
 		data, err := os.ReadFile(kept)
-		if err == nil && sumOf(data) == digest {
+		if err == nil && computeSum(data) == digest {
 			return data, nil
 		}
 	}
@@ -120,9 +120,9 @@ func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("get version %s: %w", e.Version, err)
 	}
-	if digest != "" && sumOf(data) != digest {
+	if digest != "" && computeSum(data) != digest {
 		return nil, fmt.Errorf("version %s: wanted the digest %s that index.yaml names, found %s",
-			e.Version, digest, sumOf(data))
+			e.Version, digest, computeSum(data))
 	}
 	if kept == "" {
 		return data, nil
@@ -130,7 +130,7 @@ func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 	return data, w.writeCache(kept, data)
 }
 
-func sumOf(data []byte) string {
+func computeSum(data []byte) string {
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:])
 }

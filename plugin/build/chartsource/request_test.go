@@ -45,7 +45,7 @@ func habits(t *testing.T, files string) http.HandlerFunc {
 			address = files + "/private/" + address
 		}
 		if name == "index.yaml" {
-			data = fmt.Appendf(nil, "apiVersion: v1\nentries: {web: [{apiVersion: v2, name: web, version: 1.0.0, digest: %s, urls: [%q]}]}", sumOf(packed), address)
+			data = fmt.Appendf(nil, "apiVersion: v1\nentries: {web: [{apiVersion: v2, name: web, version: 1.0.0, digest: %s, urls: [%q]}]}", computeSum(packed), address)
 		}
 		_, password, _ := q.BasicAuth()
 		switch {

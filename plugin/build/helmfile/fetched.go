@@ -58,11 +58,11 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 func listTemplatedValues(in *inputs, rendered []Rendered) ([]scalar, error) {
 	var all []scalar
 	for _, r := range rendered {
-		if !in.opaque || !in.templated[r.Name] {
+		if !in.hasUnreadableSource || !in.templated[r.Name] {
 			continue
 		}
 		for _, text := range r.Files {
-			values, err := scalarsOf([]byte(text))
+			values, err := parseScalars([]byte(text))
 			if err != nil { // the error may quote a value
 				return nil, fmt.Errorf("can't mask fetched secrets: the output of release %s isn't valid YAML", r.Name)
 			}
@@ -74,7 +74,7 @@ func listTemplatedValues(in *inputs, rendered []Rendered) ([]scalar, error) {
 
 // hasValues reports whether helmfile must have generated a values file for a release.
 func hasValues(in *inputs, s state, release part) bool {
-	paths, inline := filesOf(in, filepath.Dir(s.source), release.ValuesPathPrefix, slices.Concat(release.Values, release.Secrets))
+	paths, inline := findLocalFiles(in, filepath.Dir(s.source), release.ValuesPathPrefix, slices.Concat(release.Values, release.Secrets))
 	return inline || len(paths) > 0
 }
 
@@ -86,7 +86,7 @@ func (p Program) generatedValues() ([]scalar, error) {
 		if errors.Is(err, os.ErrInvalid) {
 			continue
 		}
-		values, parseErr := scalarsOf(data)
+		values, parseErr := parseScalars(data)
 		if err != nil || parseErr != nil { // the error may quote a value
 			return nil, fmt.Errorf("can't mask fetched secrets: can't parse the values file %s that helmfile generated",
 				filepath.Base(path))
@@ -118,12 +118,12 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 	}
 	var all []string
 	for _, dir := range dirs {
-		first, ok := p.embed(ctx, dir, file)
+		first, ok := p.resolveFile(ctx, dir, file)
 		if !ok {
 			continue
 		}
 		// If two reads differ, the rendering got yet another value, which would stay unmasked.
-		second, _ := p.embed(ctx, dir, file)
+		second, _ := p.resolveFile(ctx, dir, file)
 		if !slices.Equal(first, second) {
 			return nil, errors.New("its value changes with every read")
 		}
@@ -138,9 +138,9 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 	return all, nil
 }
 
-// embed returns the values of a values file after helmfile has resolved its addresses in dir. It
+// resolveFile returns the values of a values file after helmfile has resolved its addresses in dir. It
 // drops helmfile's error, which may quote a secret.
-func (p Program) embed(ctx context.Context, dir, file string) (values []string, ok bool) {
+func (p Program) resolveFile(ctx context.Context, dir, file string) (values []string, ok bool) {
 	input := fmt.Appendf(nil, "releases: [{name: addresses, chart: none/none, values: [%q]}]\n", file)
 	out, err := p.run(ctx, secretsource.Process{Dir: dir, Input: input}, "build", "--embed-values", "--file=-", "--environment=default", "--quiet")
 	var built struct {
@@ -176,7 +176,7 @@ func scalarsIn(values ...any) []scalar {
 	return appendScalars(nil, "", &n)
 }
 
-func scalarsOf(data []byte) ([]scalar, error) {
+func parseScalars(data []byte) ([]scalar, error) {
 	roots, err := yamlio.Scan(data)
 	return appendScalars(nil, "", &yamlio.Node{Content: roots}), err
 }

@@ -124,7 +124,7 @@ func (v HintVar) value() any {
 
 // check validates the type and format of a value.
 func (v HintVar) check(value any) error {
-	found := typeOf(value)
+	found := describeType(value)
 	if found != v.Type {
 		return fmt.Errorf("wanted a %s, found a %s", v.Type, found)
 	}
@@ -138,7 +138,7 @@ func (v HintVar) check(value any) error {
 	return nil
 }
 
-func typeOf(value any) string {
+func describeType(value any) string {
 	switch value.(type) {
 	case string:
 		return "string"

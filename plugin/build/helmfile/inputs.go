@@ -31,8 +31,8 @@ var (
 type inputs struct {
 	// addresses is set if a text has an address of vals.
 	addresses bool
-	// opaque is set if text comes from a place that can't be read here, such as a program or a URL.
-	opaque bool
+	// hasUnreadableSource is set if text comes from a place that can't be read here, such as a program or a URL.
+	hasUnreadableSource bool
 	// fetchedKeys are the keys that have a fetched value in some file.
 	fetchedKeys map[string]bool
 	// templated has the names of releases whose objects are templates of helmfile.
@@ -55,7 +55,7 @@ func newInputs(p Program) *inputs {
 	return in
 }
 
-func (in *inputs) fetchesSecrets() bool { return in.addresses || in.opaque }
+func (in *inputs) fetchesSecrets() bool { return in.addresses || in.hasUnreadableSource }
 
 func (in *inputs) addHelmfile(path string) { in.addFile(path, filepath.Dir(path), true) }
 
@@ -97,7 +97,7 @@ func (in *inputs) addTemplate(text, own, dir string, public bool) {
 		for _, read := range fixedRead.FindAllStringSubmatch(action, -1) {
 			files = append(append(files, matchPaths(own, read[1])...), matchPaths(dir, read[1])...)
 		}
-		in.opaque = in.opaque || opaqueCall.MatchString(fixedRead.ReplaceAllString(action, ""))
+		in.hasUnreadableSource = in.hasUnreadableSource || opaqueCall.MatchString(fixedRead.ReplaceAllString(action, ""))
 	}
 	for _, file := range files {
 		in.addFile(file, dir, public)
@@ -107,7 +107,7 @@ func (in *inputs) addTemplate(text, own, dir string, public bool) {
 // scan looks for signs that helmfile fetches secrets. Any file can be a template, through tpl.
 func (in *inputs) scan(text string) {
 	in.addresses = in.addresses || strings.Contains(text, addressMark)
-	in.opaque = in.opaque || strings.Contains(text, "fetchSecretValue") || strings.Contains(text, "expandSecretRefs")
+	in.hasUnreadableSource = in.hasUnreadableSource || strings.Contains(text, "fetchSecretValue") || strings.Contains(text, "expandSecretRefs")
 	for _, match := range fetchedKey.FindAllStringSubmatch(text, -1) {
 		in.fetchedKeys[match[1]] = true
 	}
@@ -126,7 +126,7 @@ func (in *inputs) addBuilt(text string) {
 // toSearchText returns a text without addresses, followed by its YAML values without quotes and escapes.
 func toSearchText(text string) string {
 	lines := []string{text}
-	values, _ := scalarsOf([]byte(text)) // a template often isn't YAML
+	values, _ := parseScalars([]byte(text)) // a template often isn't YAML
 	for _, s := range values {
 		lines = append(lines, s.key+": "+s.value)
 	}
@@ -137,7 +137,7 @@ func toSearchText(text string) string {
 // mixes written lines with other lines, only the other lines are returned.
 func (in *inputs) findFetchedValues(values []scalar) []string {
 	written := in.public.String()
-	if !in.opaque { // templates then can't put a secret into the output of "helmfile build"
+	if !in.hasUnreadableSource { // templates then can't put a secret into the output of "helmfile build"
 		written += in.built.String()
 	}
 	var all []string

@@ -25,8 +25,8 @@ func inputsOf(t *testing.T, archive string) *inputs {
 func TestInputsDetectFetchedSecrets(t *testing.T) {
 	const top = "-- helmfile.yaml.gotmpl --\n"
 	for name, c := range map[string]struct {
-		files             string
-		addresses, opaque bool
+		files                          string
+		addresses, hasUnreadableSource bool
 	}{
 		"plain values":       {top + "a: {{ .Values.exec }} {{ env \"A\" }}\nexec: {command: [ls]}\n", false, false},
 		"address":            {top + "a: ref+vault://a#/b\n", true, false},
@@ -43,7 +43,7 @@ func TestInputsDetectFetchedSecrets(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			in := inputsOf(t, c.files)
 			assert.Equal(t, c.addresses, in.addresses, "addresses")
-			assert.Equal(t, c.opaque, in.opaque, "opaque")
+			assert.Equal(t, c.hasUnreadableSource, in.hasUnreadableSource, "opaque")
 		})
 	}
 }
@@ -77,6 +77,6 @@ a: in-the-store
 	} {
 		assert.Equal(t, want, in.findFetchedValues([]scalar{value}), "%q", value)
 	}
-	in.opaque = true
+	in.hasUnreadableSource = true
 	assert.Equal(t, []string{"production"}, in.findFetchedValues([]scalar{{"other", "production"}}), "a template may have fetched it")
 }

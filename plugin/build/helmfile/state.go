@@ -113,8 +113,8 @@ func (p Program) addFiles(in *inputs, s state) error {
 	in.addBuilt(s.text)
 	for _, one := range append(s.parts(), s.Environments[p.environment()], part{Values: slices.Concat(s.Bases, s.Values)}) {
 		in.addPublic(one.Name + "\n" + one.Namespace)
-		paths, _ := filesOf(in, dir, one.ValuesPathPrefix, one.Values)
-		patches, _ := filesOf(in, dir, "", slices.Concat(one.Defaults, one.JSONPatches, one.StrategicMergePatches, one.Transformers))
+		paths, _ := findLocalFiles(in, dir, one.ValuesPathPrefix, one.Values)
+		patches, _ := findLocalFiles(in, dir, "", slices.Concat(one.Defaults, one.JSONPatches, one.StrategicMergePatches, one.Transformers))
 		for _, path := range append(paths, patches...) {
 			in.addFile(path, dir, true)
 		}
@@ -125,8 +125,8 @@ func (p Program) addFiles(in *inputs, s state) error {
 				in.addFile(path, dir, true)
 			}
 		}
-		paths, inline := filesOf(in, dir, one.ValuesPathPrefix, one.Secrets)
-		in.opaque = in.opaque || inline
+		paths, inline := findLocalFiles(in, dir, one.ValuesPathPrefix, one.Secrets)
+		in.hasUnreadableSource = in.hasUnreadableSource || inline
 		for _, path := range paths {
 			if err := p.addSecrets(in, path); err != nil {
 				return err
@@ -160,19 +160,19 @@ func (p Program) addSecrets(in *inputs, path string) error {
 	plain, err := p.Read(path)
 	raw, rawErr := readRegular(path)
 	in.scan(string(plain))
-	in.opaque = in.opaque || secretsource.SOPSFormat(raw, path) == ""
+	in.hasUnreadableSource = in.hasUnreadableSource || secretsource.SOPSFormat(raw, path) == ""
 	return errors.Join(err, rawErr)
 }
 
-// filesOf returns the existing local files in a list of paths, patterns and inline values.
-func filesOf(in *inputs, dir, prefix string, entries []any) (paths []string, hasInline bool) {
+// findLocalFiles returns the existing local files in a list of paths, patterns and inline values.
+func findLocalFiles(in *inputs, dir, prefix string, entries []any) (paths []string, hasInline bool) {
 	for _, entry := range entries {
 		pattern, isPath := entry.(string)
 		switch {
 		case !isPath:
 			hasInline = true
 		case strings.Contains(pattern, "://"):
-			in.opaque = true
+			in.hasUnreadableSource = true
 		default:
 			paths = append(paths, matchPaths(dir, prefix+pattern)...)
 		}

@@ -61,12 +61,12 @@ func (c *Client) fail(ctx context.Context, doing string, ref Reference, err erro
 	if causeErr := context.Cause(ctx); causeErr != nil {
 		return &Error{Doing: doing, Reference: ref, Text: causeErr.Error(), kindErr: causeErr}
 	}
-	kindErr := kindOf(err)
+	kindErr := classifyError(err)
 	return &Error{Doing: doing, Reference: ref, Text: c.scrub(err.Error()) + c.hint(err, kindErr), kindErr: kindErr}
 }
 
-// kindOf returns the kind of an error, or nil.
-func kindOf(err error) error {
+// classifyError returns the kind of an error, or nil.
+func classifyError(err error) error {
 	for _, kindErr := range []error{
 		ErrNotFound, ErrDenied, ErrOffline, ErrTooLarge, ErrCorrupt, ErrExists, context.Canceled, context.DeadlineExceeded,
 	} {

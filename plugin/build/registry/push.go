@@ -68,7 +68,7 @@ func (c *Client) resolveTag(ctx context.Context, ref Reference) (string, error) 
 	}
 	from, err := c.source(ctx, ref)
 	if err != nil {
-		if errors.Is(kindOf(err), ErrNotFound) {
+		if errors.Is(classifyError(err), ErrNotFound) {
 			return "", nil
 		}
 		return "", err

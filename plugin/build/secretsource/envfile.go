@@ -71,7 +71,7 @@ func ParseEnvFile(data []byte, path string) (Values, error) {
 		if fault != "" {
 			return nil, fmt.Errorf("%s:%d: wanted KEY=VALUE: %s", path, number, fault)
 		}
-		values[key] = unquoted(strings.TrimSpace(value))
+		values[key] = unquote(strings.TrimSpace(value))
 	}
 	return values, nil
 }
@@ -90,7 +90,7 @@ func lineFault(key string, found bool) string {
 	return ""
 }
 
-func unquoted(value string) string {
+func unquote(value string) string {
 	if len(value) >= 2 && (value[0] == '"' || value[0] == '\'') && value[len(value)-1] == value[0] {
 		return value[1 : len(value)-1]
 	}

@@ -103,7 +103,7 @@ func decryptedLines(before, after string) []string {
 	for line := range strings.Lines(after) {
 		key, value, _ := strings.Cut(line, "=")
 		if isEncrypted[strings.TrimSpace(key)] {
-			all = append(all, unquoted(strings.TrimSpace(value)))
+			all = append(all, unquote(strings.TrimSpace(value)))
 		}
 	}
 	return all
@@ -114,7 +114,7 @@ func decryptedLines(before, after string) []string {
 func listAllValues(plain []byte) []string {
 	var all []string
 	for _, line := range assignment.FindAllSubmatch(plain, -1) {
-		all = append(all, unquoted(strings.TrimSpace(string(line[1]))))
+		all = append(all, unquote(strings.TrimSpace(string(line[1]))))
 	}
 	documents, _ := yamlio.Scan(plain) // the reader of the file reports a syntax error
 	for _, root := range documents {

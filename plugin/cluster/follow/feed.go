@@ -43,7 +43,7 @@ func (f *feed) run(ctx context.Context, c cluster.ListWatcher, clk clock.Clock) 
 		clk = clock.RealClock{}
 	}
 	for change, err := range cluster.Follow(ctx, c, clk, f.query.Mapping, f.query.options()) {
-		f.failed(err)
+		f.handleFailure(err)
 		switch {
 		case err != nil: // Following.Err returns it
 		case change.Type == cluster.Listed:
@@ -125,7 +125,7 @@ func (f *feed) replace(listed []*unstructured.Unstructured) {
 	f.changeInboxes(func(in *inbox) { in.reset(bodies) })
 }
 
-func (f *feed) failed(err error) {
+func (f *feed) handleFailure(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.err = err

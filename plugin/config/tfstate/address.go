@@ -39,7 +39,7 @@ func find(state map[string]any, address string) (value any, sensitive bool, err 
 	}
 	for _, resource := range mappings(state["resources"]) {
 		for _, instance := range mappings(resource["instances"]) {
-			name := nameOf(resource, instance)
+			name := listAddressSteps(resource, instance)
 			if len(steps) <= len(name) || !slices.Equal(steps[:len(name)], name) || instance["deposed"] != nil {
 				continue
 			}
@@ -70,8 +70,8 @@ func findAttribute(resourceType string, instance map[string]any, path object.Pat
 		(mask.IsSecretKind(kind) && (slices.Contains(path, "data") || slices.Contains(path, "stringData")))
 }
 
-// nameOf returns the steps of the address of a resource's instance.
-func nameOf(resource, instance map[string]any) []string {
+// listAddressSteps returns the steps of the address of a resource's instance.
+func listAddressSteps(resource, instance map[string]any) []string {
 	var name []string
 	if module, ok := resource["module"].(string); ok {
 		var err error

@@ -59,68 +59,68 @@ const (
 func (r *Recorder) encode(version string) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	resource := attributes(nil, resourceAttributes, []Attribute{{"service.name", serviceName}, {"service.version", version}})
+	resource := appendAttributes(nil, resourceAttributes, []Attribute{{"service.name", serviceName}, {"service.version", version}})
 	if r.dropped > 0 {
-		resource = attributes(resource, resourceAttributes, []Attribute{{"tazuna.spans.dropped", r.dropped}})
+		resource = appendAttributes(resource, resourceAttributes, []Attribute{{"tazuna.spans.dropped", r.dropped}})
 	}
-	scope := text(text(nil, scopeName, scopeOfRuns), scopeVersion, version)
-	scoped := bytes(nil, scopeSpansScope, scope)
+	scope := appendText(appendText(nil, scopeName, scopeOfRuns), scopeVersion, version)
+	scoped := appendBytes(nil, scopeSpansScope, scope)
 	for _, s := range r.spans {
-		scoped = bytes(scoped, scopeSpansSpans, s.encode(r.trace))
+		scoped = appendBytes(scoped, scopeSpansSpans, s.encode(r.trace))
 	}
-	group := bytes(bytes(nil, resourceSpansResource, resource), resourceSpansScopes, scoped)
-	return bytes(nil, requestResourceSpans, group)
+	group := appendBytes(appendBytes(nil, resourceSpansResource, resource), resourceSpansScopes, scoped)
+	return appendBytes(nil, requestResourceSpans, group)
 }
 
 func (s *Span) encode(trace [16]byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	out := bytes(nil, spanTraceID, trace[:])
-	out = bytes(out, spanID, s.id[:])
+	out := appendBytes(nil, spanTraceID, trace[:])
+	out = appendBytes(out, spanID, s.id[:])
 	if s.parent != ([8]byte{}) {
-		out = bytes(out, spanParentID, s.parent[:])
+		out = appendBytes(out, spanParentID, s.parent[:])
 	}
-	out = text(out, spanName, s.name)
-	out = number(out, spanKind, kindInternal)
-	out = moment(moment(out, spanStart, s.start), spanEnd, s.end)
-	out = attributes(out, spanAttributes, s.attributes)
+	out = appendText(out, spanName, s.name)
+	out = appendNumber(out, spanKind, kindInternal)
+	out = appendTime(appendTime(out, spanStart, s.start), spanEnd, s.end)
+	out = appendAttributes(out, spanAttributes, s.attributes)
 	if s.failure == "" {
 		return out
 	}
-	event := text(moment(nil, eventTime, s.end), eventName, "exception")
-	event = attributes(event, eventAttributes, []Attribute{{"exception.message", s.failure}})
-	out = bytes(out, spanEvents, event)
-	return bytes(out, spanStatus, number(text(nil, statusMessage, s.failure), statusCode, statusError))
+	event := appendText(appendTime(nil, eventTime, s.end), eventName, "exception")
+	event = appendAttributes(event, eventAttributes, []Attribute{{"exception.message", s.failure}})
+	out = appendBytes(out, spanEvents, event)
+	return appendBytes(out, spanStatus, appendNumber(appendText(nil, statusMessage, s.failure), statusCode, statusError))
 }
 
-func attributes(out []byte, field protowire.Number, all []Attribute) []byte {
+func appendAttributes(out []byte, field protowire.Number, all []Attribute) []byte {
 	for _, a := range all {
 		var value []byte
 		switch v := a.Value.(type) {
 		case string:
-			value = text(nil, valueString, v)
+			value = appendText(nil, valueString, v)
 		case bool:
-			value = number(nil, valueBool, protowire.EncodeBool(v))
+			value = appendNumber(nil, valueBool, protowire.EncodeBool(v))
 		case int:
-			value = number(nil, valueInt, uint64(v)) //nolint:gosec // the format encodes negative numbers as two's complement
+			value = appendNumber(nil, valueInt, uint64(v)) //nolint:gosec // the format encodes negative numbers as two's complement
 		}
-		out = bytes(out, field, bytes(text(nil, pairKey, a.Key), pairValue, value))
+		out = appendBytes(out, field, appendBytes(appendText(nil, pairKey, a.Key), pairValue, value))
 	}
 	return out
 }
 
-func bytes(out []byte, field protowire.Number, value []byte) []byte {
+func appendBytes(out []byte, field protowire.Number, value []byte) []byte {
 	return protowire.AppendBytes(protowire.AppendTag(out, field, protowire.BytesType), value)
 }
 
-func text(out []byte, field protowire.Number, value string) []byte {
+func appendText(out []byte, field protowire.Number, value string) []byte {
 	return protowire.AppendString(protowire.AppendTag(out, field, protowire.BytesType), value)
 }
 
-func number(out []byte, field protowire.Number, value uint64) []byte {
+func appendNumber(out []byte, field protowire.Number, value uint64) []byte {
 	return protowire.AppendVarint(protowire.AppendTag(out, field, protowire.VarintType), value)
 }
 
-func moment(out []byte, field protowire.Number, at time.Time) []byte {
+func appendTime(out []byte, field protowire.Number, at time.Time) []byte {
 	return protowire.AppendFixed64(protowire.AppendTag(out, field, protowire.Fixed64Type), uint64(at.UnixNano())) //nolint:gosec // after 1970
 }

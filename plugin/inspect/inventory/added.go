@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Added returns the fields that people added to the live object of an entry. It reads the schema of
+// FindAdded returns the fields that people added to the live object of an entry. It reads the schema of
 // the kind only if it finds such fields without one.
-func (c Comparison) Added(ctx context.Context, rec *state.Record, e state.Entry, f Found) ([]report.AddedField, error) {
+func (c Comparison) FindAdded(ctx context.Context, rec *state.Record, e state.Entry, f Found) ([]report.AddedField, error) {
 	if f.Object == nil || f.Object.GetDeletionTimestamp() != nil || !added.IsTouchedByHand(f.Object.Object, c.Rules) {
 		return nil, nil
 	}

@@ -37,7 +37,7 @@ type Comparison struct {
 // Drift compares one record with the live objects. If some objects can't be compared,
 // it returns an error that lists them, together with the result for the others.
 func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.ManifestDrift, error) {
-	untouched, err := Untouched(ctx, c.Client, rec, c.Rules)
+	untouched, err := FindUntouched(ctx, c.Client, rec, c.Rules)
 	if err != nil {
 		return facts.ManifestDrift{}, err
 	}
@@ -69,7 +69,7 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (facts.Manifes
 func (c Comparison) DriftFrom(
 	ctx context.Context, rec *state.Record, live map[state.Key]Found,
 ) (facts.ManifestDrift, error) {
-	desired, hashed := Wanted(rec, live, c.Hasher)
+	desired, hashed := ToDesired(rec, live, c.Hasher)
 	var out facts.ManifestDrift
 	compareErr := c.compareBodies(ctx, rec, desired, live, &out)
 	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
@@ -133,7 +133,7 @@ func (c Comparison) compareBodies(
 		o := current.Objects[i]
 		added := c.maskAdded(o)
 		out.Added = append(out.Added, added...)
-		status := DriftOf(shown)
+		status := ClassifyDrift(shown)
 		if status == "" || o.IsRemovedFromFiles() || o.Op == plan.OpError {
 			continue
 		}
@@ -220,7 +220,7 @@ func (c Comparison) compareHashes(
 			same, reason, err := hashed.IsUnchanged(ctx, found.Mapping, found.Object, e)
 			if same {
 				var list []report.AddedField
-				list, err = c.Added(ctx, rec, e, found)
+				list, err = c.FindAdded(ctx, rec, e, found)
 				out.Added = append(out.Added, list...)
 			}
 			if err != nil && ctx.Err() != nil {

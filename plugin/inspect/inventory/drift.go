@@ -12,14 +12,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Wanted converts a record to the desired objects for a plan. Each object has the
+// ToDesired converts a record to the desired objects for a plan. Each object has the
 // content of its last apply. unknown lists the entries without that content.
 //
 // The record only has hashes for the values of Secrets and for values that a rule has
-// masked. If the live value has the same hash, Wanted inserts the live value. Otherwise
+// masked. If the live value has the same hash, ToDesired inserts the live value. Otherwise
 // it inserts a value that differs from the live value, so that the plan shows a
 // difference.
-func Wanted(
+func ToDesired(
 	rec *state.Record, live map[state.Key]Found, h mask.Hasher,
 ) (wanted []object.Object, unknown []state.Entry) {
 	seen := map[object.Ref]bool{}
@@ -144,10 +144,10 @@ const (
 	Undecided = facts.DriftUnknown
 )
 
-// DriftOf returns the drift status of a planned object, or "" if it equals its last
+// ClassifyDrift returns the drift status of a planned object, or "" if it equals its last
 // applied state. An object that the user may not write, or that is only missing from
 // the record, hasn't drifted.
-func DriftOf(o report.Object) string {
+func ClassifyDrift(o report.Object) string {
 	switch {
 	case o.Op == plan.OpCreate || o.Op == plan.OpExists:
 		return Gone

@@ -67,7 +67,7 @@ func Find(ctx context.Context, c Client, s Search) (Members, error) {
 			for _, u := range list {
 				if metav1.GetControllerOf(u) == nil && !seen[u.GetUID()] && s.Belongs(m, u) {
 					seen[u.GetUID()] = true
-					out.Keys = append(out.Keys, keyOf(s.Manifest, m, u))
+					out.Keys = append(out.Keys, newKey(s.Manifest, m, u))
 				}
 			}
 			return nil
@@ -79,7 +79,7 @@ func Find(ctx context.Context, c Client, s Search) (Members, error) {
 	return out, err
 }
 
-func keyOf(manifest string, m cluster.Mapping, u *unstructured.Unstructured) state.Key {
+func newKey(manifest string, m cluster.Mapping, u *unstructured.Unstructured) state.Key {
 	return state.Key{
 		Manifest:  manifest,
 		Group:     m.GVK.Group,

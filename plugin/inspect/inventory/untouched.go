@@ -10,11 +10,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Untouched returns the objects that haven't been written since the record found them
+// FindUntouched returns the objects that haven't been written since the record found them
 // unchanged. It only reads metadata, so it is cheap even for a large record. Objects
 // that aren't in the result may or may not have changed. The function only fails if the
 // context ends.
-func Untouched(ctx context.Context, c Client, rec *state.Record, config *rules.Config) (map[object.Ref]bool, error) {
+func FindUntouched(ctx context.Context, c Client, rec *state.Record, config *rules.Config) (map[object.Ref]bool, error) {
 	best := map[state.Key]state.Entry{}
 	var entries []state.Entry
 	for _, e := range rec.Entries {

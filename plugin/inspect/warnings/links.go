@@ -46,7 +46,7 @@ func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructu
 	if ref.GroupKind() == kinds.Service {
 		return s.checkEndpoints(ctx, ref, live.Object)
 	}
-	var own, behind []finding
+	var own, ofBackends []finding
 	broken := sets.New[object.Ref]()
 	followed := sets.New[object.Ref]()
 	for _, l := range listNeeded(ref, live) {
@@ -60,10 +60,10 @@ func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructu
 			own = append(own, reportLack(l, target))
 		case !followed.Has(l.Target):
 			followed.Insert(l.Target)
-			behind = append(behind, s.checkBackend(ctx, l.Target, target)...)
+			ofBackends = append(ofBackends, s.checkBackend(ctx, l.Target, target)...)
 		}
 	}
-	return append(own, behind...)
+	return append(own, ofBackends...)
 }
 
 func reportLack(l links.Link, target map[string]any) finding {

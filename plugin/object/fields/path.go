@@ -18,8 +18,8 @@ func Path(keys []string) fieldpath.Path {
 	return out
 }
 
-// Related reports whether the paths are equal or one is a parent of the other.
-func Related(a, b fieldpath.Path) bool {
+// AreRelated reports whether the paths are equal or one is a parent of the other.
+func AreRelated(a, b fieldpath.Path) bool {
 	n := min(len(a), len(b))
 	return a[:n].Equals(b[:n])
 }

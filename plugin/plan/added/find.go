@@ -49,7 +49,7 @@ func (s Search) Find() ([]plan.AddedField, error) {
 	if err != nil {
 		return nil, err
 	}
-	live := takeover.WithoutMarks(compare.WithoutStatus(compare.Normalize(s.Live)), nil)
+	live := takeover.WithoutMarksExcept(compare.WithoutStatus(compare.Normalize(s.Live)), nil)
 	w := walker{live: live, ref: object.RefOf(live), exempt: findExempt(s, live)}
 	root := node{
 		schema:  s.Schema,

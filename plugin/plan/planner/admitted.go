@@ -106,7 +106,7 @@ func findRewritten(s *subject, sent, stored map[string]any) []compare.Finding {
 	custom := !kinds.IsBuiltIn(s.Ref.Group)
 	local := compare.Bodies(sent, sent, stored, schema, custom, nil)
 	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool {
-		return f.Guessed || fields.Related(f.Path, statusPath())
+		return f.Guessed || fields.AreRelated(f.Path, statusPath())
 	})
 	if !local.Suspect {
 		return out

@@ -32,8 +32,8 @@ type comparison struct {
 	files, last map[string]any
 	// status is the desired status if the kind has a status subresource.
 	status map[string]any
-	// marks are the marks of other tools that the user's files set.
-	marks []takeover.Mark
+	// userMarks are the marks of other tools that the user's files set.
+	userMarks []takeover.Mark
 	// left has the paths that are left to the cluster.
 	left []fieldpath.Path
 	// leftBecause has the fields whose difference is ignored for a reason other than a rule.

@@ -145,7 +145,7 @@ func (c *comparison) normalizeAnswer(answer *unstructured.Unstructured, err erro
 	if err != nil {
 		return nil, err
 	}
-	return takeover.WithoutMarks(compare.Normalize(answer.Object), c.marks), nil
+	return takeover.WithoutMarksExcept(compare.Normalize(answer.Object), c.userMarks), nil
 }
 
 // withPreconditions returns the body to send with uid and resourceVersion as preconditions. With

@@ -33,7 +33,7 @@ type obstacle struct {
 // obstacleAt returns the obstacle at, above or below a path.
 func (c *comparison) obstacleAt(p fieldpath.Path) *obstacle {
 	for i, in := range c.obstacles {
-		if fields.Related(in.path, p) {
+		if fields.AreRelated(in.path, p) {
 			return &c.obstacles[i]
 		}
 	}
@@ -129,7 +129,7 @@ func findLeftoverDefaults(c *comparison, body, send, asNew map[string]any, at bl
 // another value.
 func findChangedMappings(c *comparison, body map[string]any) []fieldpath.Path {
 	var out []fieldpath.Path
-	for _, f := range compare.Exact(takeover.WithoutMarks(compare.Normalize(body), c.marks), c.live, c.schema, c.custom).Findings {
+	for _, f := range compare.Exact(takeover.WithoutMarksExcept(compare.Normalize(body), c.userMarks), c.live, c.schema, c.custom).Findings {
 		last := len(f.Path) - 1
 		if last < 1 || f.Order || f.Path[last].FieldName == nil || *f.Path[0].FieldName == "metadata" {
 			continue

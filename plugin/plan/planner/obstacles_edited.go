@@ -25,13 +25,13 @@ const maxSparedFields = 16
 // value. They are in a mapping around that value which the server's refusal names.
 func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []obstacle) {
 	add := func(p fieldpath.Path, v plan.FieldVerdict) {
-		if !slices.ContainsFunc(out, func(o obstacle) bool { return fields.Related(o.path, p) }) {
+		if !slices.ContainsFunc(out, func(o obstacle) bool { return fields.AreRelated(o.path, p) }) {
 			out = append(out, obstacle{path: p, verdict: v, because: becauseDisplacing})
 		}
 	}
 	for _, f := range c.local.Findings {
 		v := judgeDisplaced(c, f)
-		if v == "" || fields.Related(f.Path, fields.Path([]string{"metadata"})) {
+		if v == "" || fields.AreRelated(f.Path, fields.Path([]string{"metadata"})) {
 			continue
 		}
 		for unit, n := f.Unit(), len(f.Unit())-1; n > 0; n-- {

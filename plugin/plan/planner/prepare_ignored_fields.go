@@ -20,7 +20,7 @@ func findIgnoredFields(_ context.Context, s *subject) error {
 	for _, path := range rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live) {
 		d := c.finder.Lookup(c.desired, path)
 		a := c.finder.Lookup(c.applied, path)
-		if d.OK && a.OK && object.Equal(d.V, a.V) && !fields.Related(path, statusPath()) {
+		if d.OK && a.OK && object.Equal(d.V, a.V) && !fields.AreRelated(path, statusPath()) {
 			unchanged = append(unchanged, path)
 		}
 	}

@@ -12,13 +12,13 @@ import (
 // the user's files set them. kapp stores its own labels in its last-applied object.
 func ignoreMarks(_ context.Context, s *subject) error {
 	c := s.comparison
-	c.marks = takeover.MarksIn(c.desired)
+	c.userMarks = takeover.MarksIn(c.desired)
 	if c.basis != plan.BasisKapp {
-		c.marks = takeover.MarksIn(c.desired, c.applied)
+		c.userMarks = takeover.MarksIn(c.desired, c.applied)
 	}
-	c.live = takeover.WithoutMarks(c.live, c.marks)
+	c.live = takeover.WithoutMarksExcept(c.live, c.userMarks)
 	if c.applied != nil {
-		c.applied = takeover.WithoutMarks(c.applied, c.marks)
+		c.applied = takeover.WithoutMarksExcept(c.applied, c.userMarks)
 		// kapp's labels stay in selectors and templates, so they count as applied there.
 		c.applied = rules.WithInjected(c.policy.Rules, c.schema, c.applied, c.live)
 	}

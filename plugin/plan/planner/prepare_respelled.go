@@ -20,7 +20,7 @@ func acceptRespelled(_ context.Context, s *subject) error {
 	}
 	var inApplied, inFiles []fields.Edit
 	for _, f := range compare.Bodies(c.applied, c.applied, c.live, c.schema, true, nil).Findings {
-		if !object.IsCanonicalForm(f.Live.V, f.Applied.V) || fields.Related(f.Path, statusPath()) {
+		if !object.IsCanonicalForm(f.Live.V, f.Applied.V) || fields.AreRelated(f.Path, statusPath()) {
 			continue
 		}
 		owners := c.ownership.AllButUs(f)

@@ -23,7 +23,7 @@ type removedEntry struct {
 	mapping      cluster.Mapping
 	mappingKnown bool
 	label        string // the record's ApplySet label
-	marks        map[string]string
+	userMarks    map[string]string
 	readErr      error  // set if reading the live object is forbidden
 	movedTo      string // the manifest that now contains the object
 	waits        bool   // that manifest is not part of the run
@@ -76,7 +76,7 @@ func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry,
 		label:    in.applySetID(),
 		damaged:  len(in.Record.Damaged) > 0,
 	}
-	e.marks = in.findMarks(e.ref)
+	e.userMarks = in.findMarks(e.ref)
 	e.waitTimeout = in.WaitTimeout
 	e.surplus = slices.Contains(in.Versions.surplus, e.ref)
 	if len(holders) > 0 {
@@ -111,7 +111,7 @@ func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidat
 		Confirmed:    e.entry.ContentHash != "",
 		FoundByLabel: e.entry.FoundByLabel,
 		Label:        e.label,
-		Marks:        e.marks,
+		Marks:        e.userMarks,
 		MovedTo:      e.movedTo,
 		Elsewhere:    e.waits,
 		ReadErr:      e.readErr,

@@ -43,12 +43,12 @@ func (a *Adoptables) AppliedFields(
 			return nil, err
 		}
 	}
-	whole := WithoutMarks(compare.WithoutStatus(compare.Normalize(live.Object)), nil)
+	whole := WithoutMarksExcept(compare.WithoutStatus(compare.Normalize(live.Object)), nil)
 	if asked == nil {
 		return extractAdopted(whole, live.Object, s)
 	}
 	asked = withKindAndName(asked, live.Object)
-	body, _ := compare.Sides(whole, whole, WithoutMarks(asked, nil), nil, s, false)
+	body, _ := compare.Sides(whole, whole, WithoutMarksExcept(asked, nil), nil, s, false)
 	return body, nil
 }
 

@@ -37,8 +37,8 @@ func MarksIn(bodies ...map[string]any) []Mark {
 	})
 }
 
-// WithoutMarks returns the body without the marks of other tools, except the marks listed in but.
-func WithoutMarks(body map[string]any, but []Mark) map[string]any {
+// WithoutMarksExcept returns the body without the marks of other tools, except the marks listed in but.
+func WithoutMarksExcept(body map[string]any, but []Mark) map[string]any {
 	for _, m := range marks() {
 		if !slices.Contains(but, m) {
 			body = compare.WithoutMetadata(body, m.field, m.key)

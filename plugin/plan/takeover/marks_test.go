@@ -20,8 +20,8 @@ func TestHoldsHistory(t *testing.T) {
 
 func TestMarks(t *testing.T) {
 	body := fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: {"+rules.KappApp+": '1', app: web}\n  annotations: {meta.helm.sh/release-name: web}")
-	assert.Equal(t, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {app: web}}"), WithoutMarks(body, nil))
+	assert.Equal(t, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {app: web}}"), WithoutMarksExcept(body, nil))
 	named := MarksIn(nil, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {"+rules.KappApp+": '2'}}"))
 	assert.Equal(t, []Mark{{"labels", rules.KappApp}}, named)
-	assert.Equal(t, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {"+rules.KappApp+": '1', app: web}}"), WithoutMarks(body, named))
+	assert.Equal(t, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {"+rules.KappApp+": '1', app: web}}"), WithoutMarksExcept(body, named))
 }

@@ -82,8 +82,8 @@ func (d *differ) search(a0, a1, b0, b1, depth int) {
 	if depth < maxAnchorDepth {
 		anchors = d.anchors(a0, a1)
 	}
-	left := d.shared(a0, a1, d.a, d.seenB)
-	right := d.shared(b0, b1, d.b, d.seenA)
+	left := d.listSharedLines(a0, a1, d.a, d.seenB)
+	right := d.listSharedLines(b0, b1, d.b, d.seenA)
 	d.forget(a0, a1, b0, b1)
 
 	if len(anchors) == 0 {
@@ -157,9 +157,9 @@ func longestRising(ms []match) []match {
 	return out
 }
 
-// shared returns the lines of a range that also occur in the other text. Other lines
+// listSharedLines returns the lines of a range that also occur in the other text. Other lines
 // can't match, so skipping them saves time without changing the result.
-func (d *differ) shared(from, to int, lines []rune, other []int32) []int {
+func (d *differ) listSharedLines(from, to int, lines []rune, other []int32) []int {
 	var out []int
 	for i := from; i < to; i++ {
 		if other[lines[i]] > 0 {

@@ -62,12 +62,12 @@ func (l *loader) expandItem(list map[string]any, item any, n *Node, i int) {
 		l.Found(n, fmt.Sprintf("items[%d]", i), "wanted a mapping, found %s", object.TypeName(item))
 		return
 	}
-	l.expand(typed(body, list), n)
+	l.expand(withItemKind(body, list), n)
 }
 
-// typed sets the kind of an item in a typed list (RoleList) if the item doesn't have
+// withItemKind sets the kind of an item in a typed list (RoleList) if the item doesn't have
 // one.
-func typed(item, list map[string]any) map[string]any {
+func withItemKind(item, list map[string]any) map[string]any {
 	kind, _ := list["kind"].(string)
 	if kind == "List" || item["kind"] != nil || item["apiVersion"] != nil {
 		return item

@@ -25,7 +25,7 @@ func (x *Extractor) Tar(ctx context.Context, in io.Reader) error {
 	source := withContext(ctx, in)
 	entry, err := x.unpackTar(source)
 	if err != nil {
-		return &Error{Entry: entry, Err: source.causeOf(err)}
+		return &Error{Entry: entry, Err: source.findCause(err)}
 	}
 	return nil
 }
@@ -163,9 +163,9 @@ func (r *contextReader) Read(p []byte) (n int, err error) {
 	return n, err
 }
 
-// causeOf returns the error that caused err. That is the reader's own error if there is
+// findCause returns the error that caused err. That is the reader's own error if there is
 // one. An error without a known kind becomes an ErrFormat.
-func (r *contextReader) causeOf(err error) error {
+func (r *contextReader) findCause(err error) error {
 	var path *fs.PathError
 	var link *os.LinkError
 	switch {
