@@ -25,10 +25,10 @@ func (r *run) openEdgesIf(n *node, isMet func(dependant) bool) {
 	n.succeeded = r.clock.Now()
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if d.isSatisfied || !isMet(*d) {
+		if d.isResolved || !isMet(*d) {
 			continue
 		}
-		d.isSatisfied = true
+		d.isResolved = true
 		if d.edge.Delay > 0 {
 			r.schedule(d.edge.Delay, func() { r.removeEdge(d.node, nil) })
 		} else {
@@ -42,8 +42,8 @@ func (r *run) openEdgesIf(n *node, isMet func(dependant) bool) {
 func (r *run) openLooseEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if !d.isSatisfied && d.edge.IsLoose() {
-			d.isSatisfied = true
+		if !d.isResolved && d.edge.IsLoose() {
+			d.isResolved = true
 			r.removeEdge(d.node, nil)
 		}
 	}
@@ -54,10 +54,10 @@ func (r *run) openLooseEdges(n *node) {
 func (r *run) endEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if d.isSatisfied {
+		if d.isResolved {
 			continue
 		}
-		d.isSatisfied = true
+		d.isResolved = true
 		if d.edge.Hard {
 			r.removeEdge(d.node, dependencyReason(n, d))
 		} else {

@@ -68,7 +68,7 @@ func (r *run) adviseOnTraffic(n *node) {
 	for _, d := range n.dependants {
 		mover := d.node.planned
 		movesTraffic := mover != nil && mover.Handover.MovesTraffic
-		if d.isSatisfied || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
+		if d.isResolved || !movesTraffic || d.node.phase != phaseBlocked || r.advised[mover.Ref.String()] {
 			continue
 		}
 		r.advised[mover.Ref.String()] = true

@@ -105,9 +105,10 @@ type node struct {
 
 // dependant is an edge of the graph, kept at the node that others depend on.
 type dependant struct {
-	node        *node
-	edge        order.Edge
-	isSatisfied bool
+	node *node
+	edge order.Edge
+	// isResolved is set when the edge no longer makes the node wait: it is met, or the dependency has failed.
+	isResolved bool
 }
 
 type explanation struct {
@@ -166,7 +167,7 @@ func (o Outcome) isSuccess() bool {
 // blocksUntilReady reports whether an object that will be written has to wait until this one is ready.
 func (n *node) blocksUntilReady() bool {
 	for _, d := range n.dependants {
-		if d.isSatisfied || !d.edge.Hard || d.edge.Need < order.NeedReady {
+		if d.isResolved || !d.edge.Hard || d.edge.Need < order.NeedReady {
 			continue
 		}
 		if d.node.planned == nil || d.node.planned.Op.Writes() {

@@ -53,7 +53,7 @@ func listTraits(o *plan.Object, body map[string]any) []string {
 
 // holdsTraffic reports whether an Ingress, a route or a Service still waits for the Pods of a workload.
 func (n *node) holdsTraffic() bool {
-	return slices.ContainsFunc(n.dependants, func(d dependant) bool { return !d.isSatisfied && d.isTraffic() })
+	return slices.ContainsFunc(n.dependants, func(d dependant) bool { return !d.isResolved && d.isTraffic() })
 }
 
 func (d dependant) isTraffic() bool {
