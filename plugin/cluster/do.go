@@ -21,10 +21,12 @@ func (c *Client) do(
 	for {
 		body, err := c.send(ctx, r)
 		if err == nil {
+			notifyWriteObserver(ctx, r, body)
 			return body, nil
 		}
 		if doubt && settle != nil && isRefusedRepetition(err) {
 			if body, done := settle(ctx, err); done {
+				notifyWriteObserver(ctx, r, body)
 				return body, nil
 			}
 		}

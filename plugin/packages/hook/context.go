@@ -46,7 +46,7 @@ func (h *Hook) contexts(ctx context.Context, triggers []Trigger, source Source) 
 	}
 	c := &contexts{
 		hook:      h,
-		triggers:  h.compact(triggers),
+		triggers:  h.Compact(triggers),
 		snapshots: map[string]snapshot.Snapshot{},
 		encoded:   map[string]json.RawMessage{},
 	}
@@ -177,4 +177,16 @@ func (c *contexts) fields(
 		}
 	}
 	return fields
+}
+
+// CountObjects returns the number of objects in the snapshots that the run has read.
+func (r Result) CountObjects() int {
+	if r.input == nil {
+		return 0
+	}
+	count := 0
+	for _, entries := range r.input.snapshots {
+		count += len(entries)
+	}
+	return count
 }

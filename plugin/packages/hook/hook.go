@@ -95,6 +95,12 @@ func (s *Set) Bound(stage binding.Type) []*Hook {
 	return bound
 }
 
+// HasWatches reports whether a hook has a kubernetes binding.
+func (s *Set) HasWatches() bool {
+	hasWatch := func(h *Hook) bool { return len(h.Config.Kubernetes) > 0 }
+	return slices.ContainsFunc(s.Hooks, hasWatch) || slices.ContainsFunc(s.Ready, hasWatch)
+}
+
 // Find returns the hook with the given ID, or nil if the set has no such hook.
 func (s *Set) Find(id string) *Hook {
 	for _, h := range s.Hooks {

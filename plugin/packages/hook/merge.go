@@ -1,5 +1,11 @@
 package hook
 
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
+)
+
 // Pending is an entry of a queue: a run of a hook, or another task.
 type Pending struct {
 	// Hook is nil for other tasks. Merge doesn't move runs across such a task.
@@ -7,13 +13,29 @@ type Pending struct {
 	Triggers []Trigger
 }
 
+// IsScheduled reports whether a schedule triggers the run.
+func (p Pending) IsScheduled() bool {
+	return slices.ContainsFunc(p.Triggers, func(t Trigger) bool { return t.Binding == binding.OnSchedule })
+}
+
+// SharesBinding reports whether two runs have a binding of the same hook in common.
+func (p Pending) SharesBinding(other Pending) bool {
+	isShared := func(t Trigger) bool { return slices.ContainsFunc(other.Triggers, t.HasSameBinding) }
+	return p.Hook == other.Hook && slices.ContainsFunc(p.Triggers, isShared)
+}
+
+// CanMerge reports whether one run may handle the triggers of both. A scheduled run takes no events.
+// If it were slow, the next apply would wait for the binding of these events.
+func (p Pending) CanMerge(other Pending) bool {
+	return p.Hook == other.Hook && p.IsScheduled() == other.IsScheduled()
+}
+
 // Merge takes the first run of the queue and adds the triggers of later runs of the same hook,
 // in their order. One run then handles any number of events. rest is the remaining queue, in
 // its order. Merge doesn't change runs of other hooks, and it stops at a task that isn't a run
 // of a hook.
 //
-// If triggers of the same group follow one another, Merge keeps only the last, because the hook
-// would get the same context for each. It drops no other triggers.
+// Merge drops no trigger, so the result of a run counts for each of its bindings.
 //
 // The queue must not be empty. Merge doesn't change it.
 func Merge(queue []Pending) (next Pending, rest []Pending) {
@@ -27,12 +49,12 @@ func Merge(queue []Pending) (next Pending, rest []Pending) {
 			rest = append(rest, queue[i+1:]...)
 			break
 		}
-		if p.Hook == next.Hook {
+		if next.CanMerge(p) {
 			triggers = append(triggers, p.Triggers...)
 			continue
 		}
 		rest = append(rest, p)
 	}
-	next.Triggers = next.Hook.compact(triggers)
+	next.Triggers = triggers
 	return next, rest
 }

@@ -49,6 +49,9 @@ func TestMerge(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			before := append([]Pending(nil), tt.queue...)
 			next, rest := Merge(tt.queue)
+			if next.Hook != nil {
+				next.Triggers = next.Hook.Compact(next.Triggers)
+			}
 			assert.Equal(t, tt.next, text(next))
 			var texts []string
 			for _, p := range rest {
@@ -58,9 +61,11 @@ func TestMerge(t *testing.T) {
 			assert.Equal(t, before, tt.queue, "the queue doesn't change")
 		})
 	}
-	t.Run("a group with both kinds of bindings", func(t *testing.T) {
-		next, _ := Merge([]Pending{{Hook: a, Triggers: []Trigger{Synchronized("k"), Changed("k", snapshot.Change{})}}, run(a, "g2")})
-		assert.Equal(t, []Trigger{Scheduled("g2")}, next.Triggers)
+	t.Run("a schedule takes no events", func(t *testing.T) {
+		event := Pending{Hook: a, Triggers: []Trigger{Changed("k", snapshot.Change{})}}
+		next, rest := Merge([]Pending{run(a, "g1"), event, run(a, "g2")})
+		assert.Equal(t, run(a, "g1", "g2"), next)
+		assert.Equal(t, []Pending{event}, rest)
 	})
 }
 

@@ -38,7 +38,7 @@ func Changed(name string, change snapshot.Change) Trigger {
 // synchronization of a kubernetes binding.
 func (h *Hook) Named(name string) (Trigger, error) {
 	var found []Trigger
-	for _, t := range h.triggers() {
+	for _, t := range h.Triggers() {
 		if t.String() == name {
 			found = append(found, t)
 		}
@@ -55,15 +55,15 @@ func (h *Hook) Named(name string) (Trigger, error) {
 // Bindings returns the names that Named accepts.
 func (h *Hook) Bindings() []string {
 	var names []string
-	for _, t := range h.triggers() {
+	for _, t := range h.Triggers() {
 		names = append(names, t.String())
 	}
 	return names
 }
 
-// triggers lists one trigger for each binding: first the stages in their order, then the
+// Triggers lists one trigger for each binding: first the stages in their order, then the
 // bindings of the configuration.
-func (h *Hook) triggers() []Trigger {
+func (h *Hook) Triggers() []Trigger {
 	var all []Trigger
 	for _, stage := range binding.Stages() {
 		if _, ok := h.Config.Orders[stage]; ok {
@@ -89,6 +89,11 @@ func (t Trigger) String() string {
 	return string(t.Binding)
 }
 
+// HasSameBinding reports whether two triggers of a hook belong to the same binding.
+func (t Trigger) HasSameBinding(other Trigger) bool {
+	return t.Binding == other.Binding && t.Name == other.Name
+}
+
 // group returns the group of the binding of a trigger, or "" if it has none.
 func (h *Hook) group(t Trigger) string {
 	switch t.Binding {
@@ -106,9 +111,9 @@ func (h *Hook) group(t Trigger) string {
 	return ""
 }
 
-// compact drops a trigger if the next one has the same group. Hooks get only snapshots for a
+// Compact drops a trigger if the next one has the same group. Hooks get only snapshots for a
 // group, and the snapshots are the same for both triggers.
-func (h *Hook) compact(triggers []Trigger) []Trigger {
+func (h *Hook) Compact(triggers []Trigger) []Trigger {
 	var kept []Trigger
 	for _, t := range triggers {
 		last := len(kept) - 1

@@ -35,8 +35,8 @@ func synchronization(hooks []*hook.Hook) Phase {
 			}
 		}
 		if len(call.Triggers) > 0 {
-			next, _ := hook.Merge([]hook.Pending{call}) // as in a queue
-			phase = append(phase, next)
+			call.Triggers = h.Compact(call.Triggers)
+			phase = append(phase, call)
 		}
 	}
 	return phase

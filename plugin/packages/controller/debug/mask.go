@@ -72,6 +72,11 @@ func (m masking) maskInstance(i report.Instance) report.Instance {
 			i.Origins[m.maskText(path)] = from
 		}
 	}
+	i.HookStates = slices.Clone(i.HookStates)
+	for n, state := range i.HookStates {
+		i.HookStates[n].Error = m.maskText(state.Error)
+		i.HookStates[n].Panic = m.maskText(state.Panic)
+	}
 	if i.LastRuns != nil {
 		runs := make(map[string]report.LastRun, len(i.LastRuns))
 		for hook, run := range i.LastRuns {

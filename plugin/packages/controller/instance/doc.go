@@ -6,7 +6,7 @@
 //	directory of a bundle ──BundleCache.Take──► Shared (files, schemas, templates)
 //	                                         │ Load: runs hooks to get their configuration
 //	                                         ▼
-//	settings ──Configure──► Instance ──Stage, Synchronizations, Run──► values changed by hooks
+//	settings ──Configure──► Instance ──Stage, Synchronizations, Reserve──► values changed by hooks
 //	                           └──Render──► objects
 //
 // The caller provides access to the cluster as a hook.Source and a hook.Sink (Cluster).
@@ -25,6 +25,8 @@
 //   - A patch is applied to the values at the end of its hook, so hooks that run at the
 //     same time don't overwrite each other's changes. The effects of two runs are applied
 //     one after the other.
+//   - One binding never runs twice at once. If runs of one hook overlap, the run that started
+//     later has the newer snapshots. Its values stay, regardless of which run ends last.
 //   - Values are returned as copies, or never modified afterwards.
 //   - Output of hooks and templates is scrubbed of values that the schemas mark as secret.
 //     Scrub does the same for any other text.

@@ -61,7 +61,7 @@ type Instance struct {
 	checked    string // digest of the settings that the check programs accepted
 	configured bool
 	started    bool
-	hookLocks  map[*hook.Hook]chan struct{}
+	active     []*Reservation // in the order of their start
 }
 
 // Load reads the bundle in a directory and runs its hooks to get their configuration. If a
@@ -102,8 +102,7 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 			Pace:       pace,
 			Masker:     o.Masker,
 		},
-		masker:    o.Masker,
-		hookLocks: map[*hook.Hook]chan struct{}{},
+		masker: o.Masker,
 		sources: &values.Sources{
 			Schemas:     shared.Schemas,
 			Conversions: shared.Package.Conversions,

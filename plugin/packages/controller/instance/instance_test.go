@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -106,6 +105,15 @@ func load(t *testing.T, bundles *BundleCache, dir, name string) *Instance {
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, i.Close()) })
 	return i
+}
+
+func runHook(ctx context.Context, i *Instance, call hook.Pending, c Cluster, lines func(hook.Line)) (Ran, error) {
+	reservation, err := i.Reserve(ctx, call)
+	if err != nil {
+		return Ran{}, err
+	}
+	defer reservation.Release()
+	return reservation.Run(ctx, c, lines)
 }
 
 func configure(t *testing.T, i *Instance, given map[string]any) {
@@ -228,7 +236,7 @@ func TestHooksChangeValues(t *testing.T) {
 		"hooks/nearly.sh": shell("schedule: [{name: s, crontab: '* * * * *', allowFailure: true, queue: side}]", "exit 3"),
 	}), "a")
 	c := &cluster{}
-	run := func(call hook.Pending) (Ran, error) { return i.Run(t.Context(), call, c, nil) }
+	run := func(call hook.Pending) (Ran, error) { return runHook(t.Context(), i, call, c, nil) }
 	_, err := i.Render(t.Context(), render.Request{})
 	require.ErrorContains(t, err, "not been accepted")
 	configure(t, i, nil)
@@ -278,7 +286,7 @@ func TestConcurrentRunsLoseNothing(t *testing.T) {
 	var wg sync.WaitGroup
 	for _, call := range i.Stage(binding.BeforeHelm) {
 		wg.Go(func() {
-			_, err := i.Run(t.Context(), call, &cluster{}, nil)
+			_, err := runHook(t.Context(), i, call, &cluster{}, nil)
 			assert.NoError(t, err)
 		})
 	}
@@ -286,24 +294,26 @@ func TestConcurrentRunsLoseNothing(t *testing.T) {
 	assert.Equal(t, map[string]any{"count": int64(1), "other": int64(2)}, i.Values()["internal"])
 }
 
-func TestLockOfAHookBlocksOnlyThatHook(t *testing.T) {
+func TestOnlyRunsOfOneBindingWaitForEachOther(t *testing.T) {
 	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{
-		"hooks/a.sh": shell("beforeHelm: 1", ""),
+		"hooks/a.sh": shell("beforeHelm: 1\nafterHelm: 1", ""),
 		"hooks/b.sh": shell("beforeHelm: 1", ""),
 	}), "a")
-	hooks := i.Hooks().Hooks
-	unlock, err := i.LockHook(t.Context(), hooks[0])
-	require.NoError(t, err)
-	_, err = i.LockHook(t.Context(), hooks[1])
+	before := i.Stage(binding.BeforeHelm)
+	first, err := i.Reserve(t.Context(), before[0])
 	require.NoError(t, err)
 
-	short, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-	defer cancel()
-	_, err = i.LockHook(short, hooks[0])
-	require.ErrorIs(t, err, context.DeadlineExceeded)
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, other := range []hook.Pending{before[1], i.Stage(binding.AfterHelm)[0]} {
+		_, err = i.Reserve(ended, other)
+		require.NoError(t, err)
+	}
+	_, err = i.Reserve(ended, before[0])
+	require.ErrorIs(t, err, context.Canceled)
 
-	unlock()
-	_, err = i.LockHook(t.Context(), hooks[0])
+	first.Release()
+	_, err = i.Reserve(ended, before[0])
 	require.NoError(t, err)
 }
 
@@ -313,7 +323,7 @@ func TestFailingOperationKeepsValues(t *testing.T) {
 	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{"hooks/a.sh": shell("beforeHelm: 1", patch("count", "1")+`
 echo '{"operation":"DeleteInBackground","apiVersion":"v1","kind":"ConfigMap","name":"x"}' > $KUBERNETES_PATCH_PATH`)}), "a")
 	configure(t, i, nil)
-	_, err := i.Run(t.Context(), i.Stage(binding.BeforeHelm)[0], &cluster{fails: errors.New("connection refused")}, nil)
+	_, err := runHook(t.Context(), i, i.Stage(binding.BeforeHelm)[0], &cluster{fails: errors.New("connection refused")}, nil)
 	require.ErrorContains(t, err, "connection refused")
 	assert.Empty(t, i.Values()["internal"])
 }

@@ -36,7 +36,7 @@ func TestLook(t *testing.T) {
 	_, err := running.Configure(t.Context(), map[string]any{"class": "a"}, values.Change{})
 	require.NoError(t, err)
 	for _, call := range running.Stage(binding.BeforeHelm) {
-		_, err := running.Run(t.Context(), call, &cluster{}, nil)
+		_, err := runHook(t.Context(), running, call, &cluster{}, nil)
 		require.NoError(t, err)
 	}
 	applied := values.Change{Applied: running.Settings()}

@@ -29,7 +29,9 @@ type Ran struct {
 func (i *Instance) TimeLimit() time.Duration { return i.runner.TimeLimit() }
 
 // Run runs a hook and applies its effects. lines receives its output, and may be nil.
-func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster, lines func(hook.Line)) (Ran, error) {
+func (r *Reservation) Run(ctx context.Context, c Cluster, lines func(hook.Line)) (Ran, error) {
+	i := r.instance
+	call := r.call
 	q := hook.Request{
 		Hook:     call.Hook,
 		Triggers: call.Triggers,
@@ -42,7 +44,7 @@ func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster, lines 
 	result, err := i.runner.Run(ctx, q)
 	ran := Ran{Result: result}
 	if err == nil {
-		ran.Changed, err = i.applyResult(ctx, result, c)
+		ran.Changed, err = i.applyResult(ctx, r, result, c)
 	} else if operateErr := result.Operate(ctx, c); operateErr != nil {
 		err = errors.Join(err, operateErr)
 	}
@@ -55,14 +57,17 @@ func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster, lines 
 }
 
 // applyResult applies the result of a hook to the current values.
-func (i *Instance) applyResult(ctx context.Context, result hook.Result, c Cluster) (changed bool, err error) {
+func (i *Instance) applyResult(ctx context.Context, run *Reservation, result hook.Result, c Cluster) (changed bool, err error) {
 	unlock, err := i.lock(ctx)
 	if err != nil {
 		return false, err
 	}
 	defer unlock()
 	before := i.Values()
-	taken, err := result.Take(ctx, hook.Effects{
+	effective := result
+	effective.Patch = result.Patch.Under(run.newerPatch, before)
+	effective.Operations = output.OperationsUnder(result.Operations, run.newerOperations)
+	taken, err := effective.Take(ctx, hook.Effects{
 		Values:  before,
 		Objects: c,
 		CheckValues: func(values map[string]any) error {
@@ -72,13 +77,14 @@ func (i *Instance) applyResult(ctx context.Context, result hook.Result, c Cluste
 	if err != nil {
 		return false, err
 	}
+	i.notifyOlderRuns(run, effective)
 	if !taken.Changed {
 		return false, nil
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.values = taken.Values
-	i.patches = output.Join(i.patches, result.Patch.By(result.Hook.ID))
+	i.patches = output.Join(i.patches, effective.Patch.By(result.Hook.ID))
 	return true, nil
 }
 
@@ -114,16 +120,27 @@ func (i *Instance) Synchronizations() []Synchronization {
 				}
 			}
 			if len(call.Triggers) > 0 {
-				next, _ := hook.Merge([]hook.Pending{call})
-				all = append(all, Synchronization{Pending: next, Queue: queue, Wait: wait})
+				all = append(all, Synchronization{Pending: call, Queue: queue, Wait: wait})
 			}
 		}
 	}
 	return all
 }
 
-// Queue returns the queue of a run, as configured in the binding that triggers it.
+// Queue returns the queue of a run. Readiness hooks, and the schedules of a hook that names no queue,
+// have their own queues. So they don't delay other hooks.
 func Queue(call hook.Pending) string {
+	if call.Hook.TellsReadiness() {
+		return "ready"
+	}
+	name := findConfiguredQueue(call)
+	if name == binding.MainQueue && call.IsScheduled() {
+		return call.Hook.ID + "/schedule"
+	}
+	return name
+}
+
+func findConfiguredQueue(call hook.Pending) string {
 	for _, t := range call.Triggers {
 		switch t.Binding {
 		case binding.OnSchedule:

@@ -5,13 +5,6 @@ import (
 	"time"
 )
 
-const (
-	// maxValueRuns is how many runs in a row new values may start without a pause.
-	maxValueRuns = 5
-	// maxDoublings limits the growth of that pause.
-	maxDoublings = 4
-)
-
 // Occurrence is an event with the reason that logs and dumps show for a run.
 type Occurrence struct {
 	Event  Event
@@ -29,17 +22,10 @@ type Step struct {
 type Machine struct {
 	state     State
 	postponed []Occurrence
-	// valueRuns counts the runs that new values have started since they last settled.
-	valueRuns int
-	// isRestless is set from the first pause until the values settle.
-	isRestless bool
 }
 
 // State returns the current state.
 func (m *Machine) State() State { return m.state }
-
-// IsRestless reports whether hooks keep changing the values.
-func (m *Machine) IsRestless() bool { return m.isRestless }
 
 // Handle applies an event, and then the events that have waited for it. The caller must perform the
 // steps in order. restartsTimer means that Timeout starts now.
@@ -48,15 +34,10 @@ func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 	for todo := []Occurrence{o}; len(todo) > 0; {
 		o = todo[0]
 		todo = todo[1:]
-		event := o.Event
-		if event == NewValues && m.valueRuns >= maxValueRuns {
-			event = RestlessValues
-		}
-		r, ok := table[m.state][event]
+		r, ok := table[m.state][o.Event]
 		if !ok {
 			continue
 		}
-		m.trackSettling(event, r)
 		switch r.do {
 		case postpone:
 			m.postponed = append(slices.DeleteFunc(m.postponed, func(old Occurrence) bool {
@@ -67,7 +48,7 @@ func (m *Machine) Handle(o Occurrence) (steps []Step, restartsTimer bool) {
 			todo = nil
 			m.postponed = nil
 		}
-		if r.do != None && r.do != calm {
+		if r.do != None {
 			steps = append(steps, Step{r.do, o.Reason})
 		}
 		restartsTimer = restartsTimer || r.next != m.state
@@ -84,27 +65,10 @@ func replaces(event, old Event) bool {
 	return event == old || (slices.Contains(decisions, event) && slices.Contains(decisions, old))
 }
 
-// trackSettling tracks whether the values settle.
-func (m *Machine) trackSettling(event Event, r rule) {
-	switch {
-	case r.next == Paused:
-		m.valueRuns = m.valueRuns + 1
-		m.isRestless = true
-	case event == NewValues && r.do == Run:
-		m.valueRuns++
-	case event == NewSpec, slices.Contains([]Action{calm, Load, Suspend, Remove}, r.do):
-		m.valueRuns = 0
-		m.isRestless = false
-	}
-}
-
-// Timeout returns the time after which the current state gets TimerExpired, or 0 for never. Values
-// count as settled if they don't change for the time quiet.
+// Timeout returns the time after which the current state gets TimerExpired, or 0 for never. Hooks
+// may react to a failed apply for the time quiet.
 func (m *Machine) Timeout(quiet time.Duration) time.Duration {
-	switch {
-	case m.state == Paused:
-		return quiet << min(m.valueRuns-maxValueRuns-1, maxDoublings)
-	case m.state == Failed, m.valueRuns > 0 && (m.state == Settled || m.state == Blocked):
+	if m.state == Failed {
 		return quiet
 	}
 	return 0

@@ -60,26 +60,6 @@ func TestEventsDuringAnApply(t *testing.T) {
 	}
 }
 
-func TestRestlessValuesArePausedUntilTheySettle(t *testing.T) {
-	m := applying()
-	for range maxValueRuns {
-		require.Equal(t, "Complete Run", play(m, NewValues, RunSucceeded))
-		require.False(t, m.IsRestless())
-		play(m, ApplyStarted)
-	}
-	for _, want := range []int{1, 2, 4, 8, 16, 16} {
-		require.Equal(t, "Complete", play(m, NewValues, RunSucceeded))
-		require.True(t, m.IsRestless())
-		assert.Equal(t, time.Duration(want)*time.Second, m.Timeout(time.Second))
-		require.Equal(t, "Run", play(m, NewValues, TimerExpired))
-		play(m, ApplyStarted)
-	}
-	play(m, RunSucceeded, TimerExpired)
-	assert.False(t, m.IsRestless())
-	assert.Zero(t, m.Timeout(time.Second))
-	assert.Equal(t, "Run", play(m, NewValues))
-}
-
 // model is an environment for a Machine. It only produces the events that its last actions allow.
 type model struct {
 	Machine
@@ -170,7 +150,6 @@ func TestRandomEventsSettle(t *testing.T) {
 			require.Less(t, steps, 20, "seed %d doesn't settle", seed)
 		}
 		require.Equal(t, m.isMet, m.isInstalled, "seed %d", seed)
-		require.False(t, m.IsRestless(), "seed %d", seed)
 		require.True(t, !m.isMet || m.applied == m.inputs, "seed %d loses a change", seed)
 	}
 }

@@ -15,8 +15,6 @@ const (
 	Applying State = "Applying"
 	// Settled: the last run has succeeded.
 	Settled State = "Settled"
-	// Paused: hooks keep changing the values, so the next run waits.
-	Paused State = "Paused"
 	// Failed: an apply has just failed. Hooks may still react to its objects.
 	Failed State = "Failed"
 	// Blocked: a task of the run has failed, and is retried.
@@ -37,10 +35,8 @@ const (
 	NewSpec    Event = "NewSpec"
 	// NewSource: the address or the credentials of the repository have changed.
 	NewSource Event = "NewSource"
-	// NewValues: a hook has changed the values. Machine turns it into RestlessValues if that
-	// happens again and again.
+	// NewValues: a hook has changed the values. Package loop delays this event in a loop.
 	NewValues      Event = "NewValues"
-	RestlessValues Event = "RestlessValues"
 	NewPlatform    Event = "NewPlatform"
 	ObjectsMissing Event = "ObjectsMissing"
 	// The scheduler's decisions. RequirementsMet also follows a new version of a required module.
@@ -72,10 +68,8 @@ const (
 	Restore Action = "Restore"
 	// Complete tells the scheduler that the run has ended.
 	Complete Action = "Complete"
-	// postpone keeps the event until the state changes. calm records that the values have settled.
-	// Machine performs both itself.
+	// postpone keeps the event until the state changes. Machine performs it itself.
 	postpone Action = "postpone"
-	calm     Action = "calm"
 )
 
 // rule is the reaction to an event in a state.
@@ -95,7 +89,6 @@ func rules() map[State]row {
 	suspend := rule{Suspend, Suspended}
 	remove := rule{Remove, Removing}
 	wait := rule{postpone, Applying}
-	pause := rule{None, Paused}
 	apply := rule{None, Applying}
 	return map[State]row{
 		Unloaded: {
@@ -116,20 +109,13 @@ func rules() map[State]row {
 		Applying: {
 			NewVersion: load, NewSource: wait, NewSpec: run, Deleted: remove,
 			RequirementsMet: wait, RequirementsUnmet: wait, VersionWaits: wait,
-			NewValues: wait, RestlessValues: wait, NewPlatform: wait,
+			NewValues: wait, NewPlatform: wait,
 			RunSucceeded: {Complete, Settled}, ApplyFailed: {Restore, Failed}, TaskFailed: {Restore, Blocked},
 		},
 		Settled: {
 			NewVersion: load, NewSource: load, NewSpec: run, Deleted: remove,
 			RequirementsMet: run, RequirementsUnmet: suspend,
-			NewValues: run, RestlessValues: pause, NewPlatform: run, ObjectsMissing: run,
-			TimerExpired: {calm, Settled},
-		},
-		Paused: {
-			NewVersion: load, NewSource: load, NewSpec: run, Deleted: remove,
-			RequirementsMet: run, RequirementsUnmet: suspend,
-			NewPlatform: run, ObjectsMissing: run,
-			ApplyStarted: apply, TimerExpired: run,
+			NewValues: run, NewPlatform: run, ObjectsMissing: run,
 		},
 		// New values wait for the retry. Otherwise the Pods of a failing migration would restart it.
 		Failed: {
@@ -141,8 +127,8 @@ func rules() map[State]row {
 		Blocked: {
 			NewVersion: load, NewSource: load, NewSpec: run, Deleted: remove,
 			RequirementsMet: run, RequirementsUnmet: suspend,
-			NewValues: run, RestlessValues: pause, NewPlatform: run, ObjectsMissing: {Restore, Blocked},
-			ApplyStarted: apply, TaskFailed: {Restore, Blocked}, TimerExpired: {calm, Blocked},
+			NewValues: run, NewPlatform: run, ObjectsMissing: {Restore, Blocked},
+			ApplyStarted: apply, TaskFailed: {Restore, Blocked},
 		},
 		Suspended: {
 			NewVersion: load, NewSource: load, Deleted: remove,

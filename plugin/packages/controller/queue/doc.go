@@ -8,7 +8,7 @@
 //	                              └── stays first, after 15 s, 30 s, … 2 h
 //
 // Each queue belongs to one instance. Its main queue is NAMESPACE.INSTANCE. The queues of
-// its hooks are NAMESPACE.INSTANCE/QUEUE and NAMESPACE.INSTANCE/QUEUE/sync. Queues are
+// its hooks are below it, such as NAMESPACE.INSTANCE/QUEUE/sync. Queues are
 // independent: a failing task blocks only its own queue.
 //
 // # Invariants

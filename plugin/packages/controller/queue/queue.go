@@ -179,11 +179,12 @@ func (q *fifo) handleResult(head *entry, err error) {
 		head.err = err
 		head.failures++
 		delay := q.set.retry.After(head.failures)
-		head.next = q.set.clock.Now().Add(delay)
+		next := q.set.clock.Now().Add(delay)
+		head.next = next
 		q.set.mu.Unlock()
 		q.set.reportFailure(q.name, head.Name, err, delay)
 		if head.Failed != nil {
-			head.Failed(err, head.next)
+			head.Failed(err, next)
 		}
 		return
 	}

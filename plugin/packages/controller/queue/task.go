@@ -135,3 +135,12 @@ func SetActivity(ctx context.Context, a report.Activity) (end func()) {
 	before := e.activity.Swap(&a)
 	return func() { e.activity.Store(before) }
 }
+
+// Operation returns Task.Context of the running task. Unlike ctx, it outlives the current attempt.
+func Operation(ctx context.Context) context.Context {
+	e, ok := ctx.Value(entryKey{}).(*entry)
+	if !ok || e.Context == nil {
+		return ctx
+	}
+	return e.Context
+}

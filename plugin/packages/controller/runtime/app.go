@@ -4,11 +4,12 @@ import (
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/hookstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/loop"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // app is the state of one application. Runtime.mu protects it.
@@ -20,8 +21,9 @@ type app struct {
 	stopTimer func()
 	// releaseLock is held by the task that may write the release.
 	releaseLock chan struct{}
-	// changedBy is the hook that last changed the values outside a run.
-	changedBy string
+	// brake slows loops of hooks down. hasBrakeTimer is set while its next tick is scheduled.
+	brake         loop.Brake
+	hasBrakeTimer bool
 	// mode is the mode in which the last apply has rendered the templates.
 	mode release.Mode
 	// isSubmitted reports whether Update was called.
@@ -34,8 +36,8 @@ type app struct {
 	// hooks aren't watched.
 	loaded  *instance.Instance
 	monitor Monitor
-	// runs are the last runs of the loaded package's hooks.
-	runs map[string]report.LastRun
+	// hooks has the states of the loaded package's hooks. Runtime.publishHooks reports their changes.
+	hooks *hookstate.States
 	// armed reports whether events trigger the hooks.
 	armed bool
 	// stopped is the warning that an update has stopped the hooks, or "".
@@ -52,9 +54,6 @@ type app struct {
 	unserved map[string]bool
 	// ran reports whether objects have been applied, or may have been.
 	ran bool
-	// answers are the last results of the loaded package's readiness programs. "" means
-	// ready. A program that hasn't run yet is missing.
-	answers map[string]string
 	// taken is the progress of Disable, so that a retry continues from there.
 	taken progress
 }
@@ -75,6 +74,7 @@ func newApp(d Desired) *app {
 		namespace:   d.Namespace,
 		instance:    d.Name,
 		desired:     d,
+		hooks:       &hookstate.States{},
 		stopTimer:   func() {},
 		releaseLock: make(chan struct{}, 1),
 	}
@@ -102,6 +102,8 @@ type view struct {
 	armed   bool
 	stopped string
 	change  values.Change
+	// chain has caused the current reconciliation.
+	chain loop.Chain
 	// before reports whether the application was ever applied, by this process or an
 	// earlier one.
 	before bool
@@ -127,6 +129,7 @@ func (r *Runtime) view(a *app) view {
 		armed:   a.armed,
 		stopped: a.stopped,
 		taken:   a.taken,
+		chain:   a.brake.Reconciliation(),
 		change: values.Change{
 			Applied:       applied,
 			NewVersion:    version != "" && version != a.desired.Version,

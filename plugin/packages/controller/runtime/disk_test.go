@@ -126,11 +126,7 @@ func TestMerge(t *testing.T) {
 	}
 	merged, taken := merge(of(a, "1"), []any{of(b, "2"), of(a, "3"), nil, of(a, "4")})
 	assert.Equal(t, []int{1}, taken, "events aren't merged across other tasks")
-	p, ok := merged.(hook.Pending)
-	require.True(t, ok)
-	assert.Len(t, p.Triggers, 2)
-	_, taken = merge("x", nil)
-	assert.Empty(t, taken)
+	assert.Len(t, merged.Triggers, 2)
 }
 
 func TestDesired(t *testing.T) {

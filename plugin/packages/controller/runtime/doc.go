@@ -20,7 +20,9 @@
 //	rules.go     passes events to the rules of package lifecycle, and performs their actions
 //	events.go    the tasks of each action, and the decisions of the scheduler
 //	task.go      code that all tasks share
-//	hooks.go     runs hooks for events and schedules
+//	hooks.go     runs one hook, and stores the result in its state (package hookstate)
+//	hook_*.go    queues events and synchronizations, and publishes the states
+//	loops.go     records the writes of hooks and applies, and pauses loops (package loop)
 //	disk.go      stores bundles, cleans up after killed processes
 //	scratch.go   temporary directory of this process, cleans up those of killed ones
 //	preflight.go finds releases of earlier processes
@@ -34,7 +36,8 @@
 // # Invariants
 //
 //   - All tasks of an application run in its own queue, so a failing application doesn't
-//     block others. Hooks for events have sub-queues. A hook runs in only one of them at a time.
+//     block others. Hooks for events have sub-queues. A binding runs in only one of them at a time.
+//   - The conditions about hooks are computed from their states. Only publishHooks writes them.
 //   - A task reads the settings, the maintenance mode and the platform values when it
 //     starts. So one run covers several changes.
 //   - A removal starts once. Remove reports it as done only when nothing is left. If this

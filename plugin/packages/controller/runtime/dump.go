@@ -3,10 +3,8 @@ package runtime
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -86,27 +84,20 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 	for _, h := range v.loaded.Hooks().Hooks {
 		i.Hooks = append(i.Hooks, h.ID)
 	}
-	i.LastRuns = r.lastRuns(name)
 	i.Origins, i.Warnings = v.loaded.Origins()
-	i.Warnings = append(i.Warnings, hookWarnings(v, i)...)
+	i.Warnings = append(i.Warnings, listWatchWarnings(v)...)
+	r.addHookStates(&i, name)
 	return i, true
 }
 
-// hookWarnings lists the problems of hooks that no condition shows.
-func hookWarnings(v view, i report.Instance) []string {
+// listWatchWarnings lists the reasons why hooks get no events.
+func listWatchWarnings(v view) []string {
 	var all []string
 	if v.stopped != "" {
 		all = append(all, v.stopped)
 	}
 	if v.monitor != nil {
 		all = append(all, v.monitor.Warnings()...)
-	}
-	for _, id := range i.Hooks {
-		run := i.LastRuns[id]
-		if run.Failing > 1 {
-			all = append(all, strings.TrimSuffix(fmt.Sprintf("the last %d scheduled runs of %s have failed: %s",
-				run.Failing, id, run.Error), ": "))
-		}
 	}
 	return all
 }
@@ -116,14 +107,16 @@ func (r *Runtime) Runs(name string, number int) []json.RawMessage {
 	return r.recorded.Runs(name, number, r.Clock.Now())
 }
 
-func (r *Runtime) lastRuns(name string) map[string]report.LastRun {
+func (r *Runtime) addHookStates(i *report.Instance, name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	a, ok := r.apps[name]
-	if ok && len(a.runs) > 0 {
-		return maps.Clone(a.runs)
+	if !ok {
+		return
 	}
-	return nil
+	i.LastRuns = a.hooks.LastRuns()
+	i.HookStates = a.hooks.Report()
+	i.Warnings = append(i.Warnings, a.hooks.Warnings()...)
 }
 
 func describeStatus(known status.Internal) report.InstanceStatus {

@@ -48,9 +48,9 @@ func (r *Runtime) reportDecision(a *app, d schedule.Decision) {
 	r.Store.Set(a.name, c)
 }
 
-// runConditions lists the conditions that a run reports.
+// runConditions lists the conditions that the tasks of a run report. Those about hooks are computed.
 func runConditions() []status.Type {
-	return []status.Type{status.Configured, status.HooksProcessed, status.ManifestsApplied, status.IsReady}
+	return []status.Type{status.Configured, status.ManifestsApplied}
 }
 
 // forgetOldResults keeps the results for an earlier spec out of the status of the new one. Clients would
@@ -63,6 +63,9 @@ func (r *Runtime) forgetOldResults(a *app, why lifecycle.Trigger) {
 	r.Store.Forget(a.name, slices.DeleteFunc(runConditions(), func(t status.Type) bool { return !known.Failed(t) })...)
 	if why == lifecycle.SettingsChanged && a.machine.State() == lifecycle.Preparing {
 		r.Store.Set(a.name, status.TrueBecause(status.Configured, status.ReasonSettingsChanged, ""))
+		a.hooks.ChangeSettings()
+		r.resumeHeldWork(a, a.brake.Reset())
+		r.publishHooks(a)
 	}
 }
 
@@ -76,7 +79,8 @@ func (r *Runtime) startUpdate(a *app, reason string) {
 	r.Log.Info("update", "application", a.name, "version", a.desired.Version, "because", []string{reason})
 	r.dispatch(r.scheduler.Remove(a.name))
 	r.Store.SetVersion(a.name, a.desired.Version)
-	r.Store.Forget(a.name, status.Configured, status.HooksProcessed, status.IsReady, status.ReadyOnFilesystem, status.Loaded)
+	r.retireHooks(a)
+	r.Store.Forget(a.name, status.Configured, status.ReadyOnFilesystem, status.Loaded)
 	if !r.hasApplyError(a) {
 		r.Store.Forget(a.name, status.ManifestsApplied)
 	}
@@ -111,6 +115,9 @@ func (r *Runtime) reconcile(a *app, reason string) {
 	}
 	r.Log.Info("reconciliation", "application", a.name, "because", reason)
 	r.scheduler.Again(a.name, reason)
+	a.hooks.BeginReconciliation()
+	a.brake.BeginReconciliation(reason == string(lifecycle.HookValuesChanged))
+	r.publishHooks(a)
 	if a.stale {
 		r.add(ctx, a, r.load(a, false))
 	}
@@ -118,8 +125,17 @@ func (r *Runtime) reconcile(a *app, reason string) {
 	r.add(ctx, a, r.enable(a))
 	t := r.run(a)
 	t.begin = func() { r.report(ctx, a, lifecycle.ApplyStarted) }
-	t.done = func() { r.report(ctx, a, lifecycle.RunSucceeded) }
+	t.done = func() { r.ifCurrent(ctx, func() { r.finishReconciliation(a) }) }
 	r.add(ctx, a, t)
+}
+
+// finishReconciliation handles the success of the task Run. The caller holds Runtime.mu.
+func (r *Runtime) finishReconciliation(a *app) {
+	r.retryWithNewSettings(a)
+	a.hooks.EndReconciliation()
+	r.publishHooks(a)
+	r.askReady(a)
+	r.handle(a, lifecycle.RunSucceeded, "")
 }
 
 // suspend uninstalls an application whose requirements are no longer met.
@@ -128,6 +144,7 @@ func (r *Runtime) suspend(a *app) {
 	if !ok {
 		return
 	}
+	r.retireHooks(a)
 	r.Store.Forget(a.name, runConditions()...)
 	t := r.disable(a, false)
 	t.done = func() { r.set(func() { a.stale = true }) }
@@ -139,6 +156,7 @@ func (r *Runtime) suspend(a *app) {
 func (r *Runtime) remove(a *app) {
 	ctx, _ := a.operations.Remove(r.ctx)
 	r.Log.Info("removal", "application", a.name)
+	r.retireHooks(a)
 	r.Store.Forget(a.name, append(runConditions(), status.Pending, status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded)...)
 	r.dispatch(r.scheduler.Remove(a.name))
 	if !a.isSubmitted && a.desired.Package != "" {

@@ -4,45 +4,52 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/hookstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/loop"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// clusterForHooks gives the hooks of an application access to the cluster.
-type clusterForHooks struct {
+// hookRun is a run of a hook with its cause.
+type hookRun struct {
+	hook.Pending
+	loaded *instance.Instance
+	// isEvent is false for the stages and the synchronizations of a reconciliation.
+	isEvent bool
+	// chain is set if a reconciliation has started the run. Otherwise the triggers show the chain.
+	chain *loop.Chain
+}
+
+// clusterForHook gives one run access to the cluster.
+type clusterForHook struct {
 	hook.Source
-	hook.Sink
+	runtime *Runtime
+	app     *app
+	run     hookRun
 }
 
-// removalSink applies the changes of hooks during a removal. If the namespace is being deleted, the
-// API server refuses new objects, and the deletion waits for the application. So removalSink
-// ignores such errors: the new objects would be deleted anyway.
-type removalSink struct {
-	hook.Sink
-	log *slog.Logger
-}
-
-// Do applies one operation.
-func (l removalSink) Do(ctx context.Context, o output.Operation) error {
-	err := l.Sink.Do(ctx, o)
-	if o.Creates() && apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
-		l.log.Warn("object not created because its namespace is being deleted", "object", o.Ref().String())
+// Do applies one operation. If the namespace is being deleted, the API server refuses new objects, and
+// the deletion waits for the application. So Do ignores that error during a removal.
+func (c clusterForHook) Do(ctx context.Context, o output.Operation) error {
+	r := c.runtime
+	ctx, end := r.recordWrites(ctx, c.app, r.traceRun(c.app, c.run))
+	defer end()
+	err := r.Hooks.Do(ctx, o)
+	isRefused := o.Creates() && apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
+	if isRefused && c.app.operations.IsRemoving() {
+		r.Log.Warn("object not created because its namespace is being deleted",
+			"application", c.app.name, "hook", c.run.Hook.ID, "object", o.Ref().String())
 		return nil
 	}
 	return err
@@ -55,27 +62,60 @@ func (r *Runtime) runStage(ctx context.Context, a *app, stage binding.Type) erro
 		if v.monitor == nil {
 			return fmt.Errorf("hook %s (%s): the watches have not started yet", call.Hook.ID, stage)
 		}
-		if _, err := r.runHook(ctx, a, v.loaded, v.monitor, call); err != nil {
+		if _, err := r.runHook(ctx, a, hookRun{Pending: call, loaded: v.loaded, chain: &v.chain}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// runHook runs one hook and logs its output.
-func (r *Runtime) runHook(
-	ctx context.Context, a *app, loaded *instance.Instance, monitor Monitor, call hook.Pending,
-) (changed bool, err error) {
-	defer r.Drift.Pause(a.name)()
-	log := r.Log.With("application", a.name, "hook", call.Hook.ID)
-	sees := clusterForHooks{monitor, r.Hooks}
-	if a.operations.IsRemoving() {
-		sees.Sink = removalSink{r.Hooks, log}
+// runHook runs one hook, and stores the result in the states of its bindings.
+func (r *Runtime) runHook(ctx context.Context, a *app, run hookRun) (instance.Ran, error) {
+	reservation, err := r.reserve(ctx, run)
+	if err != nil {
+		return instance.Ran{}, err
 	}
-	began := r.Clock.Now()
-	ran, err := r.runObserved(ctx, a, loaded, call, sees)
-	monitor.Ran(call.Hook.ID)
-	r.noteRun(a, call, began, ran.Result.Took, errors.Join(err, ran.AllowedErr))
+	defer reservation.Release()
+	v := r.view(a)
+	if v.monitor == nil || v.loaded != run.loaded {
+		return instance.Ran{}, nil // the hooks have been stopped
+	}
+	defer r.Drift.Pause(a.name)()
+	var state hookstate.Run
+	r.set(func() { state = a.hooks.BeginRun(run.Pending, run.isEvent) })
+	access := clusterForHook{Source: v.monitor, runtime: r, app: a, run: run}
+	ran, err := r.runObserved(ctx, a, run, reservation, access)
+	v.monitor.Ran(run.Hook.ID)
+	r.logRun(ctx, a, run, ran)
+	if err != nil && ctx.Err() != nil {
+		r.set(state.Cancel)
+		return ran, context.Cause(ctx)
+	}
+	result := hookstate.Result{
+		Number:  ran.Record.Number,
+		Began:   ran.Record.Began,
+		Took:    ran.Result.Took,
+		Objects: ran.Result.CountObjects(),
+		Panic:   r.scrub(a, ran.Record.Result.Panic),
+	}
+	if runErr := errors.Join(err, ran.AllowedErr); runErr != nil {
+		result.Error = r.scrubError(a, runErr)
+	}
+	r.updateHooks(a, func() { state.End(result) })
+	return ran, r.withoutSecrets(a, err)
+}
+
+// reserve waits for a run of the same binding in another queue, and shows that wait in dumps.
+func (r *Runtime) reserve(ctx context.Context, run hookRun) (*instance.Reservation, error) {
+	id := run.Hook.ID
+	waiting := report.Activity{What: "the wait for another run of hook " + id, Hook: id, Since: r.Clock.Now()}
+	defer queue.SetActivity(ctx, waiting)()
+	return run.loaded.Reserve(ctx, run.Pending)
+}
+
+// logRun writes the output of a run to the controller's log.
+func (r *Runtime) logRun(ctx context.Context, a *app, run hookRun, ran instance.Ran) {
+	log := r.Log.With("application", a.name, "hook", run.Hook.ID)
 	for _, out := range []struct{ stream, text string }{{"stdout", ran.Result.Stdout}, {"stderr", ran.Result.Stderr}} {
 		for line := range strings.Lines(out.text) {
 			line = strings.TrimRight(line, "\r\n")
@@ -85,212 +125,26 @@ func (r *Runtime) runHook(
 		}
 	}
 	for _, note := range ran.Result.Notes {
-		log.Info("hook operations", "note", loaded.Scrub(note))
+		log.Info("hook operations", "note", run.loaded.Scrub(note))
 	}
-	if len(ran.Result.Metrics) > 0 && r.isFirstMetrics(a, call.Hook.ID) {
+	if len(ran.Result.Metrics) > 0 && r.isFirstMetrics(a, run.Hook.ID) {
 		log.Warn("metrics of application hooks are validated but not exported, as on Deckhouse", "metrics", len(ran.Result.Metrics))
 	}
 	if ran.AllowedErr != nil {
-		log.Warn("hook failed, but its configuration allows failures", "error", loaded.Scrub(ran.AllowedErr.Error()))
+		log.Warn("hook failed, but its configuration allows failures", "error", run.loaded.Scrub(ran.AllowedErr.Error()))
 	}
-	return ran.Changed, err
-}
-
-// noteRun records the result of a hook's last run.
-func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.Duration, runErr error) {
-	text := ""
-	if runErr != nil {
-		text = r.scrub(a, runErr.Error())
-	}
-	r.set(func() {
-		if a.runs == nil {
-			a.runs = map[string]report.LastRun{}
-		}
-		run := a.runs[call.Hook.ID]
-		run.Began = began.UTC().Format(time.RFC3339)
-		run.Took = took.Round(time.Millisecond).String()
-		run.Why = hook.Doing(call.Triggers)
-		run.Error = text
-		run.Runs++
-		if runErr != nil {
-			run.Failures++
-		}
-		if slices.ContainsFunc(call.Triggers, func(t hook.Trigger) bool { return t.Binding == binding.OnSchedule }) {
-			run.Failing++
-			if runErr == nil {
-				run.Failing = 0
-			}
-		}
-		a.runs[call.Hook.ID] = run
-	})
 }
 
 // isFirstMetrics reports whether this is the first time that a hook has written metrics.
-func (r *Runtime) isFirstMetrics(a *app, hook string) bool {
+func (r *Runtime) isFirstMetrics(a *app, id string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if a.unserved[hook] {
+	if a.unserved[id] {
 		return false
 	}
 	if a.unserved == nil {
 		a.unserved = map[string]bool{}
 	}
-	a.unserved[hook] = true
+	a.unserved[id] = true
 	return true
-}
-
-// synchronize passes the existing objects to the hooks, in their own queues. It waits for
-// the hooks that the package has to wait for.
-func (r *Runtime) synchronize(ctx context.Context, a *app, loaded *instance.Instance) error {
-	ended := make(chan error)
-	waiting := 0
-	quit := make(chan struct{})
-	defer close(quit)
-	for _, s := range loaded.Synchronizations() {
-		name := a.name + "/" + s.Queue
-		done := func(error) {}
-		if s.Wait {
-			name += "/sync"
-			waiting++
-			done = func(err error) {
-				select {
-				case ended <- err:
-				case <-quit:
-				}
-			}
-		}
-		if !r.queues.Add(name, r.newSynchronizationTask(ctx, a, loaded, s, done)) {
-			return &lifecycle.CanceledError{Cause: lifecycle.Stopped}
-		}
-	}
-	for range waiting {
-		select {
-		case err := <-ended:
-			if err != nil {
-				return err
-			}
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
-	return nil
-}
-
-// newSynchronizationTask returns the task for one synchronization run.
-func (r *Runtime) newSynchronizationTask(
-	run context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error),
-) queue.Task {
-	return queue.Task{
-		Name:    s.Hook.ID + ":Sync",
-		Context: run,
-		Done:    done,
-		Do: func(ctx context.Context, _ any) error {
-			changed, err := r.hookTask(ctx, a, loaded, s.Pending, status.ReasonSyncHookFailed)
-			if changed && !s.Wait { // the run that started it may have ended
-				r.reportNewValues(a, s.Hook.ID)
-			}
-			if err != nil && s.Wait { // Enable keeps waiting, so its own task doesn't fail
-				r.report(run, a, lifecycle.TaskFailed)
-			}
-			return err
-		},
-	}
-}
-
-// triggerFunc returns the function that queues hooks triggered by events and schedules.
-func (r *Runtime) triggerFunc(a *app, loaded *instance.Instance) func(hook.Pending) {
-	return func(call hook.Pending) {
-		if call.Hook.TellsReadiness() {
-			r.addReadiness(a, loaded, call)
-			return
-		}
-		r.queues.Add(a.name+"/"+instance.Queue(call), queue.Task{
-			Name:    call.Hook.ID + ":Run",
-			Payload: call,
-			Merge:   merge,
-			Delay: func(payload any) time.Duration {
-				p, ok := payload.(hook.Pending)
-				if !ok {
-					return 0
-				}
-				return loaded.Pace().Delay(p.Hook, p.Triggers)
-			},
-			Do: func(ctx context.Context, payload any) error {
-				p, ok := payload.(hook.Pending)
-				if !ok {
-					return errors.New("the task is not a hook run")
-				}
-				changed, err := r.hookTask(ctx, a, loaded, p, status.ReasonEventHookFailed)
-				if changed {
-					r.reportNewValues(a, p.Hook.ID)
-				}
-				return err
-			},
-		})
-	}
-}
-
-// merge combines the waiting runs of a hook into one: see hook.Merge.
-func merge(payload any, waiting []any) (any, []int) {
-	head, ok := payload.(hook.Pending)
-	if !ok {
-		return payload, nil
-	}
-	all := []hook.Pending{head}
-	var taken []int
-	for i, w := range waiting {
-		p, ok := w.(hook.Pending)
-		if !ok {
-			break
-		}
-		all = append(all, p)
-		if p.Hook == head.Hook {
-			taken = append(taken, i)
-		}
-	}
-	next, _ := hook.Merge(all)
-	return next, taken
-}
-
-// hookTask runs a hook outside the application's main queue.
-func (r *Runtime) hookTask(
-	ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, reason string,
-) (changed bool, err error) {
-	unlock, err := r.lockHook(ctx, loaded, call.Hook)
-	if err != nil {
-		return false, err
-	}
-	defer unlock()
-	monitor := r.view(a).monitor
-	if monitor == nil {
-		return false, nil // the hooks have been stopped
-	}
-	changed, err = r.runHook(ctx, a, loaded, monitor, call)
-	switch {
-	case err == nil:
-		r.clearHookFailure(a, reason)
-		return changed, nil
-	case ctx.Err() != nil:
-		return false, context.Cause(ctx)
-	}
-	err = r.withoutSecrets(a, err)
-	r.Store.Set(a.name, status.False(status.HooksProcessed, reason, err.Error()))
-	return false, err
-}
-
-// lockHook waits for a run of the same hook in another sub-queue, and shows that wait in dumps. Runs before
-// and after an apply don't need the lock, because new values repeat them.
-func (r *Runtime) lockHook(ctx context.Context, loaded *instance.Instance, h *hook.Hook) (unlock func(), err error) {
-	waiting := report.Activity{What: "the wait for another run of hook " + h.ID, Hook: h.ID, Since: r.Clock.Now()}
-	defer queue.SetActivity(ctx, waiting)()
-	return loaded.LockHook(ctx, h)
-}
-
-// clearHookFailure clears the condition that a failed event hook has set.
-func (r *Runtime) clearHookFailure(a *app, reason string) {
-	known, _ := r.Store.Get(a.name)
-	c := known.Get(status.HooksProcessed)
-	if reason == status.ReasonEventHookFailed && c.Reason == reason {
-		r.Store.Set(a.name, status.True(status.HooksProcessed))
-	}
 }

@@ -38,8 +38,8 @@ type LiveHooks struct {
 }
 
 // Monitor implements Hooks.
-func (h LiveHooks) Monitor(set *hook.Set, events func(hook.Pending), failed func(error)) Monitor {
-	return &live.Monitor{Set: set, Watches: h.Watches, Kinds: h.Sink.Kinds, Events: events, Failed: failed}
+func (h LiveHooks) Monitor(set *hook.Set, events func(hook.Pending), filters live.FilterFunc) Monitor {
+	return &live.Monitor{Set: set, Watches: h.Watches, Kinds: h.Sink.Kinds, Events: events, FilterChanged: filters}
 }
 
 // LiveCluster implements Cluster with a client.

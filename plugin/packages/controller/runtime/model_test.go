@@ -48,6 +48,8 @@ type model struct {
 	shop      Desired
 	hasModule bool
 	peers     int
+	// edits counts the changes of the objects that the hook "check" watches.
+	edits int
 	// claim is the UID of the claim, or "" after a step that may uninstall the release.
 	claim types.UID
 	// interruptions counts the steps that may cancel an apply.
@@ -101,7 +103,7 @@ func (m *model) restart() {
 
 // step makes one random change, and returns its name.
 func (m *model) step() string {
-	switch m.random.IntN(10) {
+	switch m.random.IntN(14) {
 	case 0, 1:
 		m.changeSpec(func() { m.shop.Settings = map[string]any{"replicas": m.random.Int64N(4)} })
 		return "settings"
@@ -122,6 +124,8 @@ func (m *model) step() string {
 		_ = m.client.Delete(m.t.Context(), m.mapping("v1", "ConfigMap"), m.ns, "d8a-shop-config", cluster.DeleteOptions{}) // it may be missing
 		m.checkDrift()
 		return "deletion"
+	case 7, 8, 9, 10:
+		return m.changeCheckedObject()
 	}
 	m.peers++
 	m.create(fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: peers}, data: {count: "%d"}}`, m.peers))
@@ -190,6 +194,7 @@ func TestRandomChangesSettle(t *testing.T) {
 		t.Log(steps)
 		wasUninstalled := m.claim == ""
 		m.settle()
+		m.checkReadiness()
 		m.stop() // no apply runs during the check
 		m.checkMigrations(wasUninstalled)
 		before := m.revision(m.shop)
@@ -214,6 +219,7 @@ func newModel(t *testing.T, seed uint64) *model {
 			`n=$(grep -o '"filterResult":"[0-9]*"' $BINDING_CONTEXT_PATH | tr -dc '0-9\n' | sort -n | tail -n 1)
 echo '{"op":"add","path":"/internal/peers","value":'${n:-0}'}' > $VALUES_JSON_PATCH_PATH`),
 	}
+	files["hooks/check.sh"] = m.shell("check", checkConfig, m.checkScript())
 	for minor := range 3 {
 		m.pack(fmt.Sprintf("v1.%d.0", minor), files)
 	}

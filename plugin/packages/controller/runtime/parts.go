@@ -60,8 +60,8 @@ type Health interface {
 type Hooks interface {
 	hook.Sink
 	// Monitor creates the watches for a set of hooks. It passes triggered runs to events,
-	// and errors that prevent a snapshot to failed.
-	Monitor(set *hook.Set, events func(hook.Pending), failed func(error)) Monitor
+	// and the errors of filters to filters.
+	Monitor(set *hook.Set, events func(hook.Pending), filters live.FilterFunc) Monitor
 }
 
 // Monitor watches the objects and schedules of hooks. *live.Monitor implements it.

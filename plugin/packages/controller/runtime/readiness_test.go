@@ -14,7 +14,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 )
 
 // program is a compiled program without hooks. It reports ready once a file exists.
@@ -89,26 +88,4 @@ func TestReadinessProgramSetsCondition(t *testing.T) {
 	assert.Equal(t, metav1.ConditionUnknown, w.condition(shop, status.IsReady).Status)
 	assert.Empty(t, w.condition(shop, status.IsReady).Reason)
 	w.waitRemoved(shop)
-}
-
-func TestVerdict(t *testing.T) {
-	two := []*hook.Hook{{ID: "a"}, {ID: "b"}}
-	for name, c := range map[string]struct {
-		answers map[string]string
-		want    status.Condition
-		ok      bool
-	}{
-		"no answers":             {nil, status.Condition{}, false},
-		"one yes, one missing":   {map[string]string{"a": ""}, status.Condition{}, false},
-		"one no":                 {map[string]string{"b": "not up"}, status.False(status.IsReady, status.ReasonReadinessProbeFailed, "not up"), true},
-		"all reasons are listed": {map[string]string{"b": "not up", "a": "not in"}, status.False(status.IsReady, status.ReasonReadinessProbeFailed, "not in\nnot up"), true},
-		"only yes":               {map[string]string{"a": "", "b": ""}, status.True(status.IsReady), true},
-		"one yes, one no":        {map[string]string{"a": "", "b": "no"}, status.False(status.IsReady, status.ReasonReadinessProbeFailed, "no"), true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			got, ok := deriveReadiness(two, c.answers)
-			assert.Equal(t, c.ok, ok)
-			assert.Equal(t, c.want, got)
-		})
-	}
 }

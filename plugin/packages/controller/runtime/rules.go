@@ -2,26 +2,17 @@ package runtime
 
 import (
 	"context"
-	"fmt"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
 // handle looks up an event in the rules of package lifecycle, and performs the actions. Nothing
 // else starts or cancels an operation. The caller holds Runtime.mu.
 func (r *Runtime) handle(a *app, event lifecycle.Event, reason string) {
-	wasRestless := a.machine.IsRestless()
 	steps, restartsTimer := a.machine.Handle(lifecycle.Occurrence{Event: event, Reason: reason})
 	if restartsTimer {
 		r.restartTimer(a)
-	}
-	switch {
-	case a.machine.IsRestless():
-		r.Store.Set(a.name, status.False(status.ValuesSettled, status.ReasonValuesNotSettled,
-			fmt.Sprintf("hook %s changes them again and again, so runs are delayed", a.changedBy)))
-	case wasRestless:
-		r.Store.Forget(a.name, status.ValuesSettled)
 	}
 	for _, s := range steps {
 		r.performStep(a, s)
@@ -61,14 +52,6 @@ func (r *Runtime) report(operation context.Context, a *app, event lifecycle.Even
 	r.ifCurrent(operation, func() { r.handle(a, event, "") })
 }
 
-// reportNewValues handles a change of the values by a hook.
-func (r *Runtime) reportNewValues(a *app, hook string) {
-	r.set(func() {
-		a.changedBy = hook
-		r.handle(a, lifecycle.NewValues, string(lifecycle.HookValuesChanged))
-	})
-}
-
 // restartTimer replaces the timer of an application by that of its current state.
 func (r *Runtime) restartTimer(a *app) {
 	a.stopTimer()
@@ -78,12 +61,17 @@ func (r *Runtime) restartTimer(a *app) {
 	}
 	ctx, stop := context.WithCancel(r.ctx)
 	a.stopTimer = stop
-	timer := r.Clock.NewTimer(timeout)
+	r.callAfter(ctx, timeout, func() { r.handle(a, lifecycle.TimerExpired, "") })
+}
+
+// callAfter calls do under the lock after a delay, unless ctx ends first.
+func (r *Runtime) callAfter(ctx context.Context, delay time.Duration, do func()) {
+	timer := r.Clock.NewTimer(delay)
 	go func() {
 		defer timer.Stop()
 		select {
 		case <-timer.C():
-			r.ifCurrent(ctx, func() { r.handle(a, lifecycle.TimerExpired, string(lifecycle.HookValuesChanged)) })
+			r.ifCurrent(ctx, do)
 		case <-ctx.Done():
 		}
 	}()

@@ -102,9 +102,8 @@ func TestHookValuesWaitForTheRunningApply(t *testing.T) {
 	w.waitFor("the apply has started", func() bool { return w.revision(shop) != nil })
 	w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: other, labels: {peer: "yes"}}}`)
 	w.waitFor("the hook has changed the values", func() bool {
-		w.Runtime.mu.Lock()
-		defer w.Runtime.mu.Unlock()
-		return w.apps[shop.InstanceName()].changedBy != ""
+		events, exists := w.Queues(shop.InstanceName()).Queues[shop.InstanceName()+"/main"]
+		return exists && events.Length == 0
 	})
 	w.SetPlatform(Platform{Values: map[string]any{"deckhouseEdition": "EE"}})
 	w.modules()
@@ -114,19 +113,6 @@ func TestHookValuesWaitForTheRunningApply(t *testing.T) {
 	w.waitState(shop, lifecycle.Settled)
 	assert.Equal(t, 2, w.revision(shop).Number)
 	assert.Equal(t, "superseded", w.get("v1", "Secret", "sh.helm.release.v1."+shop.InstanceName()+".v1").GetLabels()["status"], "the first apply has succeeded")
-}
-
-func TestStatusReportsValuesThatNeverSettle(t *testing.T) {
-	w := newSignedWorld(t)
-	w.pack("v1.0.0", map[string]string{"hooks/peers.sh": w.shell("peers",
-		`kubernetes: [{name: config, apiVersion: v1, kind: ConfigMap, nameSelector: {matchNames: [d8a-shop-config]}, executeHookOnSynchronization: false}]`,
-		`echo '{"op":"add","path":"/internal/peers","value":'$(wc -l < `+w.journal+`)'}' > $VALUES_JSON_PATCH_PATH`)})
-	shop := w.desired("shop", "v1.0.0")
-	w.start(shop)
-	assert.Contains(t, w.waitFalse(shop, status.ValuesSettled, status.ReasonValuesNotSettled), "hook hooks/peers.sh changes them")
-	w.waitState(shop, lifecycle.Paused)
-	assert.LessOrEqual(t, w.revision(shop).Number, 6*2, "each of six runs applies again if the values change during afterHelm")
-	assert.True(t, w.revision(shop).Deployed())
 }
 
 func TestTemplatesSeeTheModeOfTheRelease(t *testing.T) {

@@ -27,7 +27,7 @@ type task struct {
 	// is "", failures aren't reported.
 	of     status.Type
 	reason string
-	// clears means that success clears the conditions that a failure has set.
+	// clears means that success removes the condition ManifestsApplied.
 	clears bool
 }
 
@@ -64,7 +64,7 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 				r.Log.Info("task dropped", "application", a.name, "task", t.name, "because", err.Error())
 				return
 			case t.clears:
-				r.Store.Forget(a.name, status.HooksProcessed, status.ManifestsApplied)
+				r.Store.Forget(a.name, status.ManifestsApplied)
 			}
 			if t.done != nil {
 				t.done()
@@ -104,6 +104,10 @@ func (r *Runtime) reportFailure(a *app, t task, err error, next time.Time) {
 	} else if reason == status.ReasonSettingsInvalid {
 		c.Brief = instance.DescribeInvalidSettings(err)
 	}
+	if of == status.HooksProcessed {
+		r.updateHooks(a, func() { a.hooks.SetTaskFailure(&c) })
+		return
+	}
 	r.Store.Set(a.name, c)
 }
 
@@ -135,6 +139,9 @@ func withReason(of status.Type, reason string, err error) error {
 	}
 	return &reasonError{of: of, reason: reason, err: err}
 }
+
+// withoutCondition marks the error of a hook. The state of that hook reports it, and not the task.
+func withoutCondition(err error) error { return withReason("", "", err) }
 
 // withoutSecrets removes secrets of the package and credentials of the repository from an error.
 func (r *Runtime) withoutSecrets(a *app, err error) error {

@@ -32,6 +32,7 @@ func (r *Runtime) configure(a *app) task {
 			valid.Reason = status.ReasonSettingsChanged
 		}
 		r.Store.Set(a.name, valid)
+		r.set(func() { r.retryWithNewSettings(a) })
 		return nil
 	}}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/loop"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 )
@@ -93,5 +94,10 @@ func (r *Runtime) stopHooks(ctx context.Context, a *app) error {
 	if monitor != nil {
 		monitor.Stop()
 	}
-	return r.queues.DropBelow(ctx, a.name, &lifecycle.CanceledError{Cause: lifecycle.HooksStopped})
+	err := r.queues.DropBelow(ctx, a.name, &lifecycle.CanceledError{Cause: lifecycle.HooksStopped})
+	r.updateHooks(a, func() {
+		a.hooks.Reset()
+		a.brake = loop.Brake{}
+	})
+	return err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 )
 
@@ -24,12 +25,13 @@ func (r *Runtime) enable(a *app) task {
 		if err != nil {
 			return err
 		}
-		if err := r.synchronize(ctx, a, v.loaded); err != nil {
-			return withReason(status.HooksProcessed, status.ReasonSyncHookFailed, err)
+		r.updateHooks(a, func() { a.hooks.SetTaskFailure(nil) })
+		if err := r.synchronize(ctx, a, v); err != nil {
+			return withoutCondition(err)
 		}
 		if v.loaded.NeedsStartup() {
 			if err := r.runStage(ctx, a, binding.OnStartup); err != nil {
-				return withReason(status.HooksProcessed, status.ReasonStartupHookFailed, err)
+				return withoutCondition(err)
 			}
 			v.loaded.MarkStarted()
 		}
@@ -46,8 +48,8 @@ func (r *Runtime) enable(a *app) task {
 func (r *Runtime) watch(ctx context.Context, a *app, v view) (Monitor, error) {
 	monitor := v.monitor
 	if monitor == nil {
-		monitor = r.Hooks.Monitor(v.loaded.Hooks(), r.triggerFunc(a, v.loaded), func(err error) {
-			r.Log.Error("a hook has no snapshot", "application", a.name, "error", r.scrub(a, err.Error()))
+		monitor = r.Hooks.Monitor(v.loaded.Hooks(), r.triggerFunc(a, v.loaded), func(h *hook.Hook, name string, err error) {
+			r.reportFilter(a, h, name, err)
 		})
 		r.set(func() { a.monitor = monitor })
 	}

@@ -6,7 +6,9 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/hookstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
@@ -98,11 +100,13 @@ func (r *Runtime) schedule(a *app) {
 // uses it.
 func (r *Runtime) replacePackage(a *app, loaded *instance.Instance) error {
 	before := r.takeLoaded(a)
-	r.set(func() {
+	r.updateHooks(a, func() {
 		a.loaded = loaded
 		a.stale = false
-		a.answers = nil
-		a.runs = nil
+		a.hooks = hookstate.New(loaded.Hooks())
+		if a.machine.State() == lifecycle.Removing {
+			a.hooks.Stop()
+		}
 	})
 	if before == nil {
 		return nil // preflight has already deleted unused bundles

@@ -32,7 +32,7 @@ func (r *Runtime) restoreObjects(ctx context.Context, a *app) error {
 		return nil
 	}
 	restored, err := r.Releases.Restore(ctx, a.namespace, a.instance)
-	if err == nil || restored.Expected != nil {
+	if err == nil || len(restored.Expected) > 0 {
 		r.Drift.Expect(a.name, restored.Expected)
 	}
 	for _, ref := range restored.Created {

@@ -21,7 +21,6 @@ import (
 // run runs the beforeHelm hooks, applies the objects and runs the afterHelm hooks. If the
 // afterHelm hooks have changed values, it applies once more.
 func (r *Runtime) run(a *app) task {
-	afterHelmFailed := false
 	return task{name: "Run", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, writes: true, do: func(ctx context.Context) error {
 		loaded := r.view(a).loaded
 		if loaded == nil {
@@ -29,32 +28,21 @@ func (r *Runtime) run(a *app) task {
 		}
 		defer r.Drift.Pause(a.name)()
 		r.Health.Watch(a.namespace, a.instance)
-		r.reportReadinessUnknown(a, loaded)
 		if err := r.runStage(ctx, a, binding.BeforeHelm); err != nil {
-			return withReason(status.HooksProcessed, status.ReasonHookFailed, err)
+			return withoutCondition(err)
 		}
-		if !afterHelmFailed { // that error stays until the hook succeeds
-			r.Store.Set(a.name, status.True(status.HooksProcessed))
-		}
+		r.updateHooks(a, func() { a.hooks.BeginApply() })
 		if err := r.apply(ctx, a, loaded); err != nil {
 			return err
 		}
 		before := loaded.Values()
 		if err := r.runStage(ctx, a, binding.AfterHelm); err != nil {
-			afterHelmFailed = true
-			return withReason(status.HooksProcessed, status.ReasonHookFailed, err)
+			return withoutCondition(err)
 		}
-		if afterHelmFailed {
-			afterHelmFailed = false
-			r.Store.Set(a.name, status.True(status.HooksProcessed))
+		if object.Equal(before, loaded.Values()) {
+			return nil
 		}
-		if !object.Equal(before, loaded.Values()) {
-			if err := r.apply(ctx, a, loaded); err != nil {
-				return err
-			}
-		}
-		r.askReady(a, loaded)
-		return nil
+		return r.apply(ctx, a, loaded)
 	}}
 }
 
@@ -99,12 +87,15 @@ func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) 
 // apply upgrades the release if necessary, and records the applied version and settings.
 func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) error {
 	v := r.view(a)
+	ctx, end := r.recordWrites(ctx, a, v.chain)
+	defer end()
 	settings := loaded.Settings()
 	if !loaded.HasTemplates() {
 		// An earlier version may have had templates, so a release may exist.
 		if err := r.Releases.Uninstall(ctx, a.namespace, a.instance, nil); err != nil {
 			return withReason(status.ManifestsApplied, status.ReasonApplyManifestsFailed, err)
 		}
+		r.awaitAfterHelm(a, v.isChanged())
 		r.commit(a, v, settings, &render.Result{})
 		return nil
 	}
@@ -117,11 +108,18 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 		return err
 	}
 	r.Log.Info("release", "application", a.name, "revision", outcome.Revision, "upgraded", outcome.Upgraded, "why", outcome.Why)
+	r.awaitAfterHelm(a, outcome.Upgraded || v.isChanged())
 	r.recordSuccess(a, v, settings, outcome, result)
 	if len(outcome.Ignored) > 0 {
 		r.Store.Set(a.name, status.TrueBecause(status.ManifestsApplied, status.ReasonRecordIgnored, r.scrub(a, strings.Join(outcome.Ignored, "; "))))
 	}
 	return nil
+}
+
+// awaitAfterHelm must precede the report of a successful apply. Otherwise the application would be ready
+// for a moment.
+func (r *Runtime) awaitAfterHelm(a *app, isChanged bool) {
+	r.updateHooks(a, func() { a.hooks.EndApply(isChanged) })
 }
 
 // upgrade calls Releases.Upgrade. It also returns the rendering that the release has now.

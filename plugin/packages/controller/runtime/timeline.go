@@ -26,8 +26,10 @@ func (r *Runtime) addToTimeline(a *app, format string, args ...any) {
 
 // runObserved runs a hook, shows its progress in the timeline and in the queue, and records it.
 func (r *Runtime) runObserved(
-	ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster,
+	ctx context.Context, a *app, run hookRun, reservation *instance.Reservation, c instance.Cluster,
 ) (instance.Ran, error) {
+	loaded := run.loaded
+	call := run.Pending
 	id := call.Hook.ID
 	quiet := call.Hook.TellsReadiness()
 	early := false
@@ -44,7 +46,7 @@ func (r *Runtime) runObserved(
 	if !quiet { // readiness hooks run every few seconds
 		r.addToTimeline(a, "%s starts%s", doing.What, describeEvents(call))
 	}
-	ran, err := loaded.Run(ctx, call, c, func(l hook.Line) {
+	ran, err := reservation.Run(ctx, c, func(l hook.Line) {
 		r.Lines.Note(a.name, l.Time, debug.HookOutput, "hook", id, "stream", l.Stream, "line", l.Text)
 		doing.LastLine = fmt.Sprintf("%.200s", l.Text)
 		early = early || l.Early
@@ -63,12 +65,13 @@ func (r *Runtime) runObserved(
 	if recordErr != nil {
 		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", recordErr.Error())
 	}
+	ran.Record.Number = number
 	if ran.Changed {
 		for _, change := range shortenList(ran.Record.Result.Values, maxListed) {
 			r.addToTimeline(a, "hook %s sets %.300s", id, change)
 		}
 	}
-	failure := ran.Record.Result.Error
+	failure := ran.Record.Result.Failure()
 	if failure != "" && !quiet {
 		r.addToTimeline(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
 	} else if !quiet {

@@ -21,7 +21,7 @@ const (
 	Loaded Type = "Loaded"
 	// Configured means that the settings are valid.
 	Configured Type = "Configured"
-	// HooksProcessed means that the hooks of the run have succeeded.
+	// HooksProcessed means that no hook has a failure, and that no applied change waits for its hooks.
 	HooksProcessed Type = "HooksProcessed"
 	// ManifestsApplied means that the objects were applied and became ready.
 	ManifestsApplied Type = "ManifestsApplied"
@@ -33,7 +33,7 @@ const (
 	// UpdateAllowed is False while the installed version stays although another one is desired.
 	// Otherwise it is missing.
 	UpdateAllowed Type = "UpdateAllowed"
-	// ValuesSettled is False while hooks keep changing the values. Otherwise it is missing.
+	// ValuesSettled is False while a hook runs in a loop. Otherwise it is missing.
 	ValuesSettled Type = "ValuesSettled"
 	// MaintenanceMode is True while the application is in maintenance.
 	MaintenanceMode Type = "MaintenanceMode"
@@ -76,6 +76,10 @@ const (
 	ReasonRenderFailed             = "RenderFailed"
 	ReasonCheckReleaseFailed       = "CheckReleaseFailed"
 	ReasonApplyManifestsFailed     = "ApplyManifestsFailed"
+	// ReasonFilterFailed of HooksProcessed means that a jqFilter fails on an object.
+	ReasonFilterFailed = "FilterFailed"
+	// ReasonHooksPending of HooksProcessed is used while it is Unknown. The message names the hooks.
+	ReasonHooksPending = "HooksPending"
 	// ReasonApplyingManifests of ManifestsApplied means that an apply is in progress. It
 	// isn't a failure.
 	ReasonApplyingManifests = "ApplyingManifests"
@@ -85,7 +89,8 @@ const (
 	// ReasonRecordIgnored of ManifestsApplied is used while it is True. The message says
 	// which part of the release record was ignored.
 	ReasonRecordIgnored = "RecordIgnored"
-	// Reasons of IsReady: a program reports that it isn't ready, or hasn't run yet.
+	// Reasons of IsReady: a program reports that it isn't ready, or hasn't run yet. HooksProcessed has
+	// ReasonNotAsked until the afterHelm hooks have run after a restart.
 	ReasonReadinessProbeFailed = "ReadinessProbeFailed"
 	ReasonNotAsked             = "NotAsked"
 	// Reasons of RequirementsMet.

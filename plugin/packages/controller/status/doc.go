@@ -21,9 +21,9 @@
 //     Only the endpoints can be updated separately.
 //   - ManifestsApplied False with the reason ApplyingManifests means that an apply is in
 //     progress. It isn't a failure.
-//   - The summary is Ready only if ManifestsApplied and Scaled are True for the desired
-//     version. After a restart, the conditions keep their values until the runtime has
-//     reported.
+//   - The summary is Ready only if HooksProcessed, ManifestsApplied and Scaled are True for
+//     the desired version. After a restart, the conditions keep their values until the
+//     runtime has reported.
 //   - The error of an apply stays until an apply succeeds, even across a restart.
 //   - The transition time of a condition changes only with its status.
 //   - Every summary except Ready has a message and a tip, even for unknown reasons.

@@ -349,6 +349,6 @@ func TestValuesThatNeverSettleAreReported(t *testing.T) {
 	assert.Contains(t, show(v), "ConfigurationApplied=False(ValuesNotSettled)")
 	assert.Contains(t, show(v), "Ready=True")
 	for _, reported := range []Reported{reportedFirst(), reportedReady()} {
-		assert.Equal(t, "The values don't settle: hook a changes them", Judge(allGood(restless, Applying()), reported).Summary.Message)
+		assert.Equal(t, "The application doesn't settle: hook a changes them", Judge(allGood(restless, Applying()), reported).Summary.Message)
 	}
 }

@@ -172,9 +172,13 @@ func (j *judge) findObstacle() *finding {
 // isSilent reports whether the runtime hasn't reported on the manifests yet, as after a
 // restart of the controller. Then the existing conditions are the best information.
 func (j *judge) isSilent() bool {
-	return j.in.Get(IsReady).Reason == ReasonNotAsked ||
-		j.in.Get(ManifestsApplied).Status == metav1.ConditionUnknown || (j.in.Get(Scaled).Status == metav1.ConditionUnknown &&
-		j.in.Is(ManifestsApplied) && j.in.Get(Scaled).Reason == "")
+	if j.in.Get(HooksProcessed).Reason == ReasonHooksPending {
+		return false
+	}
+	awaitsHooks := j.in.Get(IsReady).Reason == ReasonNotAsked || j.in.Get(HooksProcessed).Reason == ReasonNotAsked
+	scaled := j.in.Get(Scaled)
+	awaitsWorkloads := j.in.Is(ManifestsApplied) && scaled.Status == metav1.ConditionUnknown && scaled.Reason == ""
+	return awaitsHooks || awaitsWorkloads || j.in.Get(ManifestsApplied).Status == metav1.ConditionUnknown
 }
 
 // keepConditions keeps the existing conditions.

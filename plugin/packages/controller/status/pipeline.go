@@ -1,6 +1,8 @@
 package status
 
 import (
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -57,6 +59,9 @@ func newFinding(c Condition) *finding {
 	if c.Reason == ReasonInterpreterNotFound {
 		f.tip = InterpreterTip
 	}
+	if c.Reason == ReasonFilterFailed {
+		f.tip = FilterTip
+	}
 	return f
 }
 
@@ -71,7 +76,8 @@ func findPendingStep(in Internal, pipeline []Type) *finding {
 	}
 	for _, t := range pipeline {
 		if !in.Is(t) {
-			return &finding{reason: ExternalReconciling, message: "waiting for condition " + string(t), internal: t}
+			message := cmp.Or(in.Get(t).Message, "waiting for condition "+string(t))
+			return &finding{reason: ExternalReconciling, message: message, internal: t}
 		}
 	}
 	return nil

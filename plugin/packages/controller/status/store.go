@@ -28,9 +28,17 @@ func NewStore(c clock.PassiveClock, changed func(name string)) *Store {
 }
 
 // Set reports conditions.
-func (s *Store) Set(name string, conditions ...Condition) {
+func (s *Store) Set(name string, conditions ...Condition) { s.Replace(name, nil, conditions) }
+
+// Replace reports conditions, and removes the other conditions of some types in the same step.
+func (s *Store) Replace(name string, types []Type, conditions []Condition) {
+	isObsolete := func(old Condition) bool {
+		isReported := slices.ContainsFunc(conditions, func(c Condition) bool { return c.Type == old.Type })
+		return !isReported && slices.Contains(types, old.Type)
+	}
 	s.update(name, func(i *Internal) bool {
-		changed := false
+		changed := slices.ContainsFunc(i.Conditions, isObsolete)
+		i.Conditions = slices.DeleteFunc(i.Conditions, isObsolete)
 		for _, c := range conditions {
 			c.LastTransitionTime = s.clock.Now()
 			changed = i.set(c) || changed
@@ -41,13 +49,7 @@ func (s *Store) Set(name string, conditions ...Condition) {
 
 // Forget removes conditions, so that they are unknown. A new version of a package starts
 // that way.
-func (s *Store) Forget(name string, types ...Type) {
-	s.update(name, func(i *Internal) bool {
-		before := len(i.Conditions)
-		i.Conditions = slices.DeleteFunc(i.Conditions, func(c Condition) bool { return slices.Contains(types, c.Type) })
-		return len(i.Conditions) != before
-	})
-}
+func (s *Store) Forget(name string, types ...Type) { s.Replace(name, types, nil) }
 
 // SetVersion reports the version that is being loaded.
 func (s *Store) SetVersion(name, version string) {

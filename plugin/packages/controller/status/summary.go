@@ -65,7 +65,8 @@ func toState(phase Phase, f *finding) api.State {
 		if f.reason == ExternalApplyingManifests {
 			return api.StateUpdating // in progress, not a failure
 		}
-		if f.internal == IsReady && !f.failed {
+		isAboutHooks := f.internal == IsReady || f.internal == HooksProcessed
+		if isAboutHooks && !f.failed {
 			return api.StateUpdating
 		}
 	}
@@ -99,7 +100,7 @@ func truncateMessage(phase Phase, state api.State, f *finding) string {
 	case ReasonIncompatibleVersion:
 		return "The package forbids this change"
 	case ReasonValuesNotSettled:
-		return "The values don't settle"
+		return "The application doesn't settle"
 	case ReasonSettingsChanged:
 		return "New settings are being applied"
 	case ExternalRequirementsUnmet:
@@ -144,6 +145,9 @@ const unknownHead = "The application is not ready"
 const InterpreterTip = `The controller's image lacks this interpreter. Build an image that has it, and run "kubectl tazuna packages install" again with --image. ` +
 	"For a local controller, install the interpreter on its machine. See " + manual.ImageForHooks
 
+// FilterTip is the advice for ReasonFilterFailed.
+const FilterTip = "Correct or delete the named object, or change the hook's jqFilter so that it accepts the object."
+
 // suggestNextStep returns what the user can do about the named application.
 func suggestNextStep(phase Phase, f *finding, name string) string {
 	if f.tip != "" {
@@ -169,7 +173,7 @@ func suggestNextStep(phase Phase, f *finding, name string) string {
 	case ReasonWaitingWindow:
 		return "Wait, or set the annotation " + api.AnnotationApplyNow + " to that version."
 	case ReasonValuesNotSettled:
-		return "Fix the hook, so that it sets the same values when nothing else changes. To see its changes, run " + command("follow") + "."
+		return "Fix the hook, so that it writes the same values and objects when nothing else changes. To see its changes, run " + command("follow") + "."
 	case ReasonIncompatibleSettings:
 		return "Change spec.settings so that the new version accepts them. If the installed version refuses that, set spec.packageVersion in the same change."
 	case ReasonIncompatibleVersion:

@@ -2,7 +2,9 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -27,6 +29,10 @@ type bound struct {
 	stopped    bool
 	base       snapshot.Counts // counts of namespaces that are no longer watched
 	seen       snapshot.Counts // counts at the last run of the hook
+
+	// filterMu keeps the reports of several namespaces in order. filterError is the last report.
+	filterMu    sync.Mutex
+	filterError string
 }
 
 // tracked is one watched namespace of a binding.
@@ -76,8 +82,8 @@ func (b *bound) leave(namespace string) {
 		return
 	}
 	t.following.Stop()
-	changes, err := t.Reset(b.monitor.ctx, nil)
-	b.report(err)
+	changes, _ := t.Reset(b.monitor.ctx, nil) // reportFilter reads the error
+	b.reportFilter()
 	b.announce(changes)
 	b.mu.Lock()
 	b.base = sum(b.base, t.Counts())
@@ -114,8 +120,8 @@ func (b *bound) parts() []*tracked {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	all := make([]*tracked, 0, len(b.trackers))
-	for _, t := range b.trackers {
-		all = append(all, t)
+	for _, namespace := range slices.Sorted(maps.Keys(b.trackers)) {
+		all = append(all, b.trackers[namespace])
 	}
 	return all
 }
@@ -185,15 +191,32 @@ func (b *bound) announce(changes []snapshot.Change) {
 	}
 	triggers := make([]hook.Trigger, len(changes))
 	for i, c := range changes {
+		c.Seen = b.monitor.clock().Now()
 		triggers[i] = hook.Changed(b.config.Name, c)
 	}
 	b.monitor.call(hook.Pending{Hook: b.hook, Triggers: triggers})
 }
 
-func (b *bound) report(err error) {
-	if err != nil && b.monitor.Failed != nil {
-		b.monitor.Failed(&hook.Error{Hook: b.hook.ID, Err: err})
+// reportFilter reports a change of the filter's error. The trackers keep the errors of their objects.
+func (b *bound) reportFilter() {
+	b.filterMu.Lock()
+	defer b.filterMu.Unlock()
+	var failures []error
+	for _, t := range b.parts() {
+		failures = append(failures, t.Err())
 	}
+	text := ""
+	err := errors.Join(failures...)
+	if err != nil {
+		err = &hook.Error{Hook: b.hook.ID, Err: err}
+		text = err.Error()
+	}
+	isStopped := b.monitor.ctx.Err() != nil
+	if text == b.filterError || isStopped || b.monitor.FilterChanged == nil {
+		return
+	}
+	b.filterError = text
+	b.monitor.FilterChanged(b.hook, b.config.Name, err)
 }
 
 // wrapError adds the hook and the binding to an error.
@@ -209,8 +232,8 @@ type listener struct {
 }
 
 func (l *listener) Reset(bodies []map[string]any) {
-	changes, err := l.tracker.Reset(l.bound.monitor.ctx, bodies)
-	l.bound.report(err)
+	changes, _ := l.tracker.Reset(l.bound.monitor.ctx, bodies) // reportFilter reads the error
+	l.bound.reportFilter()
 	if l.announced {
 		l.bound.announce(changes)
 	}
@@ -218,8 +241,8 @@ func (l *listener) Reset(bodies []map[string]any) {
 }
 
 func (l *listener) Set(body map[string]any) {
-	change, err := l.tracker.Set(l.bound.monitor.ctx, body)
-	l.bound.report(err)
+	change, _ := l.tracker.Set(l.bound.monitor.ctx, body) // reportFilter reads the error
+	l.bound.reportFilter()
 	if change != nil {
 		l.bound.announce([]snapshot.Change{*change})
 	}
@@ -227,6 +250,7 @@ func (l *listener) Set(body map[string]any) {
 
 func (l *listener) Remove(ref object.Ref) {
 	change := l.tracker.Remove(ref)
+	l.bound.reportFilter()
 	if change != nil {
 		l.bound.announce([]snapshot.Change{*change})
 	}

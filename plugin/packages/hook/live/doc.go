@@ -28,8 +28,8 @@
 //   - Snapshot returns the current objects, or an error as long as they aren't known.
 //   - Events is never called after Stop has returned. It must return quickly, and it must not
 //     stop the Monitor.
-//   - If a filter fails on an object, the Monitor reports it (Failed), and Snapshot returns an
-//     error. The watch continues.
+//   - If a filter fails on an object, the Monitor reports it (FilterChanged), and Snapshot
+//     returns an error. The watch continues.
 //   - The server evaluates label selectors, and the name if there is only one. snapshot.Selects
 //     evaluates all other selectors.
 //   - Sink writes only what the operation contains, through cluster.Client. The operation has

@@ -348,7 +348,7 @@ func TestFilterFailureIsReported(t *testing.T) {
 	var mu sync.Mutex
 	var failures []error
 	m := monitor(c, setOf(t, binding.Instance, ns, `kubernetes: [{name: all, apiVersion: v1, kind: ConfigMap, nameSelector: {matchNames: [a]}, jqFilter: ".data.v | tonumber"}]`), &calls{})
-	m.Failed = func(err error) { mu.Lock(); failures = append(failures, err); mu.Unlock() }
+	m.FilterChanged = func(_ *hook.Hook, _ string, err error) { mu.Lock(); failures = append(failures, err); mu.Unlock() }
 	defer m.Stop()
 	put(t, c, configMap(ns, "a", "no number"))
 	require.NoError(t, m.Start(t.Context()))

@@ -22,6 +22,9 @@ import (
 // StartTimeout is how long Start waits for the objects of the bindings.
 const StartTimeout = time.Minute
 
+// FilterFunc receives the error of the filter of a hook's binding, or nil if the filter works again.
+type FilterFunc func(h *hook.Hook, binding string, err error)
+
 // Monitor keeps the snapshots for one set of hooks, and triggers the hooks. Set its fields
 // before Start. Several goroutines may call its methods.
 type Monitor struct {
@@ -30,8 +33,8 @@ type Monitor struct {
 	Kinds   *Kinds
 	// Events receives each run that a change or a schedule triggers.
 	Events func(hook.Pending)
-	// Failed receives the errors of filters that fail on an object. Nil ignores them.
-	Failed func(error)
+	// FilterChanged receives the error of a binding's filter whenever it changes. It may be nil.
+	FilterChanged FilterFunc
 	// Clock is the system clock if nil.
 	Clock clock.WithTicker
 	// Timeout limits how long Start waits. 0 means StartTimeout.

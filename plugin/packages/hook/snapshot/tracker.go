@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
@@ -15,7 +17,10 @@ import (
 type Change struct {
 	Event binding.Event
 	// Entry is the state after the change. For Deleted, it is the last known state.
-	Entry Entry
+	Entry  Entry
+	Origin Origin
+	// Seen is the time at which a watch has delivered the change. The Tracker doesn't set it.
+	Seen time.Time
 }
 
 // Error reports a filter that failed on an object.
@@ -48,6 +53,7 @@ type Tracker struct {
 
 type tracked struct {
 	entry    Entry
+	origin   Origin
 	checksum [sha256.Size]byte
 }
 
@@ -84,10 +90,11 @@ func (t *Tracker) set(ctx context.Context, body map[string]any) (*Change, error)
 	switch {
 	case !known:
 		t.counts.Added++
-		return t.change(binding.Added, next.entry), nil
+		return t.change(binding.Added, next), nil
 	case repaired || last.checksum != next.checksum:
 		t.counts.Modified++
-		return t.change(binding.Modified, next.entry), nil
+		next.origin.Workloads = slices.Concat(next.origin.Workloads, last.origin.Workloads) // their last Pod may have left
+		return t.change(binding.Modified, next), nil
 	}
 	return nil, nil
 }
@@ -106,7 +113,7 @@ func (t *Tracker) track(ctx context.Context, ref object.Ref, body map[string]any
 	if err != nil {
 		return tracked{}, &Error{Binding: t.binding.Name, Ref: ref, Err: err}
 	}
-	return tracked{entry: entry, checksum: sha256.Sum256(data)}, nil
+	return tracked{entry: entry, origin: readOrigin(body), checksum: sha256.Sum256(data)}, nil
 }
 
 func newEntry(ctx context.Context, k *binding.Kubernetes, ref object.Ref, body map[string]any) (Entry, error) {
@@ -142,15 +149,15 @@ func (t *Tracker) remove(ref object.Ref) *Change {
 	}
 	delete(t.entries, ref)
 	t.counts.Deleted++
-	return t.change(binding.Deleted, last.entry)
+	return t.change(binding.Deleted, last)
 }
 
 // change returns a Change if the event triggers the hook, and otherwise nil.
-func (t *Tracker) change(event binding.Event, entry Entry) *Change {
+func (t *Tracker) change(event binding.Event, state tracked) *Change {
 	if !slices.Contains(t.binding.Events, event) {
 		return nil
 	}
-	return &Change{Event: event, Entry: entry}
+	return &Change{Event: event, Entry: state.entry, Origin: state.origin}
 }
 
 // Reset stores the complete list of objects and returns the resulting changes. Deletions are
@@ -208,16 +215,7 @@ func (t *Tracker) Snapshot() (Snapshot, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.failed) > 0 {
-		refs := make([]object.Ref, 0, len(t.failed))
-		for ref := range t.failed {
-			refs = append(refs, ref)
-		}
-		slices.SortFunc(refs, object.CompareRefs)
-		failures := make([]error, len(refs))
-		for i, ref := range refs {
-			failures[i] = t.failed[ref]
-		}
-		return nil, join(failures)
+		return nil, t.joinFailures()
 	}
 	all := make(Snapshot, 0, len(t.entries))
 	for _, tracked := range t.entries {
@@ -225,6 +223,21 @@ func (t *Tracker) Snapshot() (Snapshot, error) {
 	}
 	all.Sort()
 	return all, nil
+}
+
+// Err returns the error that Snapshot would return.
+func (t *Tracker) Err() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.joinFailures()
+}
+
+func (t *Tracker) joinFailures() error {
+	var failures []error
+	for _, ref := range slices.SortedFunc(maps.Keys(t.failed), object.CompareRefs) {
+		failures = append(failures, t.failed[ref])
+	}
+	return join(failures)
 }
 
 // Counts returns the number of changes since the Tracker was created.

@@ -125,7 +125,7 @@ func explain(o *report.Overview) *report.Explanation {
 	if o.State == string(api.StateDeleting) {
 		return removal(o, e, name)
 	}
-	o = staged(o)
+	o = assignHooksToSteps(o)
 	stood := step{}
 	for _, s := range steps() {
 		_, known := find(o.Conditions, string(s.condition))
@@ -158,34 +158,9 @@ func awaitsWorkloads(o *report.Overview, s step) bool {
 	c, _ := find(o.Conditions, string(s.condition))
 	isApplying := s.condition == status.ManifestsApplied &&
 		c.Reason != status.ReasonHookFailed &&
+		c.Reason != status.ReasonHooksPending &&
 		c.Reason != status.ReasonRenderFailed
 	return isApplying || s.condition == status.Scaled
-}
-
-// staged assigns a failed or running hook to the step that runs the hook. Hooks before and after
-// an apply belong to the step Apply.
-func staged(o *report.Overview) *report.Overview {
-	failed, _ := find(o.Conditions, string(status.HooksProcessed))
-	to := status.ManifestsApplied
-	t := head(o, step{task: "Run"})
-	switch {
-	case t.Running != nil && t.Running.Hook != "" && t.Error == "":
-		failed = report.Condition{Status: "Unknown"}
-	case failed.Reason == status.ReasonEventHookFailed:
-		to = eventHooks
-	case failed.Status != "False" || failed.Reason != status.ReasonHookFailed:
-		return o
-	}
-	moved := *o
-	moved.Conditions = []report.Condition{{Type: string(status.HooksProcessed), Status: "True"}}
-	for _, c := range o.Conditions {
-		if c.Type != string(status.HooksProcessed) && c.Type != string(to) {
-			moved.Conditions = append(moved.Conditions, c)
-		}
-	}
-	failed.Type = string(to)
-	moved.Conditions = append(moved.Conditions, failed)
-	return &moved
 }
 
 // removal explains the progress of the removal of an application. Its steps are the tasks in
@@ -366,6 +341,8 @@ func next(o *report.Overview, e *report.Explanation, s step) string {
 	switch c, _ := find(o.Conditions, string(s.condition)); c.Reason {
 	case status.ReasonHookFailed:
 		text = hookFailed
+	case status.ReasonFilterFailed:
+		text = status.FilterTip
 	case status.ReasonRenderFailed:
 		text = renderFailed
 	case status.ReasonInterpreterNotFound:

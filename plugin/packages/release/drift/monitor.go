@@ -42,7 +42,7 @@ type Monitor struct {
 
 // expectation is the state of one application.
 type expectation struct {
-	objects []Object // nil if nothing is checked
+	objects []Object // empty if nothing is checked
 	pauses  int
 	turn    int // turn of its last change
 }
@@ -80,7 +80,7 @@ func (m *Monitor) change(name string, by func(*expectation)) {
 	by(e)
 	m.turn++
 	e.turn = m.turn
-	if e.objects == nil && e.pauses == 0 {
+	if len(e.objects) == 0 && e.pauses == 0 {
 		delete(m.state, name)
 	}
 }
