@@ -26,8 +26,10 @@ type ListOptions struct {
 	MetadataOnly bool
 	// KeepsOwnedFields adds the fields in managedFields to a list with MetadataOnly.
 	KeepsOwnedFields bool
-	// Limit is the number of objects in a page. 0 means 500. All pages are always read.
+	// Limit is the number of objects in a page. 0 means 500.
 	Limit int64
+	// FirstPageOnly reads a sample of at most Limit objects. Otherwise all pages are read.
+	FirstPageOnly bool
 	// ResourceVersion is where a watch starts. It is the value of
 	// Collection.ResourceVersion. Lists ignore it.
 	ResourceVersion string
@@ -79,7 +81,7 @@ func (c *Client) collect(ctx context.Context, m Mapping, o ListOptions) (Collect
 		}
 		all.add(m, page, o.MetadataOnly && !o.KeepsOwnedFields)
 		token = page.Metadata.Continue
-		if token == "" {
+		if token == "" || o.FirstPageOnly {
 			return all, nil
 		}
 	}

@@ -172,6 +172,13 @@ func TestPackageInstances(t *testing.T) {
 	assert.Equal(t, "No applications.\n", out.String())
 }
 
+func newEmptySnapshot(excluded report.Excluded) report.Snapshot {
+	return report.Snapshot{
+		Selection:       "Service (v1) in namespace demo with labels peer=yes",
+		SnapshotDetails: report.SnapshotDetails{Excluded: &excluded},
+	}
+}
+
 func TestPackageSnapshots(t *testing.T) {
 	s := report.Snapshots{
 		"hooks/nightly": nil,
@@ -185,6 +192,16 @@ func TestPackageSnapshots(t *testing.T) {
 				Operations: report.Operations{SinceLastExecution: report.OperationCounts{Added: 2, Deleted: 1}},
 			},
 			"things": {Error: "no kind Thing"},
+			"addresses": {
+				Snapshot:        []report.SnapshotEntry{{FilterResult: "web:80"}, {}},
+				SnapshotDetails: report.SnapshotDetails{Filter: ".data.address", NullResults: []string{"ConfigMap demo/db"}},
+			},
+			"peers": newEmptySnapshot(report.Excluded{
+				Objects:   []report.ExcludedObject{{Object: "Service demo/web", Selectors: []string{"labelSelector peer=yes"}}},
+				IsPartial: true,
+			}),
+			"unlisted":        newEmptySnapshot(report.Excluded{Error: "connection refused"}),
+			"without-objects": newEmptySnapshot(report.Excluded{}),
 		},
 	}
 	printertest.GoldenPlainAndColored(t, "package-snapshots", func(o printers.Options) error { return Snapshots(s, o) })

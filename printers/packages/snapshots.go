@@ -40,10 +40,23 @@ func (p *printer) snapshot(name string, s report.Snapshot) error {
 	if s.Selection != "" {
 		p.Text("    selects ", printers.CleanCell(s.Selection))
 	}
+	if s.Filter != "" {
+		p.Text("    jqFilter: ", printers.CleanParagraph(strings.TrimSpace(s.Filter), "      "))
+	}
+	if s.Excluded != nil {
+		p.printExcluded(*s.Excluded)
+	}
 	if s.Error != "" {
 		p.Text("    ", printers.Paint(p.Paint.Bad, "error: "), printers.CleanParagraph(s.Error, "      "))
 	}
+	nullResults := s.NullResults
 	for i, e := range s.Snapshot {
+		if e.FilterResult == nil && len(nullResults) > 0 {
+			title := fmt.Sprintf("[%d] %s: ", i, printers.CleanCell(nullResults[0]))
+			p.Text("    ", title, printers.Paint(p.Paint.Warn, "the filter returns null"))
+			nullResults = nullResults[1:]
+			continue
+		}
 		if err := p.snapshotEntry(i, e); err != nil {
 			return err
 		}
@@ -51,11 +64,25 @@ func (p *printer) snapshot(name string, s report.Snapshot) error {
 	return nil
 }
 
+func (p *printer) printExcluded(excluded report.Excluded) {
+	for _, o := range excluded.Objects {
+		p.Text("    ", printers.CleanCell(o.Object+" doesn't match "+strings.Join(o.Selectors, " and ")))
+	}
+	switch {
+	case excluded.Error != "":
+		p.Text("    other objects were not checked: ", printers.CleanCell(excluded.Error))
+	case excluded.IsPartial:
+		p.Text("    further objects aren't shown")
+	case len(excluded.Objects) == 0:
+		p.Text("    no object of this kind exists there")
+	}
+}
+
 // snapshotEntry prints the name of an object and the result of the filter.
 func (p *printer) snapshotEntry(index int, e report.SnapshotEntry) error {
 	title := fmt.Sprintf("    [%d]", index)
 	if e.Object != nil {
-		title = p.Options.Fit(title+" "+printers.CleanCell(object.RefOf(e.Object).String()), printers.Gap)
+		title = p.Options.Fit(title+" "+printers.CleanCell(object.RefOf(e.Object).Brief()), printers.Gap)
 	}
 	switch result := e.FilterResult.(type) {
 	case nil:

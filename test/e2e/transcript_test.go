@@ -135,7 +135,7 @@ var unsteady = []struct {
 	{regexp.MustCompile(`(^|[^\w.:-])-?(\d+(\.\d+)?(h|ms|m|s|µs))+\b`), "${1}DURATION"},
 	{regexp.MustCompile(`(sh\.helm\.release\.v1\.[\w.-]+\.v)\d+`), "${1}N"},
 	{regexp.MustCompile(`(\S)  +`), "$1  "},
-	{regexp.MustCompile(`\b((?:attempts|runs|failures)"?: )\d+`), "${1}N"},
+	{regexp.MustCompile(`\b((?:attempts|runs?|failures)"?: )\d+`), "${1}N"},
 	{regexp.MustCompile(`\bfailed \d+×`), "failed N×"},
 	{regexp.MustCompile(`(DURATION  )\d+  \d+(  |\n)`), "${1}N  N$2"},
 }

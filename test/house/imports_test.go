@@ -94,7 +94,7 @@ var mayImport = map[string][]string{
 	"plugin/packages/api":       {},
 	"plugin/packages/report":    {"plugin/packages/api", "plugin/readiness"},
 	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/build/registry"},
-	"plugin/packages/hook":      {"plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/bundle"},
+	"plugin/packages/hook":      {"plugin/packages/report", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/bundle"},
 	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
 	"plugin/packages/recording": {"plugin/object", "plugin/mask", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
 	"plugin/packages/release": {

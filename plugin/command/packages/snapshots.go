@@ -21,6 +21,10 @@ binding, it lists the objects that the hook receives, and how many changed since
 start and since the hook's last run. Data from Secrets is masked unless you use
 --show-secrets. "packages hooks run" can read its objects from the output of -o yaml.
 
+The command prints each binding's jqFilter, and marks results that are null. For an empty
+snapshot, it names up to five objects of that kind with the selectors that exclude them.
+It only looks in the namespaces that the binding watches. Deckhouse doesn't report these details.
+
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages snapshots demo.shop
   %[1]s packages snapshots shop -n demo -o yaml`, env.Name),

@@ -40,6 +40,8 @@
 //	runtime     has a file for each task
 //	queue       runs the tasks
 //	lifecycle   the table of states and events
+//	hookstate   the state of each hook and binding, and the conditions that follow from them
+//	loop        finds and slows down hooks that trigger themselves
 //	schedule    decides whether an application's requirements are met
 //	update      the rules and windows for new versions
 //	status      the conditions of an Application

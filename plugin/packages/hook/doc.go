@@ -77,6 +77,7 @@
 //     last case, the error has the cause of the context.
 //   - Errors and captured output never contain values of Secrets that a hook received or wants
 //     to write.
+//   - A panic that module-sdk has recovered from is in Result.Panic, although the exit code is 0.
 //   - If a filter fails on an object, the result is an error that names the object, and never
 //     null.
 //

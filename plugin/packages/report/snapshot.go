@@ -29,6 +29,32 @@ type Snapshot struct {
 	Error string `json:"error,omitempty"`
 	// Selection has the kind and the selectors of the binding, if the snapshot is empty.
 	Selection string `json:"selection,omitempty"`
+	SnapshotDetails
+}
+
+// SnapshotDetails explain why a snapshot lacks data. Deckhouse doesn't report them.
+type SnapshotDetails struct {
+	// Filter is the jqFilter of the binding.
+	Filter string `json:"filter,omitempty"`
+	// NullResults names the objects for which the filter returns null, in the order of the snapshot.
+	NullResults []string `json:"nullResults,omitempty"`
+	// Excluded is set for an empty snapshot without an error.
+	Excluded *Excluded `json:"excluded,omitempty"`
+}
+
+// Excluded has a few objects of a binding's kind that the binding doesn't select.
+type Excluded struct {
+	Objects []ExcludedObject `json:"objects"`
+	// IsPartial means that more such objects may exist.
+	IsPartial bool `json:"partial,omitempty"`
+	// Error is the reason why the objects couldn't be listed.
+	Error string `json:"error,omitempty"`
+}
+
+// ExcludedObject is an object with the selectors that it doesn't match.
+type ExcludedObject struct {
+	Object    string   `json:"object"`
+	Selectors []string `json:"selectors"`
 }
 
 // SnapshotEntry is one object of a snapshot.

@@ -54,6 +54,10 @@ func (shop) Instance(name string) (report.Instance, bool) {
 	}, name == "demo.shop"
 }
 
+func (shop) FindExcluded(context.Context, string, string, string) *report.Excluded {
+	return &report.Excluded{Error: secret, Objects: []report.ExcludedObject{{Object: secret, Selectors: []string{secret}}}}
+}
+
 func (shop) Snapshots(string) map[string]map[string]live.State {
 	return map[string]map[string]live.State{
 		"hooks/sub/dir/h:batch/state:0": {
@@ -61,7 +65,8 @@ func (shop) Snapshots(string) map[string]map[string]live.State {
 				Object:       map[string]any{"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "s"}, "data": map[string]any{"p": "aHVudGVyMi1odW50ZXIy"}},
 				FilterResult: map[string]any{"p": "something of the Secret", "n": int64(4)},
 			}}},
-			"maps": {Kind: "ConfigMap", Snapshot: []live.Shown{{FilterResult: "plain " + secret}}},
+			"empty": {Snapshot: []live.Shown{}, SnapshotDetails: report.SnapshotDetails{Filter: secret, NullResults: []string{secret}}},
+			"maps":  {Kind: "ConfigMap", Snapshot: []live.Shown{{FilterResult: "plain " + secret}}},
 		},
 		"hooks/nightly": nil,
 	}
@@ -181,7 +186,7 @@ func TestAllQueriesReturnMaskedResults(t *testing.T) {
 	snapshots, err := c.Snapshots(ctx, "demo.shop")
 	require.NoError(t, err)
 	// A hook in a subdirectory has snapshots too.
-	assert.Len(t, (*snapshots)["hooks/sub/dir/h:batch/state:0"], 2)
+	assert.Len(t, (*snapshots)["hooks/sub/dir/h:batch/state:0"], 3)
 	assert.Contains(t, *snapshots, "hooks/nightly")
 	queues, err := c.Queues(ctx, "demo.shop")
 	require.NoError(t, err)

@@ -75,6 +75,7 @@ func (g Guard) snapshot(m masking, s report.Snapshot) report.Snapshot {
 	}
 	s.Snapshot = entries
 	s.Error = m.maskText(s.Error)
+	s.SnapshotDetails = m.maskSnapshotDetails(s.SnapshotDetails)
 	return s
 }
 

@@ -43,6 +43,14 @@ func (m masking) withSecrets(secrets ...map[string]any) masking {
 
 func (m masking) maskText(s string) string { return m.masker.Scrub(s) }
 
+func (m masking) maskTexts(texts []string) []string {
+	masked := slices.Clone(texts)
+	for i, text := range texts {
+		masked[i] = m.maskText(text)
+	}
+	return masked
+}
+
 func (m masking) maskBody(b map[string]any) map[string]any { return mask.ScrubValue(m.masker, b) }
 
 func (m masking) maskValues(v map[string]any) map[string]any {
@@ -61,10 +69,7 @@ func (m masking) maskInstance(i report.Instance) report.Instance {
 		conditions[n] = c
 	}
 	i.Status.Conditions = conditions
-	i.Warnings = slices.Clone(i.Warnings)
-	for n, w := range i.Warnings {
-		i.Warnings[n] = m.maskText(w)
-	}
+	i.Warnings = m.maskTexts(i.Warnings)
 	origins := i.Origins
 	if origins != nil {
 		i.Origins = map[string]string{}
@@ -145,6 +150,7 @@ func (m masking) maskSnapshots(all map[string]map[string]live.State) map[string]
 func (m masking) maskSnapshot(s live.State) live.State {
 	s.Error = m.maskText(s.Error)
 	s.Selection = m.maskText(s.Selection)
+	s.SnapshotDetails = m.maskSnapshotDetails(s.SnapshotDetails)
 	entries := make([]live.Shown, len(s.Snapshot))
 	for i, e := range s.Snapshot {
 		if e.Object != nil {
@@ -158,6 +164,22 @@ func (m masking) maskSnapshot(s live.State) live.State {
 	}
 	s.Snapshot = entries
 	return s
+}
+
+func (m masking) maskSnapshotDetails(d report.SnapshotDetails) report.SnapshotDetails {
+	d.Filter = m.maskText(d.Filter)
+	d.NullResults = m.maskTexts(d.NullResults)
+	if d.Excluded == nil {
+		return d
+	}
+	excluded := *d.Excluded
+	excluded.Error = m.maskText(excluded.Error)
+	excluded.Objects = slices.Clone(excluded.Objects)
+	for i, o := range excluded.Objects {
+		excluded.Objects[i] = report.ExcludedObject{Object: m.maskText(o.Object), Selectors: m.maskTexts(o.Selectors)}
+	}
+	d.Excluded = &excluded
+	return d
 }
 
 // filterResult masks the result of a hook's filter. A filter may turn values into keys.

@@ -29,6 +29,9 @@ type Provider interface {
 	// Snapshots returns the objects that its hooks see, or nil while the package isn't
 	// loaded.
 	Snapshots(name string) map[string]map[string]live.State
+	// FindExcluded asks the cluster for objects that the selectors of a binding exclude. It returns
+	// nil if the binding isn't watched.
+	FindExcluded(ctx context.Context, name, hook, binding string) *report.Excluded
 	// Render renders its templates with the current values. It returns ErrNotLoaded,
 	// render.ErrNoChart or an error of the templates.
 	Render(ctx context.Context, name string) (*render.Result, error)

@@ -196,13 +196,26 @@ func (s server) serveDiff(ctx context.Context, q question) (any, error) {
 	return m.report(c.Plan, q.more.Get(viewParameter) == "server")
 }
 
-func (s server) serveSnapshots(_ context.Context, q question) (any, error) {
+// maxExclusionTime limits the search for the objects that empty snapshots exclude.
+const maxExclusionTime = 5 * time.Second
+
+func (s server) serveSnapshots(ctx context.Context, q question) (any, error) {
 	if _, ok := s.Instance(q.name); !ok {
 		return nil, &statusError{http.StatusNotFound, "package not found: " + Unknown(q.name, s.Names())}
 	}
 	all := s.Snapshots(q.name)
 	if all == nil {
 		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxExclusionTime)
+	defer cancel()
+	for id, bindings := range all {
+		for name, state := range bindings {
+			if len(state.Snapshot) == 0 && state.Error == "" {
+				state.Excluded = s.FindExcluded(ctx, q.name, id, name)
+				bindings[name] = state
+			}
+		}
 	}
 	return maskFor(s, q.name, q.show).maskSnapshots(all), nil
 }

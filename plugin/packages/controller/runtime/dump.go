@@ -163,6 +163,15 @@ func (r *Runtime) Snapshots(name string) map[string]map[string]live.State {
 	return none
 }
 
+// FindExcluded implements debug.Provider.
+func (r *Runtime) FindExcluded(ctx context.Context, name, hook, binding string) *report.Excluded {
+	v, ok := r.find(name)
+	if !ok || v.monitor == nil {
+		return nil
+	}
+	return v.monitor.FindExcluded(ctx, hook, binding)
+}
+
 // Render renders the templates of an application with its current values, in the mode of its last apply.
 func (r *Runtime) Render(ctx context.Context, name string) (*render.Result, error) {
 	v, ok := r.find(name)

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -73,6 +74,7 @@ type Monitor interface {
 	Ran(hook string)
 	Warnings() []string
 	State() map[string]map[string]live.State
+	FindExcluded(ctx context.Context, hook, binding string) *report.Excluded
 }
 
 // Cluster answers the questions of templates about the cluster.

@@ -40,11 +40,15 @@ func (k *Kubernetes) describeSelectors() []string {
 		selectors = append(selectors, "labels "+k.Labels.String())
 	}
 	for _, f := range k.Fields {
-		operator := "!="
-		if f.Equal {
-			operator = "="
-		}
-		selectors = append(selectors, "field "+f.Field+operator+f.Value)
+		selectors = append(selectors, "field "+f.String())
 	}
 	return selectors
+}
+
+// String returns the requirement as in a field selector, such as "status.phase=Running".
+func (f FieldRequirement) String() string {
+	if f.Equal {
+		return f.Field + "=" + f.Value
+	}
+	return f.Field + "!=" + f.Value
 }

@@ -32,6 +32,7 @@
 //     returns an error. The watch continues.
 //   - The server evaluates label selectors, and the name if there is only one. snapshot.Selects
 //     evaluates all other selectors.
+//   - FindExcluded lists only the kind of a binding, in the namespaces that the binding watches.
 //   - Sink writes only what the operation contains, through cluster.Client. The operation has
 //     the namespace of the instance (output.Operation.Scope).
 //   - Hooks that are confined to a namespace can neither read nor change cluster-scoped

@@ -363,3 +363,26 @@ func TestFilterFailureIsReported(t *testing.T) {
 		return err == nil && len(taken) == 1 && object.Equal(taken[0].Result, int64(7))
 	}, time.Minute, 10*time.Millisecond)
 }
+
+func TestExcludedObjectsAreTheNearestOfTheWatchedNamespace(t *testing.T) {
+	c, ns := connect(t)
+	_, other := connect(t)
+	put(t, c, configMap(other, "target", "1"))
+	for _, name := range []string{"a", "b", "c", "d", "e", "the-target"} {
+		put(t, c, configMap(ns, name, "1"))
+	}
+	const config = `kubernetes: [{name: all, kind: ConfigMap, nameSelector: {matchNames: [target]},
+  fieldSelector: {matchExpressions: [{field: data.v, operator: "=", value: "2"}]}}]`
+	m := monitor(c, setOf(t, binding.Instance, ns, config), &calls{})
+	defer m.Stop()
+	require.NoError(t, m.Start(t.Context()))
+	excluded := m.FindExcluded(t.Context(), "hooks/h", "all")
+	require.Len(t, excluded.Objects, maxExcludedObjects)
+	assert.True(t, excluded.IsPartial)
+	assert.Equal(t, "ConfigMap "+ns+"/the-target", excluded.Objects[0].Object)
+	assert.Equal(t, []string{"nameSelector target", "fieldSelector data.v=2"}, excluded.Objects[0].Selectors)
+
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	assert.NotEmpty(t, m.FindExcluded(ended, "hooks/h", "all").Error)
+}

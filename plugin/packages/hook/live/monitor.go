@@ -217,13 +217,13 @@ func (m *Monitor) call(run hook.Pending) {
 	m.Events(run)
 }
 
-// maxWaiting limits how many changes of one hook wait for Arm. Older changes are dropped.
+// maxWaiting limits how many changes of one binding wait for Arm. Older changes are dropped.
 const maxWaiting = 1000
 
-// postponeRun keeps one run for each hook, with all its triggers.
+// postponeRun keeps one run for each binding, because bindings may have different queues.
 func (m *Monitor) postponeRun(run hook.Pending) {
 	for i, w := range m.waiting {
-		if w.Hook == run.Hook {
+		if w.SharesBinding(run) {
 			triggers := append(w.Triggers, run.Triggers...)
 			m.waiting[i].Triggers = triggers[max(0, len(triggers)-maxWaiting):]
 			return

@@ -3,6 +3,7 @@ package live
 import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // State is the state of a binding as "packages snapshots" prints it. Its JSON has the same
@@ -14,6 +15,7 @@ type State struct {
 	Error string `json:"error,omitempty"`
 	// Selection has the kind and the selectors of the binding, if the snapshot is empty.
 	Selection string `json:"selection,omitempty"`
+	report.SnapshotDetails
 	// Kind is the kind of the objects. The caller needs it to mask them. It isn't part of the
 	// JSON.
 	Kind string `json:"-"`
@@ -56,6 +58,9 @@ func (m *Monitor) State() map[string]map[string]State {
 			if len(state.Snapshot) == 0 {
 				state.Selection = k.DescribeSelection()
 			}
+			if k.Filter != nil {
+				state.Filter = k.Filter.String()
+			}
 			all[h.ID][k.Name] = state
 		}
 	}
@@ -89,6 +94,9 @@ func (m *Monitor) stateOf(id string, k *binding.Kubernetes) State {
 	}
 	for _, e := range taken {
 		s.Snapshot = append(s.Snapshot, entry(e))
+		if e.Filtered && e.Result == nil {
+			s.NullResults = append(s.NullResults, e.Ref.Brief())
+		}
 	}
 	return s
 }

@@ -27,8 +27,12 @@ func Selects(k *binding.Kubernetes, body map[string]any) bool {
 		return false
 	}
 	return !slices.ContainsFunc(k.Fields, func(f binding.FieldRequirement) bool {
-		return (fieldText(body, f.Field) == f.Value) != f.Equal
+		return !matchesField(f, body)
 	})
+}
+
+func matchesField(f binding.FieldRequirement, body map[string]any) bool {
+	return (fieldText(body, f.Field) == f.Value) == f.Equal
 }
 
 // fieldText returns the text of a scalar at a dotted path. A missing field counts as "", as in

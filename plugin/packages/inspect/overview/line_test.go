@@ -39,3 +39,18 @@ func TestFailedEventHookHasItsOwnStep(t *testing.T) {
 	e := Explain(o, "tazuna")
 	assert.Equal(t, []string{"Events and schedules", "exit code 1"}, []string{e.Stands, e.Why})
 }
+
+func TestAwaitedHooksBelongToTheApply(t *testing.T) {
+	for applied, want := range map[string]string{"True": "hooks", "False": "apply"} {
+		o := &report.Overview{Conditions: []report.Condition{
+			{Type: "HooksProcessed", Status: "Unknown", Reason: "HooksPending", Message: "hooks"},
+			{Type: "ManifestsApplied", Status: applied, Message: "apply"},
+		}}
+		for _, done := range []string{"ReadyOnFilesystem", "Loaded", "RequirementsMet", "Configured", "Scaled"} {
+			o.Conditions = append(o.Conditions, report.Condition{Type: done, Status: "True"})
+		}
+		e := Explain(o, "tazuna")
+		assert.Equal(t, "Apply", e.Stands)
+		assert.Equal(t, want, e.Why)
+	}
+}
