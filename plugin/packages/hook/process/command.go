@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"time"
 )
 
@@ -30,6 +31,8 @@ type Command struct {
 	MaxOutput int
 	// Stdout and Stderr, if set, also receive all output at once. They must not fail or block.
 	Stdout, Stderr io.Writer
+	// Console, if set, connects the program to the user.
+	Console *Console
 	// Watch, if set, is called every WatchEvery while the program runs. If it returns an error,
 	// Run stops the program with this error as the cause.
 	Watch func() error
@@ -37,6 +40,13 @@ type Command struct {
 	WatchEvery time.Duration
 	// Started, if set, is called with the process ID before Run waits.
 	Started func(pid int)
+}
+
+// Console has the streams of a user. If In is a terminal, the program gets a terminal too, and all its
+// output counts as standard output.
+type Console struct {
+	In  *os.File
+	Out io.Writer
 }
 
 // Result is the outcome of a run. It is also valid if the program failed.

@@ -18,9 +18,11 @@
 //     is killed. That works only on Linux. It takes up to 20 ms if the system has few
 //     processes.
 //   - A program with endless output doesn't block. Output over the limit is counted and
-//     dropped. If a pipe is still open after the group has ended, Run closes it.
+//     dropped. If a pipe is still open after the group has ended, Run reads its buffered output
+//     and closes it.
 //   - If this program is killed on Linux, the kernel kills the leader of the group too. The
 //     next start of this program ends the other processes with EndStrays.
-//   - Standard input is empty. The environment is exactly Command.Env.
+//   - Standard input is empty, unless the command has a Console. Run restores the mode of its terminal.
+//   - The environment is exactly Command.Env.
 //   - Run leaves no goroutines behind.
 package process

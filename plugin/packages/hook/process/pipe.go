@@ -3,57 +3,100 @@
 package process
 
 import (
-	"cmp"
+	"errors"
 	"io"
 	"os"
+	"os/exec"
+	"syscall"
 	"time"
 )
 
-// pipeEnd is how long to read from a pipe after the group has ended. Only a process that left
-// the group can keep the pipe open.
-const pipeEnd = 500 * time.Millisecond
+const (
+	// maxPipeWait is how long to wait for new output after the group has ended. Only a process that
+	// left the group can keep the pipe open.
+	maxPipeWait = 500 * time.Millisecond
+	// maxBufferedBytes is the size of the largest pipe that an unprivileged program can request.
+	maxBufferedBytes = 1 << 20
+)
 
-type pipe struct {
-	read, write *os.File
-	into        *capture
-	done        chan struct{} // closed when reading has ended; nil before started
+// pipes connects standard output and standard error to a pipe each.
+type pipes struct {
+	stdin          *os.File // nil means empty input
+	stdout, stderr *pipe
 }
 
-func newPipe(limit int) (*pipe, error) {
+func openPipes(stdin *os.File, stdout, stderr io.Writer) (streams, error) {
+	outPipe, err := newPipe(stdout)
+	if err != nil {
+		return nil, err
+	}
+	errPipe, err := newPipe(stderr)
+	if err != nil {
+		return nil, errors.Join(err, outPipe.close())
+	}
+	return &pipes{stdin: stdin, stdout: outPipe, stderr: errPipe}, nil
+}
+
+func (p *pipes) connect(command *exec.Cmd) {
+	if p.stdin != nil {
+		command.Stdin = p.stdin
+	}
+	command.Stdout = p.stdout.write
+	command.Stderr = p.stderr.write
+}
+
+func (p *pipes) close() error { return errors.Join(p.stdout.close(), p.stderr.close()) }
+
+// pipe copies one output of a program to a writer.
+type pipe struct {
+	read, write *os.File
+	copied      chan error
+}
+
+func newPipe(to io.Writer) (*pipe, error) {
 	read, write, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	return &pipe{read: read, write: write, into: newCapture(limit)}, nil
+	p := &pipe{read: read, write: write, copied: make(chan error, 1)}
+	go func() { p.copied <- p.copyTo(to) }()
+	return p, nil
 }
 
-// startReading closes this process's copy of the writing end, and starts to read. also may be nil.
-func (p *pipe) startReading(also io.Writer) {
-	p.write.Close()
-	p.done = make(chan struct{})
-	go func() {
-		defer close(p.done)
-		_, _ = io.Copy(io.MultiWriter(p.into, cmp.Or(also, io.Discard)), onlyReader{p.read}) // ends with the pipe, or when drain closes it
-	}()
-}
-
-// onlyReader hides the WriterTo of os.File, so that all bytes pass through the capture.
-type onlyReader struct{ io.Reader }
-
-// drain waits for the end of the stream, but no longer than pipeEnd.
-func (p *pipe) drain() {
-	select {
-	case <-p.done:
-	case <-time.After(pipeEnd):
-		p.read.Close()
-		<-p.done
+// copyTo copies until the pipe ends. On a busy machine, the deadline can pass before the output of
+// the group is read. So the deadline only ends the waiting, and buffered output is still copied.
+func (p *pipe) copyTo(to io.Writer) error {
+	_, err := io.Copy(to, p.read)
+	if !errors.Is(err, os.ErrDeadlineExceeded) {
+		return err
 	}
+	raw, err := p.read.SyscallConn()
+	if err != nil {
+		return err
+	}
+	var copyErr error
+	err = raw.Control(func(fd uintptr) {
+		_, copyErr = io.Copy(to, io.LimitReader(bufferedReader(fd), maxBufferedBytes))
+	})
+	return errors.Join(err, copyErr)
 }
 
-// captured returns the captured data. Call it only after drain.
-func (p *pipe) captured() Captured { return p.into.captured() }
-
-func (p *pipe) close() {
+func (p *pipe) close() error {
+	defer p.read.Close()
 	p.write.Close()
-	p.read.Close()
+	if err := p.read.SetReadDeadline(time.Now().Add(maxPipeWait)); err != nil {
+		return err
+	}
+	return <-p.copied
+}
+
+// bufferedReader reads a non-blocking file descriptor. It ends when no data is available.
+type bufferedReader int
+
+func (fd bufferedReader) Read(buffer []byte) (int, error) {
+	n, err := syscall.Read(int(fd), buffer)
+	if n == 0 || errors.Is(err, syscall.EAGAIN) {
+		return 0, io.EOF
+	}
+	return max(n, 0), err
 }

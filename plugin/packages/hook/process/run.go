@@ -5,6 +5,7 @@ package process
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -15,38 +16,36 @@ import (
 
 // Run runs a command and waits until its whole process group has ended.
 //
-// An error is a *StartError, *ExitError or *StoppedError. The result is valid in any case. A
+// A failure is a *StartError, *ExitError or *StoppedError. The result is valid in any case. A
 // program that exits after Run has asked it to stop counts as stopped, whatever its exit code,
 // because its work may be incomplete.
 func Run(ctx context.Context, c Command) (Result, error) {
 	if ctx.Err() != nil {
 		return Result{}, &StoppedError{Err: context.Cause(ctx)}
 	}
-	stdout, err := newPipe(c.MaxOutput)
+	stdout := newCapture(c.MaxOutput)
+	stderr := newCapture(c.MaxOutput)
+	std, err := openStreams(c, stdout, stderr)
 	if err != nil {
 		return Result{}, &StartError{Path: c.Path, Err: err}
 	}
-	defer stdout.close()
-	stderr, err := newPipe(c.MaxOutput)
-	if err != nil {
-		return Result{}, &StartError{Path: c.Path, Err: err}
-	}
-	defer stderr.close()
 
 	begin := time.Now()
-	p, err := launch(c, stdout, stderr)
+	p, err := launch(c, std)
 	if err != nil {
-		return Result{}, &StartError{Path: c.Path, Err: startHint(err)}
+		return Result{}, &StartError{Path: c.Path, Err: errors.Join(startHint(err), std.close())}
 	}
 	if c.Started != nil {
 		c.Started(p.pid)
 	}
 	state, stopped := follow(ctx, c, p)
-	stdout.drain()
-	stderr.drain()
+	closeErr := std.close()
 	result := Result{Stdout: stdout.captured(), Stderr: stderr.captured(), Took: time.Since(begin)}
 	if stopped != nil {
 		return result, stopped
+	}
+	if closeErr != nil {
+		return result, fmt.Errorf("read the output of %s: %w", c.Path, closeErr)
 	}
 	return result, exitError(state)
 }
@@ -61,13 +60,13 @@ type program struct {
 
 // launch starts the program and waits for it in another goroutine. That goroutine keeps its
 // thread, because the kernel kills the program when the thread ends (see attributes).
-func launch(c Command, stdout, stderr *pipe) (*program, error) {
+func launch(c Command, std streams) (*program, error) {
 	p := &program{ended: make(chan *os.ProcessState, 1)}
 	began := make(chan error, 1)
 	go func() {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		leader, err := start(c, stdout, stderr)
+		leader, err := start(c, std)
 		if err == nil {
 			p.pid = leader.Pid
 		}
@@ -79,19 +78,17 @@ func launch(c Command, stdout, stderr *pipe) (*program, error) {
 	return p, <-began
 }
 
-// start starts the program. It closes this process's writing ends of the pipes, so that the
-// pipes end with the group.
-func start(c Command, stdout, stderr *pipe) (*os.Process, error) {
+// start starts the program.
+func start(c Command, std streams) (*os.Process, error) {
 	for attempt := 0; ; attempt++ {
 		command := exec.Cmd{
 			Path:        c.Path,
 			Args:        append([]string{c.Path}, c.Args...),
 			Dir:         c.Dir,
 			Env:         c.Env,
-			Stdout:      stdout.write,
-			Stderr:      stderr.write,
 			SysProcAttr: attributes(),
 		}
+		std.connect(&command)
 		if c.Env == nil {
 			command.Env = []string{} // nil would mean this process's environment
 		}
@@ -105,8 +102,6 @@ func start(c Command, stdout, stderr *pipe) (*os.Process, error) {
 		if err != nil {
 			return nil, err
 		}
-		stdout.startReading(c.Stdout)
-		stderr.startReading(c.Stderr)
 		return command.Process, nil
 	}
 }
