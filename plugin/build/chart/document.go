@@ -1,7 +1,6 @@
 package chart
 
 import (
-	"fmt"
 	"runtime"
 	"slices"
 	"strconv"
@@ -11,7 +10,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
@@ -48,10 +46,10 @@ func splitDocuments(file, text string) (all []document) {
 	return all
 }
 
-// loadAll reads documents on all cores, and keeps their order.
+// loadAll reads documents on all cores, and keeps their order. An error is an *OutputError.
 func loadAll(
 	all []document, load func(document) (object.Set, []yamlio.Finding),
-) (set object.Set, findings []yamlio.Finding) {
+) (set object.Set, err error) {
 	sets := make([]object.Set, len(all))
 	faults := make([][]yamlio.Finding, len(all))
 	var loads errgroup.Group
@@ -67,7 +65,27 @@ func loadAll(
 		set.Objects = append(set.Objects, one.Objects...)
 		set.Warnings = append(set.Warnings, one.Warnings...)
 	}
-	return set, slices.Concat(faults...)
+	return set, newOutputError(all, faults)
+}
+
+// newOutputError returns nil if no document has a fault. The first fault of each document gets an excerpt.
+func newOutputError(all []document, faults [][]yamlio.Finding) error {
+	invalid := &OutputError{}
+	for i, found := range faults {
+		if len(found) == 0 {
+			continue
+		}
+		excerpt := all[i].cutExcerpt(found[0].Line)
+		found[0].Text += excerpt.Masked
+		invalid.Findings = append(invalid.Findings, found...)
+		if excerpt.Masked != excerpt.Plain {
+			invalid.Excerpts = append(invalid.Excerpts, excerpt)
+		}
+	}
+	if len(invalid.Findings) == 0 {
+		return nil
+	}
+	return invalid
 }
 
 // loadRendered reads a document of a template's output with the line break that Helm
@@ -112,7 +130,6 @@ func (d document) load(strictKeys bool) (object.Set, []yamlio.Finding) {
 			r.Faults[i].Text += ", at " + strconv.Quote(shown)
 		}
 	}
-	r.Faults[0].Text += showLinesAround(lines, r.Faults[0].Line, r.Offset)
 	return set, r.Faults
 }
 
@@ -131,20 +148,4 @@ func shownLine(lines []string, line int) string {
 		return ""
 	}
 	return key + ":"
-}
-
-// showLinesAround returns the rendered lines around a mistake without their values. offset precedes the first one.
-func showLinesAround(lines []string, mistake, offset int) string {
-	const context = 3
-	var text strings.Builder
-	for i := max(0, mistake-offset-1-context); mistake > offset && i < min(len(lines), mistake-offset+context); i++ {
-		mark := " "
-		if offset+i+1 == mistake {
-			mark = ">"
-		}
-		if strings.TrimSpace(lines[i]) != "" {
-			fmt.Fprintf(&text, "\n  %s %3d | %s", mark, offset+i+1, mask.YAMLLine(lines[i]))
-		}
-	}
-	return text.String()
 }

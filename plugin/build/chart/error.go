@@ -50,6 +50,8 @@ func (e *TemplateError) place() string {
 // the document and the line of the output, but no value.
 type OutputError struct {
 	Findings []yamlio.Finding // at least one
+	// Excerpts may have secrets. Only ShowRenderedLines reads them.
+	Excerpts []Excerpt
 }
 
 func (e *OutputError) Error() string {

@@ -27,7 +27,7 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 			all = append(all, splitDocuments(file, texts[file])...)
 		}
 	}
-	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.loadRendered(strictKeys) })
+	set, err := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.loadRendered(strictKeys) })
 	r.Warnings = append(r.Warnings, set.Warnings...)
 	for _, o := range set.Objects {
 		hook, isHook, warnings := helm.ReadHook(o)
@@ -39,8 +39,8 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 			r.Hooks = append(r.Hooks, hook)
 		}
 	}
-	if len(findings) > 0 {
-		return &OutputError{Findings: findings}
+	if err != nil {
+		return err
 	}
 	slices.SortStableFunc(r.Objects, helm.CompareKinds)
 	return nil
@@ -58,13 +58,10 @@ func (r *Result) readCRDs(c *helmchart.Chart) error {
 	for _, f := range files {
 		all = append(all, splitDocuments(f.Filename, string(f.File.Data))...)
 	}
-	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
+	set, err := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
 	r.CRDs = set.Objects
 	r.Warnings = append(r.Warnings, set.Warnings...)
-	if len(findings) > 0 {
-		return &OutputError{Findings: findings}
-	}
-	return nil
+	return err
 }
 
 // ReadOutput reads the files that "helm template --output-dir" has written, by their path.

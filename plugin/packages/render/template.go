@@ -170,7 +170,7 @@ func scrubbed(err error, masker mask.Masker) error {
 	var output *chart.OutputError
 	switch {
 	case errors.As(err, &output):
-		return output // has no values
+		return output // its text has no values
 	case errors.As(err, &template):
 		return &chart.TemplateError{
 			File:    template.File,

@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
@@ -157,6 +158,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	case errors.Is(err, ErrNotLoaded):
 		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	case err != nil:
+		err = chart.ShowRenderedLines(err, q.show)
 		return nil, &statusError{http.StatusInternalServerError, m.maskText("render failed: " + err.Error())}
 	}
 	text, err := render.Stream(m.withSecrets(mask.AsSecret(result.Secrets)).maskObjects(result.All()))

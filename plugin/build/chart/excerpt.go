@@ -1,0 +1,83 @@
+package chart
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+)
+
+// excerptLines is the number of lines before and after a mistake.
+const excerptLines = 3
+
+// Excerpt has the rendered lines around a mistake.
+type Excerpt struct {
+	// Masked is part of the text of the error. Plain may have secrets.
+	Masked, Plain string
+}
+
+// cutExcerpt returns the lines around a line of the template's output.
+func (d document) cutExcerpt(mistake int) Excerpt {
+	var e Excerpt
+	if mistake < d.line {
+		return e
+	}
+	for i, line := range strings.Split(d.text, "\n") {
+		number := d.line + i
+		isNear := number >= mistake-excerptLines && number <= mistake+excerptLines
+		if !isNear || strings.TrimSpace(line) == "" {
+			continue
+		}
+		mark := " "
+		if number == mistake {
+			mark = ">"
+		}
+		prefix := fmt.Sprintf("\n  %s %3d | ", mark, number)
+		e.Masked += prefix + mask.YAMLLine(line)
+		e.Plain += prefix + line
+	}
+	return e
+}
+
+// ShowRenderedLines is for commands with the flag --show-secrets. If the flag is set, the returned error has
+// the rendered lines of every OutputError in err. Otherwise it names the flag. Other errors are unchanged.
+func ShowRenderedLines(err error, showSecrets bool) error {
+	excerpts := listExcerpts(err)
+	if len(excerpts) == 0 {
+		return err
+	}
+	if !showSecrets {
+		return fmt.Errorf("%w\nuse --show-secrets to see the rendered lines", err)
+	}
+	text := err.Error()
+	for _, e := range excerpts {
+		text = strings.Replace(text, e.Masked, e.Plain, 1)
+	}
+	return &unmaskedError{text: text, err: err}
+}
+
+func listExcerpts(err error) []Excerpt {
+	switch e := err.(type) { //nolint:errorlint // errors.As stops at the first of several charts
+	case nil:
+		return nil
+	case *OutputError:
+		return e.Excerpts
+	case interface{ Unwrap() []error }:
+		var all []Excerpt
+		for _, joinedErr := range e.Unwrap() {
+			all = append(all, listExcerpts(joinedErr)...)
+		}
+		return all
+	}
+	return listExcerpts(errors.Unwrap(err))
+}
+
+type unmaskedError struct {
+	text string
+	err  error
+}
+
+func (e *unmaskedError) Error() string { return e.text }
+
+func (e *unmaskedError) Unwrap() error { return e.err }

@@ -1,0 +1,21 @@
+package chart
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestShowRenderedLinesOfSeveralCharts(t *testing.T) {
+	render := func(value string) error {
+		c := chartOf(t, "-- templates/a.yaml --\n"+configMap+"data:\n  a: b: "+value+"\n")
+		_, err := c.Render(t.Context(), request())
+		return err
+	}
+	err := errors.Join(render(secret+"1"), render(secret+"2"))
+
+	assert.Regexp(t, "(?s)a: b: "+secret+"1.*a: b: "+secret+"2", ShowRenderedLines(err, true).Error())
+	assert.NotContains(t, ShowRenderedLines(err, false).Error(), secret)
+	assert.Same(t, assert.AnError, ShowRenderedLines(assert.AnError, false))
+}
