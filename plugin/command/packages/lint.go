@@ -36,6 +36,7 @@ func newLint(env *cli.Env) *cobra.Command {
 		Use:   "lint [PACKAGE]",
 		Short: "Check a package for problems",
 		Long: `Reads and renders a package, and prints every problem as FILE:LINE: SEVERITY: TEXT (RULE).
+It also renders with the schema's defaults alone, as for an Application without settings.
 It runs the hooks with --config or "hook config" to read their configuration.
 PACKAGE defaults to the current directory.
 The exit code is 1 for errors, and with --strict also for warnings.
@@ -55,7 +56,7 @@ impact is error, warn or ignored. It never raises a severity. The linters have t
 
   templates  instance-prefix, instance-namespace, name-length, workload,
              pdb, service-port, annotations, keep-data, orphans, endpoint,
-             undeclared-value, "null" (in quotes), tpl-settings
+             undeclared-value, "null" (in quotes), tpl-settings, defaults
   images     images, unbuilt
   hooks      portable-hooks, blind-hook, unbuilt
   openapi    conversions

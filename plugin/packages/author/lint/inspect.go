@@ -147,6 +147,8 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	}
 	// An error here means that objects are outside the instance's space. Other rules report
 	// that.
+	i.looked.IsRendered = true
+	i.looked.DefaultsFailures = i.renderDefaults(ctx, b)
 	i.looked.Objects = rendered.All()
 	i.looked.Unstable = findUnstable(ctx, p, i.in.Request, rendered)
 	if slices.ContainsFunc(i.looked.Objects, func(o object.Object) bool { return o.Namespace() != "" }) {

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
@@ -46,6 +45,7 @@ func with(t *testing.T, text string) *Package {
 	set, err := yamlio.Load(strings.NewReader(deployment+"---\n"+text), "shop/templates/x.yaml")
 	require.NoError(t, err)
 	p.Objects = set.Objects
+	p.IsRendered = len(set.Objects) > 0
 	return p
 }
 
@@ -169,7 +169,8 @@ metadata: {name: d8a-test-b, annotations: {packages.deckhouse.io/application-end
 
 func TestWorkload(t *testing.T) {
 	p := with(t, "")
-	p.Objects = []object.Object{}
+	p.Objects = nil
+	p.IsRendered = true
 	assert.Equal(t, []string{"templates: error: wanted a Deployment or StatefulSet, found none: the application would never become ready (workload)"}, lines(p))
 }
 

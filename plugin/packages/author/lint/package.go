@@ -19,9 +19,12 @@ type Package struct {
 	Instance string
 	// Images maps names to the digests in images_digests.json.
 	Images map[string]string
-	// Objects are all rendered objects, including Helm hooks. They are nil if rendering failed.
-	// Rules then skip them.
+	// IsRendered is false if rendering has failed or was skipped.
+	IsRendered bool
+	// Objects are all rendered objects, including Helm hooks.
 	Objects []object.Object
+	// DefaultsFailures are the failures of a rendering without settings.
+	DefaultsFailures []report.Finding
 	// Unstable are the objects that differ in each rendering, even if lookup finds them.
 	Unstable []object.Object
 	// Values are the values used for rendering.
@@ -80,6 +83,7 @@ func rules() []rule {
 		{name: "endpoint", setting: "templates.endpoint", check: checkEndpoints},
 		{name: "tpl-settings", setting: "templates.tpl-settings", lines: tplSettings},
 		{name: "undeclared-value", setting: "templates.undeclared-value", lines: undeclaredValues},
+		{name: "defaults", setting: "templates.defaults", lines: listDefaultsFailures},
 		{name: "conversions", setting: "openapi.conversions", check: checkConversions},
 		{name: "null", setting: "templates.null", check: checkNulls},
 		{name: "blind-hook", setting: "hooks.blind-hook", check: blindHooks},

@@ -106,5 +106,5 @@ func findEmptyImages(ctx context.Context, b *bundle.Bundle, masker mask.Masker) 
 			Text:     "the images of containers aren't checked: " + err.Error(),
 		}}
 	}
-	return rule{check: emptyImages}.run(&Package{Objects: rendered.All()})
+	return rule{check: emptyImages}.run(&Package{IsRendered: true, Objects: rendered.All()})
 }

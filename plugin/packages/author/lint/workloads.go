@@ -21,7 +21,7 @@ func isWorkload(o object.Object) bool {
 }
 
 func checkWorkload(p *Package, found func(report.Severity, string, string)) {
-	if p.Objects != nil && !slices.ContainsFunc(p.Objects, isWorkload) {
+	if p.IsRendered && !slices.ContainsFunc(p.Objects, isWorkload) {
 		found(report.Error, "templates", "wanted a Deployment or StatefulSet, found none: the application would never become ready")
 	}
 }
@@ -75,7 +75,7 @@ func checkImages(p *Package, found func(report.Severity, string, string)) {
 			}
 		}
 	}
-	if p.Objects == nil {
+	if !p.IsRendered {
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Images)) {
