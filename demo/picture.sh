@@ -166,6 +166,22 @@ draw_packages() {
 	draw packages-explain -- kubectl tazuna packages explain shop.orders --socket ctl/socket
 }
 
+draw_dev() {
+	mkdir author
+	cd author
+	quiet kubectl create namespace sandbox
+	quiet kubectl tazuna packages init shop
+	cat >shop/hooks/backup <<-'HOOK'
+		#!/bin/sh -u
+		[ "$*" != "hook config" ] || exec echo '{"version": "v1", "hooks": [
+		  {"configVersion": "v1", "metadata": {"name": "copy"}, "beforeHelm": 20}]}'
+		echo "copying to $BUCKET"
+	HOOK
+	chmod +x shop/hooks/backup
+	draw packages-dev -during '(?s)retry in.*q quit' -type q -- kubectl tazuna packages dev shop -n sandbox
+	cd ..
+}
+
 write_index() {
 	echo '<!doctype html><meta charset="utf-8"><title>Screens</title>'
 	echo '<style>body{font-family:sans-serif}div{display:flex;gap:1em;align-items:start}</style>'
@@ -203,6 +219,7 @@ for columns in 80 120; do
 	draw_drift
 	draw_bad_release
 	draw_adoption
+	draw_dev
 	draw_packages
 	stop_cluster
 done
@@ -213,5 +230,6 @@ echo "Open $screens/index.html"
 cp "$screens/diff-80.svg" "$root/docs/images/diff.svg"
 cp "$screens/status-80.svg" "$root/docs/images/status.svg"
 cp "$screens/status-follow-80-during.svg" "$root/docs/images/status-follow.svg"
+cp "$screens/packages-dev-80-during.svg" "$root/docs/images/packages-dev.svg"
 cp "$screens/apply-failed-80.svg" "$root/docs/images/apply-failed.svg"
 cp "$screens/upgrade-120.svg" "$root/docs/images/upgrade-120.svg"

@@ -16,15 +16,7 @@ func (p *Printer) Steps(steps []readiness.Step, why, next string) {
 		}
 	}
 	for _, s := range steps {
-		mark := MarkPending
-		switch s.State {
-		case "done":
-			mark = MarkDone
-		case "failed":
-			mark = MarkProblem
-		case "underway":
-			mark = MarkWaiting
-		}
+		mark := MarkForStep(s)
 		symbol := string(mark)
 		if mark == MarkProblem && !p.Options.Terminal {
 			symbol = "✗" // scripts search logs for it
@@ -35,6 +27,19 @@ func (p *Printer) Steps(steps []readiness.Step, why, next string) {
 		p.Labelled("Why:  ", why)
 	}
 	p.Labelled("Next: ", next)
+}
+
+// MarkForStep returns the mark for the state of a step.
+func MarkForStep(s readiness.Step) Mark {
+	switch s.State {
+	case "done":
+		return MarkDone
+	case "failed":
+		return MarkProblem
+	case "underway":
+		return MarkWaiting
+	}
+	return MarkPending
 }
 
 // Labelled escapes and prints a text after a label. All its lines start in one column.

@@ -36,7 +36,7 @@ func flagOrder() []struct{ title, flags string } {
 			leader-elect-retry-period health-probe-bind-address metrics-bind-address
 			install:platform-version controller:platform-version`},
 		{"Webhook", `webhook webhook-bind-address webhook-service webhook-url`},
-		{"Hooks and templates", `hook-namespaces hook-timeout hook-memory render-timeout render-memory`},
+		{"Hooks and templates", `debug hook-namespaces hook-timeout hook-memory render-timeout render-memory`},
 		{"Registry", `registry-ca-file registry-insecure registry-plain-http`},
 		{"Waiting", `wait timeout fail-fast wait-timeout run-timeout lock-timeout interrupt apply-timeout interval concurrency`},
 		{"Output", `output view summary exit-code strict tree timestamps explain show-ignored show-secrets context-lines

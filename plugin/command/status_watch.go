@@ -62,7 +62,7 @@ func (o *statusOptions) watchScreen(
 	}
 	watching, quit := context.WithCancel(ctx)
 	defer quit()
-	screen := env.ShowScreen(quit)
+	screen := env.ShowScreen(nil, quit)
 	watch := &record.Watch{}
 	watch.Show(o.newOverview(env, set, last))
 	err := screen.Show(watch)

@@ -140,7 +140,7 @@ func (p *printer) readiness(r report.Readiness) string {
 func (p *printer) written(stream, text string) {
 	text = strings.TrimRight(text, "\n")
 	if text != "" {
-		p.Line("  ", stream, "| ", printers.CleanParagraph(text, "  "+stream+"| "))
+		p.Line("  ", stream, "| ", printers.CleanParagraph(formatHookOutput(text), "  "+stream+"| "))
 	}
 }
 

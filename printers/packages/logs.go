@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report/hooklog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -19,6 +20,9 @@ const controllerSource = "controller"
 func Logs(lines []report.LogLine, o printers.Options) error {
 	p := newPrinter(o)
 	for _, l := range lines {
+		if l.IsFromHook() {
+			l.Message = formatHookOutput(l.Message)
+		}
 		p.logLine(l)
 	}
 	return p.Flush()
@@ -36,7 +40,11 @@ func (p *printer) logLine(l report.LogLine) {
 	if l.Source != controllerSource {
 		text.WriteString(printers.CleanCell(l.Source) + ": ")
 	}
-	text.WriteString(printers.CleanParagraph(l.Message, "  "))
+	first, rest, hasMore := strings.Cut(printers.CleanParagraph(l.Message, "  "), "\n")
+	text.WriteString(first)
+	if hasMore {
+		below.WriteString("\n" + rest)
+	}
 	for _, f := range l.Fields {
 		if strings.Contains(f.Value, "\n") {
 			below.WriteString("\n  " + printers.CleanCell(f.Key) + ": " + printers.CleanParagraph(f.Value, "    "))
@@ -52,6 +60,10 @@ func (p *printer) logLine(l report.LogLine) {
 		color = nil
 	}
 	p.Line(head.String(), printers.Paint(color, level), text.String()+below.String())
+}
+
+func formatHookOutput(text string) string {
+	return strings.ReplaceAll(hooklog.Format(text), "\t", "    ")
 }
 
 // logValue quotes values that would be ambiguous.
@@ -70,7 +82,10 @@ func Timeline(lines []report.LogLine, o printers.Options) error {
 			l.Time = at.Format(time.TimeOnly)
 		}
 		if l.Source != controllerSource {
-			p.Line(printers.CleanCell(l.Time), "   ", printers.Paint(p.Paint.Comment, printers.CleanCell(l.Source)+"| "), printers.CleanCell(l.Message))
+			source := printers.Paint(p.Paint.Comment, printers.CleanCell(l.Source)+"| ")
+			for text := range strings.SplitSeq(formatHookOutput(l.Message), "\n") {
+				p.Line(printers.CleanCell(l.Time), "   ", source, printers.CleanCell(text))
+			}
 			continue
 		}
 		if l.Level == "INFO" {

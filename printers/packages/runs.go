@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report/hooklog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -18,8 +19,8 @@ func RecordedRuns(all *report.RecordedRuns, o printers.Options) error {
 	t := &printers.Table{Header: []string{"RUN", "STARTED", "HOOK", "BINDING", "VERSION", "TOOK", "RESULT"}}
 	for _, r := range all.Items {
 		result := printers.Cell{Text: wording.Count(len(r.Result.Values), "changed value") + ", " + wording.Count(len(r.Result.Operations), "operation")}
-		if r.Result.Error != "" {
-			result = printers.Cell{Text: headline(r.Result.Error), Color: p.Paint.Bad}
+		if r.Result.Failure() != "" {
+			result = printers.Cell{Text: headline(r.Result.Failure()), Color: p.Paint.Bad}
 		}
 		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: r.Began.Format(time.RFC3339)}, printers.Cell{Text: r.Hook},
 			printers.Cell{Text: r.Binding}, printers.Cell{Text: r.Version}, printers.Cell{Text: r.Took}, result)
@@ -43,24 +44,48 @@ func Replay(r *report.Replay, o printers.Options) error {
 	if len(r.Given) > 0 {
 		p.Note(printers.CleanCell("from --values: " + strings.Join(r.Given, ", ")))
 	}
-	recorded, err := object.DecodeJSON([]byte(report.ValueText(run.Result)))
+	if r.Cause != nil && r.Cause.IsBreakpoint {
+		p.Text(printers.CleanCell(r.Cause.String()), ": use --debug to stop there")
+		return p.Flush()
+	}
+	if err := p.compareResults(r); err != nil {
+		return err
+	}
+	if r.Cause != nil && !r.IsDebugged {
+		p.Part()
+		p.Text(printers.Paint(p.Paint.Bad, "Failed: "), printers.CleanParagraph(r.Cause.String(), "  "))
+	}
+	return p.Flush()
+}
+
+func (p *printer) compareResults(r *report.Replay) error {
+	before := r.Recorded.Result
+	if r.IsDebugged {
+		p.Note("the output isn't compared")
+		before.Stdout = nil
+		before.Stderr = nil
+	}
+	recorded, err := toComparable(before)
 	if err != nil {
 		return err
 	}
-	replayed, err := object.DecodeJSON([]byte(report.ValueText(r.Replayed)))
+	replayed, err := toComparable(r.Replayed)
 	if err != nil {
 		return err
 	}
 	if object.Equal(recorded, replayed) {
-		err = p.yamlPart("The result is the same as recorded", replayed)
-	} else {
-		err = p.bodies("@@ - recorded, + replayed @@", recorded, replayed)
+		return p.yamlPart("The result is the same as recorded", replayed)
 	}
-	flushErr := p.Flush()
-	if err != nil {
-		return err
-	}
-	return flushErr
+	return p.bodies("@@ - recorded, + replayed @@", recorded, replayed)
+}
+
+// toComparable returns a result with its log lines as text. A panic is its error, even if a controller went on.
+func toComparable(result report.RunResult) (map[string]any, error) {
+	result.Error = result.Failure()
+	result.Panic = ""
+	result.Stdout = hooklog.FormatLines(result.Stdout)
+	result.Stderr = hooklog.FormatLines(result.Stderr)
+	return object.DecodeJSON([]byte(report.ValueText(result)))
 }
 
 // PrintValues prints the values of an application with their origins.

@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// Key is a key that live screens understand.
+// Key is a key that live screens understand: one of the constants, or a lower-case letter.
 type Key int
 
 // KeysAvailable tells the table that keys will follow.

@@ -11,9 +11,10 @@ import (
 )
 
 var (
-	quotedCode = regexp.MustCompile("(?ms)^ *```.*?^ *```$|`[^`\n]+`")
-	ourCommand = regexp.MustCompile(`kubectl[ -]tazuna((?: [a-z][a-z-]*)*)([^|;&>)#\n]*)`)
-	flagOfLine = regexp.MustCompile(`(?:^|\s)(--[a-z][a-z-]*|-[a-zA-Z])\b`)
+	quotedCode  = regexp.MustCompile("(?ms)^ *```.*?^ *```$|`[^`\n]+`")
+	ourCommand  = regexp.MustCompile(`kubectl[ -]tazuna((?: [a-z][a-z-]*)*)([^|;&>)#\n]*)`)
+	quotedValue = regexp.MustCompile(`='[^']*'`)
+	flagOfLine  = regexp.MustCompile(`(?:^|\s)(--[a-z][a-z-]*|-[a-zA-Z])\b`)
 )
 
 // TestDocumentedCommandsExist checks that every command and flag in the documents exists. It looks them
@@ -65,7 +66,7 @@ func unknownWords(files map[string]string, words []string, rest string) []string
 	}
 	var wrong []string
 	global := files["docs/commands/README.md"]
-	for _, flag := range flagOfLine.FindAllStringSubmatch(rest, -1) {
+	for _, flag := range flagOfLine.FindAllStringSubmatch(quotedValue.ReplaceAllString(rest, ""), -1) {
 		row := "`" + flag[1] + "`"
 		if !strings.Contains(page, row) && !strings.Contains(global, row) && flag[1] != "--help" && flag[1] != "-h" {
 			wrong = append(wrong, fmt.Sprintf("%s has no flag %s", strings.Join(words[:depth], " "), flag[1]))

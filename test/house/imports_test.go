@@ -101,7 +101,7 @@ var mayImport = map[string][]string{
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/rules/expression", "plugin/cluster/pods", "plugin/packages/api", "plugin/packages/hook",
 	},
 	"plugin/packages/author": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
+		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release", "plugin/packages/recording",
 	},
 	"plugin/packages/controller": {
 		"plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",

@@ -53,9 +53,10 @@ type Screen struct {
 	err           error
 }
 
-// ShowScreen starts an empty screen. It calls quit when the user presses q. The caller must call Close.
-func (e *Env) ShowScreen(quit func()) *Screen {
-	s := &Screen{env: e, stopKeys: func() {}, closed: make(chan struct{}), text: printers.Redrawn{Out: e.Out}}
+// ShowScreen starts a screen. layout gets the keys that were typed ahead, and may be nil.
+// The screen calls quit when the user presses q. The caller must call Close.
+func (e *Env) ShowScreen(layout Layout, quit func()) *Screen {
+	s := &Screen{env: e, layout: layout, stopKeys: func() {}, closed: make(chan struct{}), text: printers.Redrawn{Out: e.Out}}
 	terminal := e.keyboard()
 	if terminal != nil {
 		s.stopKeys, s.hasKeys = readKeys(terminal, func(input []byte) {

@@ -49,7 +49,7 @@ func (t *table) startKeys() {
 	}
 }
 
-var keyPattern = regexp.MustCompile("\x1b[\\[O][AB]|[jk\r\n]")
+var keyPattern = regexp.MustCompile("\x1b[\\[O][AB]|[a-z\r\n]")
 
 func keysIn(input []byte) []progress.Key {
 	byLast := map[byte]progress.Key{
@@ -57,7 +57,12 @@ func keysIn(input []byte) []progress.Key {
 	}
 	var out []progress.Key
 	for _, found := range keyPattern.FindAll(input, -1) {
-		out = append(out, byLast[found[len(found)-1]])
+		last := found[len(found)-1]
+		key, isNamed := byLast[last]
+		if !isNamed {
+			key = progress.Key(last)
+		}
+		out = append(out, key)
 	}
 	return out
 }

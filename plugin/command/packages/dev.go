@@ -1,40 +1,21 @@
 package packages
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
-	"slices"
-	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/serve"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
-	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
-
-// devRemoval is the timeout for removing the test instance.
-const devRemoval = 2 * time.Minute
-
-// devCrashInterval is the time between two looks at the Pods of an instance that isn't ready.
-const devCrashInterval = 2 * time.Second
 
 type devOptions struct {
 	lint lintOptions
@@ -42,8 +23,6 @@ type devOptions struct {
 
 	sources  string
 	instance hook.Instance
-	findings []report.Finding // findings of the previous save
-	copies   []string         // of the sources, the newest last
 }
 
 func newDev(env *cli.Env) *cobra.Command {
@@ -54,12 +33,20 @@ func newDev(env *cli.Env) *cobra.Command {
 		Long: `Installs a test instance of the package in DIR, and updates it whenever a file is saved.
 A save with lint errors isn't applied. Hooks run on this machine and see the cluster.
 The command needs no controller. Ctrl-C removes the instance.
-If a container crashes, the command prints the end of its masked log.
+
+Each save gets one verdict: it is ready, or it has failed for a cause. A crashed container
+adds the end of its masked log. Off a terminal, the verdict follows a timeline, which leaves
+out retries. A terminal shows one live screen, with these keys:
+
+  b  replay the failed hook, as "hooks replay --debug" does
+  u  print the queue           s  print the snapshots
+  v  print the values          r  print the rendered objects
+  l  print the log             q  quit, like Ctrl-C
 
 In a second terminal, dump, queue, snapshots, render, values, explain, status, logs and
 "hooks replay" answer for the instance, as NAMESPACE.INSTANCE.
 
-It ignores the package's requirements, and each save resets the values of hooks. It doesn't
+An unmet requirement is only a note, and each save resets the values of hooks. dev doesn't
 work in a cluster that protects the objects of applications (--protect). A controller leaves
 the instance alone. To remove a kept instance, run the command again and press Ctrl-C.`,
 		Example:           fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
@@ -132,129 +119,14 @@ func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 		Log:        slog.New(lines.Handler(slog.DiscardHandler)),
 		Lines:      lines,
 		Socket:     sockets.Path(o.instance.String()),
-		Hooks:      instance.HookOptions{Namespaces: loader.Namespaces, Env: loader.Env, Limits: loader.Limits},
-	}, env.Warn, func(g *serve.Guest) error { return o.watch(ctx, env, client, g) })
-}
-
-// watch applies every save until ctx ends, and then removes the instance.
-func (o *devOptions) watch(ctx context.Context, env *cli.Env, client *cluster.Client, g *serve.Guest) error {
-	var printing sync.WaitGroup
-	defer printing.Wait()
-	after, stop := context.WithCancel(context.WithoutCancel(ctx))
-	defer stop()
-	printing.Go(func() {
-		for page, name := (journal.Page{}), o.instance.String(); after.Err() == nil; {
-			page = g.Lines.Follow(after, name, journal.Query{After: page.Next})
-			if err := printTimeline(env, debug.MaskLogs(g, name, page)); err != nil {
-				env.Warn(err.Error())
-			}
-		}
+		Hooks: instance.HookOptions{
+			Namespaces:   loader.Namespaces,
+			Env:          loader.Env,
+			Limits:       loader.Limits,
+			FailsOnPanic: true,
+		},
+	}, env.Warn, func(g *serve.Guest) error {
+		session := &devSession{devOptions: o, env: env, cluster: client, guest: g}
+		return session.run(ctx)
 	})
-	printing.Go(func() { o.reportCrashes(after, env, client, g) })
-	edits.Watch(ctx, func() {
-		err := o.apply(ctx, env, g)
-		if err != nil && ctx.Err() == nil {
-			env.Note("Not applied: %v", err)
-		}
-	}, slices.DeleteFunc([]string{o.sources, o.lint.in.settings, o.lint.platform.file}, func(path string) bool {
-		return path == ""
-	})...)
-	if o.keep {
-		return nil
-	}
-	within, cancel := context.WithTimeout(after, devRemoval)
-	defer cancel()
-	if err := objects.CheckFree(within, client, o.instance.Namespace, o.instance.Name); err != nil {
-		return fmt.Errorf("the instance %s stays, because a controller may run it now: %w", o.instance, err)
-	}
-	if err := g.Uninstall(within, o.instance.Namespace, o.instance.Name); err != nil {
-		return fmt.Errorf("remove the instance %s: %w", o.instance, err)
-	}
-	return nil
-}
-
-// reportCrashes adds the logs of crashed containers to the timeline, until ctx ends.
-func (o *devOptions) reportCrashes(ctx context.Context, env *cli.Env, client *cluster.Client, g *serve.Guest) {
-	name := o.instance.String()
-	watcher := objects.CrashWatcher{Client: client, Namespace: o.instance.Namespace, Instance: o.instance.Name}
-	var warning sync.Once
-	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if !g.MayHaveCrashed(name) {
-			return
-		}
-		lines, err := watcher.ReadNewLogs(ctx, env.Masker(false).With(g.Hide(name).Secrets...))
-		for _, line := range lines {
-			g.Lines.Note(name, env.Clock.Now(), line)
-		}
-		if err != nil && ctx.Err() == nil {
-			warning.Do(func() { env.Warn("the log of a crash may be missing: " + err.Error()) })
-		}
-	}, devCrashInterval)
-}
-
-// apply installs a copy of the sources, so that running hooks don't see later edits.
-func (o *devOptions) apply(ctx context.Context, env *cli.Env, g *serve.Guest) (err error) {
-	o.lint.of.bundle, err = os.MkdirTemp(g.Dir, "sources-")
-	if err != nil {
-		return err
-	}
-	dir := o.lint.of.bundle
-	if err = edits.Copy(o.sources, dir); err == nil {
-		err = o.check(ctx, env)
-	}
-	if err == nil {
-		err = o.install(ctx, env, g)
-	}
-	if err != nil {
-		return errors.Join(err, os.RemoveAll(dir))
-	}
-	o.copies = append(o.copies, dir)
-	if len(o.copies) > 3 { // the last ones may still be loaded
-		err = os.RemoveAll(o.copies[0])
-		o.copies = o.copies[1:]
-	}
-	return err
-}
-
-// check lints the package. It doesn't repeat unchanged warnings.
-func (o *devOptions) check(ctx context.Context, env *cli.Env) error {
-	found, err := o.lint.inspect(ctx, env)
-	if err != nil {
-		return err
-	}
-	if found.Errors > 0 || !slices.Equal(found.Items, o.findings) {
-		err = env.PrintResult(cli.Output{}, found, func(to printers.Options) error {
-			return packageprinters.Findings(found, to)
-		})
-	}
-	o.findings = found.Items
-	if found.Errors > 0 {
-		return errors.New("the package has lint errors")
-	}
-	return err
-}
-
-func (o *devOptions) install(ctx context.Context, env *cli.Env, g *serve.Guest) error {
-	p, _, err := o.lint.open(ctx, env)
-	if err != nil {
-		return err
-	}
-	defer closePackage(env, p)
-	prepared, err := o.lint.in.prepare(ctx, env, p)
-	if err != nil {
-		return err
-	}
-	request, err := o.lint.platform.request(env, &o.lint.of)
-	if err != nil {
-		return err
-	}
-	g.SetPlatform(runtime.Platform{Values: request.Platform})
-	return g.Install(runtime.Desired{
-		Namespace: o.instance.Namespace,
-		Name:      o.instance.Name,
-		Package:   p.Definition.Name,
-		Version:   cmp.Or(p.Definition.Version, "dev"),
-		Registry:  api.RegistrySpec{Repo: request.Registry.Repository},
-		Settings:  prepared.Settings,
-	}, o.lint.of.bundle)
 }

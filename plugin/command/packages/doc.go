@@ -5,6 +5,7 @@
 //
 //	package files:  flags → source.Opener → packages below plugin/packages → report → printers
 //	controller:     flags → remote.Finder → debug.Client → report → printers
+//	dev:            saves → lint → serve.Guest → verdict.Observer → devScreen or devLog
 //
 // # Invariants
 //
@@ -12,8 +13,9 @@
 //     a package or a socket is given instead. Only push, and commands whose package is
 //     a reference, access a registry.
 //   - Data goes to stdout, everything else to stderr.
-//   - Secret values are masked unless --show-secrets is set.
-//   - Among the commands for package files, only "hooks" and "lint" run programs of the
+//   - Secret values are masked unless --show-secrets is set. With --debug, a hook's output
+//     isn't masked, and its input has stand-ins instead.
+//   - Among the commands for package files, only "hooks", "dev" and "lint" run programs of the
 //     package. "lint" only asks them for their configuration.
 //
 // Logic belongs to the packages below plugin/packages.

@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report/hooklog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
@@ -76,6 +77,7 @@ func newHooks(env *cli.Env) *cobra.Command {
 type hookOptions struct {
 	namespaces string
 	timeout    time.Duration
+	debug      string
 }
 
 func (o *hookOptions) addFlags(cmd *cobra.Command) {
@@ -206,13 +208,16 @@ the diff of the values and objects, the metrics and the output. Nothing is sent 
 cluster, but the hooks do run on this machine.
 
 By default, all hooks run in the same order as in a cluster: synchronization, onStartup,
-beforeHelm, afterHelm, then the readiness check. If a hook fails, the command stops with
-exit code 1.
+beforeHelm, afterHelm, then the readiness check. If a hook fails or panics, the command
+stops with exit code 1.
 
 HOOK is a file such as hooks/backup, or the ID of one hook in it (FILE:NAME:INDEX, see
 "packages hooks list"). --binding selects a stage (also beforeDeleteHelm, afterDeleteHelm),
 a schedule or a kubernetes binding by name.
-The command ignores settings.executionMinInterval.`,
+The command ignores settings.executionMinInterval.
+
+` + debugHelp + ` So stand-ins replace the secrets in its input, unless
+you use --show-secrets.`,
 		Example: fmt.Sprintf(`  # all hooks, with the objects in a file
   %[1]s packages hooks run --snapshots examples/objects.yaml
 
@@ -226,6 +231,7 @@ The command ignores settings.executionMinInterval.`,
 	o.in.addSecretsFlag(cmd)
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
+	o.hooks.addDebugFlag(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.snapshots, "snapshots", "",
 		"File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)")
@@ -317,7 +323,7 @@ func newProgressPrinter(env *cli.Env, id string) func(hook.Line) {
 	return func(l hook.Line) {
 		slow = slow || l.Early
 		if slow {
-			env.Note("%s   %s| %s", l.Time.UTC().Format(time.TimeOnly), id, l.Text)
+			env.Note("%s   %s| %s", l.Time.UTC().Format(time.TimeOnly), id, hooklog.Format(l.Text))
 		}
 	}
 }
@@ -342,17 +348,15 @@ func (o *hooksRunOptions) trial(
 	if err != nil {
 		return nil, err
 	}
+	runner, err := o.hooks.newRunner(env, l)
+	if err != nil {
+		return nil, err
+	}
 	hooks := &trial.Hooks{
-		Output:  func(id string) func(hook.Line) { return newProgressPrinter(env, id) },
-		Given:   given,
-		Package: p.Bundle.Definition.Name,
-		Runner: &hook.Runner{
-			Instance:   l.Instance,
-			Namespaces: l.Namespaces,
-			Env:        l.Env,
-			Limits:     l.Limits,
-			Masker:     env.Masker(false),
-		},
+		Output:   func(id string) func(hook.Line) { return newProgressPrinter(env, id) },
+		Given:    given,
+		Package:  p.Bundle.Definition.Name,
+		Runner:   runner,
 		Cluster:  cluster,
 		Settings: p.Settings,
 		Values:   p.Values,

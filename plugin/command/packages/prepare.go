@@ -100,15 +100,20 @@ func (o *inputOptions) prepare(ctx context.Context, env *cli.Env, p *source.Pack
 	if err != nil {
 		return nil, err
 	}
+	o.noteSource(env, prepared)
+	return prepared, nil
+}
+
+// noteSource prints a note if the settings are examples, or were converted.
+func (o *inputOptions) noteSource(env *cli.Env, prepared *render.Prepared) {
 	if prepared.Guessed && prepared.Sources.Schemas.Settings != nil {
 		env.Note("no --settings: using the schema's examples and defaults")
 	}
-	latest := len(p.Conversions) + 1
+	latest := len(prepared.Bundle.Conversions) + 1
 	if !prepared.Guessed && o.format > 0 && o.format < latest {
 		env.Note("--settings is read as settingsVersion %d and converted to %d: use --settings-version for another format",
 			o.format, latest)
 	}
-	return prepared, nil
 }
 
 // prepareAndValidate does the same as prepare and also validates the values. It is for values that

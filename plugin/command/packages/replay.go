@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/recording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -83,7 +82,10 @@ func newHooksReplay(env *cli.Env) *cobra.Command {
 		Short: "Repeat a recorded hook run on this machine, and compare the results",
 		Long: `Runs a hook from your sources with the input of a recorded run, and prints how the result differs.
 RUN defaults to the last failed run, or else the last run. The operations of the hook aren't applied.
-The exit code is 1 if the hook fails.
+The exit code is 1 if the hook fails or panics.
+
+` + debugHelp + ` Secrets are stand-ins, except for those in --values.
+
 NAME is ` + nameUsage + `.`,
 		Example:           fmt.Sprintf("  %s packages hooks replay demo.shop --bundle ./shop", env.Name),
 		Args:              cobra.RangeArgs(1, 2),
@@ -94,6 +96,7 @@ NAME is ` + nameUsage + `.`,
 	o.of.addPackageFlags(cmd)
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
+	o.hooks.addDebugFlag(cmd)
 	cmd.Flags().StringVar(&o.values, "values", "", "File with values that replace recorded values and stand-ins")
 	o.ask.output.AddFlag(cmd, &report.Replay{}, "text")
 	return cmd
@@ -109,7 +112,7 @@ func (o *replayOptions) run(ctx context.Context, env *cli.Env, args []string) er
 	}
 	slices.Reverse(runs.Items)
 	run := runs.Items[max(0, slices.IndexFunc(runs.Items, func(r report.RecordedRun) bool {
-		return r.Result.Error != ""
+		return r.Result.Failure() != ""
 	}))]
 	o.of.namespace, o.of.instance, _ = api.SplitInstanceName(name)
 	replay, err := o.replay(ctx, env, run)
@@ -141,14 +144,12 @@ func (o *replayOptions) replay(ctx context.Context, env *cli.Env, run report.Rec
 	if err != nil {
 		return nil, err
 	}
+	runner, err := o.hooks.newRunner(env, l)
+	if err != nil {
+		return nil, err
+	}
 	return recording.Replayer{
-		Runner: &hook.Runner{
-			Instance:   l.Instance,
-			Namespaces: l.Namespaces,
-			Env:        l.Env,
-			Limits:     l.Limits,
-			Masker:     env.Masker(false),
-		},
+		Runner:  runner,
 		Hooks:   set,
 		Schemas: schemas,
 		Values:  values,

@@ -78,6 +78,8 @@
 //   - Errors and captured output never contain values of Secrets that a hook received or wants
 //     to write.
 //   - A panic that module-sdk has recovered from is in Result.Panic, although the exit code is 0.
+//     With Runner.FailsOnPanic, it is also an error.
+//   - Under a Debugger, output reaches the user unmasked.
 //   - If a filter fails on an object, the result is an error that names the object, and never
 //     null.
 //

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report/hooklog"
 )
 
 // Runner runs the hooks of one instance. Several goroutines may use it.
@@ -37,6 +38,10 @@ type Runner struct {
 	Now func() time.Time
 	// Masker hides secrets in the output of hooks. Each run adds its own secrets.
 	Masker mask.Masker
+	// FailsOnPanic makes Result.Panic an error. A controller leaves it unset, and goes on like Deckhouse.
+	FailsOnPanic bool
+	// Debugger may be nil. With a debugger, the user sees the output, and results don't repeat it.
+	Debugger *Debugger
 
 	mu      sync.Mutex
 	running map[*Running]bool
@@ -84,7 +89,7 @@ type Result struct {
 	Stdout, Stderr string
 	Took           time.Duration
 	// Panic is set if module-sdk has recovered from a panic. Run returns no error for it.
-	Panic *PanicError
+	Panic *hooklog.PanicError
 	// Secrets are all secrets that the hook received or wrote, as bodies for Masker.
 	Secrets []map[string]any
 	// Masker is that of the Runner.
@@ -127,8 +132,10 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	result.Secrets = secrets
 	result.Dir = f.dir
 	result.input = input
-	result.Stdout = r.Masker.Scrub(string(ran.Stdout.Bytes()), secrets...)
-	result.Stderr = r.Masker.Scrub(string(ran.Stderr.Bytes()), secrets...)
+	if r.Debugger == nil {
+		result.Stdout = r.Masker.Scrub(string(ran.Stdout.Bytes()), secrets...)
+		result.Stderr = r.Masker.Scrub(string(ran.Stderr.Bytes()), secrets...)
+	}
 	result.Panic = findPanic(ran, r.Masker, secrets)
 	var exit *process.ExitError
 	switch {
@@ -139,6 +146,8 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 		return result, r.programFailure(q, exit, ran, secrets)
 	case runErr != nil:
 		return result, r.programFailure(q, runErr, ran, secrets)
+	case result.Panic != nil && r.FailsOnPanic:
+		return result, r.failure(h, q.Triggers, result.Panic)
 	case readErr != nil:
 		return result, r.failure(h, q.Triggers, readErr)
 	}
@@ -169,7 +178,7 @@ func (r *Runner) process(
 	stdout := &lineWriter{to: lines, name: "stdout"}
 	stderr := &lineWriter{to: lines, name: "stderr"}
 	defer func() { stdout.end(r.now()); stderr.end(r.now()) }()
-	return process.Run(ctx, process.Command{
+	command := process.Command{
 		Path:       h.Path,
 		Args:       h.args,
 		Dir:        filepath.Dir(h.Path),
@@ -192,7 +201,8 @@ func (r *Runner) process(
 			return f.tooLarge()
 		},
 		Started: func(pid int) { r.begin(under, pid) },
-	})
+	}
+	return process.Run(ctx, r.Debugger.attach(q, command))
 }
 
 func (r *Runner) emit(q Request, lines *stream, secrets []map[string]any, early bool) {
@@ -258,6 +268,9 @@ func (r *Runner) failure(h *Hook, triggers []Trigger, err error) *Error {
 // reason as JSON.
 func (r *Runner) programFailure(q Request, err error, ran process.Result, secrets []map[string]any) *Error {
 	failure := r.failure(q.Hook, q.Triggers, err)
+	if r.Debugger != nil {
+		return failure
+	}
 	text := lastLines(ran)
 	if q.Hook.Kind == Batch {
 		text = cmp.Or(sdkMessage(ran.Stderr.Last(1, len(ran.Stderr.Head)+len(ran.Stderr.Tail))), text)

@@ -4,5 +4,5 @@
 //	report.RecordedRun, edited hook ─ Replayer.Replay ─► report.Replay
 //
 // A record never holds a secret: stand-ins of the same type replace secrets before the record
-// is stored. A replay changes nothing in a cluster.
+// is stored. A replay changes nothing in a cluster. WithStandIns gives the same stand-ins to a run under a debugger.
 package recording

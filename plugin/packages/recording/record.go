@@ -31,7 +31,7 @@ type Run struct {
 // Record returns the run without its secrets.
 func (r Run) Record() report.RecordedRun {
 	m := r.Result.Masker.With(r.Result.Secrets...)
-	hideValues := func(values map[string]any) map[string]any { return mask.ScrubValue(m, r.Schemas.Mask(values)) }
+	hideValues := r.newValuesMasker(m)
 	result := report.RunResult{
 		ExitCode: exitCode(r.Err),
 		Stdout:   r.tail(r.Result.Stdout),
@@ -57,15 +57,20 @@ func (r Run) Record() report.RecordedRun {
 		Hook:    r.Request.Hook.ID,
 		Binding: hook.Doing(r.Request.Triggers),
 		Took:    r.Result.Took.Round(time.Millisecond).String(),
-		Input:   r.input(m, hideValues),
+		Input:   r.input(m, maxInputBytes),
 		Result:  result,
 	}
 }
 
-func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any) *report.RunInput {
+func (r Run) newValuesMasker(m mask.Masker) func(map[string]any) map[string]any {
+	return func(values map[string]any) map[string]any { return mask.ScrubValue(m, r.Schemas.Mask(values)) }
+}
+
+func (r Run) input(m mask.Masker, maxBytes int) *report.RunInput {
+	hideValues := r.newValuesMasker(m)
 	s := &standIns{}
 	in := &report.RunInput{}
-	in.Contexts = r.Result.Contexts(maxInputBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
+	in.Contexts = r.Result.Contexts(maxBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {
 			masked["object"] = r.Result.Masker.One(body)
@@ -119,13 +124,15 @@ func exitCode(err error) int {
 	return 0
 }
 
-// tail returns the last lines of masked output, without the directory that differs in each run.
+// tail returns the last lines of masked output, without the directories of the run and of the package.
 func (r Run) tail(text string) []string {
 	text = strings.TrimRight(text, "\n")
 	if text == "" {
 		return nil
 	}
 	text = strings.ReplaceAll(text, r.Result.Dir+"/", "")
+	h := r.Request.Hook
+	text = strings.ReplaceAll(text, strings.TrimSuffix(h.Path, h.File)+"hooks/", "hooks/")
 	if len(text) > maxOutputBytes {
 		text = "(earlier output is omitted)\n" + strings.ToValidUTF8(text[len(text)-maxOutputBytes:], "")
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report/hooklog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -44,9 +45,13 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 		})
 	}
 	replay := &report.Replay{
-		Recorded: run,
-		Replayed: Run{q, result, err, r.Schemas}.Record().Result,
-		Given:    slices.Sorted(maps.Keys(report.Leaves(r.Values))),
+		Recorded:   run,
+		Replayed:   Run{q, result, err, r.Schemas}.Record().Result,
+		Given:      slices.Sorted(maps.Keys(report.Leaves(r.Values))),
+		IsDebugged: r.Runner.Debugger != nil,
+	}
+	if replay.Replayed.Error != "" {
+		replay.Cause = new(hooklog.FindCause(run.Hook, replay.Replayed))
 	}
 	replay.StandIns = slice.Filter(run.Input.StandIns, func(path string) bool {
 		where, path, _ := strings.Cut(path, ".")

@@ -1,17 +1,38 @@
 package recording
 
 import (
+	"context"
 	"encoding/base64"
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // standIn replaces secret text.
 const standIn = "stand-in"
+
+// WithStandIns returns the request with the input that its record would have. The input may have any size.
+// secrets are hidden besides those of the request.
+func WithStandIns(
+	ctx context.Context, runner *hook.Runner, q hook.Request, schemas schema.Set, secrets []map[string]any,
+) (hook.Request, error) {
+	read, err := runner.ReadInput(ctx, q)
+	if err != nil {
+		return q, err
+	}
+	run := Run{Request: q, Result: read, Schemas: schemas}
+	in := run.input(read.Masker.With(read.Secrets...).With(secrets...), math.MaxInt)
+	q.Contexts = in.Contexts
+	q.Settings = in.Settings
+	q.Values = in.Values
+	return q, nil
+}
 
 // standIns replaces masked values, and remembers their paths.
 type standIns struct{ paths []string }

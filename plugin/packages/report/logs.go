@@ -33,6 +33,9 @@ type LogLine struct {
 	Fields  []LogField `json:"fields,omitempty"`
 }
 
+// IsFromHook reports whether the line is output of a hook. Lines of containers have no level.
+func (l LogLine) IsFromHook() bool { return l.Source != "controller" && l.Level != "" }
+
 // LogField is an additional field of a log line.
 type LogField struct {
 	Key   string `json:"key"`

@@ -67,6 +67,10 @@ type Replay struct {
 	// StandIns are the paths at which the hook got a stand-in. Given are those from --values.
 	StandIns []string `json:"standIns"`
 	Given    []string `json:"given"`
+	// IsDebugged means that the output went to the user. Replayed then has no output.
+	IsDebugged bool `json:"debugged,omitempty"`
+	// Cause is set if the replayed run has failed.
+	Cause *HookCause `json:"cause,omitempty"`
 }
 
 // Activity describes a task while it runs.

@@ -36,7 +36,7 @@ func (t *Hooks) Ready(ctx context.Context, set *hook.Set) []report.Readiness {
 	var all []report.Readiness
 	for _, h := range set.Ready {
 		answer := report.Readiness{Hook: h.ID, Ready: true}
-		_, err := t.Runner.Run(ctx, hook.Request{Hook: h, Values: t.Values, Settings: t.Settings, Source: t.Cluster})
+		_, err := t.start(ctx, hook.Request{Hook: h, Values: t.Values, Settings: t.Settings, Source: t.Cluster})
 		if err != nil {
 			answer.Ready = false
 			answer.Message = t.Masker.Scrub(reason(err), t.secrets()...)

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/recording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -124,7 +125,7 @@ func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
 		scrub := t.Masker.Scrubber(secrets...)
 		q.Output = func(l hook.Line) { l.Text = scrub(l.Text); show(l) }
 	}
-	result, err := t.Runner.Run(ctx, q)
+	result, err := t.start(ctx, q)
 	if err != nil {
 		err = errors.Join(err, result.Operate(ctx, t.Cluster))
 	} else {
@@ -152,6 +153,19 @@ func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
 		})
 	}
 	return run
+}
+
+// start runs a hook. A debugger shows everything that the hook reads, so stand-ins then replace secrets.
+func (t *Hooks) start(ctx context.Context, q hook.Request) (hook.Result, error) {
+	if t.Runner.Debugger == nil || t.Masker.Show {
+		return t.Runner.Run(ctx, q)
+	}
+	q.Secrets = t.findSecretValues
+	q, err := recording.WithStandIns(ctx, t.Runner, q, t.Schemas, t.secrets())
+	if err != nil {
+		return hook.Result{Hook: q.Hook}, err
+	}
+	return t.Runner.Run(ctx, q)
 }
 
 // errorText returns the message of an error without the name of the hook and its output. The report

@@ -37,6 +37,8 @@ type HookOptions struct {
 	LogLevel   string
 	TempDir    string
 	Limits     hook.Limits
+	// FailsOnPanic is that of hook.Runner.
+	FailsOnPanic bool
 }
 
 // Instance is a loaded package. It is safe for concurrent use.
@@ -93,14 +95,15 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 		id:      id,
 		effects: make(chan struct{}, 1),
 		runner: &hook.Runner{
-			Instance:   id,
-			Namespaces: o.Hooks.Namespaces,
-			Env:        o.Hooks.Env,
-			LogLevel:   o.Hooks.LogLevel,
-			TempDir:    o.Hooks.TempDir,
-			Limits:     o.Hooks.Limits,
-			Pace:       pace,
-			Masker:     o.Masker,
+			Instance:     id,
+			Namespaces:   o.Hooks.Namespaces,
+			Env:          o.Hooks.Env,
+			LogLevel:     o.Hooks.LogLevel,
+			TempDir:      o.Hooks.TempDir,
+			Limits:       o.Hooks.Limits,
+			FailsOnPanic: o.Hooks.FailsOnPanic,
+			Pace:         pace,
+			Masker:       o.Masker,
 		},
 		masker: o.Masker,
 		sources: &values.Sources{

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
 // Guest runs a package from a directory as a controller does, but without an Application.
@@ -84,10 +83,4 @@ func (g *Guest) Uninstall(ctx context.Context, namespace, name string) error {
 	return wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(context.Context) (bool, error) {
 		return g.Remove(runtime.Desired{Namespace: namespace, Name: name})
 	})
-}
-
-// MayHaveCrashed reports whether an instance waits for its apply or its workloads.
-func (g *Guest) MayHaveCrashed(name string) bool {
-	known, isKnown := g.Store.Get(name)
-	return isKnown && (!known.Is(status.ManifestsApplied) || !known.Is(status.Scaled))
 }

@@ -1,0 +1,81 @@
+package packages
+
+import (
+	"errors"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
+)
+
+const debugHelp = `--debug gives the hook your terminal, without a time limit. So breakpoint() in Python stops
+in pdb. --debug=COMMAND starts the hook through a program, in the hook's directory:
+
+  --debug='bash -x'   --debug='python3 -m pdb'   --debug='dlv exec'
+
+The exit code of that program counts as the hook's. The hook writes to standard error,
+and its output isn't masked.`
+
+// The values of --debug that aren't commands.
+const (
+	debugOn  = "true"
+	debugOff = "false"
+)
+
+// addDebugFlag adds --debug to a command that has --hook-timeout.
+func (o *hookOptions) addDebugFlag(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.debug, "debug", "",
+		"Give the hook the terminal. With a value, start the hook through that command")
+	cmd.Flags().Lookup("debug").NoOptDefVal = debugOn
+	cmd.MarkFlagsMutuallyExclusive("debug", "hook-timeout")
+}
+
+// newRunner returns a runner for hooks on the author's machine.
+func (o *hookOptions) newRunner(env *cli.Env, l hook.Loader) (*hook.Runner, error) {
+	runner := &hook.Runner{
+		Instance:     l.Instance,
+		Namespaces:   l.Namespaces,
+		Env:          l.Env,
+		Limits:       l.Limits,
+		Masker:       env.Masker(false),
+		FailsOnPanic: true,
+	}
+	if o.debug == "" || o.debug == debugOff {
+		return runner, nil
+	}
+	in, isFile := env.In.(*os.File)
+	if !isFile {
+		return nil, errors.New("--debug needs a terminal, a pipe or a file as standard input")
+	}
+	runner.Debugger = &hook.Debugger{
+		Console:  process.Console{In: in, Out: env.ErrOut},
+		Env:      listTerminalVariables(env),
+		Announce: func(q hook.Request) { announceDebugging(env, q) },
+	}
+	if o.debug != debugOn {
+		runner.Debugger.Command = strings.TrimSpace(o.debug)
+	}
+	return runner, nil
+}
+
+func announceDebugging(env *cli.Env, q hook.Request) {
+	name := q.Hook.ID
+	if len(q.Triggers) > 0 {
+		name += " (" + hook.Doing(q.Triggers) + ")"
+	}
+	env.Note("Debugging %s. Its changes aren't applied.", name)
+}
+
+func listTerminalVariables(env *cli.Env) []string {
+	var all []string
+	for _, name := range []string{"TERM", "TERMINFO", "COLORTERM", "NO_COLOR"} {
+		if value := env.Getenv(name); value != "" {
+			all = append(all, name+"="+value)
+		}
+	}
+	return all
+}

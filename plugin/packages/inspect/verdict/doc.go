@@ -1,0 +1,13 @@
+// Package verdict sums up a save of "packages dev": it is ready, has failed for a cause, or is still open.
+//
+// # Flow
+//
+//	debug.Client, Pods ──Observer──► overview.Explain, hook states ──judge──► report.SaveResult
+//	log lines, report.Save ──Transcript──► the lines and verdicts to print off a terminal
+//
+// # Invariants
+//
+//   - All input is masked already.
+//   - A result of an earlier save is never the verdict of a later one.
+//   - A transcript has each failure once, however often the controller retries.
+package verdict

@@ -1,0 +1,167 @@
+package verdict
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// podInterval is the time between two looks at the Pods of an instance that waits for them.
+const podInterval = 2 * time.Second
+
+// Observer judges one installed save. Use a new one for each save.
+type Observer struct {
+	// Name is NAMESPACE.INSTANCE.
+	Name    string
+	Runtime debug.Client
+	Cluster *cluster.Client
+	Clock   clock.PassiveClock
+	// Templates maps the objects of the save, as "KIND NAME", to their files.
+	Templates func(context.Context) (map[string]string, error)
+
+	last       report.SaveResult
+	results    map[int]report.RunResult
+	nextPodsAt time.Time
+	// appliedAt is the time since which the save is at its last step.
+	appliedAt time.Time
+}
+
+// Observe returns the current verdict.
+func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
+	before, err := o.Runtime.Queues(ctx, o.Name)
+	if err != nil {
+		return o.last, err
+	}
+	instance, err := o.Runtime.Instance(ctx, o.Name)
+	if err != nil {
+		return o.last, err
+	}
+	queues, err := o.Runtime.Queues(ctx, o.Name)
+	if err != nil {
+		return o.last, err
+	}
+	// A task that has ended meanwhile may be missing from the conditions, so it still counts.
+	if queues.Queues[o.Name].Length == 0 {
+		queues = before
+	}
+	app, err := overview.NewDevApplication(instance, o.Clock.Now())
+	if err != nil {
+		return o.last, err
+	}
+	if err := o.readFailedRuns(ctx, instance.HookStates); err != nil {
+		return o.last, err
+	}
+	f := facts{name: o.Name, hooks: instance.HookStates, results: o.results}
+	f.overview = overview.Of(overview.Input{
+		Application: app,
+		IsDev:       true,
+		Instance:    instance,
+		Queues:      queues,
+	}, o.Clock.Now())
+	f.explanation = overview.Explain(f.overview, "")
+	v := o.awaitWorkloads(judge(f))
+	if v.Step == stepApply && v.Cause != "" {
+		v.Files = o.findFiles(ctx, v, app.Status.Tracking)
+	}
+	if f.explanation.AwaitsWorkloads && (v.Step == stepApply || v.Step == stepReady) {
+		err = o.addTrouble(ctx, &v)
+	}
+	o.last = v
+	return v, err
+}
+
+// awaitWorkloads keeps a failure of the last step open for a moment. The watch of the workloads can lag
+// behind the apply, and still report those of the previous save.
+func (o *Observer) awaitWorkloads(v report.SaveResult) report.SaveResult {
+	if o.last.Step != stepReady {
+		o.appliedAt = o.Clock.Now()
+	}
+	if v.Step == stepReady && o.Clock.Since(o.appliedAt) < podInterval {
+		v.Cause = ""
+		v.Steps = listSteps(v)
+	}
+	return v
+}
+
+func (o *Observer) readFailedRuns(ctx context.Context, states []report.HookState) error {
+	results := map[int]report.RunResult{}
+	for _, s := range states {
+		if s.Error == "" || s.Run == 0 {
+			continue
+		}
+		if known, isKnown := o.results[s.Run]; isKnown {
+			results[s.Run] = known
+			continue
+		}
+		runs, err := o.Runtime.Runs(ctx, o.Name, s.Run)
+		if err != nil {
+			return err
+		}
+		for _, run := range runs.Items {
+			results[run.Number] = run.Result
+		}
+	}
+	o.results = results
+	return nil
+}
+
+// findFiles returns the templates of the objects whose apply has failed.
+func (o *Observer) findFiles(ctx context.Context, v report.SaveResult, tracking *api.Tracking) []string {
+	if v.Cause == o.last.Cause || tracking == nil {
+		return o.last.Files
+	}
+	templates, err := o.Templates(ctx)
+	if err != nil {
+		return nil // the cause is this error, and names its template
+	}
+	var files []string
+	for _, operation := range tracking.Report.Operations {
+		file := templates[operation.Kind+" "+operation.Name]
+		if operation.Status == api.OperationFailed && file != "" {
+			files = append(files, file)
+		}
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
+}
+
+// addTrouble adds the cause that "packages explain" finds in the Pods.
+func (o *Observer) addTrouble(ctx context.Context, v *report.SaveResult) error {
+	now := o.Clock.Now()
+	if o.nextPodsAt.IsZero() { // the apply first has to replace the Pods of the previous save
+		o.nextPodsAt = now.Add(podInterval)
+	}
+	if now.Before(o.nextPodsAt) && v.Cause == o.last.Cause {
+		v.Trouble = o.last.Trouble
+		v.Log = o.last.Log
+		return nil
+	}
+	o.nextPodsAt = now.Add(podInterval)
+	apps, err := objects.FindDev(ctx, o.Cluster, o.Runtime, o.Name, now)
+	if err != nil {
+		return err
+	}
+	app, err := apps.Get(ctx, o.Name)
+	if err != nil {
+		return err
+	}
+	found := &report.Explanation{AwaitsWorkloads: true}
+	apps.AddCause(ctx, found, app, o.Runtime.Masker, cause.Commands{}, now)
+	headline := strings.TrimSpace(found.Why)
+	if !strings.Contains(v.Cause, headline) {
+		v.Trouble = headline
+	}
+	v.Log = found.Log
+	return nil
+}

@@ -1,0 +1,104 @@
+package verdict
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+func TestJudge(t *testing.T) {
+	failed := report.Explanation{Stands: "a step", Why: "why", Steps: []readiness.Step{{State: overview.Failed}}}
+	refused := report.Task{Name: "Run", Error: "a.b/templates/x.yaml:5"}
+	for name, test := range map[string]struct {
+		explanation report.Explanation
+		tasks       []report.Task
+		hook        report.HookState
+		scaled      string
+		settled     string
+		step, cause string
+	}{
+		"ready":                     {},
+		"allowed failure":           {hook: report.HookState{Error: "no", MayFail: true}},
+		"failed filter":             {hook: report.HookState{Hook: "h", Error: "no"}, step: stepHooks, cause: "h: no"},
+		"failed task":               {tasks: []report.Task{refused}, step: stepApply, cause: "templates/x.yaml:5"},
+		"task of an earlier save":   {tasks: []report.Task{refused, {Name: "Download"}}, step: stepLoad},
+		"error of an earlier apply": {explanation: failed, tasks: []report.Task{{Name: "Run"}}, step: stepApply},
+		"ready before a new run":    {tasks: []report.Task{{Name: "Configure"}}, step: stepSettings},
+		"loop":                      {settled: "False", step: stepHooks, cause: "a loop"},
+		"rollout":                   {explanation: failed, scaled: status.ReasonReconciling, step: stepReady},
+		"degraded":                  {explanation: failed, scaled: status.ReasonDegraded, step: stepReady, cause: "why"},
+		"no workloads": {
+			explanation: report.Explanation{Stands: "a step", Why: "why"},
+			scaled:      kinds.ReasonNoWorkloads,
+			step:        stepReady,
+			cause:       "why",
+		},
+	} {
+		o := &report.Overview{Conditions: []report.Condition{
+			{Type: string(status.ManifestsApplied), Status: "True"},
+			{Type: string(status.Scaled), Reason: test.scaled},
+			{Type: string(status.ValuesSettled), Status: test.settled, Message: "a loop"},
+		}}
+		for _, task := range test.tasks {
+			o.Queue = append(o.Queue, report.QueuedTask{Queue: "a.b", Task: task})
+		}
+		v := judge(facts{name: "a.b", overview: o, explanation: &test.explanation, hooks: []report.HookState{test.hook}})
+		assert.Equal(t, test.step, v.Step, name)
+		assert.Equal(t, test.cause, v.Cause, name)
+		assert.Equal(t, test.step == "", v.IsReady, name)
+	}
+}
+
+func TestFailureOfWorkloadsMustLast(t *testing.T) {
+	clock := clocktesting.NewFakeClock(time.Now())
+	o := &Observer{Clock: clock}
+	degraded := report.SaveResult{Step: stepReady, Cause: "degraded"}
+	o.last = o.awaitWorkloads(degraded)
+	assert.True(t, o.last.IsOpen())
+	clock.Step(podInterval)
+	assert.Equal(t, degraded, o.awaitWorkloads(degraded))
+}
+
+func TestTranscriptHasEachFailureOnce(t *testing.T) {
+	hook := report.HookRow{HookState: report.HookState{Error: "exit code 1"}, Cause: report.HookCause{Message: "KeyError"}}
+	failed := report.SaveResult{Step: stepHooks, Cause: "KeyError", Hooks: []report.HookRow{hook}}
+	troubled := report.SaveResult{Step: stepApply, Trouble: "no image"}
+	attempt := []report.LogLine{
+		{Source: "hooks/a", Level: "INFO", Message: "Traceback"},
+		{Source: "hooks/a", Level: "INFO", Message: "KeyError"},
+		{Source: "controller", Level: "ERROR", Message: "task failed"},
+	}
+	var transcript Transcript
+	now := time.Now()
+	for _, step := range []struct {
+		name      string
+		save      int
+		result    report.SaveResult
+		in, out   []report.LogLine
+		isPrinted bool
+	}{
+		{name: "lines wait", save: 1, in: attempt},
+		{name: "failure", save: 1, result: failed, out: attempt[:1], isPrinted: true},
+		{name: "retry", save: 1, result: failed, in: attempt},
+		{name: "next save", save: 2, result: failed, isPrinted: true},
+		{name: "recovery", save: 2, result: report.SaveResult{IsReady: true}, isPrinted: true},
+		{name: "an event", save: 2, in: attempt[:1]},
+		{name: "still ready", save: 2, result: report.SaveResult{IsReady: true}, out: attempt[:1]},
+		{name: "trouble", save: 3, result: troubled, isPrinted: true},
+		{name: "same trouble", save: 3, result: troubled},
+		{name: "a later log", save: 3, result: report.SaveResult{Log: []string{"panic"}}, isPrinted: true},
+	} {
+		now = now.Add(lineDelay)
+		lines, news := transcript.Update(report.Save{Number: step.save, SaveResult: step.result}, step.in, now)
+		assert.Equal(t, step.out, lines, step.name)
+		assert.Equal(t, step.isPrinted, news != nil, step.name)
+	}
+}

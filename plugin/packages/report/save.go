@@ -1,0 +1,71 @@
+package report
+
+import (
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// Save is one state of the sources that "packages dev" watches.
+type Save struct {
+	Instance string
+	// Package is "" until package.yaml has been read.
+	Package string
+	Number  int
+	Time    time.Time
+	// Notes name the requirements that the cluster doesn't meet.
+	Notes []string
+	SaveResult
+}
+
+// SaveResult is the verdict on a save. It is still open if the save is neither ready nor has a cause.
+type SaveResult struct {
+	Steps   []readiness.Step
+	Hooks   []HookRow
+	IsReady bool
+	// Step is the first step that isn't done.
+	Step string
+	// Cause is the reason of a failure. Activity is the work that an open verdict waits for.
+	Cause, Activity string
+	// Files are the templates of the objects whose apply has failed.
+	Files []string
+	// Trouble describes a Pod that holds up the save. Log is the end of its masked log.
+	Trouble  string
+	Log      []string
+	Warnings []string
+}
+
+// IsOpen reports whether the save is still being processed.
+func (v SaveResult) IsOpen() bool { return !v.IsReady && v.Cause == "" }
+
+// FindFailedHook returns the first hook that fails the save, or else one with an allowed failure, or nil.
+func (v SaveResult) FindFailedHook() *HookRow {
+	var allowed *HookRow
+	for i, h := range v.Hooks {
+		if h.Error == "" {
+			continue
+		}
+		if !h.MayFail {
+			return &v.Hooks[i]
+		}
+		allowed = &v.Hooks[i]
+	}
+	return allowed
+}
+
+// FindFailedRun returns the number of the recorded run of the failed hook, or 0.
+func (v SaveResult) FindFailedRun() int {
+	if h := v.FindFailedHook(); h != nil {
+		return h.Run
+	}
+	return 0
+}
+
+// HookRow is the state of one binding of a hook.
+type HookRow struct {
+	HookState
+	// Cause is set if the hook has an error.
+	Cause HookCause
+	// RetryIn is the time until the next attempt, or 0.
+	RetryIn time.Duration
+}
