@@ -64,9 +64,9 @@ type Executor struct {
 	// Inquiries has functions that want to know what the run is working on. They get "" if it only waits for
 	// objects to be ready. The run starts nothing during the call, so the function may end its context safely.
 	Inquiries <-chan func(work string)
-	// Undoes is set for a rollback. It has the metadata from before the failed run, by manifest.
-	// Metadata without LastSyncedAt isn't recorded.
-	Undoes map[string]state.Metadata
+	// IsUndo is set if the plan rolls back a failed run. The records then get their EarlierMetadata, by manifest.
+	IsUndo          bool
+	EarlierMetadata map[string]state.Metadata
 }
 
 // Run executes the plan in the order of the graph. When ctx ends, Run starts nothing more,
@@ -93,6 +93,7 @@ func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
 	shared := r.recheckShared(ctx, unsaved)
 	out := r.result(shared...)
 	out.Unsaved = unsaved
+	out.HasStarted = true
 	out.Succeeded = map[string]bool{}
 	for name := range r.exec.Sessions {
 		out.Succeeded[name] = r.hasSucceeded(name)

@@ -163,8 +163,8 @@ func saveTimeoutError(limit time.Duration) error {
 func (r *run) metadata(manifest string) (state.Metadata, bool) {
 	m := r.exec.Metadata
 	complete := r.hasSucceeded(manifest) && !r.plan.Partial(manifest)
-	if r.exec.Undoes != nil {
-		m = r.exec.Undoes[manifest]
+	if r.exec.IsUndo {
+		m = r.exec.EarlierMetadata[manifest]
 		return m, complete && !m.LastSyncedAt.IsZero()
 	}
 	if m.LastSyncedAt.IsZero() {

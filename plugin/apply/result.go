@@ -90,8 +90,9 @@ type Result struct {
 	Left        []object.Ref `json:"left,omitempty"`
 	// Unsaved are the manifests whose record couldn't be written at the end, see UnsavedError.
 	Unsaved []string `json:"unsaved,omitempty"`
-	// Succeeded tells for each recorded manifest whether all of its objects and gates succeeded. It is
-	// nil if the run couldn't start.
+	// HasStarted is false if the run ended before it could write an object.
+	HasStarted bool `json:"-"`
+	// Succeeded tells for each recorded manifest whether all of its objects and gates succeeded.
 	Succeeded map[string]bool `json:"-"`
 	// TimedOut is set if Policy.Timeout ended the run.
 	TimedOut bool `json:"timedOut,omitempty"`

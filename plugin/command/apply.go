@@ -46,7 +46,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 					return errors.New("--plan applies exactly the saved plan, so it can't be used with --always-write")
 				}
 				var err error
-				o.run.Saved, err = readPlan(cmd, planFile)
+				o.apply.Saved, err = readPlan(cmd, planFile)
 				if err != nil {
 					return err
 				}
@@ -78,7 +78,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	o.addUpdateFlags(cmd)
 	addValidateFlag(cmd, &o.run.Source)
 	f := cmd.Flags()
-	f.BoolVar(&o.run.Atomic, "atomic", false,
+	f.BoolVar(&o.apply.Atomic, "atomic", false,
 		"Refuse a plan that can't be applied completely, and roll back a failed run")
 	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects")
 	f.Bool("sync", false, "Accepted for old scripts: apply always writes only changes")

@@ -10,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
@@ -35,12 +34,9 @@ func (d *display) streamsEvents() bool { return d.view.output.Value == outputEve
 func (d *display) drawsTable() bool { return !d.streamsEvents() && d.progress.drawsTable(d.env) }
 
 // showRun shows a planned run with showPlan, unless the user lacks the rights for it.
-func (d *display) showRun(ctx context.Context, r *run.Run, showPlan func(context.Context, *plan.Plan) error) error {
+func (d *display) showRun(ctx context.Context, r run.Run, showPlan func(context.Context, *plan.Plan) error) error {
 	if r.IsForbidden() {
 		return nil
-	}
-	for _, rec := range r.Unrecorded() {
-		d.env.Note("M%s: nothing to destroy.", strings.TrimPrefix(records.DescribeMissing(rec), "m"))
 	}
 	err := showPlan(ctx, r.Plan())
 	if err == nil {

@@ -22,12 +22,12 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		return err
 	}
 	defer delayGC()()
-	runs := make([]*run.Run, len(names))
+	runs := make([]*run.Apply, len(names))
 	showsReasons := o.view.showsReasons(env)
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
 		options.Source.Environment = names[i]
-		runs[i], err = run.PlanApply(ctx, env.Loader(), options)
+		runs[i], err = run.PlanApply(ctx, env.Loader(), options, o.apply)
 		if err != nil {
 			return err
 		}
@@ -37,6 +37,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		return err
 	}
 	if err := joinFailures(ctx, all); err != nil {
+		o.storeRejections(ctx, all, runs)
 		return fmt.Errorf("%w\nno environment was changed", err)
 	}
 	question := askForEach(names, runs)
@@ -50,6 +51,15 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		}
 	}
 	return o.executeEach(ctx, env, all, runs)
+}
+
+// storeRejections stores a failed revision in each environment whose server has rejected a confirmed run.
+func (o *writeOptions) storeRejections(ctx context.Context, all []outcome, runs []*run.Apply) {
+	for i, r := range runs {
+		if r != nil && o.run.Agreed {
+			printRemarks(all[i].env, r.StoreRejection(ctx))
+		}
+	}
 }
 
 // planKeeper is a display that keeps the plan, so that it can be printed together with others.
@@ -70,7 +80,7 @@ func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 }
 
 // showEach shows the plans of all environments. A run is nil if its environment has failed.
-func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Run) error {
+func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Apply) error {
 	plans := make([]*report.Plan, len(runs))
 	for i, r := range runs {
 		if r == nil {
@@ -92,7 +102,7 @@ func (o *writeOptions) displayIn(env *cli.Env) *display {
 }
 
 // askForEach returns the question for all runs that write, or "".
-func askForEach(names []string, runs []*run.Run) string {
+func askForEach(names []string, runs []*run.Apply) string {
 	var places []string
 	for i, r := range runs {
 		if r.Question() != "" {
@@ -106,7 +116,7 @@ func askForEach(names []string, runs []*run.Run) string {
 }
 
 // executeEach executes the runs in their order, until one fails.
-func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Run) error {
+func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Apply) error {
 	for i, r := range runs {
 		own := &all[i]
 		if !o.run.DryRun && o.view.output.Value != outputEvents {

@@ -44,14 +44,22 @@ func (d *display) confirm(ctx context.Context, question string, p *plan.Plan) (m
 	}
 }
 
-// confirmSecrets asks on a terminal whether a rollback should restore secret values too.
-func (d *display) confirmSecrets(ctx context.Context, r *run.Run) (bool, error) {
+// offerSecrets asks on a terminal whether a rollback should restore secret values too. It returns the new rollback if
+// the user agrees, and otherwise nil.
+func (d *display) offerSecrets(ctx context.Context, r *run.Rollback) (*run.Rollback, error) {
 	question := r.SecretsQuestion()
 	if question == "" || !d.env.CanAsk() {
-		return false, nil
+		return nil, nil
 	}
 	answer, err := d.env.Prompt(ctx, question+"? [y/N] ")
-	return err == nil && cli.CheckAnswer(answer) == nil, err
+	if err != nil {
+		return nil, err
+	}
+	hasAgreed := cli.CheckAnswer(answer) == nil
+	if !hasAgreed {
+		return nil, nil
+	}
+	return r.WithSecrets(ctx)
 }
 
 // viewAll shows every line of every changed object. It uses stderr, like the question.

@@ -47,7 +47,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 			if cmd.Flags().Changed("to") && back.To < 1 {
 				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
 			}
-			return o.start(cmd.Context(), env, func(loader *input.Loader) (*run.Run, error) {
+			return o.start(cmd.Context(), env, func(loader *input.Loader) (run.Run, error) {
 				return run.PlanRollback(cmd.Context(), loader, o.run, back)
 			})
 		},
@@ -63,7 +63,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	o.addHistoryFlags(cmd)
 	f := cmd.Flags()
 	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
-	f.BoolVar(&o.run.Interrupts, "interrupt", false,
+	f.BoolVar(&back.Interrupts, "interrupt", false,
 		"Stop a run that holds the lock, if it only waits for its objects to be ready")
 	f.BoolVar(&back.RestoreSecrets, "restore-secrets", false,
 		"Also restore the secret values of the revision. Check first that they weren't revoked")

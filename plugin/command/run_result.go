@@ -17,7 +17,7 @@ import (
 )
 
 // execute runs a confirmed run, and prints its result.
-func (d *display) execute(ctx context.Context, r *run.Run) error {
+func (d *display) execute(ctx context.Context, r run.Run) error {
 	result, err := r.Execute(ctx, d)
 	d.printResult(result)
 	seen := host.Seen{

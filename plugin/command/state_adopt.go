@@ -40,7 +40,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 			if err := checkAdoption(from); err != nil {
 				return err
 			}
-			return o.start(cmd.Context(), env, func(loader *input.Loader) (*run.Run, error) {
+			return o.start(cmd.Context(), env, func(loader *input.Loader) (run.Run, error) {
 				return run.PlanAdoption(cmd.Context(), loader, o.run, from)
 			})
 		},

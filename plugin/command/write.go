@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -24,6 +25,7 @@ import (
 // them set options of package run.
 type writeOptions struct {
 	run      run.Options
+	apply    run.ApplyOptions
 	view     viewOptions
 	progress progressOptions
 	// selected is nil for commands that can't leave objects out.
@@ -147,7 +149,7 @@ func (o *writeOptions) readSelection() (err error) {
 		return nil
 	}
 	o.run.Plan.Only, err = o.selected.selection()
-	if err == nil && o.run.Saved != nil && !o.run.Plan.Only.Empty() {
+	if err == nil && o.apply.Saved != nil && !o.run.Plan.Only.Empty() {
 		return errors.New("--plan applies the complete saved plan, so it can't be used with --only, --kind, --name, --selector or --diff-filter")
 	}
 	return err
@@ -155,7 +157,7 @@ func (o *writeOptions) readSelection() (err error) {
 
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
-func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (*run.Run, error)) error {
+func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (run.Run, error)) error {
 	if err := o.complete(); err != nil {
 		return err
 	}
@@ -171,7 +173,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 		return err
 	}
 	d := o.displayIn(env)
-	d.selects = o.selected != nil && o.run.Saved == nil
+	d.selects = o.selected != nil && o.apply.Saved == nil
 	r, err = o.review(ctx, r, d)
 	if err == nil {
 		err = d.execute(ctx, r)
@@ -181,7 +183,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 
 // review shows a run and asks for confirmation. It returns the run that the user has confirmed,
 // which may leave objects out.
-func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run.Run, error) {
+func (o *writeOptions) review(ctx context.Context, r run.Run, d *display) (run.Run, error) {
 	for {
 		err := d.showRun(ctx, r, d.showPlan)
 		if err != nil {
@@ -190,16 +192,15 @@ func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run
 		if o.run.Agreed {
 			return r, nil
 		}
-		restores, err := d.confirmSecrets(ctx, r)
-		if restores {
-			r, err = r.WithSecrets(ctx)
+		if back, ok := r.(*run.Rollback); ok {
+			withSecrets, err := d.offerSecrets(ctx, back)
 			if err != nil {
 				return nil, err
 			}
-			continue
-		}
-		if err != nil {
-			return r, err
+			if withSecrets != nil {
+				r = withSecrets
+				continue
+			}
 		}
 		if r.Question() == "" {
 			return r, nil
@@ -219,13 +220,20 @@ func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run
 }
 
 func (o *writeOptions) applyFiles(ctx context.Context, env *cli.Env) error {
-	return o.start(ctx, env, func(loader *input.Loader) (*run.Run, error) { return run.PlanApply(ctx, loader, o.run) })
+	return o.start(ctx, env, func(loader *input.Loader) (run.Run, error) { return run.PlanApply(ctx, loader, o.run, o.apply) })
 }
 
 // destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
 	o.view.destroys = true
-	return o.start(ctx, env, func(loader *input.Loader) (*run.Run, error) {
-		return run.PlanDestroy(ctx, loader, o.run, noHooks)
+	return o.start(ctx, env, func(loader *input.Loader) (run.Run, error) {
+		r, err := run.PlanDestroy(ctx, loader, o.run, noHooks)
+		if err != nil {
+			return nil, err
+		}
+		for _, rec := range r.Unrecorded() {
+			env.Note("M%s: nothing to destroy.", strings.TrimPrefix(records.DescribeMissing(rec), "m"))
+		}
+		return r, nil
 	})
 }

@@ -44,6 +44,13 @@ func IsUnserved(err error) bool {
 	return errors.As(err, &none)
 }
 
+// IsRejected reports whether the server doesn't accept the desired object. A failed request doesn't count, and
+// neither does a refusal by a guard of this tool.
+func (o *Object) IsRejected() bool {
+	_, isInvalid := errors.AsType[*InvalidError](o.Err)
+	return isInvalid || IsUnserved(o.Err) || o.IsInvalidUpdate || o.IsDeniedUpdate || o.Op == OpBlocked
+}
+
 // Failed returns an error for each object that couldn't be planned.
 func (p *Plan) Failed() []error {
 	var out []error

@@ -96,6 +96,8 @@ type Object struct {
 	HasRival bool
 	// IsInvalidUpdate is set for OpError if the server's own validation refuses the content of an existing object.
 	IsInvalidUpdate bool
+	// IsDeniedUpdate is set for OpError if any check of the server refuses that content, also a webhook or a quota.
+	IsDeniedUpdate bool
 	// OverwritesForeign is set if a chart changes the values of an object that it doesn't own.
 	OverwritesForeign bool
 	// IsNewToRecord is set for an unchanged object that its record lists for the first time.

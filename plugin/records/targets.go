@@ -159,7 +159,7 @@ func (k *Lookup) FindOnlyNamespace(ctx context.Context, t target.Target, rec *st
 	past, err := k.ReadHistory(ctx, rec)
 	switch {
 	case err == nil:
-		for _, r := range past.Revisions {
+		for _, r := range past.ListStarted() {
 			if r.FilesDigest != "" && r.RollbackTo == 0 {
 				leftover = sets.New(r.Leftover...)
 			}

@@ -10,58 +10,59 @@ import (
 )
 
 // confirmAwaited stores a good revision for the manifests whose last run ended while it waited. This run has
-// succeeded without a write to their records. written are the other records.
-func (r *Run) confirmAwaited(ctx context.Context, written locks) {
-	p := r.planned
-	if r.options.Apply.NoWait || r.options.Plan.Destroys {
+// succeeded without a write to their records. written is the journal of the other records. The writer must hold no lock.
+func (w *writer) confirmAwaited(ctx context.Context, c *comparison, written *journal, describe describer) {
+	if w.options.Apply.NoWait {
 		return
 	}
-	for _, m := range p.Plan.Manifests {
-		if written[m.Name] != nil || m.Record == nil || !p.hasEndedInWait(ctx, m) || p.Plan.Partial(m.Name) {
+	for _, m := range c.Plan.Manifests {
+		if written.held[m.Name] != nil || m.Record == nil || !c.hasEndedInWait(ctx, m) || c.Plan.Partial(m.Name) {
 			continue
 		}
-		if err := r.confirm(ctx, m); err != nil {
-			r.result.AddWarning("manifest %s: the history doesn't know that its objects are ready now: %v", m.Name, err)
+		if err := w.confirm(ctx, c, m, written.outcome.Objects, describe); err != nil {
+			w.result.AddWarning("manifest %s: the history doesn't know that its objects are ready now: %v", m.Name, err)
 		}
 	}
 }
 
-func (p *Planned) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
+func (c *comparison) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 	isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == m.Name }
 	switch m.Record.LastRun.Result {
 	case state.ResultRunning:
-		return !p.store.IsRunning(ctx, m.Record.Address())
+		return !c.store.IsRunning(ctx, m.Record.Address())
 	case state.ResultFailed, state.ResultPartial:
-		return slices.ContainsFunc(p.Plan.Objects, isAwaited) && !slices.ContainsFunc(p.Plan.Omitted, isAwaited)
+		return slices.ContainsFunc(c.Plan.Objects, isAwaited) && !slices.ContainsFunc(c.Plan.Omitted, isAwaited)
 	}
 	return false
 }
 
-func (r *Run) confirm(ctx context.Context, m plan.Manifest) error {
-	session, err := r.planned.store.BeginRun(ctx, m.Record, r.options.Operation)
-	if err != nil {
+// confirm stores the good revision of one manifest. seen are the objects that the run has waited for.
+func (w *writer) confirm(
+	ctx context.Context, c *comparison, m plan.Manifest, seen []apply.ObjectResult, describe describer,
+) error {
+	if err := w.lockRecord(ctx, c.store, m); err != nil {
 		return err
 	}
-	held := locks{m.Name: session}
-	defer held.release(ctx, &r.result.Remarks)
+	defer w.unlock(ctx)
+	session := w.held[m.Name]
 	now := session.Record()
 	if now.Revision() != m.Record.Revision() && !isExpectedChange(m.Record, now) {
 		return nil // a later run has its own result
 	}
-	r.describeRecords(held)
-	r.beginRevisions(ctx, held)
+	j := w.begin(ctx, c, describe)
+	defer j.finishRevisions(ctx)
 	session.Announce(nil)
-	for _, o := range r.planned.Plan.Objects {
-		e, _ := session.Record().Find(o.Ref)
+	for _, o := range c.Plan.Objects {
+		e, _ := now.Find(o.Ref)
 		if e.Awaited {
 			e.Awaited = false
 			session.Applied(e)
 		}
 	}
-	r.markEnd()
-	if err = session.Save(ctx, true, state.Metadata{GitCommitHash: r.origin.Commit}); err == nil {
-		r.result.Confirmed = append(r.result.Confirmed, m.Name)
+	j.markEnd(apply.Result{HasStarted: true, Objects: seen, Succeeded: map[string]bool{m.Name: true}})
+	if err := session.Save(ctx, true, state.Metadata{GitCommitHash: j.commit}); err != nil {
+		return err
 	}
-	r.finishRevisions(ctx, held, apply.Result{Succeeded: map[string]bool{m.Name: true}})
-	return err
+	w.result.Confirmed = append(w.result.Confirmed, m.Name)
+	return nil
 }

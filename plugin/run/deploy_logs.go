@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -20,11 +19,11 @@ import (
 const deployLogLines = 200
 
 // podsWithLogs lists the Pods of the plan's objects that ask for kapp's deploy-logs.
-func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
+func (w *writer) podsWithLogs(ctx context.Context, c *comparison) []readiness.Pod {
 	var all []readiness.Pod
-	live := pods.NewReader(r.planned.client)
-	for _, o := range r.planned.Plan.Objects {
-		if !r.options.Apply.CollectLogs || ctx.Err() != nil {
+	live := pods.NewReader(c.client)
+	for _, o := range c.Plan.Objects {
+		if !w.options.Apply.CollectLogs || ctx.Err() != nil {
 			continue
 		}
 		asksForLogs := object.Field(kinds.Template(o.Ref, o.Desired.Body), "metadata", "annotations", rules.KappDeployLogs) != nil
@@ -32,11 +31,13 @@ func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
 			continue
 		}
 		gvk := o.Desired.GVK()
-		body, err := r.planned.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
+		body, err := c.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
 		found, readErr := live.Find(ctx, &unstructured.Unstructured{Object: body})
-		err = cmp.Or(err, readErr)
+		if err == nil {
+			err = readErr
+		}
 		if err != nil && len(found) == 0 {
-			r.result.AddWarning("the logs of %s aren't shown: %v", o.Ref, err)
+			w.result.AddWarning("the logs of %s aren't shown: %v", o.Ref, err)
 		}
 		all = append(all, found...)
 	}
@@ -44,17 +45,17 @@ func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
 }
 
 // readLogs reads the logs of these Pods after an apply. before are the Pods that existed.
-func (r *Run) readLogs(ctx context.Context, before []readiness.Pod) (out []LogLine) {
-	all := r.podsWithLogs(ctx)
+func (w *writer) readLogs(ctx context.Context, c *comparison, before []readiness.Pod) (out []LogLine) {
+	all := w.podsWithLogs(ctx, c)
 	if len(all) == 0 {
 		return nil
 	}
 	var bodies []map[string]any
-	for _, o := range r.planned.Plan.Objects {
+	for _, o := range c.Plan.Objects {
 		bodies = append(bodies, o.Desired.Body)
 	}
-	live := pods.NewReader(r.planned.client)
-	reader := podlog.NewReader(r.planned.client, r.planned.masker(r.options.ShowSecrets).With(bodies...))
+	live := pods.NewReader(c.client)
+	reader := podlog.NewReader(c.client, c.masker(w.options.ShowSecrets).With(bodies...))
 	for _, pod := range all {
 		modes := []string{"", "for-new", "for-new-or-existing"}
 		if slices.ContainsFunc(before, func(old readiness.Pod) bool { return old.GetUID() == pod.GetUID() }) {

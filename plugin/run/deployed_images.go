@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
@@ -26,22 +27,26 @@ import (
 // deployedImages are the images of --keep-images and --images-from.
 type deployedImages struct {
 	list []saved.Image
-	// isSaved is set if a saved plan has the list. The choice is then empty.
-	isSaved bool
-	choice  images.Choice
+	// choice is empty if a saved plan has the list.
+	choice images.Choice
 }
 
-// findImages returns the images that a build adds to those of --image, by manifest.
-func findImages(ctx context.Context, p *Prepared) (map[string]override.Images, error) {
-	if p.loaded.Source.UsesDeployedImages() && !p.images.isSaved {
-		choice, err := readImageChoice(ctx, p)
-		if err != nil {
-			return nil, err
-		}
-		p.images = deployedImages{list: choice.List(), choice: choice}
+// readDeployedImages returns no images unless a flag asks for them.
+func readDeployedImages(ctx context.Context, ws *workspace) (deployedImages, error) {
+	if !ws.loaded.Source.UsesDeployedImages() {
+		return deployedImages{}, nil
 	}
+	choice, err := readImageChoice(ctx, ws)
+	if err != nil {
+		return deployedImages{}, err
+	}
+	return deployedImages{list: choice.List(), choice: choice}, nil
+}
+
+// parse returns the images by manifest.
+func (d deployedImages) parse() (map[string]override.Images, error) {
 	byManifest := map[string]override.Images{}
-	for _, i := range p.images.list {
+	for _, i := range d.list {
 		parsed, err := override.ParseImages([]string{i.Name + "=" + i.Image})
 		if err != nil {
 			return nil, fmt.Errorf("manifest %s: the image of %s: %w", i.Manifest, toImageSource(i), err)
@@ -51,21 +56,18 @@ func findImages(ctx context.Context, p *Prepared) (map[string]override.Images, e
 	return byManifest, nil
 }
 
-func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err error) {
-	if len(p.recordOnly) == 0 && !p.loaded.IsRecorded {
-		return c, errors.New("--keep-images and --images-from need a record: use --manifest NAME")
-	}
-	c = images.Choice{Typed: sets.New[string](), Keeps: p.loaded.Source.KeepImages, From: p.loaded.Source.ImagesFrom}
-	for _, item := range p.loaded.Overrides.Images.Items() {
+func readImageChoice(ctx context.Context, ws *workspace) (c images.Choice, err error) {
+	c = images.Choice{Typed: sets.New[string](), Keeps: ws.loaded.Source.KeepImages, From: ws.loaded.Source.ImagesFrom}
+	for _, item := range ws.loaded.Overrides.Images.Items() {
 		c.Typed.Insert(item.Key)
 	}
 	awaitOwn := cluster.ReadAhead(func() (map[string]images.Overrides, error) {
-		return readDeployedOverrides(ctx, p, p.lookup, func(name string) (*state.Record, error) {
-			return p.records[name], nil
+		return readDeployedOverrides(ctx, ws, ws.lookup, func(name string) (*state.Record, error) {
+			return ws.records[name], nil
 		})
 	})
 	if c.From != "" {
-		c.Source, err = readSourceImages(ctx, p, c.From)
+		c.Source, err = readSourceImages(ctx, ws, c.From)
 		if err != nil {
 			return c, fmt.Errorf("--images-from %s: %w", c.From, err)
 		}
@@ -74,28 +76,28 @@ func readImageChoice(ctx context.Context, p *Prepared) (c images.Choice, err err
 	return c, err
 }
 
-func readSourceImages(ctx context.Context, p *Prepared, environment string) (map[string]images.Overrides, error) {
-	source, err := p.lookup.OpenEnvironment(ctx, environment)
+func readSourceImages(ctx context.Context, ws *workspace, environment string) (map[string]images.Overrides, error) {
+	source, err := ws.lookup.OpenEnvironment(ctx, environment)
 	if err != nil {
 		return nil, err
 	}
 	source.Client.ReadKindsAhead(ctx)
-	source.ReadAhead(ctx, slices.Collect(maps.Keys(p.records)))
-	return readDeployedOverrides(ctx, p, source, func(name string) (*state.Record, error) {
+	source.ReadAhead(ctx, slices.Collect(maps.Keys(ws.records)))
+	return readDeployedOverrides(ctx, ws, source, func(name string) (*state.Record, error) {
 		rec, err := source.Reader.Find(ctx, name, environment)
 		if err != nil {
 			return nil, err
 		}
-		return rec, errors.Join(rec.BodiesErr, p.loaded.CheckProject(rec))
+		return rec, errors.Join(rec.BodiesErr, ws.loaded.CheckProject(rec))
 	})
 }
 
 // readDeployedOverrides also reads the manifests that aren't selected, since they may share objects with the others.
 // The run doesn't write them, so an error only makes their overrides unknown.
 func readDeployedOverrides(
-	ctx context.Context, p *Prepared, k *records.Lookup, find func(string) (*state.Record, error),
+	ctx context.Context, ws *workspace, k *records.Lookup, find func(string) (*state.Record, error),
 ) (map[string]images.Overrides, error) {
-	names := slices.Sorted(maps.Keys(p.records))
+	names := slices.Sorted(maps.Keys(ws.records))
 	found := make([]images.Overrides, len(names))
 	failed := forEachHistory(names, func(i int) error {
 		rec, err := find(names[i])
@@ -107,7 +109,7 @@ func readDeployedOverrides(
 	})
 	byManifest := map[string]images.Overrides{}
 	for i, name := range names {
-		if failed[i] != nil && p.loaded.Selected[name] {
+		if failed[i] != nil && ws.loaded.Selected[name] {
 			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])
 		}
 		if failed[i] != nil {
@@ -118,18 +120,18 @@ func readDeployedOverrides(
 	return byManifest, nil
 }
 
-// checkImages refuses a build that lacks a deployed image. Otherwise it names each image and its origin.
-func checkImages(p *Prepared, results []build.Result) error {
-	if !p.loaded.Source.UsesDeployedImages() {
+// check refuses a build that lacks a deployed image. Otherwise it names each image and its origin.
+func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *plan.Remarks) error {
+	if !l.Source.UsesDeployedImages() {
 		return nil
 	}
-	results = slice.Filter(results, func(r build.Result) bool { return p.loaded.Selected[r.Manifest] })
-	if err := p.images.choice.Check(results); err != nil {
+	results = slice.Filter(results, func(r build.Result) bool { return l.Selected[r.Manifest] })
+	if err := d.choice.Check(results); err != nil {
 		return host.Refuse("%w", err)
 	}
 	for _, r := range results {
-		for _, text := range p.images.describe(r, p.loaded.Overrides.Images) {
-			p.remarks.AddNote("manifest %s: %s", r.Manifest, text)
+		for _, text := range d.describe(r, l.Overrides.Images) {
+			remarks.AddNote("manifest %s: %s", r.Manifest, text)
 		}
 	}
 	return nil
@@ -137,11 +139,11 @@ func checkImages(p *Prepared, results []build.Result) error {
 
 // checkMovedImages refuses a plan that gives the image of the files to a workload of another manifest.
 func checkMovedImages(p *Planned) error {
-	if !p.loaded.Source.UsesDeployedImages() || len(p.recordOnly) > 0 {
+	if !p.loaded.Source.UsesDeployedImages() {
 		return nil
 	}
 	overrides := map[string][]override.Item{}
-	for _, r := range p.results {
+	for _, r := range p.files.results {
 		overrides[r.Manifest] = r.Overrides
 	}
 	for _, o := range p.Plan.Objects {

@@ -1,20 +1,19 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
-	"strconv"
-	"strings"
 
-	"k8s.io/klog/v2"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -22,164 +21,185 @@ import (
 // tazuna.yaml, as in the original tool.
 const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
 
-// PlanDestroy plans to delete the objects in the records of a source, and then the records. With
-// noHooks it renders no charts and skips their deletion hooks.
-func PlanDestroy(ctx context.Context, loader *input.Loader, o Options, noHooks bool) (*Run, error) {
-	o.Plan.Prune = true
-	o.Plan.Destroys = true
-	o.Plan.Refresh = true
-	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planDeletion(ctx, noHooks) }
-	return Run{options: o, loader: loader, plan: plan}.start(ctx)
+// Destroy is a Run that deletes the objects in the records of a source, and then the records.
+type Destroy struct {
+	proposal
+	loader  *input.Loader
+	options Options
+	noHooks bool
+	// charts has the rendered releases of the manifests, without their objects.
+	charts     []build.Result
+	unrecorded []*state.Record
 }
 
-// planDeletion plans the deletion of all recorded objects.
-func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) {
-	names, l, err := recordsToDestroy(r.loader, r.options.Source)
+// PlanDestroy plans a Destroy. With noHooks it renders no charts and skips their deletion hooks. It writes nothing.
+func PlanDestroy(ctx context.Context, loader *input.Loader, o Options, noHooks bool) (*Destroy, error) {
+	d := &Destroy{loader: loader, options: o, noHooks: noHooks}
+	if err := d.plan(ctx); err != nil {
+		return nil, err
+	}
+	return d, d.review(ctx)
+}
+
+// Without implements Run.
+func (d *Destroy) Without(ctx context.Context, except map[object.Ref]bool) (Run, error) {
+	o := d.options
+	o.Plan.Except = except
+	return PlanDestroy(ctx, d.loader, o, d.noHooks)
+}
+
+// Unrecorded returns the records that the run has found missing.
+func (d *Destroy) Unrecorded() []*state.Record { return d.unrecorded }
+
+// plan proposes the deletion of all recorded objects.
+func (d *Destroy) plan(ctx context.Context) error {
+	// Read the records, and check that the user may destroy them.
+	names, loaded, err := recordsToDestroy(d.loader, d.options.Source)
 	if err != nil {
-		return nil, err
-	}
-	p, err := newPrepared(ctx, r.loader, l, r.options)
-	if err != nil {
-		return nil, err
-	}
-	if err := p.readRecordsToDestroy(ctx, names, r.options.Plan.ChangeNamespace); err != nil {
-		return nil, err
-	}
-	if err := cmp.Or(p.checkFrozen(r.options), checkMayDestroy(r.loader, l)); err != nil && !r.options.DryRun {
-		return nil, err
-	}
-	var installed installedRevisions
-	if !noHooks {
-		installed, err = renderDeletionHooks(ctx, p)
-		if err != nil {
-			return nil, err
-		}
-	}
-	if err := p.releases().CheckLostHooks(noHooks); err != nil {
-		return nil, &host.Error{Ending: host.Refused, Err: err}
-	}
-	planned, err := p.plan(ctx, r.options.Plan)
-	if err == nil && p.dropKeptClaims(planned.Plan) {
-		planned, err = p.plan(ctx, r.options.Plan)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if err := checkDeletionHooks(planned, installed); err != nil {
-		return nil, err
-	}
-	p.releases().AnnounceDeletionHooks(planned.Plan)
-	return planned, nil
-}
-
-// recordsToDestroy returns the manifests to destroy. Without a file the user must name them, since
-// deleting all records of a cluster is never intended.
-func recordsToDestroy(loader *input.Loader, s input.Source) ([]string, *input.Loaded, error) {
-	names, l, err := loader.FindRecorded(s)
-	if err == nil && len(names) == 0 && !l.File.DescribesProject {
-		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
-	}
-	return names, l, err
-}
-
-// checkMayDestroy requires DestroyVariable for a tazuna.yaml. It is checked after the allowed
-// contexts.
-func checkMayDestroy(loader *input.Loader, l *input.Loaded) error {
-	if !l.File.GuardsDestroy {
-		return nil
-	}
-	allowed, err := strconv.ParseBool(loader.Getenv(DestroyVariable))
-	if err != nil || !allowed {
-		return host.Refuse("nothing was deleted: set %s=true to destroy the objects of %s",
-			DestroyVariable, l.File.Path)
-	}
-	return nil
-}
-
-// readRecordsToDestroy adds each record to the plan without desired objects. The manifests are
-// destroyed in reverse order.
-func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string, coversMixed bool) error {
-	p.readHashKeyAhead(ctx)
-	key, err := p.hashKey()
-	if err != nil { // only checkDeletionHooks compares values
-		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
-	}
-	p.hasher = state.NewHasher(key, err)
-	p.claimOwners = map[object.Ref]object.Ref{}
-	if err := findTargetsToDestroy(ctx, p, names); err != nil {
 		return err
 	}
-	hasOthers := slices.ContainsFunc(names, func(name string) bool {
-		return p.targets[name].IsInstallation && p.targets[name].HasOthers
-	})
-	for _, name := range slices.Backward(names) {
-		rec := p.records[name]
-		if err := cmp.Or(p.loaded.CheckProject(rec), p.lookup.RefuseIfElsewhere(ctx, rec, "")); err != nil {
-			return err
-		}
-		p.warnAboutDamage(rec)
-		if !rec.Exists {
-			for _, text := range p.lookup.DescribeStrays(rec) {
-				p.remarks.AddWarning("%s", text)
-			}
-			p.unrecorded = append(p.unrecorded, rec)
-			continue
-		}
-		if err := p.loaded.CheckOwnsRecord(rec); err != nil {
-			return err
-		}
-		if hasOthers && !p.targets[name].HasOthers && len(rec.Namespaces()) == 0 && !p.loaded.Source.Names(name) {
-			p.remarks.AddNote("manifest %s stays, because the other installations may need its cluster-scoped objects. To delete them, name it", name)
-			continue
-		}
-		claims, err := p.findOwnedClaims(ctx, rec)
-		if err != nil {
-			return err
-		}
-		in := planner.Input{Former: claims}
-		if !coversMixed {
-			in.OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, p.targets[name], rec)
-			if err != nil {
-				return err
-			}
-		}
-		in.DefaultNamespace = cmp.Or(in.OnlyNamespace, rec.DefaultNamespace)
-		p.addRecorded(rec, in)
+	ws, err := openWorkspace(ctx, d.loader, loaded, d.options)
+	if err != nil {
+		return err
 	}
+	unrecorded, err := addRecordsToDestroy(ctx, ws, names, d.options.Plan.ChangeNamespace)
+	if err != nil {
+		return err
+	}
+	if err := ws.checkFrozen(); err != nil && !d.options.DryRun {
+		return err
+	}
+	if err := checkMayDestroy(d.loader, loaded); err != nil && !d.options.DryRun {
+		return err
+	}
+
+	// Render the hooks, and plan the deletions.
+	hooks, err := findDeletionHooks(ctx, ws, d.noHooks)
+	if err != nil {
+		return err
+	}
+	c, err := planDeletions(ctx, ws, d.options.newPolicy())
+	if err != nil {
+		return err
+	}
+	if err := hooks.addToPlan(ctx, c); err != nil {
+		return err
+	}
+	order.CheckStages(c.Plan, orderStages(loaded, nil))
+	c.completePlan()
+	d.charts = hooks.charts
+	d.unrecorded = unrecorded
+	d.propose(c)
 	return nil
 }
 
-// deleteRecords deletes the empty records. It returns an error if a record still has objects, since
-// these couldn't be deleted.
-func (r *Run) deleteRecords(ctx context.Context, held locks) error {
-	var left []string
-	for _, m := range r.manifestsToLock() {
-		name := m.Name
-		if !r.coversRecord(m) {
-			continue
-		}
-		hasNoOthers := r.forgetOutliving(name, held[name], r.planned.Plan.Leftover)
-		if hasNoOthers && !r.removesRecord(m) {
-			continue
-		}
-		isDeleted, err := r.deleteRecord(ctx, name, held[name])
-		switch {
-		case errors.Is(err, state.ErrRecordNotEmpty):
-			left = append(left, name)
-		case err != nil:
-			return err
-		case isDeleted:
-			r.result.RemovedRecords = append(r.result.RemovedRecords, r.planned.targets[name].Name)
+// planDeletions plans to delete the recorded objects, and the claims that belong to deleted StatefulSets.
+func planDeletions(ctx context.Context, ws *workspace, policy planner.Policy) (*comparison, error) {
+	policy.Prune = true
+	policy.Destroys = true
+	policy.Refresh = true
+	owners, err := addOwnedClaims(ctx, ws)
+	if err != nil {
+		return nil, err
+	}
+	settings := ws.preparePlanner(policy)
+	c, err := ws.compare(ctx, settings, ws.inputs)
+	if err != nil {
+		return nil, err
+	}
+	hasDropped := owners.dropKeptClaims(ws.inputs, c.Plan)
+	if !hasDropped {
+		return c, nil
+	}
+	return ws.compare(ctx, settings, ws.inputs)
+}
+
+// propose makes a plan the current one. The run also deletes a record whose objects are all missing.
+func (d *Destroy) propose(c *comparison) {
+	const question = "Destroy these objects"
+	d.proposal = newProposal(c, d.options, question)
+	for _, m := range c.Plan.Manifests {
+		if removesRecord(c, m) {
+			d.addWork(m.Name)
+			d.question = question
 		}
 	}
-	leftover := r.planned.Plan.Leftover
-	if plan.CountHeld(leftover) > 0 {
-		return plan.UncheckedError(leftover)
+}
+
+// planAgain implements replanner.
+func (d *Destroy) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
+	shown, err := replaceProposal(ctx, &d.proposal, d.plan, changed)
+	if err != nil {
+		return nil, err
 	}
-	if len(left) == 0 {
-		r.noteOutliving(r.planned.Plan.Leftover)
-		return nil
+	return &d.proposal, w.acceptSecondPlan(ctx, &d.proposal, changed, hasShownChanges(shown, d.Plan(), changed))
+}
+
+// Execute implements Run.
+func (d *Destroy) Execute(ctx context.Context, observer Observer) (*Result, error) {
+	w := newWriter(d.options, observer)
+	var outcome apply.Result
+	err := d.Obstacle()
+	if d.mayWrite() {
+		outcome, err = d.write(ctx, w)
 	}
-	return host.Refuse("some objects could not be deleted and remain in the records of %s: see above",
-		strings.Join(left, ", "))
+	if d.planned.needsAdvice(ctx, err) {
+		w.result.Next = d.planned.suggestInspection(outcome)
+	}
+	return w.completeResult(ctx, d.planned, err), err
+}
+
+// write has all steps of a destroy after its confirmation.
+func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
+	// Lock the records. If another run has changed one, lock plans again.
+	defer w.unlock(ctx)
+	if err := w.lock(ctx, &d.proposal, d.planAgain); err != nil {
+		return apply.Result{}, err
+	}
+	c := d.planned
+	if !d.hasWork {
+		return apply.Result{}, w.judgeUnchanged(c.Plan)
+	}
+
+	// Store the intent, and delete the objects between their hooks.
+	j := w.begin(ctx, c, describeDestroy(c, d.charts, c.findCommit(ctx, d.charts, &w.result.Remarks)))
+	defer j.finish(ctx)
+	hooks := chartHooks{writer: w, journal: j, results: d.charts}
+	if err := w.writeObjects(ctx, j, scheduleDeletions(c, hooks)); err != nil {
+		return j.outcome, err
+	}
+
+	// Delete the records, and end the releases of those that stay.
+	whole := slice.Filter(d.listToLock(), func(m plan.Manifest) bool { return isWhole(c.Plan, m) })
+	err := judgeOutcome(j.outcome)
+	if err == nil {
+		w.result.RemovedRecords, err = deleteRecords(ctx, j, whole)
+	}
+	return j.outcome, errors.Join(err, endReleases(ctx, j, whole, w.result.RemovedRecords))
+}
+
+// describeDestroy describes a destroy for the records that outlast it.
+func describeDestroy(c *comparison, results []build.Result, head commit) describer {
+	charts := c.newReleases(results)
+	return func(m plan.Manifest) intent {
+		it := c.newIntent(m)
+		it.setCommit(head)
+		it.setCharts(charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.earlierOverrides = m.Record.LastRun.Overrides
+		if m.OnlyNamespace != "" { // the record stays for the other installation
+			it.record.DefaultNamespace = chooseRemainingNamespace(m)
+			it.revision.Settings.DefaultNamespace = it.record.DefaultNamespace
+		}
+		return it
+	}
+}
+
+func chooseRemainingNamespace(m plan.Manifest) string {
+	rest := slices.DeleteFunc(m.Record.Namespaces(), func(namespace string) bool {
+		return namespace == m.OnlyNamespace
+	})
+	if len(rest) == 1 {
+		return rest[0]
+	}
+	return ""
 }

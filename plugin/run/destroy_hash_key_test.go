@@ -10,9 +10,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 func TestChangedDeletionHooksStopADestroyThatFailedToReadTheHashKey(t *testing.T) {
@@ -28,13 +28,14 @@ func TestChangedDeletionHooksStopADestroyThatFailedToReadTheHashKey(t *testing.T
 		"a missing right":  {err: &cluster.Error{Err: apierrors.NewForbidden(schema.GroupResource{}, "key", nil)}},
 		"a missing key":    {err: state.ErrNoHashKey},
 	} {
-		prepared := &Prepared{
-			loaded:  input.Source{}.WithoutFiles(),
-			records: map[string]*state.Record{"m": rec},
-			results: []build.Result{{Manifest: "m", Releases: []build.Release{{Name: "db"}}}},
-			hashKey: func() ([]byte, error) { return nil, c.err },
+		p := newPlanned(&plan.Plan{})
+		p.records["m"] = rec
+		p.hashKey = func() ([]byte, error) { return nil, c.err }
+		hooks := deletionHooks{
+			charts:    []build.Result{{Manifest: "m", Releases: []build.Release{{Name: "db"}}}},
+			installed: map[string][]history.Revision{"m": {{}}},
 		}
-		err := checkDeletionHooks(&Planned{Prepared: prepared, Plan: &plan.Plan{}}, installedRevisions{"m": {{}}})
+		err := hooks.checkUnchanged(p.comparison, "m")
 		assert.Equal(t, c.stops, err != nil, name)
 	}
 }

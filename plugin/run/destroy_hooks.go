@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -20,65 +24,103 @@ import (
 
 // Records don't store hooks, so destroy renders them again. They must get the values that were installed.
 
-// installedRevisions has the revisions of each manifest whose overrides a destroy may repeat: the last good
-// one, and then the later ones that have failed.
-type installedRevisions map[string][]history.Revision
+// deletionHooks are the hooks of a destroy.
+type deletionHooks struct {
+	// charts has the rendered releases of the manifests. The objects to delete come from the records.
+	charts []build.Result
+	// installed has the revisions of each manifest whose overrides a destroy may repeat: the last good
+	// one, and then the later ones that have failed.
+	installed map[string][]history.Revision
+}
 
-// renderDeletionHooks renders the charts of the destroyed manifests with their recorded images, to get their
-// hooks. The objects to delete come from the records.
-func renderDeletionHooks(ctx context.Context, p *Prepared) (installedRevisions, error) {
-	charts := *p.loaded
-	charts.Manifests = slice.Filter(p.loaded.Manifests, func(m build.Manifest) bool {
-		return slices.Contains(p.recordOnly, m.Name) && build.HasReleases(m.Type)
-	})
-	if len(charts.Manifests) == 0 {
-		return nil, nil
-	}
-	deployed, err := findImages(ctx, p)
-	if err != nil {
-		return nil, explainUnknownHooks(err)
-	}
-	installed := installedRevisions{}
-	options := input.BuildOptions{
-		Client:     p.client,
-		Namespaces: map[string]string{},
-		Images:     map[string]override.Images{},
-		History:    p.releases().History,
-	}
-	for _, m := range charts.Manifests {
-		var err error
-		installed[m.Name], err = readInstalledRevisions(ctx, p, p.records[m.Name])
+// findDeletionHooks refuses a destroy that lacks the chart of a recorded hook, unless the user skips the hooks.
+func findDeletionHooks(ctx context.Context, ws *workspace, skips bool) (hooks deletionHooks, err error) {
+	if !skips {
+		hooks, err = renderDeletionHooks(ctx, ws)
 		if err != nil {
-			return nil, explainUnknownHooks(err)
+			return hooks, err
 		}
-		options.Images[m.Name], err = parseRecordedImages(installed[m.Name][0])
-		if err != nil {
-			return nil, explainUnknownHooks(err)
-		}
-		options.Images[m.Name] = slices.Concat(deployed[m.Name], options.Images[m.Name])
-		options.Namespaces[m.Name] = p.findInput(m.Name).DefaultNamespace
 	}
-	built, err := p.loader.BuildEach(ctx, &charts, options)
+	for _, in := range ws.inputs {
+		if err := ws.newReleases(hooks.charts).CheckLostHooks(in.Manifest, skips); err != nil {
+			return hooks, &host.Error{Ending: host.Refused, Err: err}
+		}
+	}
+	return hooks, nil
+}
+
+// renderDeletionHooks renders the charts of the destroyed manifests with their recorded images.
+func renderDeletionHooks(ctx context.Context, ws *workspace) (deletionHooks, error) {
+	hooks := deletionHooks{installed: map[string][]history.Revision{}}
+	files := *ws.loaded
+	files.Manifests = nil
+	for _, m := range ws.loaded.Manifests {
+		if ws.findInput(m.Name).Record != nil && build.HasReleases(m.Type) {
+			files.Manifests = append(files.Manifests, m)
+		}
+	}
+	if len(files.Manifests) == 0 {
+		return hooks, nil
+	}
+	deployed, err := readDeployedImages(ctx, ws)
 	if err != nil {
-		return nil, explainUnknownHooks(err)
+		return hooks, explainUnknownHooks(err)
 	}
-	if err := checkImages(p, built.Results); err != nil {
-		return nil, err
+	results, err := hooks.build(ctx, ws, &files, deployed)
+	if err != nil {
+		return hooks, explainUnknownHooks(err)
 	}
-	for _, r := range built.Results {
-		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
-		in := p.findInput(r.Manifest)
-		p.releases().DescribeOutliving(in)
+	if err := deployed.check(ws.loaded, results, &ws.remarks); err != nil {
+		return hooks, err
+	}
+	for _, r := range results {
+		hooks.charts = append(hooks.charts, build.Result{Manifest: r.Manifest, Releases: r.Releases})
+		in := ws.findInput(r.Manifest)
+		in.ChartDefinitions = releases.ListChartDefinitions(*in, r.Releases)
 		for _, o := range r.Objects {
 			if o.IfMissing {
 				in.Implicit = append(in.Implicit, o.Ref())
 			}
 		}
 	}
-	if err := p.releases().AddHookSamples(ctx); err != nil {
-		return nil, explainUnknownHooks(err)
+	if err := ws.newReleases(hooks.charts).AddHookSamples(ctx); err != nil {
+		return hooks, explainUnknownHooks(err)
 	}
-	return installed, nil
+	return hooks, nil
+}
+
+// build reads the installed revisions, and builds the manifests with their images.
+func (h deletionHooks) build(
+	ctx context.Context, ws *workspace, files *input.Loaded, deployed deployedImages,
+) ([]build.Result, error) {
+	byManifest, err := deployed.parse()
+	if err != nil {
+		return nil, err
+	}
+	options := input.BuildOptions{
+		Client:     ws.client,
+		Namespaces: map[string]string{},
+		Images:     map[string]override.Images{},
+		History:    ws.newReleases(nil).History,
+	}
+	for _, m := range files.Manifests {
+		installed, err := readInstalledRevisions(ctx, ws, ws.records[m.Name])
+		if err != nil {
+			return nil, err
+		}
+		recorded, err := parseRecordedImages(installed[0])
+		if err != nil {
+			return nil, err
+		}
+		h.installed[m.Name] = installed
+		options.Images[m.Name] = slices.Concat(byManifest[m.Name], recorded)
+		options.Namespaces[m.Name] = ws.findInput(m.Name).DefaultNamespace
+	}
+	built, err := ws.loader.BuildEach(ctx, files, options)
+	if err != nil {
+		return nil, err
+	}
+	return built.Results, nil
 }
 
 func explainUnknownHooks(err error) error {
@@ -86,20 +128,20 @@ func explainUnknownHooks(err error) error {
 }
 
 // readInstalledRevisions returns at least one revision. Without a history, it only has the names of the overrides.
-func readInstalledRevisions(ctx context.Context, p *Prepared, rec *state.Record) ([]history.Revision, error) {
+func readInstalledRevisions(ctx context.Context, ws *workspace, rec *state.Record) ([]history.Revision, error) {
 	var fromRecord history.Revision
 	for _, name := range rec.LastRun.Overrides {
 		item := override.ParseName(name)
 		fromRecord.Overrides = append(fromRecord.Overrides, history.Override{Flag: item.Flag, Key: item.Key})
 	}
-	past, err := history.Read(ctx, p.store, rec, p.hasher)
+	past, err := history.Read(ctx, ws.store, rec, ws.hasher)
 	if cluster.JudgeRead(err) == cluster.ReadDenied || errors.Is(err, history.ErrDamaged) {
 		return []history.Revision{fromRecord}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	all := slice.Filter(past.Revisions, func(r history.Revision) bool {
+	all := slice.Filter(past.ListStarted(), func(r history.Revision) bool {
 		return r.Operation != releases.OperationDestroy && r.Result != history.RolledBack
 	})
 	if len(all) == 0 || all[len(all)-1].Imported == history.FromRecord {
@@ -123,32 +165,45 @@ func parseRecordedImages(r history.Revision) (override.Images, error) {
 	return override.ParseImages(arguments)
 }
 
-// checkDeletionHooks refuses a destroy whose hooks differ from the installed ones, if the run lacks or changes a
-// recorded value. Other differences, such as a newer chart, give a warning.
-func checkDeletionHooks(p *Planned, installed installedRevisions) error {
-	for _, r := range p.results {
-		changed := p.releases().ListChangedDeletionHooks(p.Plan, r.Manifest)
-		if len(changed) == 0 {
-			continue
+// addToPlan announces the hooks that run, or refuses them.
+func (h deletionHooks) addToPlan(ctx context.Context, c *comparison) error {
+	charts := c.newReleases(h.charts)
+	for _, r := range h.charts {
+		if err := c.planHookDeletions(ctx, charts.ToDestroy(c.Plan, r.Manifest)); err != nil {
+			return err
 		}
-		_, err := p.hashKey()
-		if isFailedRequest(err) { // a changed value would pass by its name
-			return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
-				r.Manifest, err)
+		if err := h.checkUnchanged(c, r.Manifest); err != nil {
+			return err
 		}
-		text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s",
-			r.Manifest, wording.List(changed, maxRefusals))
-		listUnmatched := func(revision history.Revision) []string {
-			return listUnmatchedOverrides(revision.Overrides, p.loaded.Overrides.Items(), p.hasher.Key)
-		}
-		matchesFlags := func(revision history.Revision) bool { return len(listUnmatched(revision)) == 0 }
-		if !slices.ContainsFunc(installed[r.Manifest], matchesFlags) {
-			return host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
-				"or use --no-hooks to delete without hooks\nnothing was deleted", text, wording.List(listUnmatched(installed[r.Manifest][0]), maxOverridesInText))
-		}
-		p.Plan.Warnings = append(p.Plan.Warnings, text+". They run as the chart renders them now")
 	}
+	charts.AnnounceDeletionHooks(c.Plan)
 	return nil
+}
+
+// checkUnchanged refuses hooks that differ from the installed ones, if the run lacks or changes a recorded value.
+// Other differences, such as a newer chart, give a warning.
+func (h deletionHooks) checkUnchanged(c *comparison, manifest string) error {
+	changed := c.newReleases(h.charts).ListChangedDeletionHooks(c.Plan, manifest)
+	if len(changed) == 0 {
+		return nil
+	}
+	_, err := c.hashKey()
+	if isFailedRequest(err) { // a changed value would pass by its name
+		return fmt.Errorf("check the deletion hooks of manifest %s: %w\nnothing was deleted: run the command again",
+			manifest, err)
+	}
+	text := fmt.Sprintf("manifest %s: these deletion hooks differ from the installed ones: %s",
+		manifest, wording.List(changed, maxRefusals))
+	given := c.loaded.Overrides.Items()
+	for _, revision := range h.installed[manifest] {
+		if len(listUnmatchedOverrides(revision.Overrides, given, c.hasher.Key)) == 0 {
+			c.Plan.Warnings = append(c.Plan.Warnings, text+". They run as the chart renders them now")
+			return nil
+		}
+	}
+	unmatched := listUnmatchedOverrides(h.installed[manifest][0].Overrides, given, c.hasher.Key)
+	return host.Refuse("%s\nthis run lacks or changes %s of the last apply. Repeat these flags with their values, "+
+		"or use --no-hooks to delete without hooks\nnothing was deleted", text, wording.List(unmatched, maxOverridesInText))
 }
 
 // listUnmatchedOverrides names the recorded values and files that given lacks, or has with other content. Without
@@ -170,4 +225,35 @@ func listUnmatchedOverrides(recorded []history.Override, given []override.Item, 
 		}
 	}
 	return names
+}
+
+// scheduleDeletions puts the hooks around the deletion of each manifest's objects. Tests don't run.
+func scheduleDeletions(c *comparison, hooks chartHooks) schedule {
+	gates := map[string]apply.Gate{}
+	namespaces := map[string][]string{}
+	for _, m := range c.loaded.SelectedManifests() {
+		hooked := c.newReleases(hooks.results).ToDestroy(c.Plan, m.Name)
+		before, after := releases.HooksAround(m.Name, hooked)
+		if len(before)+len(after) > 0 {
+			gates[order.GateDeletion(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, before))
+			gates[order.GateDeleted(m.Name)] = suggestNoHooks(hooks.newGate(m.Name, after))
+		}
+		for _, release := range hooked {
+			namespaces[m.Name] = append(namespaces[m.Name], release.Namespaces(release.RunNamespace)...)
+		}
+	}
+	s := newSchedule(c.loaded, gates)
+	for i, stage := range s.stages {
+		s.stages[i].Namespaces = sets.List(sets.New(namespaces[stage.Manifest]...))
+	}
+	return s
+}
+
+func suggestNoHooks(gate apply.Gate) apply.Gate {
+	return func(ctx context.Context, report func(apply.Event)) error {
+		if err := gate(ctx, report); err != nil {
+			return fmt.Errorf("%w\ndestroy --no-hooks deletes the rest without hooks", err)
+		}
+		return nil
+	}
 }

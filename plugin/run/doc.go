@@ -1,23 +1,34 @@
 // Package run performs one run, from files to record. The commands apply, rollback, destroy, diff
 // and plan use it, and so do state sync, state adopt and packages install.
 //
-// # Flow
+// # Types of runs
 //
-//	prepare         files ─► targets, records and built objects    prepare.go, targets.go
-//	Prepared.plan   ─► a plan                                      plan.go
-//	Run.start       adds effects, and the reasons not to write     run.go, obstacles.go
-//	                the caller shows Run.Plan, and asks Run.Question
-//	Run.write       lock, write, judge, record                     write.go
+// Each type holds its own facts. Its methods plan and write list its steps.
 //
-// plan and write each list all their steps. rollback.go, destroy.go and adopt.go only replace prepare.
+//	Apply      files ─► prepare ─► builtFiles.plan, as for diff      apply.go, prepare.go, plan.go
+//	Rollback   history ─► a revision ─► wayBack.plan                 rollback.go, restore.go
+//	undo       a failed Apply ─► its start ─► wayBack.plan           atomic.go, restore.go
+//	Destroy    records ─► deletions and their hooks                  destroy.go
+//	Adopt      the live objects of another tool                      adopt.go
+//
+// # Shared steps
+//
+// They get values, and don't ask which type of run has called them.
+//
+//	workspace    the records and the desired objects                 workspace.go
+//	comparison   their plan                                          compare.go
+//	proposal     its effects, and the reasons not to write           proposal.go, obstacles.go
+//	             the caller shows Run.Plan, and asks Run.Question
+//	writer       locks the records, and writes the objects           writer.go, locks.go
+//	journal      stores the intent of the run, and later its result  journal.go, intent.go
 //
 // # Invariants
 //
-//   - Only Run.Execute writes.
+//   - Only Run.Execute and Apply.StoreRejection write.
 //   - A run writes only while it holds the locks of its records. If another run has changed a record
 //     since the plan was shown, the run plans again under the locks. It continues if the changes are
 //     the same.
-//   - Another run can stop an apply, but only while it waits for its objects (interrupt.go).
+//   - Another run can stop an apply, but only while it waits for its objects (apply_interrupt.go).
 //   - The package prints nothing. Its facts are in the plan, in the calls of an Observer and in the Result.
-//   - A rollback only succeeds if a new comparison finds no difference (prove.go).
+//   - A rollback only succeeds if a new comparison finds no difference.
 package run

@@ -3,30 +3,33 @@ package run
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
+
+func (c *comparison) newFinder() effects.Finder {
+	finder := effects.Finder{Cluster: c.client, Pods: c.result.Pods}
+	for _, in := range c.inputs {
+		if in.Unselected {
+			finder.Unselected = append(finder.Unselected, in.Objects...)
+		}
+	}
+	return finder
+}
+
+// addEffects gives a plan the effects of its selected part.
+func addEffects(ctx context.Context, finder effects.Finder, whole, selected *plan.Plan) error {
+	whole.Effects = finder.Find(ctx, selected)
+	whole.Warnings = append(whole.Warnings, effects.CheckAnnotations(selected)...)
+	return ctx.Err()
+}
 
 // FindEffects adds the effects to the plan. With a selection, they are those of a run that only
 // applies the selected objects.
 func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error {
 	selected := report.SelectObjects(p.Plan, only)
-	finder := effects.Finder{Cluster: p.client, Pods: p.result.Pods, Hooks: p.releases().ListHookObjects(selected)}
-	for _, in := range p.inputs {
-		if in.Unselected {
-			finder.Unselected = append(finder.Unselected, in.Objects...)
-		}
-	}
-	p.Plan.Effects = finder.Find(ctx, selected)
-	p.Plan.Warnings = append(p.Plan.Warnings, effects.CheckAnnotations(selected)...)
-	return ctx.Err()
-}
-
-// planWithEffects returns a new plan of the run.
-func (r *Run) planWithEffects(ctx context.Context) (*Planned, error) {
-	p, err := r.plan(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	return p, p.FindEffects(ctx, report.Selection{})
+	finder := p.newFinder()
+	finder.Hooks = p.files.releases().ListHookObjects(selected)
+	return addEffects(ctx, finder, p.Plan, selected)
 }

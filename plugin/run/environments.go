@@ -16,10 +16,10 @@ import (
 
 // announceStrays adds the records that an environment continues to a plan. It warns about the others at
 // the first run of an environment, and if the run prunes.
-func (p *Prepared) announceStrays(current *plan.Plan, prunes bool) {
+func (ws *workspace) announceStrays(current *plan.Plan, prunes bool) {
 	for i, m := range current.Manifests {
 		rec := m.Record
-		if rec == nil || rec.Qualifier == "" || p.targets[m.Name].IsInstallation {
+		if rec == nil || rec.Qualifier == "" || ws.targets[m.Name].IsInstallation {
 			continue
 		}
 		former, _, continues := rec.FormerEnvironment()
@@ -29,17 +29,17 @@ func (p *Prepared) announceStrays(current *plan.Plan, prunes bool) {
 			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", m.Name, current.Manifests[i].Repair))
 		}
 		if continues || prunes || !rec.Exists {
-			current.Warnings = append(current.Warnings, p.lookup.DescribeStrays(rec)...)
+			current.Warnings = append(current.Warnings, ws.lookup.DescribeStrays(rec)...)
 		}
 	}
 }
 
 // includeUnclearEntries implements --change-namespace for entries that may belong to another environment.
-func (p *Prepared) includeUnclearEntries() {
-	for i, in := range p.inputs {
+func (ws *workspace) includeUnclearEntries() {
+	for i, in := range ws.inputs {
 		if in.Record != nil {
-			p.inputs[i].Record = in.Record.WithUnclear()
-			p.records[in.Manifest] = p.inputs[i].Record
+			ws.inputs[i].Record = in.Record.WithUnclear()
+			ws.records[in.Manifest] = ws.inputs[i].Record
 		}
 	}
 }
@@ -51,7 +51,7 @@ func confinePreviewHooks(ctx context.Context, p *Planned) error {
 	if len(bounds.Hosts) == 0 {
 		return nil
 	}
-	hooks := p.releases().ListHookObjects(p.Plan)
+	hooks := p.files.releases().ListHookObjects(p.Plan)
 	for _, ref := range slices.SortedFunc(maps.Keys(hooks), object.CompareRefs) {
 		environment := bounds.Hosts[ref.Namespace]
 		if environment == "" || ref.Namespace == bounds.Own {

@@ -6,7 +6,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -15,10 +17,10 @@ import (
 // updateFormerOwners removes objects from the records of other manifests after this run has taken
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
-func (r *Run) updateFormerOwners(ctx context.Context) {
-	written := findWrittenObjects(r.outcome)
+func (w *writer) updateFormerOwners(ctx context.Context, c *comparison, outcome apply.Result) {
+	written := findWrittenObjects(outcome)
 	taken := map[state.Address][]object.Ref{}
-	for _, o := range r.planned.Plan.Objects {
+	for _, o := range c.Plan.Objects {
 		for _, at := range o.TakenFrom {
 			if written[o.Ref] {
 				taken[at] = append(taken[at], o.Ref)
@@ -27,21 +29,21 @@ func (r *Run) updateFormerOwners(ctx context.Context) {
 	}
 	for _, at := range slices.SortedFunc(maps.Keys(taken), func(a, b state.Address) int { return cmp.Compare(a.String(), b.String()) }) {
 		list := wording.List(taken[at], len(taken[at]))
-		if err := r.removeEntries(ctx, at, taken[at]); err != nil {
-			r.result.AddWarning("%s: taken over, but the record of manifest %s still lists it: %v", list, at, err)
+		if err := w.removeEntries(ctx, c.lookup, at, taken[at]); err != nil {
+			w.result.AddWarning("%s: taken over, but the record of manifest %s still lists it: %v", list, at, err)
 			continue
 		}
-		r.result.TakenObjects = append(r.result.TakenObjects, TakenObjects{at, taken[at]})
+		w.result.TakenObjects = append(w.result.TakenObjects, TakenObjects{at, taken[at]})
 	}
 }
 
 // removeEntries removes objects from a record that isn't part of the run.
-func (r *Run) removeEntries(ctx context.Context, at state.Address, refs []object.Ref) error {
-	rec, err := r.planned.store.Read(ctx, at)
+func (w *writer) removeEntries(ctx context.Context, lookup *records.Lookup, at state.Address, refs []object.Ref) error {
+	rec, err := lookup.Store.Read(ctx, at)
 	if err != nil {
 		return err
 	}
-	return edit.Rewrite(ctx, r.planned.lookup, rec, r.options.Operation, func(s *state.Session) error {
+	return edit.Rewrite(ctx, lookup, rec, w.options.Operation, func(s *state.Session) error {
 		for _, ref := range refs {
 			if e, listed := rec.Find(ref); listed {
 				s.Removed(e.Key)

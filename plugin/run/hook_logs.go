@@ -12,32 +12,32 @@ import (
 const maxHookLogs = 10
 
 // followHookLog implements hooks.Runner.FollowLog. A log that can't be read doesn't stop the hook.
-func (r *Run) followHookLog(ctx context.Context, hook state.Key, run func()) {
-	p := r.planned
+func (h chartHooks) followHookLog(ctx context.Context, hook state.Key, run func()) {
+	c := h.journal.planned
 	var bodies []map[string]any
-	for _, o := range p.Plan.Objects {
+	for _, o := range c.Plan.Objects {
 		bodies = append(bodies, o.Desired.Body, o.Live)
 	}
-	for _, result := range p.results {
+	for _, result := range h.results {
 		for _, release := range result.Releases {
 			bodies = append(bodies, release.NotesSecrets...)
-			for _, h := range release.Hooks {
-				bodies = append(bodies, h.Object.Body)
+			for _, other := range release.Hooks {
+				bodies = append(bodies, other.Object.Body)
 			}
 		}
 	}
 	reader := &logs.Reader{
 		Selection: logs.Selection{Log: cluster.LogOptions{Tail: -1}},
-		Client:    p.client,
-		Clock:     r.loader.Clock,
-		Masker:    p.masker(r.options.ShowSecrets).With(bodies...),
+		Client:    c.client,
+		Clock:     c.loader.Clock,
+		Masker:    c.masker(h.writer.options.ShowSecrets).With(bodies...),
 		Entries:   func(context.Context) ([]state.Entry, error) { return []state.Entry{{Key: hook}}, nil },
 		Print: func(line logs.Line) error {
-			r.observer.HookLogged(LogLine{line.Source, line.Text})
+			h.writer.observer.HookLogged(LogLine{line.Source, line.Text})
 			return nil
 		},
 		Note: func(string) {}, // the progress shows the state of the Pods
-		Warn: func(text string) { r.observer.HookLogged(LogLine{hook.Name, text}) },
+		Warn: func(text string) { h.writer.observer.HookLogged(LogLine{hook.Name, text}) },
 	}
 	reader.FollowDuring(ctx, maxHookLogs, run)
 }

@@ -66,14 +66,14 @@ func isOfOthers(ctx context.Context, client *cluster.Client, o object.Object, re
 }
 
 // listNamespacesToRecord returns the created Namespaces of a manifest for its record. The result isn't nil.
-func listNamespacesToRecord(in planner.Input, policy planner.Policy) []state.CreatedNamespace {
+func listNamespacesToRecord(in planner.Input, prunes bool) []state.CreatedNamespace {
 	all := []state.CreatedNamespace{}
 	inFiles := sets.New[object.Ref]()
 	for _, o := range in.Objects {
 		if o.IfMissing {
 			all = append(all, state.CreatedNamespace{Name: o.Name()})
 		}
-		if o.Ref().Kind == kinds.Namespace.Kind && !policy.Restores { // a revision doesn't tell why it has a Namespace
+		if o.Ref().Kind == kinds.Namespace.Kind {
 			inFiles.Insert(o.Ref())
 		}
 	}
@@ -82,7 +82,7 @@ func listNamespacesToRecord(in planner.Input, policy planner.Policy) []state.Cre
 		if inFiles.Has(ref) || !isRecorded(in.Record, ref) {
 			continue
 		}
-		if policy.Prune && !policy.Restores {
+		if prunes {
 			n = deletion.WithRemnants(n, in.Record)
 		}
 		all = append(all, n)

@@ -1,123 +1,121 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // locks are the locked records of a run, by manifest.
 type locks map[string]*state.Session
 
-// lock locks the records that the run writes. If another run has changed one of them since the plan
-// was made, it plans again and keeps the locks that it already has. So no other run can interfere
-// twice. It returns the locks even with an error.
-func (r *Run) lock(ctx context.Context) (locks, error) {
-	held := locks{}
+// replanner returns the proposal that replaces an outdated one.
+type replanner func(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error)
+
+// lock locks the records of a proposal. If another run has changed one of them since the plan was made, it plans
+// again and keeps the locks that it already has. So no other run can interfere twice. Call unlock even after an error.
+func (w *writer) lock(ctx context.Context, p *proposal, planAgain replanner) error {
+	w.finishKilledMoves(ctx, p.planned.lookup, p.listToLock())
 	for tries := 0; ; tries++ {
-		err := r.lockAll(ctx, held)
-		var changed *records.ChangedError
-		if !errors.As(err, &changed) || tries > 2*len(r.planned.Plan.Manifests) {
-			return held, err
+		err := w.lockAll(ctx, p.planned.connection, p.listToLock())
+		changed, hasChanged := errors.AsType[*records.ChangedError](err)
+		if !hasChanged || tries > 2*len(p.Plan().Manifests) {
+			return err
 		}
-		if err := r.planAgain(ctx, changed); err != nil {
-			return held, err
+		if !changed.IsExpected {
+			w.observer.Replanning(changed.Manifest)
+		}
+		p, err = planAgain(ctx, w, changed)
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// unlock releases all locks, even if ctx was cancelled. A second call does nothing.
+func (w *writer) unlock(ctx context.Context) {
+	w.held.release(ctx, &w.result.Remarks)
+	w.held = locks{}
+}
+
+// finishKilledMoves completes the renames and migrations of the records that the run is going to write.
+func (w *writer) finishKilledMoves(ctx context.Context, lookup *records.Lookup, manifests []plan.Manifest) {
+	for _, m := range manifests {
+		if m.Record.OldCopy == nil {
+			continue
+		}
+		if err := edit.FinishMove(ctx, lookup, m.Record); err != nil {
+			w.result.AddWarning("%v", err)
 		}
 	}
 }
 
 // lockAll locks the records in the order of their names, so that two runs can't block each other.
 // It returns a *ChangedError if a record has changed since the plan was made.
-func (r *Run) lockAll(ctx context.Context, held locks) error {
-	manifests := r.manifestsToLock()
-	names := make([]string, 0, len(manifests))
+func (w *writer) lockAll(ctx context.Context, conn *connection, manifests []plan.Manifest) error {
+	if len(manifests) == 0 {
+		return nil
+	}
+	var names []string
 	for _, m := range manifests {
 		names = append(names, m.Record.Address().Name())
 	}
-	if len(names) == 0 {
-		return nil
-	}
-	r.askForUsername(ctx)
-	store := r.planned.store
-	store.Expect(names...)
-	store.MayInterrupt = func() bool { return r.mayInterrupt(ctx) }
+	w.askForUsername(ctx, conn.client)
+	conn.store.Expect(names...)
+	conn.store.MayInterrupt = w.mayInterrupt
 	for _, m := range manifests {
-		s := held[m.Name]
-		if s != nil && s.Record().Address() != m.Record.Address() { // another run has moved it, or taken its name
-			locks{m.Name: s}.release(ctx, &r.result.Remarks)
-			delete(held, m.Name)
+		if err := w.lockRecord(ctx, conn.store, m); err != nil {
+			return err
 		}
-		if held[m.Name] == nil {
-			s, err := store.BeginRun(ctx, m.Record, r.options.Operation)
-			if err != nil {
-				return err
-			}
-			held[m.Name] = s
-		}
-		if held[m.Name].Record().Revision() != m.Record.Revision() {
-			return &records.ChangedError{
-				Manifest:   m.Name,
-				IsExpected: isExpectedChange(m.Record, held[m.Name].Record()),
-			}
+		now := w.held[m.Name].Record()
+		if now.Revision() != m.Record.Revision() {
+			return &records.ChangedError{Manifest: m.Name, IsExpected: isExpectedChange(m.Record, now)}
 		}
 	}
-	return r.checkStillNew(ctx, manifests)
+	return checkStillNew(ctx, conn.store, manifests)
+}
+
+// lockRecord locks the record of a manifest, unless the writer holds that lock.
+func (w *writer) lockRecord(ctx context.Context, store *state.Store, m plan.Manifest) error {
+	if session, isHeld := w.held[m.Name]; isHeld {
+		if session.Record().Address() == m.Record.Address() {
+			return nil
+		}
+		// Another run has moved the record, or has taken its name.
+		locks{m.Name: session}.release(ctx, &w.result.Remarks)
+		delete(w.held, m.Name)
+	}
+	session, err := store.BeginRun(ctx, m.Record, w.options.Operation)
+	if err != nil {
+		return err
+	}
+	w.held[m.Name] = session
+	return nil
 }
 
 // checkStillNew looks for the new records of an environment again. Another run may have stored one under
 // another name, which has another lock.
-func (r *Run) checkStillNew(ctx context.Context, manifests []plan.Manifest) error {
-	reader := r.planned.store.NewReader()
+func checkStillNew(ctx context.Context, store *state.Store, manifests []plan.Manifest) error {
+	reader := store.NewReader()
 	for _, m := range manifests {
 		if m.Record.Exists || m.Record.Qualifier == "" {
 			continue
 		}
 		rec, err := reader.Find(ctx, m.Name, m.Record.Qualifier)
-		if err != nil || rec.Exists {
-			return cmp.Or[error](err, &records.ChangedError{Manifest: m.Name})
+		if err != nil {
+			return err
+		}
+		if rec.Exists {
+			return &records.ChangedError{Manifest: m.Name}
 		}
 	}
 	return nil
-}
-
-// manifestsToLock returns the manifests with a changed object or record, sorted by name. Destroy
-// locks all manifests, since it deletes their records.
-func (r *Run) manifestsToLock() []plan.Manifest {
-	written := r.findWrittenManifests()
-	out := slices.Clone(r.planned.Plan.Manifests)
-	out = slices.DeleteFunc(out, func(m plan.Manifest) bool {
-		return !written[m.Name] &&
-			m.Repair == "" &&
-			!r.removesRecord(m) &&
-			!r.continuesInterrupted(m) &&
-			!r.queuesBehindRun(m)
-	})
-	slices.SortFunc(out, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
-	return out
-}
-
-// queuesBehindRun reports whether a run without changes still takes its turn. The run that is underway may change
-// the objects that look unchanged now.
-func (r *Run) queuesBehindRun(m plan.Manifest) bool {
-	mayWait := r.destination != nil || r.options.LockTimeout > 0
-	return mayWait && m.Record != nil && m.Record.LastRun.Result == state.ResultRunning
-}
-
-// findWrittenManifests returns the manifests of the objects that the run writes.
-func (r *Run) findWrittenManifests() map[string]bool {
-	written := map[string]bool{}
-	for _, o := range r.planned.Plan.Objects {
-		written[o.Manifest] = written[o.Manifest] || o.Op.Writes()
-	}
-	return written
 }
 
 // isExpectedChange reports whether a record only has a new revision because of another environment, or
@@ -128,84 +126,57 @@ func isExpectedChange(planned, now *state.Record) bool {
 			now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision)
 }
 
-// planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the
-// run ends. Only runs without confirmation show the new plan and continue.
-func (r *Run) planAgain(ctx context.Context, changed *records.ChangedError) error {
-	if !changed.IsExpected {
-		r.observer.Replanning(changed.Manifest)
-	}
-	shown := r.planned.Plan
-	next, err := r.planWithEffects(ctx)
-	if err != nil {
-		return err
-	}
-	if len(next.recordOnly) > 0 && !next.targets.hasSameRecords(r.planned.targets) { // another run has destroyed the target
-		return changed
-	}
-	if err := next.refuseOvertaken(ctx, r.planned); err != nil {
-		return err
-	}
-	r.planned = next
-	obstacleErr := r.findObstacle() // ApplyHolds would hide the held writes
-	next.releases().ApplyHolds(next.Plan)
-	reasonErr := cmp.Or(next.restoreErr, next.refuseFindings(), next.refuseMoves(), unwritableError(next.Plan))
-	switch {
-	case reasonErr != nil:
-		return reasonErr
-	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.IsExpected && shown.Covers(next.Plan):
-		return obstacleErr
-	case r.destination != nil && shown.CoversWrites(next.Plan): // an interrupted run has recorded the writes that the plan showed
-		return obstacleErr
-	case r.options.Saved != nil:
-		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
-	case !r.options.Agreed:
-		return changed
-	}
-	if err := r.observer.Replanned(ctx, next.Plan); err != nil {
-		return err
-	}
-	return obstacleErr
+// hasShownChanges reports whether a second plan only has changes that the user has seen.
+func hasShownChanges(shown, next *plan.Plan, changed *records.ChangedError) bool {
+	return !hasWork(next) || plan.Same(shown, next) || (changed.IsExpected && shown.Covers(next))
 }
 
-// describeRecords adds the known facts about the run to the locked records.
-func (r *Run) describeRecords(held locks) {
-	for _, m := range r.planned.Plan.Manifests {
-		session := held[m.Name]
-		if session != nil {
-			session.Describe(r.describeRecord(m))
+// acceptSecondPlan returns nil if the run may continue with a second plan. The user must confirm changes that
+// weren't shown, so the run ends. Only runs without confirmation show the new plan and continue.
+func (w *writer) acceptSecondPlan(
+	ctx context.Context, next *proposal, changed *records.ChangedError, wasShown bool,
+) error {
+	if next.refusalErr != nil {
+		return next.refusalErr
+	}
+	if err := unwritableError(next.Plan()); err != nil {
+		return err
+	}
+	if wasShown {
+		return next.obstacleErr
+	}
+	if !w.options.Agreed {
+		return changed
+	}
+	if err := w.observer.Replanned(ctx, next.Plan()); err != nil {
+		return err
+	}
+	return next.obstacleErr
+}
+
+// replaceProposal is the second plan of a run that was planned from its records. planAgain must set *p. The run ends if
+// another run has destroyed a record, so that the same words now mean another one. It returns the first plan.
+func replaceProposal(
+	ctx context.Context, p *proposal, planAgain func(context.Context) error, changed *records.ChangedError,
+) (*plan.Plan, error) {
+	first := p.planned
+	if err := planAgain(ctx); err != nil {
+		return nil, err
+	}
+	if !p.planned.targets.hasSameRecords(first.targets) {
+		return nil, changed
+	}
+	return first.Plan, p.findEffects(ctx)
+}
+
+// expectNewUIDs tells the records which of their objects a plan creates again.
+func (l locks) expectNewUIDs(p *plan.Plan) {
+	for _, o := range p.Objects {
+		session := l[o.Manifest]
+		if session != nil && (o.Op == plan.OpCreate || o.Op == plan.OpReplace) {
+			session.ExpectNewUID(o.Ref)
 		}
 	}
-}
-
-func (r *Run) describeRecord(m plan.Manifest) state.RunInfo {
-	p := r.planned
-	in := p.findInput(m.Name)
-	info := state.RunInfo{
-		DefaultNamespace:  p.namespaceToRecord(m),
-		FieldManager:      p.result.Planner.FieldManager,
-		PlanDigest:        r.options.Saved.digest(),
-		Project:           p.loaded.Project(),
-		DeleteHooks:       p.releases().HooksToRecord(p.Plan, m.Name),
-		IsInstallation:    new(p.targets[m.Name].IsInstallation),
-		CreatedNamespaces: listNamespacesToRecord(*in, p.result.Planner.Policy),
-		ChartDefinitions:  in.ChartDefinitions,
-	}
-	if len(p.recordOnly) == 0 {
-		info.Source = p.loaded.IdentifySource(m.Name)
-	}
-	switch {
-	case p.Plan.Partial(m.Name):
-		info.Result = state.ResultPartial
-	case r.destination != nil:
-		info.Renderings = r.destination.Settings.Renderings
-		info.DeleteHooks = restoreDeleteHooks(*r.destination, m.Record, p.Plan)
-	default:
-		info.Renderings = p.releases().Renderings(m.Name)
-	}
-	if r.destination != nil && plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
-		info.Result = state.ResultPartial
-	}
-	return info
 }
 
 // sessions returns the locked records for package apply.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
@@ -35,14 +34,10 @@ func TestSecondPlanPassesTheGuardsOfTheFirst(t *testing.T) {
 		"a failed read with --fail-on": {next: newPlan(plan.OpError, errors.New("timeout"), "data"), fails: "--fail-on can't check"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			prepared := &Prepared{loaded: input.Source{}.WithoutFiles()}
-			r := &Run{
-				options:  Options{Agreed: true, Atomic: c.isAtomic},
-				observer: acceptingObserver{},
-				planned:  &Planned{Prepared: prepared, Plan: newPlan(plan.OpUpdate, nil)},
-				plan:     func(context.Context, *Run) (*Planned, error) { return &Planned{Prepared: prepared, Plan: c.next}, nil },
-			}
-			err := r.planAgain(t.Context(), &records.ChangedError{IsExpected: true})
+			a := &Apply{options: Options{Agreed: true}, own: ApplyOptions{Atomic: c.isAtomic}}
+			a.propose(newPlanned(newPlan(plan.OpUpdate, nil)))
+			w := newWriter(a.options, acceptingObserver{})
+			err := a.replacePlan(t.Context(), w, newPlanned(c.next), &records.ChangedError{IsExpected: true})
 			if c.fails == "" {
 				require.NoError(t, err)
 				return

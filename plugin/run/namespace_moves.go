@@ -38,24 +38,24 @@ func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record
 
 // confineToTargets keeps a run with files away from other environments, and from another installation in
 // its own record.
-func confineToTargets(ctx context.Context, p *Prepared, policy *planner.Policy) (err error) {
-	policy.Preview, err = p.lookup.FindPreviewBounds(ctx)
+func confineToTargets(ctx context.Context, f *builtFiles, policy *planner.Policy) (err error) {
+	policy.Preview, err = f.lookup.FindPreviewBounds(ctx)
 	if err != nil {
 		return err
 	}
 	if !policy.Prune || policy.ChangeNamespace {
 		return nil
 	}
-	for i, in := range p.inputs {
-		t := p.targets[in.Manifest]
+	for i, in := range f.inputs {
+		t := f.targets[in.Manifest]
 		if in.Record == nil || in.Unselected {
 			continue
 		}
-		followsTypedNamespace := t.TypedNamespace != "" && p.built[in.Manifest].FollowsNamespace
+		followsTypedNamespace := t.TypedNamespace != "" && f.built[in.Manifest].FollowsNamespace
 		if !followsTypedNamespace || !leavesNamespace(in) {
 			continue
 		}
-		p.inputs[i].OnlyNamespace, err = p.lookup.FindOnlyNamespace(ctx, t, in.Record)
+		f.inputs[i].OnlyNamespace, err = f.lookup.FindOnlyNamespace(ctx, t, in.Record)
 		if err != nil {
 			return err
 		}
@@ -159,28 +159,15 @@ func countMoved(objects []*plan.Object, m plan.Manifest, from string) int {
 // namespaceToRecord returns the default namespace to store in the record. It returns "" to keep the
 // recorded namespace while objects remain there. If -n was mistyped, the next run without -n then
 // finds these objects again.
-func (p *Planned) namespaceToRecord(m plan.Manifest) string {
-	if m.OnlyNamespace != "" && p.result.Planner.Destroys { // the record stays for the other installation
-		return chooseRemainingNamespace(m)
-	}
-	from := p.targets[m.Name].FormerNamespace
-	left := slices.ContainsFunc(p.Plan.Leftover, func(l plan.Leftover) bool {
+func (c *comparison) namespaceToRecord(m plan.Manifest) string {
+	from := c.targets[m.Name].FormerNamespace
+	left := slices.ContainsFunc(c.Plan.Leftover, func(l plan.Leftover) bool {
 		return l.Manifest == m.Name && l.Namespace == from
 	})
-	if from != "" && from != m.DefaultNamespace && (left || p.Plan.Partial(m.Name)) {
+	if from != "" && from != m.DefaultNamespace && (left || c.Plan.Partial(m.Name)) {
 		return ""
 	}
 	return m.DefaultNamespace
-}
-
-func chooseRemainingNamespace(m plan.Manifest) string {
-	rest := slices.DeleteFunc(m.Record.Namespaces(), func(namespace string) bool {
-		return namespace == m.OnlyNamespace
-	})
-	if len(rest) == 1 {
-		return rest[0]
-	}
-	return ""
 }
 
 // warnAboutIgnoredNamespace returns a warning if -n applies to none of the namespaced objects.
@@ -201,17 +188,17 @@ func warnAboutIgnoredNamespace(inputs []planner.Input, all targets) []string {
 }
 
 // renameMovedInstallations names each further installation after the namespace that it has moved to.
-func (r *Run) renameMovedInstallations(ctx context.Context) error {
-	for _, m := range r.planned.Plan.Manifests {
-		t := r.planned.targets[m.Name]
+func (p *Planned) renameMovedInstallations(ctx context.Context) error {
+	for _, m := range p.Plan.Manifests {
+		t := p.targets[m.Name]
 		hasMoved := t.IsFurtherInstallation() &&
 			t.Qualifier == t.FormerNamespace &&
-			r.planned.namespaceToRecord(m) == t.Namespace
+			p.namespaceToRecord(m) == t.Namespace
 		isInNamespace := func(at state.Address) bool { return at.Qualifier == t.Namespace }
 		if !hasMoved || slices.ContainsFunc(m.Record.Siblings, isInNamespace) {
 			continue
 		}
-		if err := edit.RenameTo(ctx, r.planned.lookup, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
+		if err := edit.RenameTo(ctx, p.lookup, m.Record.Address(), m.Record.Manifest, t.Namespace); err != nil {
 			return err
 		}
 	}

@@ -29,10 +29,11 @@ func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
 		"is allowed if -n names the recorded namespace": {[]state.Entry{entry("old")}, "new", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &Planned{Prepared: &Prepared{targets: targets{"m": {FormerNamespace: c.from}}}, Plan: &plan.Plan{
+			p := newPlanned(&plan.Plan{
 				Objects:   []*plan.Object{desired, deleted},
 				Manifests: []plan.Manifest{{Name: "m", DefaultNamespace: "new", Record: state.RecordOf("m", c.recorded)}},
-			}}
+			})
+			p.targets = targets{"m": {FormerNamespace: c.from}}
 			assert.Equal(t, c.refused, p.refuseMoves() != nil)
 		})
 	}

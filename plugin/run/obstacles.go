@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,53 +12,55 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // findObstacle returns the reason why a run must end after the plan was shown, or nil.
-func (r *Run) findObstacle() error {
-	p := r.planned.Plan
-	refusalErr := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover))
-	unwritableErr := unwritableError(p)
-	movesErr := r.planned.refuseMoves()
-	findingsErr := cmp.Or(r.planned.restoreErr, r.planned.refuseFindings())
+func (p *proposal) findObstacle() error {
+	current := p.planned.Plan
+	unwritableErr := unwritableError(current)
 	switch {
-	case findingsErr != nil:
-		return findingsErr
-	case movesErr != nil:
-		return movesErr
-	case r.isStoppedByHolds():
-		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(p.Leftover))
-	case r.options.Atomic && refusalErr != nil:
-		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", refusalErr)
-	case r.options.DryRun:
-		return refusalErr
+	case p.refusalErr != nil:
+		return p.refusalErr
+	case isStoppedByHolds(current, p.planned.records):
+		return fmt.Errorf("%w\nnothing was written", plan.UncheckedError(current.Leftover))
+	case p.incompleteErr != nil:
+		return p.incompleteErr
+	case p.isDryRun:
+		return checkComplete(current)
 	case unwritableErr != nil:
 		return unwritableErr
-	case r.planned.areAllWritesHeld():
-		return fmt.Errorf("%w\nnothing was written", refusalErr)
-	case isUncheckable(p):
-		return fmt.Errorf("%w\n--fail-on can't check such a plan: nothing was written", refusalErr)
-	case p.OrderErr != nil && r.hasWork():
-		return p.OrderErr
+	case isUncheckable(current):
+		return fmt.Errorf("%w\n--fail-on can't check such a plan: nothing was written", checkComplete(current))
+	case p.hasWork:
+		return current.OrderErr
 	}
 	return nil
 }
 
-// areAllWritesHeld reports whether known failures leave nothing of a plan's writes.
-func (p *Planned) areAllWritesHeld() bool {
-	holds := p.releases().FindHolds(p.Plan)
-	return len(holds) > 0 &&
-		!slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op.Writes() && holds[o].By == nil })
+// refuseFindings refuses a plan that has a finding of --fail-on.
+func refuseFindings(p *plan.Plan) error {
+	if err := p.CheckFailOn(); err != nil {
+		return host.Refuse("%w\nnothing was written", err)
+	}
+	return nil
 }
 
-// isStoppedByHolds reports whether the run can't leave its held deletions to the next one. Either it must be
-// complete, or --fail-on needs their effects, or no record lists them, as for the objects of a Helm release.
-func (r *Run) isStoppedByHolds() bool {
-	p := r.planned.Plan
-	needsAll := r.options.Atomic || sets.New(p.FailOn...).HasAny(plan.FailOnWarning, "data", "broken-link")
+// checkComplete returns an error if a plan refuses an object, or couldn't check a deletion.
+func checkComplete(p *plan.Plan) error {
+	if err := refusalError(p); err != nil {
+		return err
+	}
+	return plan.UncheckedError(p.Leftover)
+}
+
+// isStoppedByHolds reports whether the run can't leave its held deletions to the next one. Either --fail-on needs
+// their effects, or no record lists them, as for the objects of a Helm release.
+func isStoppedByHolds(p *plan.Plan, records map[string]*state.Record) bool {
+	needsEffects := sets.New(p.FailOn...).HasAny(plan.FailOnWarning, "data", "broken-link")
 	return slices.ContainsFunc(p.Leftover, func(l plan.Leftover) bool {
-		return l.IsHeld && (needsAll || !isRecorded(r.planned.records[l.Manifest], l.Ref()))
+		return l.IsHeld && (needsEffects || !isRecorded(records[l.Manifest], l.Ref()))
 	})
 }
 
@@ -67,18 +68,6 @@ func (r *Run) isStoppedByHolds() bool {
 func isUncheckable(p *plan.Plan) bool {
 	hasFailed := func(o *plan.Object) bool { return o.Unverified == "" && cluster.IsFailedRead(o.Err) }
 	return sets.New(p.FailOn...).HasAny(config.FailOnValues()...) && slices.ContainsFunc(p.Objects, hasFailed)
-}
-
-// resumesWaiting reports whether an earlier run ended while it waited for an object that still
-// isn't ready. Then this run waits for it too, although it writes nothing. Otherwise a repeated job
-// would succeed just because it was repeated. If an object has failed, waiting is useless.
-func (r *Run) resumesWaiting(p *plan.Plan) bool {
-	if r.options.Apply.NoWait || r.options.Plan.Destroys {
-		return false
-	}
-	unready := p.NotReady()
-	return !slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Failed }) &&
-		slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Awaited })
 }
 
 // maxRefusals limits the number of refused objects in an error.

@@ -44,7 +44,7 @@ func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
 // the lock get it in any order.
 func (p *Planned) refuseOvertaken(ctx context.Context, first *Planned) error {
 	for _, m := range p.Plan.Manifests {
-		if m.Record == nil || slices.Contains(p.recordOnly, m.Name) || first.records[m.Name] == nil {
+		if m.Record == nil || first.records[m.Name] == nil {
 			continue
 		}
 		before := first.records[m.Name].LastRun.Effective()
@@ -72,11 +72,11 @@ func findDeployedCommit(rec *state.Record) git.Commit {
 }
 
 // describeOlderHead names both commits if the files are older than the deployed one. Otherwise it returns "".
-func (p *Prepared) describeOlderHead(ctx context.Context, deployed git.Commit) string {
+func (p *Planned) describeOlderHead(ctx context.Context, deployed git.Commit) string {
 	if deployed.Hash == "" {
 		return ""
 	}
-	head, isOlder, err := git.FindOlderHead(ctx, listInputs(p.loaded.File, p.results), deployed)
+	head, isOlder, err := git.FindOlderHead(ctx, listInputs(p.loaded.File, p.files.results), deployed)
 	if err != nil {
 		klog.V(2).InfoS("the order of the commits is unknown", "error", err)
 	}

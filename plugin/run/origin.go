@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"time"
 
 	"k8s.io/klog/v2"
 
@@ -13,40 +14,53 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // askForUsername sends the request for the name of the user once, and doesn't wait for the answer.
-func (r *Run) askForUsername(ctx context.Context) {
-	client := r.planned.client
-	if r.username == nil {
-		r.username = cluster.ReadAhead(func() (string, error) { return client.Username(ctx) })
+func (w *writer) askForUsername(ctx context.Context, client *cluster.Client) {
+	if w.username == nil {
+		w.username = cluster.ReadAhead(func() (string, error) { return client.Username(ctx) })
 	}
 }
 
-// findOrigin asks the API server for the user, and git for the commit. Unknown facts stay empty.
-func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
-	r.askForUsername(ctx)
-	var err error
-	o.Username, err = r.username()
+// findUsername returns the name that the API server has for the user, or "".
+func (w *writer) findUsername(ctx context.Context, client *cluster.Client) string {
+	w.askForUsername(ctx, client)
+	name, err := w.username()
 	if err != nil {
 		klog.V(2).InfoS("the name of the user is unknown", "error", err)
 	}
-	if r.destination != nil {
-		o.Commit = r.destination.Commit
-		o.Uncommitted = r.destination.Uncommitted
-		o.CommitTime = r.destination.Settings.CommitTime
-		return o
-	}
-	head, uncommitted, err := git.FindCommit(ctx, listInputs(r.planned.loaded.File, r.planned.results))
-	o.Commit = head.Hash
-	o.CommitTime = head.Time
-	o.Uncommitted = uncommitted
+	return name
+}
+
+// signRevision returns a revision with the time, the user, the operation and the message of the run.
+func (w *writer) signRevision(c *comparison, rev history.Revision, username string) history.Revision {
+	masker := c.masker(false)
+	masker.Secrets = c.Plan.Secrets
+	rev.Time = c.loader.Clock.Now().UTC().Truncate(time.Second)
+	rev.Operation = w.options.Operation
+	rev.User = cmp.Or(username, history.LocalUser(c.loader.Identity.User))
+	rev.JobURL = c.loader.Identity.JobURL
+	rev.Message = masker.Scrub(w.options.Message)
+	return rev
+}
+
+// commit is the version of the files of a run. hasChanges is set if they differ from it.
+type commit struct {
+	git.Commit
+	hasChanges bool
+}
+
+// findCommit asks git for the commit of built manifests. Unknown facts stay empty.
+func (conn *connection) findCommit(ctx context.Context, results []build.Result, remarks *plan.Remarks) commit {
+	head, hasChanges, err := git.FindCommit(ctx, listInputs(conn.loaded.File, results))
 	if errors.Is(err, git.ErrRefused) {
-		o.Commit = findJobCommit(r.planned.loader.Getenv)
-		r.result.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(o.Commit, "none"))
+		head.Hash = findJobCommit(conn.loader.Getenv)
+		remarks.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(head.Hash, "none"))
 	}
-	return o
+	return commit{Commit: head, hasChanges: hasChanges}
 }
 
 // listInputs returns the files and directories that the user has named, and then the files with

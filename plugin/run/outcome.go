@@ -1,12 +1,9 @@
 package run
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -14,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -120,26 +118,4 @@ func findWrittenObjects(r apply.Result) map[object.Ref]bool {
 		}
 	}
 	return out
-}
-
-// listLastEvents returns the last events with the verdict of the whole run. reasonErr may be nil.
-func (r *Run) listLastEvents(ctx context.Context, reasonErr error) []apply.Event {
-	events := apply.EventsWithoutWrites(r.planned.Plan, r.loader.Clock.Now())
-	if r.ended != nil {
-		events = []apply.Event{*r.ended}
-	}
-	last := &events[len(events)-1]
-	if reasonErr != nil {
-		var ended *host.Error
-		last.Time = r.loader.Clock.Now()
-		last.Reason = reasonErr.Error()
-		last.Verdict = apply.VerdictFailed
-		switch {
-		case ctx.Err() != nil || (errors.As(reasonErr, &ended) && ended.Ending == host.Interrupted):
-			last.Verdict = apply.VerdictInterrupted
-		case host.IsRefused(ctx, reasonErr):
-			last.Verdict = apply.VerdictRefused
-		}
-	}
-	return events
 }

@@ -24,43 +24,27 @@ const (
 )
 
 // listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
-func (p *Prepared) listOverrides(manifest string) []override.Item {
-	return slices.DeleteFunc(append(p.images.listItems(manifest), p.loaded.Overrides.Items()...), func(item override.Item) bool {
-		return !slices.ContainsFunc(p.results, func(r build.Result) bool {
+func (f *builtFiles) listOverrides(manifest string) []override.Item {
+	return slices.DeleteFunc(append(f.images.listItems(manifest), f.loaded.Overrides.Items()...), func(item override.Item) bool {
+		return !slices.ContainsFunc(f.results, func(r build.Result) bool {
 			return r.Manifest == manifest && slices.Contains(r.Overrides, item)
 		})
 	})
 }
 
 // describeOverrides returns the overrides for the revision of a manifest.
-func (r *Run) describeOverrides(manifest string) (all []history.Override) {
-	if r.destination != nil {
-		return r.destination.Overrides
-	}
-	for _, item := range r.planned.listOverrides(manifest) {
+func (f *builtFiles) describeOverrides(manifest string) (all []history.Override) {
+	for _, item := range f.listOverrides(manifest) {
 		o := history.Override{Flag: item.Flag, Key: item.Key}
 		if item.Flag == override.FlagImage {
 			o.Image = item.Value
-			o.Source = r.planned.images.findSource(manifest, item.Key)
+			o.Source = f.images.findSource(manifest, item.Key)
 		} else {
-			o.Hash = item.Hash(r.planned.hasher.Key)
+			o.Hash = item.Hash(f.hasher.Key)
 		}
 		all = append(all, o)
 	}
 	return all
-}
-
-// nameOverrides returns the names for the record of a manifest. Objects that the run leaves out still
-// have the earlier overrides.
-func (r *Run) nameOverrides(manifest string) (names []string) {
-	for _, o := range r.describeOverrides(manifest) {
-		names = append(names, override.Item{Flag: o.Flag, Key: o.Key}.String())
-	}
-	rec := r.planned.records[manifest]
-	if rec != nil && (r.planned.Plan.Partial(manifest) || r.options.Plan.Destroys) {
-		names = append(names, findMissingOverrides(rec.LastRun.Overrides, names)...)
-	}
-	return names[:min(len(names), maxRecordedOverrides)]
 }
 
 // warnAboutMissingOverrides adds a warning for each manifest that changes and lacks an override of its
@@ -79,11 +63,11 @@ func (p *Planned) warnAboutMissingOverrides() {
 			continue
 		}
 		var given []string
-		for _, item := range p.listOverrides(m.Name) {
+		for _, item := range p.files.listOverrides(m.Name) {
 			given = append(given, item.String())
 		}
 		missing := findMissingOverrides(m.Record.LastRun.Overrides, given)
-		if p.loaded.Source.UsesDeployedImages() { // checkImages has explained each image
+		if p.loaded.Source.UsesDeployedImages() { // deployedImages.check has explained each image
 			missing = slices.DeleteFunc(missing, isImageOverride)
 		}
 		if len(missing) > 0 {

@@ -11,19 +11,19 @@ import (
 )
 
 // readClaims returns a function that reads all records when it is first called.
-func (p *Prepared) readClaims() planner.Claims {
+func (ws *workspace) readClaims() planner.Claims {
 	var once sync.Once
 	var all map[object.Ref][]planner.Claim
 	var err error
 	return func(ctx context.Context, ref object.Ref) ([]planner.Claim, error) {
-		once.Do(func() { all, err = p.listClaimsOfRecords(ctx) })
+		once.Do(func() { all, err = ws.listClaimsOfRecords(ctx) })
 		return all[ref], err
 	}
 }
 
 // listOutsideHolders implements apply.Holders.
-func (p *Prepared) listOutsideHolders(ctx context.Context) (map[object.Ref]string, error) {
-	all, err := p.listClaimsOfRecords(ctx)
+func (ws *workspace) listOutsideHolders(ctx context.Context) (map[object.Ref]string, error) {
+	all, err := ws.listClaimsOfRecords(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -38,13 +38,13 @@ func (p *Prepared) listOutsideHolders(ctx context.Context) (map[object.Ref]strin
 }
 
 // listClaimsOfRecords reads which objects the records of the cluster list now.
-func (p *Prepared) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]planner.Claim, error) {
+func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]planner.Claim, error) {
 	var own []state.Address
 	isInRun := map[string]bool{}
-	for _, m := range p.removed {
-		isInRun[m.record.Address().String()] = m.isRenamed()
+	for _, at := range ws.renamed {
+		isInRun[at.String()] = true
 	}
-	for _, in := range p.inputs {
+	for _, in := range ws.inputs {
 		if in.Record != nil && in.Record.OldCopy != nil {
 			isInRun[in.Record.OldCopy.Address().String()] = true
 		}
@@ -53,7 +53,7 @@ func (p *Prepared) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]pl
 			isInRun[in.Record.Address().String()] = true
 		}
 	}
-	holders, err := p.store.Holders(ctx, own)
+	holders, err := ws.store.Holders(ctx, own)
 	out := map[object.Ref][]planner.Claim{}
 	for ref, list := range holders {
 		bare := object.Ref{Group: ref.Group, Kind: ref.Kind, Name: ref.Name} // the original tool gives cluster-scoped objects a namespace

@@ -4,58 +4,56 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // makeInputs sets the inputs of the planner.
-func (p *Prepared) makeInputs(ctx context.Context, started time.Time) error {
-	p.warnAboutRules()
-	if err := p.readHashKey(ctx); err != nil {
-		p.remarks.AddNote("Secrets are compared without their record: %v", err)
+func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
+	f.warnAboutRules()
+	if err := f.readHashKey(ctx); err != nil {
+		f.remarks.AddNote("Secrets are compared without their record: %v", err)
 	}
-	for _, r := range p.results {
+	for _, r := range f.results {
 		for _, w := range r.Warnings {
-			p.remarks.AddWarning("%s", w)
+			f.remarks.AddWarning("%s", w)
 		}
-		declared, _ := p.loaded.File.FindManifest(r.Manifest)
-		p.addInput(planner.Input{
+		f.addInput(planner.Input{
 			Manifest:         r.Manifest,
 			Objects:          r.Objects,
-			Record:           p.records[r.Manifest],
+			Record:           f.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace,
-			Unselected:       !p.loaded.Selected[r.Manifest],
+			Unselected:       !f.loaded.Selected[r.Manifest],
 			Authoritative:    r.AlwaysSync,
-			Project:          p.loaded.Project(),
+			Project:          f.loaded.Project(),
 			Refused:          duplicateObjects(r),
-			Hooks:            p.releases().HookRefs(r),
-			Releases:         p.releases().Keys(r),
-			WaitTimeout:      declared.Timeout,
-		})
+			Hooks:            f.releases().HookRefs(r),
+			Releases:         f.releases().Keys(r),
+		}, r.Releases)
+		releases.KeepOutliving(f.findInput(r.Manifest), r.Releases)
 	}
-	p.dropUndeclared(ctx)
-	return p.nameVersions(ctx, started)
+	f.dropUndeclared(ctx)
+	return f.nameVersions(ctx, started)
 }
 
 // dropUndeclared implements --validate=warn and --validate=ignore.
-func (p *Prepared) dropUndeclared(ctx context.Context) {
-	level := p.loaded.Source.Validate
+func (f *builtFiles) dropUndeclared(ctx context.Context) {
+	level := f.loaded.Source.Validate
 	if level != "warn" && level != "ignore" {
 		return
 	}
 	var all []*object.Object
-	for _, r := range p.results {
+	for _, r := range f.results {
 		for i := range r.Objects {
 			all = append(all, &r.Objects[i])
 		}
@@ -65,48 +63,21 @@ func (p *Prepared) dropUndeclared(ctx context.Context) {
 			}
 		}
 	}
-	for _, text := range planner.DropUndeclared(ctx, p.client, p.inputs, all) {
+	for _, text := range planner.DropUndeclared(ctx, f.client, f.inputs, all) {
 		if level == "warn" {
-			p.remarks.AddWarning("%s", text)
+			f.remarks.AddWarning("%s", text)
 		}
 	}
 }
 
-func (p *Prepared) readHashKeyAhead(ctx context.Context) {
-	store := p.store
-	p.hashKey = cluster.ReadAhead(func() ([]byte, error) { return store.HashKey(ctx, false) })
-}
-
-// awaitHashKey returns the key for the records that were read. A key never changes. But another run may have
-// created it after the early request, and then written a record with it.
-func (p *Prepared) awaitHashKey(ctx context.Context) ([]byte, error) {
-	if p.hashKey == nil {
-		return p.store.HashKey(ctx, false)
-	}
-	key, err := p.hashKey()
-	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) &&
-		slices.ContainsFunc(slices.Collect(maps.Values(p.records)), hasKeyedHashes)
-	if lacksNeededKey {
-		return p.store.HashKey(ctx, false)
-	}
-	return key, err
-}
-
-func hasKeyedHashes(rec *state.Record) bool {
-	hasHooks := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool {
-		return r.Hooks != nil && len(r.Hooks.Hashes) > 0
-	})
-	return hasHooks || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
-}
-
 // readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
 // values. A cluster without a key isn't an error.
-func (p *Prepared) readHashKey(ctx context.Context) error {
-	key, err := p.awaitHashKey(ctx)
-	p.hasher = state.NewHasher(key, err)
-	p.hasher.Hide = p.findHiddenPlaces(ctx)
-	p.hasher.Secrets = build.SecretsOf(p.results)
-	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
+func (f *builtFiles) readHashKey(ctx context.Context) error {
+	key, err := f.awaitHashKey(ctx)
+	f.hasher = state.NewHasher(key, err)
+	f.hasher.Hide = f.findHiddenPlaces(ctx)
+	f.hasher.Secrets = build.SecretsOf(f.results)
+	if errors.Is(err, state.ErrNoHashKey) || !f.hasHashedValues() {
 		return nil
 	}
 	return err
@@ -114,16 +85,16 @@ func (p *Prepared) readHashKey(ctx context.Context) error {
 
 // findHiddenPlaces returns mask.Hasher.Hide: the rules of the files, and the secret settings of Applications. Without
 // a schema, the places that the record hides stay hidden.
-func (p *Prepared) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
+func (f *builtFiles) findHiddenPlaces(ctx context.Context) func(map[string]any) []mask.Rule {
 	settings := map[object.Ref][]mask.Rule{}
-	config := p.rules
-	for _, r := range p.results {
+	config := f.rules
+	for _, r := range f.results {
 		for _, o := range r.Objects {
 			if !kinds.IsApplication(o.Ref()) {
 				continue
 			}
-			hidden, isKnown := p.settings.FindSecrets(ctx, o.Body)
-			e, isRecorded := cmp.Or(p.records[r.Manifest], &state.Record{}).Find(o.Ref())
+			hidden, isKnown := f.settings.FindSecrets(ctx, o.Body)
+			e, isRecorded := cmp.Or(f.records[r.Manifest], &state.Record{}).Find(o.Ref())
 			if isRecorded && !isKnown {
 				hidden = append(hidden, mask.HidePaths(o.Ref(), e.Hidden)...)
 			}
@@ -137,16 +108,16 @@ func (p *Prepared) findHiddenPlaces(ctx context.Context) func(map[string]any) []
 
 // hasHashedValues reports whether any built or recorded object has values that a record stores as
 // hashes.
-func (p *Prepared) hasHashedValues() bool {
-	for _, rec := range p.records {
+func (f *builtFiles) hasHashedValues() bool {
+	for _, rec := range f.records {
 		if slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
 			return true
 		}
 	}
-	for _, r := range p.results {
+	for _, r := range f.results {
 		hasSecretValues := func(o object.Object) bool {
 			ref := o.Ref()
-			return ref.GroupKind() == kinds.Secret || len(p.hasher.Hidden(o.Body)) > 0
+			return ref.GroupKind() == kinds.Secret || len(f.hasher.Hidden(o.Body)) > 0
 		}
 		if slices.ContainsFunc(r.Objects, hasSecretValues) {
 			return true
@@ -157,59 +128,31 @@ func (p *Prepared) hasHashedValues() bool {
 
 // nameVersions renames versioned objects to their current version, in the inputs and in the
 // results.
-func (p *Prepared) nameVersions(ctx context.Context, started time.Time) error {
+func (f *builtFiles) nameVersions(ctx context.Context, started time.Time) error {
 	policy := planner.ManifestPolicy()
-	policy.Rules = p.rules
-	versions := planner.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
-	for i := range p.inputs {
-		in, err := versions.WithRenewals(ctx, p.inputs[i], started)
+	policy.Rules = f.rules
+	versions := planner.Planner{Cluster: f.client, Policy: policy, Hasher: f.hasher}
+	for i := range f.inputs {
+		in, err := versions.WithRenewals(ctx, f.inputs[i], started)
 		if err == nil {
 			in, err = versions.WithVersions(ctx, in)
 		}
 		if err != nil {
 			return err
 		}
-		p.inputs[i] = in
-		p.results[i].Objects = in.Objects
+		f.inputs[i] = in
+		f.results[i].Objects = in.Objects
 	}
 	return nil
 }
 
 // warnAboutRules warns about rules and annotations that have no effect.
-func (p *Prepared) warnAboutRules() {
+func (f *builtFiles) warnAboutRules() {
 	var all []object.Object
-	for _, r := range p.results {
+	for _, r := range f.results {
 		all = append(all, r.Objects...)
 	}
-	for _, text := range rules.Warnings(p.rules, all) {
-		p.remarks.AddWarning("%s", text)
+	for _, text := range rules.Warnings(f.rules, all) {
+		f.remarks.AddWarning("%s", text)
 	}
-}
-
-// addRecorded adds a manifest that is planned only from its record, without files.
-func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
-	in.Manifest = cmp.Or(in.Manifest, rec.Manifest)
-	in.Record = rec
-	declared, _ := p.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
-	in.WaitTimeout = declared.Timeout
-	p.records[in.Manifest] = rec
-	p.recordOnly = append(p.recordOnly, in.Manifest)
-	p.addInput(in)
-}
-
-// addInput adds a manifest with the objects that outlive its releases.
-func (p *Prepared) addInput(in planner.Input) {
-	in.Implicit = findCreatedNamespaces(in.Record)
-	p.releases().DescribeOutliving(&in)
-	p.inputs = append(p.inputs, in)
-}
-
-// findInput returns the input of a manifest, or an empty one.
-func (p *Prepared) findInput(manifest string) *planner.Input {
-	for i := range p.inputs {
-		if p.inputs[i].Manifest == manifest {
-			return &p.inputs[i]
-		}
-	}
-	return &planner.Input{}
 }

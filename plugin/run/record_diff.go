@@ -26,34 +26,34 @@ type RecordDiff struct {
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
 // read live objects.
 func CompareWithRecords(ctx context.Context, loader *input.Loader, s input.Source) (*RecordDiff, error) {
-	p, err := prepare(ctx, loader, Options{Source: s, DryRun: true}, loader.Clock.Now(), false)
+	f, err := prepare(ctx, loader, Options{Source: s}, buildOptions{started: loader.Clock.Now()})
 	if err != nil {
 		return nil, err
 	}
-	if err := p.loaded.NeedRecord(); err != nil {
+	if err := f.loaded.NeedRecord(); err != nil {
 		return nil, err
 	}
 	var changes []RecordChanges
-	for i, r := range p.results {
-		if !p.loaded.Selected[r.Manifest] {
+	for i, r := range f.results {
+		if !f.loaded.Selected[r.Manifest] {
 			continue
 		}
 		compare := state.Diff
 		if r.AlwaysSync {
 			compare = state.DiffAlwaysSync
 		}
-		found, err := compare(p.records[r.Manifest], r.Objects, p.hasher)
+		found, err := compare(f.records[r.Manifest], r.Objects, f.hasher)
 		if err != nil {
 			return nil, fmt.Errorf("compare manifest %s with its record: %w", r.Manifest, err)
 		}
 		m := RecordChanges{Manifest: r.Manifest}
 		for _, c := range found {
-			isKept := p.inputs[i].Versions.Keeps(c.Key.Ref()) || slices.Contains(p.inputs[i].Kept, c.Key.Ref())
+			isKept := f.inputs[i].Versions.Keeps(c.Key.Ref()) || slices.Contains(f.inputs[i].Kept, c.Key.Ref())
 			if !isKept { // such as an earlier version, which isn't in the files
 				m.Changes = append(m.Changes, c)
 			}
 		}
 		changes = append(changes, m)
 	}
-	return &RecordDiff{changes, p.lookup.Orphans(ctx), p.remarks}, nil
+	return &RecordDiff{changes, f.lookup.Orphans(ctx), f.remarks}, nil
 }

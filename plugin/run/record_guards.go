@@ -14,18 +14,18 @@ import (
 )
 
 // checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
-func (p *Prepared) checkFrozen(o Options) error {
-	for _, name := range slices.Sorted(maps.Keys(p.records)) {
-		rec := p.records[name]
-		if rec.Freeze != nil && !o.DryRun && (o.Plan.Destroys || p.loaded.Selected[name]) {
+func (ws *workspace) checkFrozen() error {
+	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
+		rec := ws.records[name]
+		if rec.Freeze != nil && !ws.findInput(name).Unselected {
 			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s state unlock %s%s",
-				describeFreeze(rec), p.loader.Program, host.QuoteArgument(rec.Address().String()), p.store.ClusterFlags)
+				describeFreeze(rec), ws.loader.Program, host.QuoteArgument(rec.Address().String()), ws.store.ClusterFlags)
 		}
 	}
 	return nil
 }
 
-// warnAboutFreezes is for the runs that checkFrozen lets pass, and for a rollback.
+// warnAboutFreezes is for the runs that a mark doesn't stop, such as a dry run and a rollback.
 func warnAboutFreezes(current *plan.Plan) {
 	for _, m := range current.Manifests {
 		if m.Record != nil && m.Record.Freeze != nil {
@@ -39,9 +39,9 @@ func describeFreeze(rec *state.Record) string {
 }
 
 // checkHome refuses a second record for a manifest, and objects that a record in its namespace must not list.
-func (p *Prepared) checkHome(ctx context.Context, inputs []planner.Input) error {
+func (ws *workspace) checkHome(ctx context.Context, inputs []planner.Input) error {
 	for _, in := range inputs {
-		if in.Record == nil || in.Unselected || (in.Record.Exists && p.store.Home == "") {
+		if in.Record == nil || in.Unselected || (in.Record.Exists && ws.store.Home == "") {
 			continue
 		}
 		refs := slices.Clone(in.Hooks)
@@ -53,10 +53,10 @@ func (p *Prepared) checkHome(ctx context.Context, inputs []planner.Input) error 
 		for _, f := range in.Former {
 			refs = append(refs, f.Entry.Key.Ref())
 		}
-		if err := p.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
+		if err := ws.lookup.RefuseIfElsewhere(ctx, in.Record, namespace); err != nil {
 			return err
 		}
-		if err := p.store.CheckInside(ctx, refs...); err != nil {
+		if err := ws.store.CheckInside(ctx, refs...); err != nil {
 			return fmt.Errorf("manifest %s: %w", in.Manifest, err)
 		}
 	}

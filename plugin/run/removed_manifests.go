@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -32,20 +33,23 @@ func (m removedManifest) isRenamed() bool {
 
 // findRemovedManifests looks for removed manifests, once in a run. Without a project, a record may
 // belong to any other file. A manifest that wasn't built may have its objects.
-func (p *Prepared) findRemovedManifests(ctx context.Context) {
-	if p.hasSearched || p.loaded.Project() == "" || len(p.recordOnly)+len(p.failed) > 0 {
+func (f *builtFiles) findRemovedManifests(ctx context.Context) {
+	if f.hasSearched || f.loaded.Project() == "" || len(f.failed) > 0 {
 		return
 	}
-	p.hasSearched = true
-	found, err := p.lookup.FindRemoved(ctx)
+	f.hasSearched = true
+	found, err := f.lookup.FindRemoved(ctx)
 	for _, at := range found {
-		rec, readErr := p.lookup.Reader.Find(ctx, at.Manifest, at.Qualifier)
+		rec, readErr := f.lookup.Reader.Find(ctx, at.Manifest, at.Qualifier)
 		err = errors.Join(err, readErr)
 		if readErr == nil && rec.Exists {
-			p.removed = append(p.removed, findHeir(rec, p.results))
+			f.removed = append(f.removed, findHeir(rec, f.results))
 		}
 	}
-	p.searchErr = err
+	f.searchErr = err
+	for _, m := range slice.Filter(f.removed, removedManifest.isRenamed) {
+		f.renamed = append(f.renamed, m.record.Address())
+	}
 }
 
 // findHeir compares a record with the built manifests.
@@ -72,39 +76,34 @@ func findHeir(rec *state.Record, results []build.Result) removedManifest {
 
 // announceRemovedManifests adds renames and warnings to a plan. An unchanged run only looks for removed
 // manifests if it prunes.
-func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.Plan, prunes bool) {
+func (f *builtFiles) announceRemovedManifests(ctx context.Context, current *plan.Plan, prunes bool) {
 	if prunes || hasWrites(current) {
-		p.findRemovedManifests(ctx)
+		f.findRemovedManifests(ctx)
 	}
-	for i, m := range current.Manifests {
-		if m.Record != nil && m.Record.OldCopy != nil && m.Record.OldCopy.Manifest != m.Name {
-			current.Manifests[i].Repair = "renamed from " + m.Record.OldCopy.Manifest
-		}
+	if f.searchErr != nil && prunes {
+		current.Notes = append(current.Notes, fmt.Sprintf("removed manifests are not checked: %v", f.searchErr))
 	}
-	if p.searchErr != nil && prunes {
-		current.Notes = append(current.Notes, fmt.Sprintf("removed manifests are not checked: %v", p.searchErr))
-	}
-	for _, m := range p.removed {
-		renames := p.describeReleaseRenames(m)
+	for _, m := range f.removed {
+		renames := f.describeReleaseRenames(m)
 		current.Warnings = append(current.Warnings, renames...)
 		i := slices.IndexFunc(current.Manifests, func(planned plan.Manifest) bool { return planned.Name == m.heir })
 		switch {
 		case len(renames) > 0 && m.inherited == 0: // advice to destroy it would hit the release that is meant to stay
 		case !m.isRenamed():
-			current.Warnings = append(current.Warnings, p.describeRemoved(m))
+			current.Warnings = append(current.Warnings, f.describeRemoved(m))
 		case i >= 0:
 			current.Manifests[i].Repair = "renamed from " + m.record.Manifest
 		}
 	}
 }
 
-func (p *Prepared) describeRemoved(m removedManifest) string {
+func (f *builtFiles) describeRemoved(m removedManifest) string {
 	name := m.record.Manifest
-	program := p.loader.Program
-	cluster := p.store.ClusterFlags
+	program := f.loader.Program
+	cluster := f.store.ClusterFlags
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s",
-		name, p.loaded.File.Path, wording.Count(m.objects, "object"))
-	rec := p.records[m.heir]
+		name, f.loaded.File.Path, wording.Count(m.objects, "object"))
+	rec := f.records[m.heir]
 	if rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",
 			text, m.heir, m.inherited, program, m.record.Address(), cluster)
@@ -115,8 +114,8 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	} else if environment := m.record.Qualifier; environment != "" {
 		flags = " -e " + environment
 	}
-	if p.loaded.File.Path != input.DefaultFile {
-		flags += " -f " + p.loaded.File.Path
+	if f.loaded.File.Path != input.DefaultFile {
+		flags += " -f " + f.loaded.File.Path
 	}
 	advice := "To delete them"
 	if m.inherited > 0 { // destroy only keeps the objects that another record already lists
@@ -129,14 +128,14 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 
 // describeReleaseRenames warns if a new manifest would install a release in place of one that was named
 // after the removed manifest.
-func (p *Prepared) describeReleaseRenames(m removedManifest) []string {
+func (f *builtFiles) describeReleaseRenames(m removedManifest) []string {
 	old := m.record.Manifest
 	if !slices.ContainsFunc(m.record.Renderings, func(r state.Rendering) bool { return r.Release == old }) {
 		return nil
 	}
 	var out []string
-	for _, r := range p.results {
-		isNew := p.records[r.Manifest].Manifest == old || !p.records[r.Manifest].Exists
+	for _, r := range f.results {
+		isNew := f.records[r.Manifest].Manifest == old || !f.records[r.Manifest].Exists
 		if isNew && slices.ContainsFunc(r.Releases, func(release build.Release) bool { return release.Name == r.Manifest }) {
 			out = append(out, fmt.Sprintf("manifest %s installs a new release %[1]s. If it is the new name of manifest %s, keep that release with helm.release: %[2]s",
 				r.Manifest, old))
@@ -145,25 +144,13 @@ func (p *Prepared) describeReleaseRenames(m removedManifest) []string {
 	return out
 }
 
-// finishKilledMoves completes the renames and migrations of the records that the run is going to write.
-func (r *Run) finishKilledMoves(ctx context.Context) {
-	for _, m := range r.manifestsToLock() {
-		if m.Record.OldCopy == nil {
-			continue
-		}
-		if err := edit.FinishMove(ctx, r.planned.lookup, m.Record); err != nil {
-			r.result.AddWarning("%v", err)
-		}
-	}
-}
-
 // finishRenames renames the records after the run has written them.
-func (r *Run) finishRenames(ctx context.Context) error {
+func (f *builtFiles) finishRenames(ctx context.Context) error {
 	var failed []error
-	for _, m := range r.planned.removed {
+	for _, m := range f.removed {
 		old := m.record
-		if m.isRenamed() && r.planned.loaded.Selected[m.heir] {
-			failed = append(failed, edit.RenameTo(ctx, r.planned.lookup, old.Address(), m.heir, cmp.Or(old.Qualifier, r.planned.loaded.Source.Environment)))
+		if m.isRenamed() && f.loaded.Selected[m.heir] {
+			failed = append(failed, edit.RenameTo(ctx, f.lookup, old.Address(), m.heir, cmp.Or(old.Qualifier, f.loaded.Source.Environment)))
 		}
 	}
 	return errors.Join(failed...)

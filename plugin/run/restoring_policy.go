@@ -18,6 +18,7 @@ func newRestoringPolicy(user planner.Policy) planner.Policy {
 	policy.AdoptApplied = user.AdoptApplied
 	policy.DropKappLabels = user.DropKappLabels
 	policy.Recreate = user.Recreate
+	policy.RecreateRuns = user.RecreateRuns
 	policy.NoWait = user.NoWait
 	policy.IgnoreSchema = user.IgnoreSchema
 	policy.PruneProtected = user.PruneProtected
@@ -46,11 +47,10 @@ func newUndoPolicy(user apply.Policy) apply.Policy {
 }
 
 // newComparer returns a planner that only tells which objects differ from the cluster.
-func (p *Planned) newComparer() planner.Planner {
-	used := p.result.Planner
+func (c *comparison) newComparer() planner.Planner {
+	used := c.result.Planner
 	policy := newRestoringPolicy(used.Policy)
 	policy.Rules = used.Rules
-	policy.RecreateRuns = used.RecreateRuns
 	policy.RemoveAdded = used.RemoveAdded
 	policy.IsPreview = used.IsPreview
 	return planner.Planner{

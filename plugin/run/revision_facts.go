@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
@@ -25,56 +24,13 @@ import (
 // maxDriftFields limits the overwritten fields that one revision lists.
 const maxDriftFields = 100
 
-// describeRevision returns the revision of a manifest as it is planned.
-func (r *Run) describeRevision(manifest string) history.Revision {
-	p := r.planned
-	masker := r.planned.masker(r.options.ShowSecrets)
-	masker.Show = false
-	masker.Secrets = p.Plan.Secrets
-	m := p.Plan.Manifests[slices.IndexFunc(p.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == manifest })]
-	rev := history.Revision{
-		Time:        r.loader.Clock.Now().UTC().Truncate(time.Second),
-		Operation:   r.options.Operation,
-		User:        cmp.Or(r.origin.Username, history.LocalUser(r.loader.Identity.User)),
-		Commit:      r.origin.Commit,
-		Uncommitted: r.origin.Uncommitted,
-		JobURL:      r.loader.Identity.JobURL,
-		Message:     masker.Scrub(r.options.Message),
-		Charts:      p.releases().DescribeCharts(manifest),
-		FilesDigest: p.filesDigest(manifest),
-		Leftover:    p.findLeftover(manifest),
-		Overrides:   r.describeOverrides(manifest),
-		Settings: history.Settings{
-			DefaultNamespace: p.namespaceToRecord(m),
-			FieldManager:     p.result.Planner.FieldManager,
-			Renderings:       p.releases().Renderings(manifest),
-			DeleteHooks:      p.releases().HooksToRecord(p.Plan, manifest),
-			Rules:            p.encodeOwnRules(),
-			RecreateRuns:     p.result.Planner.RecreateRuns,
-		},
-	}
-	to := r.destination
-	if to != nil {
-		rev.RollbackTo = to.Number
-		rev.RollbackFrom = r.currentRevision
-		rev.Charts = to.Charts
-		rev.FilesDigest = to.FilesDigest
-		rev.Settings = to.Settings
-		rev.Leftover = append(rev.Leftover, to.Leftover...)
-	}
-	isWritten := func(o *plan.Object) bool { return o.Op.Writes() }
-	rev.Settings.IsAnnounced = true
-	rev.Settings.CommitTime = r.origin.CommitTime
-	rev.Settings.Unfinished = p.describeUnfinished(manifest, isWritten)
-	rev.Counts, rev.Drift = p.summarizeWrites(manifest, isWritten)
-	return rev
-}
-
 // completeRevision replaces the planned facts of a revision by the result of the run.
-func (r *Run) completeRevision(rev *history.Revision, manifest string, session *state.Session, result apply.Result) {
+func (c *comparison) completeRevision(
+	rev *history.Revision, manifest string, session *state.Session, result apply.Result,
+) {
 	written := findWrittenObjects(result)
 	isWritten := func(o *plan.Object) bool { return written[o.Ref] }
-	rev.Counts, rev.Drift = r.planned.summarizeWrites(manifest, isWritten)
+	rev.Counts, rev.Drift = c.summarizeWrites(manifest, isWritten)
 	for _, o := range result.Objects {
 		if o.Manifest == manifest && (o.Outcome == apply.OutcomeFailed || o.Outcome == apply.OutcomeRefused) {
 			rev.Counts.Failed++
@@ -86,9 +42,10 @@ func (r *Run) completeRevision(rev *history.Revision, manifest string, session *
 	}
 	rev.Leftover = slices.DeleteFunc(rev.Leftover, func(ref object.Ref) bool { return !recorded[ref] })
 	rev.Result = judgeRevision(session.Result(), result.Succeeded[manifest], result.Interrupted)
+	rev.Settings.Replaced = c.listReplaced(manifest, isWritten)
 	rev.Settings.Unfinished = history.Unfinished{}
 	if rev.Result == history.Interrupted {
-		rev.Settings.Unfinished = r.planned.describeUnfinished(manifest, isWritten)
+		rev.Settings.Unfinished = c.describeUnfinished(manifest, isWritten)
 	}
 }
 
@@ -109,34 +66,34 @@ func judgeRevision(recorded string, hasSucceeded, isInterrupted bool) history.Re
 }
 
 // summarizeWrites counts the written objects of a manifest, and lists the drift that they overwrite.
-func (p *Planned) summarizeWrites(
+func (c *comparison) summarizeWrites(
 	manifest string, isWritten func(*plan.Object) bool,
-) (c history.Counts, drift []history.Drift) {
-	for _, o := range p.Plan.Objects {
+) (counts history.Counts, drift []history.Drift) {
+	for _, o := range c.Plan.Objects {
 		switch {
 		case o.Manifest != manifest || !isWritten(o):
 			continue
 		case o.Op == plan.OpDelete:
-			c.Deleted++
+			counts.Deleted++
 			continue
 		case o.Op == plan.OpCreate:
-			c.Created++
+			counts.Created++
 		default:
-			c.Updated++
+			counts.Updated++
 		}
 		if len(drift) < maxDriftFields {
-			drift = append(drift, p.findOverwritten(o)...)
+			drift = append(drift, c.findOverwritten(o)...)
 		}
 	}
-	return c, drift[:min(len(drift), maxDriftFields)]
+	return counts, drift[:min(len(drift), maxDriftFields)]
 }
 
 // findOverwritten returns the changes of other users that the write of an object undoes.
-func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
+func (c *comparison) findOverwritten(o *plan.Object) (drift []history.Drift) {
 	if o.Missing {
 		return []history.Drift{{Object: o.Ref.String()}}
 	}
-	scrubber := sync.OnceValue(func() func(string) string { return o.Masker(p.rules).Scrubber(o.Desired.Body, o.Live) })
+	scrubber := sync.OnceValue(func() func(string) string { return o.Masker(c.rules).Scrubber(o.Desired.Body, o.Live) })
 	add := func(at fieldpath.Path, authors ...compare.Author) {
 		if len(drift) >= maxDriftFields {
 			return
@@ -169,14 +126,14 @@ func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
 }
 
 // findObjects returns the objects of a manifest, including those that the user didn't select.
-func (p *Planned) findObjects(manifest string) []*plan.Object {
-	return slices.DeleteFunc(slices.Concat(p.Plan.Objects, p.Plan.Omitted), func(o *plan.Object) bool {
+func (c *comparison) findObjects(manifest string) []*plan.Object {
+	return slices.DeleteFunc(slices.Concat(c.Plan.Objects, c.Plan.Omitted), func(o *plan.Object) bool {
 		return o.Manifest != manifest
 	})
 }
 
-func (p *Planned) findDesired(manifest string) (desired []object.Object) {
-	for _, o := range p.findObjects(manifest) {
+func (c *comparison) findDesired(manifest string) (desired []object.Object) {
+	for _, o := range c.findObjects(manifest) {
 		if !o.IsRemovedFromFiles() {
 			desired = append(desired, o.Desired)
 		}
@@ -184,28 +141,14 @@ func (p *Planned) findDesired(manifest string) (desired []object.Object) {
 	return desired
 }
 
-// filesDigest identifies the built objects of a manifest. It is empty for a run without files.
-func (p *Planned) filesDigest(manifest string) string {
-	hashes := map[object.Ref]string{}
-	for _, o := range p.findObjects(manifest) {
-		if !o.IsRemovedFromFiles() {
-			hashes[o.Ref] = o.ContentHash
-		}
-	}
-	if len(hashes) == 0 || slices.Contains(p.recordOnly, manifest) {
-		return ""
-	}
-	return history.Digest(hashes)
-}
-
 // findLeftover returns the recorded objects that the files of a manifest no longer have.
-func (p *Planned) findLeftover(manifest string) (refs []object.Ref) {
-	for _, o := range p.findObjects(manifest) {
+func (c *comparison) findLeftover(manifest string) (refs []object.Ref) {
+	for _, o := range c.findObjects(manifest) {
 		if o.IsRemovedFromFiles() {
 			refs = append(refs, o.Ref)
 		}
 	}
-	for _, l := range p.Plan.Leftover {
+	for _, l := range c.Plan.Leftover {
 		if l.Manifest == manifest {
 			refs = append(refs, l.Ref())
 		}
@@ -216,17 +159,17 @@ func (p *Planned) findLeftover(manifest string) (refs []object.Ref) {
 
 // planEntries returns the entries that a record will have if the run succeeds. Only with withBodies do
 // the new entries have a body.
-func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies bool) []state.Entry {
+func (c *comparison) planEntries(manifest string, rec *state.Record, withBodies bool) []state.Entry {
 	entries := map[state.Key]state.Entry{}
 	for _, e := range rec.Entries {
 		entries[e.Key] = e
 	}
-	for _, m := range p.Plan.Manifests {
+	for _, m := range c.Plan.Manifests {
 		for _, key := range m.Gone {
 			delete(entries, key)
 		}
 	}
-	for _, o := range p.Plan.Objects {
+	for _, o := range c.Plan.Objects {
 		old, _ := rec.Find(o.Ref)
 		isRecordedAgain := o.Op == plan.OpNone && o.UID != "" && !o.Strategy.LeftAlone()
 		if o.Manifest != manifest {
@@ -243,8 +186,8 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 		}
 		e := state.Entry{Key: o.Key, ContentHash: o.ContentHash}
 		if withBodies {
-			e.Body, _ = p.hasher.Keyed(compare.WithoutHistory(o.Desired.Body)) // without a key the body is unknown
-			e.Hidden = p.hasher.Hidden(o.Desired.Body)
+			e.Body, _ = c.hasher.Keyed(compare.WithoutHistory(o.Desired.Body)) // without a key the body is unknown
+			e.Hidden = c.hasher.Hidden(o.Desired.Body)
 		}
 		entries[e.Key] = e
 	}
@@ -255,12 +198,12 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 
 // findNewlyHidden returns the written objects of a manifest with hidden values in places that its record
 // doesn't know.
-func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object.Ref]bool {
+func (c *comparison) findNewlyHidden(manifest string, rec *state.Record) map[object.Ref]bool {
 	found := map[object.Ref]bool{}
-	for _, o := range p.Plan.Objects {
+	for _, o := range c.Plan.Objects {
 		if o.Manifest == manifest && o.Op.Writes() && !o.IsRemovedFromFiles() {
 			e, _ := rec.Find(o.Ref)
-			hidden := p.hasher.Hidden(o.Desired.Body)
+			hidden := c.hasher.Hidden(o.Desired.Body)
 			found[o.Ref] = len(hidden) > 0 &&
 				!slices.EqualFunc(mask.AnchorPaths(o.Desired.Body, hidden), mask.AnchorPaths(e.LastApplied(), e.Hidden), slices.Equal)
 		}
@@ -270,19 +213,19 @@ func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object
 
 // findMovedIn returns the entries that other manifests have for the objects that are new to a record, and
 // a revision for them.
-func (p *Planned) findMovedIn(
+func (c *comparison) findMovedIn(
 	ctx context.Context, manifest string, rec *state.Record,
 ) (r history.Revision, moved []state.Entry) {
-	reader := p.store.NewReader()
-	for _, o := range p.Plan.Objects {
+	reader := c.store.NewReader()
+	for _, o := range c.Plan.Objects {
 		e, _ := rec.Find(o.Ref)
 		isLiveAndWanted := o.Live != nil && !o.IsRemovedFromFiles() && !o.Op.IsRefusal()
 		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || !isLiveAndWanted {
 			continue
 		}
-		claims, err := p.result.Planner.Claims(ctx, o.Ref)
-		i := slices.IndexFunc(claims, func(c planner.Claim) bool {
-			return c.Manifest != rec.Manifest && c.ContentHash != ""
+		claims, err := c.result.Planner.Claims(ctx, o.Ref)
+		i := slices.IndexFunc(claims, func(claim planner.Claim) bool {
+			return claim.Manifest != rec.Manifest && claim.ContentHash != ""
 		})
 		if i >= 0 {
 			e := state.Entry{Key: o.Key, ContentHash: claims[i].ContentHash} // without its body, it still isn't deleted
@@ -303,4 +246,28 @@ func (p *Planned) findMovedIn(
 	r.Number = 0
 	r.Result = cmp.Or(r.Result, history.Done)
 	return r, slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
+}
+
+// describeUnfinished returns what a later run must know if this one is interrupted.
+func (c *comparison) describeUnfinished(manifest string, isWritten func(*plan.Object) bool) (u history.Unfinished) {
+	for _, o := range c.Plan.Objects {
+		switch {
+		case o.Manifest != manifest || !o.Op.Writes() || o.IsRemovedFromFiles():
+		case !isWritten(o):
+			u.HasUnwritten = true
+		case o.Op == plan.OpCreate:
+			u.Created = append(u.Created, o.Ref)
+		}
+	}
+	return u
+}
+
+// listReplaced returns the written objects of a manifest that the run deletes and creates again.
+func (c *comparison) listReplaced(manifest string, isWritten func(*plan.Object) bool) (refs []object.Ref) {
+	for _, o := range c.Plan.Objects {
+		if o.Manifest == manifest && o.Op == plan.OpReplace && isWritten(o) {
+			refs = append(refs, o.Ref)
+		}
+	}
+	return refs
 }

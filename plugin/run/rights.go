@@ -16,17 +16,17 @@ import (
 )
 
 // askForRights starts the requests for the rights that the plan needs. Its result waits for the missing ones.
-func (r *Run) askForRights(ctx context.Context) func() ([]cluster.Right, error) {
-	needed := append(recordRights(r.manifestsToLock()), objectRights(r.planned.Plan.Objects)...)
-	return cluster.ReadAhead(func() ([]cluster.Right, error) { return r.planned.lookup.FindMissingRights(ctx, needed) })
+func askForRights(ctx context.Context, c *comparison, toLock []plan.Manifest) func() ([]cluster.Right, error) {
+	needed := append(recordRights(toLock), objectRights(c.Plan.Objects)...)
+	return cluster.ReadAhead(func() ([]cluster.Right, error) { return c.lookup.FindMissingRights(ctx, needed) })
 }
 
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
 // a dry run, or if the run itself may grant the rights.
-func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Right, error)) error {
+func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]cluster.Right, error), isDryRun bool) error {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
-		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
+		c.Plan.Notes = append(c.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
 		return nil
 	}
 	if err != nil {
@@ -42,8 +42,8 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Rig
 	if slices.ContainsFunc(missing, func(right cluster.Right) bool { return right.Namespace == state.Namespace }) {
 		text += "\n" + state.HomeAdvice
 	}
-	if r.options.DryRun || r.mayGrantRights(ctx) {
-		r.planned.Plan.Warnings = append(r.planned.Plan.Warnings, text)
+	if isDryRun || mayGrantRights(ctx, c) {
+		c.Plan.Warnings = append(c.Plan.Warnings, text)
 		return nil
 	}
 	return fmt.Errorf("%s\nnothing was written", text)
@@ -51,8 +51,8 @@ func (r *Run) checkRights(ctx context.Context, awaitRights func() ([]cluster.Rig
 
 // mayGrantRights reports whether the user can write an object of the run that may add rights. Some
 // clusters make the creator of a Namespace its administrator.
-func (r *Run) mayGrantRights(ctx context.Context) bool {
-	granting := slice.Filter(r.planned.Plan.Objects, func(o *plan.Object) bool {
+func mayGrantRights(ctx context.Context, c *comparison) bool {
+	granting := slice.Filter(c.Plan.Objects, func(o *plan.Object) bool {
 		return o.Op.Writes() &&
 			!o.IsRemovedFromFiles() &&
 			(o.Ref.Group == "rbac.authorization.k8s.io" || o.Ref.Kind == kinds.Namespace.Kind)
@@ -61,7 +61,7 @@ func (r *Run) mayGrantRights(ctx context.Context) bool {
 	if i >= 0 {
 		granting = granting[i : i+1]
 	}
-	missing, err := r.planned.lookup.FindMissingRights(ctx, objectRights(granting))
+	missing, err := c.lookup.FindMissingRights(ctx, objectRights(granting))
 	return err == nil && len(granting) > 0 && len(missing) == 0
 }
 

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"context"
 	"errors"
 	"testing"
 
@@ -18,6 +17,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
 
+// newPlanned returns a plan without files and without a cluster.
+func newPlanned(p *plan.Plan) *Planned {
+	conn := &connection{
+		loader: &input.Loader{Host: host.Host{Clock: clock.RealClock{}}},
+		loaded: input.Source{}.WithoutFiles(),
+		lookup: &records.Lookup{},
+	}
+	ws := conn.newWorkspace(nil)
+	return &Planned{comparison: &comparison{workspace: ws, Plan: p}, files: &builtFiles{workspace: ws}}
+}
+
 // A run that writes has a question. Other runs end with a reason, or because nothing has
 // changed.
 func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
@@ -30,6 +40,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		plan     plan.Plan
 		options  Options
+		own      ApplyOptions
 		destroys bool
 		question string
 		fails    string
@@ -41,18 +52,22 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		"a deletion":                    {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpDelete, nil)}}, destroys: true, question: "Destroy these objects"},
 		"nothing to do":                 {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpNone, nil)}}, verdict: apply.VerdictDone},
 		"only a refused object":         {plan: plan.Plan{Objects: []*plan.Object{refused}}, fails: "nothing was written", verdict: apply.VerdictRefused},
-		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, options: Options{Atomic: true}, fails: "--atomic needs a plan that can be applied completely", verdict: apply.VerdictRefused},
+		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, own: ApplyOptions{Atomic: true}, fails: "--atomic needs a plan that can be applied completely", verdict: apply.VerdictRefused},
 		"a dry run":                     {plan: plan.Plan{Objects: []*plan.Object{update}}, options: Options{DryRun: true}, verdict: apply.VerdictDone},
 		"a kind that isn't served":      {plan: plan.Plan{Objects: []*plan.Object{update, unserved}}, fails: "nothing was written", verdict: apply.VerdictFailed},
 		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, OrderErr: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			loader := &input.Loader{Host: host.Host{Clock: clock.RealClock{}}}
-			c.options.Plan.Destroys = c.destroys
-			r, err := Run{options: c.options, loader: loader, plan: func(context.Context, *Run) (*Planned, error) {
-				return &Planned{Prepared: &Prepared{loader: loader, loaded: input.Source{}.WithoutFiles(), lookup: &records.Lookup{}}, Plan: &c.plan}, nil
-			}}.start(t.Context())
-			require.NoError(t, err)
+			if c.destroys {
+				d := &Destroy{options: c.options}
+				d.propose(newPlanned(&c.plan).comparison)
+				require.NoError(t, d.review(t.Context()))
+				require.Equal(t, c.question, d.Question())
+				return
+			}
+			r := &Apply{options: c.options, own: c.own}
+			r.propose(newPlanned(&c.plan))
+			require.NoError(t, r.review(t.Context()))
 			require.Equal(t, c.question, r.Question())
 			if c.question != "" {
 				return

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -51,9 +50,10 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 // DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
 // complete plan can be applied.
 func (p *Planned) DescribeObstacle() string {
-	planErr := cmp.Or(p.Plan.CheckFailOn(), p.Plan.OrderErr, p.checkMoves())
-	if planErr != nil {
-		return "it: " + planErr.Error()
+	for _, err := range []error{p.Plan.CheckFailOn(), p.Plan.OrderErr, p.checkMoves()} {
+		if err != nil {
+			return "it: " + err.Error()
+		}
 	}
 	var refused []object.Ref
 	for _, o := range p.Plan.Objects {
@@ -86,8 +86,8 @@ func (p *Planned) makePlanFile(
 		ClusterUID:  uid,
 		Flags:       flags,
 		KeyedBy:     from,
-		Hooks:       p.releases().HooksToSave(p.Plan),
-		Releases:    p.releases().ToSave(),
+		Hooks:       p.files.releases().HooksToSave(p.Plan),
+		Releases:    p.files.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
 		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply",
@@ -97,7 +97,7 @@ func (p *Planned) makePlanFile(
 		return nil, err
 	}
 	f.Values = hashValues(p.loaded.Overrides, key)
-	f.Images = p.images.list
+	f.Images = p.files.images.list
 	return f, nil
 }
 
@@ -129,30 +129,27 @@ func planKey(loader *input.Loader, hasher mask.Hasher, required *saved.KeySource
 	}
 }
 
-// checkSavedPlan ends the run if its plan differs from the saved one.
-func (r *Run) checkSavedPlan(ctx context.Context) error {
-	if r.options.Saved == nil {
-		return nil
-	}
-	uid, err := r.planned.client.ClusterUID(ctx)
+// check returns an error if a plan differs from the saved one.
+func (s *SavedPlan) check(ctx context.Context, p *Planned) error {
+	uid, err := p.client.ClusterUID(ctx)
 	if err != nil {
 		return err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
-	other := r.options.Saved.File.Cluster.DescribeMismatch(saved.NewCluster(r.planned.Plan, uid))
+	other := s.File.Cluster.DescribeMismatch(saved.NewCluster(p.Plan, uid))
 	if other != "" {
-		return r.options.Saved.outdatedError([]string{other})
+		return s.outdatedError([]string{other})
 	}
-	current, err := r.planned.makePlanFile(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)
+	current, err := p.makePlanFile(ctx, s.File.Flags, &s.File.KeyedBy)
 	if err != nil {
 		return err
 	}
-	if err := r.options.Saved.checkValues(current.Values); err != nil {
+	if err := s.checkValues(current.Values); err != nil {
 		return err
 	}
-	changes := saved.Changes(r.options.Saved.File, current)
+	changes := saved.Changes(s.File, current)
 	if len(changes) > 0 {
-		return r.options.Saved.outdatedError(changes)
+		return s.outdatedError(changes)
 	}
 	return nil
 }

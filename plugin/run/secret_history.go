@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -9,7 +8,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -18,43 +16,55 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 )
 
-func (p *Prepared) openSecretHistory(manifest string) secrethistory.Store {
+func (ws *workspace) openSecretHistory(manifest string) secrethistory.Store {
 	return secrethistory.Store{
-		Client: p.client,
-		Record: p.records[manifest].Address(),
-		Hasher: mask.Hasher{Key: p.hasher.Key},
+		Client: ws.client,
+		Record: ws.records[manifest].Address(),
+		Hasher: mask.Hasher{Key: ws.hasher.Key},
 	}
 }
 
-// keepsSecrets reports whether a run keeps the secret values that it replaces. Generated Secrets have their provider.
-// A run without files follows the last revision.
-func (p *Prepared) keepsSecrets(manifest string, past *history.History) bool {
-	last, _ := past.Last()
-	wasOff := slices.Contains(p.recordOnly, manifest) && last.Settings.KeepsNoSecrets
-	return !p.dropsSecrets && !wasOff && !p.findInput(manifest).Authoritative
+// newSecretKeepers returns a keeper for each selected manifest with a record.
+func (ws *workspace) newSecretKeepers() map[string]*secrethistory.Keeper {
+	keepers := map[string]*secrethistory.Keeper{}
+	for _, in := range ws.inputs {
+		if in.Record != nil && !in.Unselected {
+			keepers[in.Manifest] = &secrethistory.Keeper{
+				Store: ws.openSecretHistory(in.Manifest),
+				Clock: ws.loader.Clock,
+			}
+		}
+	}
+	return keepers
+}
+
+func (ws *workspace) newQuotaClient(keepers map[string]*secrethistory.Keeper) *secrethistory.QuotaClient {
+	return &secrethistory.QuotaClient{
+		Client:  ws.client,
+		Keepers: slices.Collect(maps.Values(keepers)),
+		Clock:   ws.loader.Clock,
+	}
 }
 
 // keepSecrets copies the secret values that the run is going to overwrite or delete. A failure doesn't stop the run.
-func (r *Run) keepSecrets(ctx context.Context) {
-	p := r.planned
-	r.secretNamespaces = map[string]sets.Set[string]{}
-	for _, name := range slices.Sorted(maps.Keys(r.histories)) {
-		past := r.histories[name].History()
-		r.secretNamespaces[name] = past.ListNamespacesWithOldValues()
-		if len(r.secretNamespaces[name]) == 0 || !p.keepsSecrets(name, past) {
+func (j *journal) keepSecrets(ctx context.Context, intents map[string]*intent) {
+	for _, name := range slices.Sorted(maps.Keys(j.histories)) {
+		past := j.histories[name].History()
+		j.secretNamespaces[name] = past.ListNamespacesWithOldValues()
+		if len(j.secretNamespaces[name]) == 0 || intents[name].revision.Settings.KeepsNoSecrets {
 			continue
 		}
-		err := p.openSecretHistory(name).Keep(ctx, past, p.listReplacements(ctx, name))
+		err := j.keepers[name].Keep(ctx, past, j.planned.listReplacements(ctx, name))
 		if err != nil && ctx.Err() == nil {
-			r.result.AddNote("manifest %s: a rollback can't restore the secret values that this run replaces: %v",
+			j.remarks.AddNote("manifest %s: a rollback can't restore the secret values that this run replaces: %v",
 				name, err)
 		}
 	}
 }
 
-func (p *Planned) listReplacements(ctx context.Context, manifest string) map[object.Ref]secrethistory.Replacement {
+func (c *comparison) listReplacements(ctx context.Context, manifest string) map[object.Ref]secrethistory.Replacement {
 	all := map[object.Ref]secrethistory.Replacement{}
-	for _, o := range p.Plan.Objects {
+	for _, o := range c.Plan.Objects {
 		if o.Manifest != manifest || !o.Op.Writes() || o.Live == nil {
 			continue
 		}
@@ -62,80 +72,89 @@ func (p *Planned) listReplacements(ctx context.Context, manifest string) map[obj
 			if !o.HasOnlyMetadata() {
 				return o.Live, nil
 			}
-			return p.client.Lookup(ctx, o.Key.APIVersion(), o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
+			return c.client.Lookup(ctx, o.Key.APIVersion(), o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		}}
 	}
 	return all
 }
 
-// trimSecrets removes the copies that no rollback needs after a run. It follows finishRevisions.
-func (r *Run) trimSecrets(ctx context.Context) {
+// trimSecrets removes the copies that no rollback needs after a run. It then stores those that had to give way.
+func (j *journal) trimSecrets(ctx context.Context) {
 	ctx, cancel := host.NewCleanupContext(ctx)
 	defer cancel()
-	p := r.planned
-	for _, m := range p.Plan.Manifests {
-		w := r.histories[m.Name]
-		if w == nil {
-			continue
+	for _, name := range slices.Sorted(maps.Keys(j.keepers)) {
+		past := &history.History{}
+		if written, ok := j.histories[name]; ok {
+			past = written.History()
 		}
-		last, _ := w.History().Last()
-		isDestroyed := r.coversRecord(m) &&
-			(r.outcome.Verdict == apply.VerdictDone || r.outcome.Verdict == apply.VerdictRefused)
+		last, hasRevisions := past.Last()
 		switch {
-		case isDestroyed || p.dropsSecrets:
-			r.deleteSecrets(ctx, m.Name)
+		case hasRevisions && j.planned.dropsSecrets:
+			j.deleteSecrets(ctx, name)
+			continue
 		case last.IsGood() || last.Result == history.RolledBack:
-			err := p.openSecretHistory(m.Name).Trim(ctx, w.History(), r.secretNamespaces[m.Name], last.Result != history.Partial)
+			err := j.keepers[name].Trim(ctx, past, j.secretNamespaces[name], last.Result != history.Partial)
 			if !apierrors.IsForbidden(err) { // keepSecrets has reported a missing right
-				r.warnAboutLeftSecrets(m.Name, err)
+				noteLeftSecrets(j.remarks, name, err)
 			}
 		}
+		if err := j.keepers[name].StoreWaiting(ctx, past); err != nil {
+			j.remarks.AddNote("manifest %s: a rollback can't restore all earlier secret values: %v", name, err)
+		}
 	}
 }
 
-// deleteSecrets deletes all earlier secret values of a manifest.
-func (r *Run) deleteSecrets(ctx context.Context, manifest string) {
-	changed := r.secretNamespaces[manifest]
-	namespaces := secrethistory.ListNamespaces(r.planned.records[manifest], nil).Union(changed)
-	err := r.planned.openSecretHistory(manifest).Delete(ctx, namespaces)
+// deleteSecrets deletes all earlier secret values of a manifest. The journal keeps none afterwards.
+func (j *journal) deleteSecrets(ctx context.Context, manifest string) {
+	keeper, ok := j.keepers[manifest]
+	if !ok {
+		return
+	}
+	delete(j.keepers, manifest)
+	changed := j.secretNamespaces[manifest]
+	namespaces := secrethistory.ListNamespaces(j.planned.records[manifest], nil).Union(changed)
+	err := keeper.Delete(ctx, namespaces)
 	if !apierrors.IsForbidden(err) || len(changed) > 0 {
-		r.warnAboutLeftSecrets(manifest, err)
+		noteLeftSecrets(j.remarks, manifest, err)
 	}
 }
 
-func (r *Run) warnAboutLeftSecrets(manifest string, err error) {
+func noteLeftSecrets(remarks *plan.Remarks, manifest string, err error) {
 	if err != nil {
-		r.result.AddNote("manifest %s: earlier secret values may be left in %v", manifest, err)
+		remarks.AddNote("manifest %s: earlier secret values may be left in %v", manifest, err)
 	}
 }
 
-// dropUnchangedSecrets obeys --secret-history=false for the manifests that the run doesn't write.
-func (r *Run) dropUnchangedSecrets(ctx context.Context) {
-	p := r.planned
-	for _, m := range p.Plan.Manifests {
-		if !p.dropsSecrets || m.Record == nil || !m.Record.Exists || r.histories[m.Name] != nil || r.options.Plan.Destroys {
+// dropUnchangedSecrets obeys --secret-history=false for the manifests whose history the run hasn't written.
+func (w *writer) dropUnchangedSecrets(ctx context.Context, c *comparison, written map[string]*history.Writer) {
+	if !c.dropsSecrets {
+		return
+	}
+	for _, m := range c.Plan.Manifests {
+		if m.Record == nil || !m.Record.Exists || written[m.Name] != nil {
 			continue
 		}
-		err := p.openSecretHistory(m.Name).Delete(ctx, secrethistory.ListNamespaces(m.Record, p.readHistory(ctx, m.Record)))
-		r.warnAboutLeftSecrets(m.Name, err)
+		namespaces := secrethistory.ListNamespaces(m.Record, c.readHistory(ctx, m.Record))
+		err := c.openSecretHistory(m.Name).Delete(ctx, namespaces)
+		noteLeftSecrets(&w.result.Remarks, m.Name, err)
 	}
 }
 
-// readEarlierValues returns the kept secret values of namespaces. It notes those that it can't read.
-func (p *Prepared) readEarlierValues(
-	ctx context.Context, manifest string, namespaces sets.Set[string], remarks *plan.Remarks,
-) map[string]mask.Originals {
-	found := map[string]mask.Originals{}
+// readEarlierValues adds the kept secret values of namespaces to found. It notes those that it can't read.
+func readEarlierValues(
+	ctx context.Context,
+	keeper *secrethistory.Keeper,
+	namespaces sets.Set[string],
+	found map[string]mask.Originals,
+	remarks *plan.Remarks,
+) {
 	for _, namespace := range sets.List(namespaces) {
-		values, err := p.openSecretHistory(manifest).Read(ctx, namespace)
+		values, err := keeper.Read(ctx, namespace)
 		if err != nil {
 			remarks.AddNote("earlier secret values can't be read: %v", err)
 			continue
 		}
+		maps.Copy(values, found[namespace])
 		found[namespace] = values
 	}
-	return found
 }
-
-// dropsSecrets reports whether the user has turned off the history of secret values.
-func dropsSecrets(flag, setting *bool) bool { return !*cmp.Or(flag, setting, new(true)) }

@@ -14,15 +14,14 @@ import (
 
 // warnAboutUnready names the workloads that weren't ready before the run, and still aren't. Those that have failed
 // the run are in its error.
-func (r *Run) warnAboutUnready(ctx context.Context) {
-	p := r.planned
-	candidates := listUnreadyWorkloads(p.Plan, r.outcome)
+func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome apply.Result) {
+	candidates := listUnreadyWorkloads(c.Plan, outcome)
 	var entries []state.Entry
 	for _, o := range candidates {
 		entries = append(entries, state.Entry{Key: o.Key})
 	}
-	scrub := p.Plan.NewReasonScrubber()
-	live, err := p.readLive(ctx, entries)
+	scrub := c.Plan.NewReasonScrubber()
+	live, err := c.readLive(ctx, entries)
 	for _, o := range candidates {
 		now := live[o.Ref].Body
 		if err != nil || live[o.Ref].Err != nil { // the plan has the last known state
@@ -31,9 +30,9 @@ func (r *Run) warnAboutUnready(ctx context.Context) {
 		if now == nil {
 			continue
 		}
-		verdict := o.Readiness(now, p.Plan.Rules)
+		verdict := o.Readiness(now, c.Plan.Rules)
 		if verdict.State != readiness.Ready && !verdict.IsPaused {
-			r.result.AddWarning("still not ready: %s", plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())})
+			w.result.AddWarning("still not ready: %s", plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())})
 		}
 	}
 }

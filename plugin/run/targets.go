@@ -56,69 +56,69 @@ func (all targets) hasSameRecords(others targets) bool {
 }
 
 // findTarget sets the target and the record of a manifest.
-func (p *Prepared) findTarget(ctx context.Context, q target.Request) error {
-	t, rec, err := p.lookup.Find(ctx, q)
+func (ws *workspace) findTarget(ctx context.Context, q target.Request) error {
+	t, rec, err := ws.lookup.Find(ctx, q)
 	if err != nil {
 		return err
 	}
 	if rec.BodiesErr != nil { // the guards need the uids and the applied values
 		return fmt.Errorf("read the record of manifest %s: %w", rec.Address(), rec.BodiesErr)
 	}
-	p.targets[q.Manifest] = t
-	p.records[q.Manifest] = rec
+	ws.targets[q.Manifest] = t
+	ws.records[q.Manifest] = rec
 	return nil
 }
 
 // buildForTargets finds the targets of all manifests, and builds them. A build needs its target, but only
 // the build shows whether -n applies to the files, and whether they continue a record of another name. So it
 // builds for the likely targets first, and again in the rare case that they were wrong.
-func buildForTargets(ctx context.Context, p *Prepared, o Options) error {
-	build := func() error { return p.build(ctx) }
-	if err := findBuildTargets(ctx, p, o); err != nil {
+func buildForTargets(ctx context.Context, f *builtFiles, o Options) error {
+	build := func() error { return f.build(ctx) }
+	if err := findBuildTargets(ctx, f, o); err != nil {
 		return err
 	}
 	if err := build(); err != nil {
 		return err
 	}
-	likely := maps.Clone(p.targets)
-	if err := findBuildTargets(ctx, p, o); err != nil {
+	likely := maps.Clone(f.targets)
+	if err := findBuildTargets(ctx, f, o); err != nil {
 		return err
 	}
-	if !likely.hasSameRecords(p.targets) {
-		if err := p.loader.WithoutNotices(build); err != nil {
+	if !likely.hasSameRecords(f.targets) {
+		if err := f.loader.WithoutNotices(build); err != nil {
 			return err
 		}
 	}
-	continues, err := continueRecords(ctx, p, target.Build, p.results)
+	continues, err := continueRecords(ctx, f.workspace, target.Build, f.results)
 	if err != nil {
 		return err
 	}
-	if useRenamedRecords(ctx, p) || continues {
-		return p.loader.WithoutNotices(build)
+	if useRenamedRecords(ctx, f) || continues {
+		return f.loader.WithoutNotices(build)
 	}
 	return nil
 }
 
 // findBuildTargets sets the targets of all manifests in the file.
-func findBuildTargets(ctx context.Context, p *Prepared, o Options) error {
-	if !p.loaded.IsRecorded {
-		p.targets[""] = p.lookup.NewRequest(target.Build, "").Describe(state.Header{})
+func findBuildTargets(ctx context.Context, f *builtFiles, o Options) error {
+	if !f.loaded.IsRecorded {
+		f.targets[""] = f.lookup.NewRequest(target.Build, "").Describe(state.Header{})
 		return nil
 	}
 	var names []string
-	for _, m := range p.loaded.FileManifests() {
+	for _, m := range f.loaded.FileManifests() {
 		names = append(names, m.Name)
 	}
-	p.lookup.ReadAhead(ctx, names)
+	f.lookup.ReadAhead(ctx, names)
 	for _, name := range names {
-		q := p.lookup.NewRequest(target.Build, name)
+		q := f.lookup.NewRequest(target.Build, name)
 		q.Moves = o.Plan.ChangeNamespace
-		q.Built = p.built[name]
-		err := p.findTarget(ctx, q)
-		if host.IsRefused(ctx, err) && !p.loaded.Selected[name] { // the run doesn't write it, so any record serves
+		q.Built = f.built[name]
+		err := f.findTarget(ctx, q)
+		if host.IsRefused(ctx, err) && !f.loaded.Selected[name] { // the run doesn't write it, so any record serves
 			q.Qualifier = new("")
 			q.Built = nil
-			err = p.findTarget(ctx, q)
+			err = f.findTarget(ctx, q)
 		}
 		if err != nil {
 			return err
@@ -147,19 +147,21 @@ func describeBuilt(r build.Result, namespace string, kinds build.Scoper) *target
 
 // continueRecords gives an environment without a record the stray record whose objects its files build.
 // It reports whether there is one.
-func continueRecords(ctx context.Context, p *Prepared, use target.Use, results []build.Result) (found bool, err error) {
+func continueRecords(
+	ctx context.Context, ws *workspace, use target.Use, results []build.Result,
+) (found bool, err error) {
 	for _, r := range results {
-		rec := p.records[r.Manifest]
-		if rec == nil || rec.Exists || p.targets[r.Manifest].IsInstallation {
+		rec := ws.records[r.Manifest]
+		if rec == nil || rec.Exists || ws.targets[r.Manifest].IsInstallation {
 			continue
 		}
-		next, err := p.lookup.Continue(ctx, rec, r.Objects)
+		next, err := ws.lookup.Continue(ctx, rec, r.Objects)
 		if err != nil {
 			return false, err
 		}
 		if next != nil {
-			p.records[r.Manifest] = next
-			p.targets[r.Manifest] = p.lookup.NewRequest(use, r.Manifest).Describe(next.Header())
+			ws.records[r.Manifest] = next
+			ws.targets[r.Manifest] = ws.lookup.NewRequest(use, r.Manifest).Describe(next.Header())
 			found = true
 		}
 	}
@@ -169,15 +171,15 @@ func continueRecords(ctx context.Context, p *Prepared, use target.Use, results [
 // useRenamedRecords gives each manifest without a record the record of its former name. The run
 // compares with that record and writes it, so a chart is upgraded instead of installed. It reports
 // whether there is such a manifest.
-func useRenamedRecords(ctx context.Context, p *Prepared) (found bool) {
-	isNew := func(name string) bool { return p.records[name] != nil && !p.records[name].Exists }
-	if slices.ContainsFunc(slices.Collect(maps.Keys(p.loaded.Selected)), isNew) {
-		p.findRemovedManifests(ctx)
+func useRenamedRecords(ctx context.Context, f *builtFiles) (found bool) {
+	isNew := func(name string) bool { return f.records[name] != nil && !f.records[name].Exists }
+	if slices.ContainsFunc(slices.Collect(maps.Keys(f.loaded.Selected)), isNew) {
+		f.findRemovedManifests(ctx)
 	}
-	for _, m := range p.removed {
-		if m.isRenamed() && isNew(m.heir) && p.lookup.CheckGuards(ctx, m.record.Address()) == nil {
-			p.records[m.heir] = m.record
-			p.targets[m.heir] = p.lookup.NewRequest(target.Build, m.heir).Describe(m.record.Header())
+	for _, m := range f.removed {
+		if m.isRenamed() && isNew(m.heir) && f.lookup.CheckGuards(ctx, m.record.Address()) == nil {
+			f.records[m.heir] = m.record
+			f.targets[m.heir] = f.lookup.NewRequest(target.Build, m.heir).Describe(m.record.Header())
 			found = true
 		}
 	}
@@ -185,28 +187,28 @@ func useRenamedRecords(ctx context.Context, p *Prepared) (found bool) {
 }
 
 // findTargetsToDestroy sets the targets of a destroy. It only builds the files if one may continue a stray record.
-func findTargetsToDestroy(ctx context.Context, p *Prepared, names []string) error {
-	p.lookup.ReadAhead(ctx, names)
+func findTargetsToDestroy(ctx context.Context, ws *workspace, names []string) error {
+	ws.lookup.ReadAhead(ctx, names)
 	var withStrays *target.Target
 	for _, name := range names {
-		if err := p.findTarget(ctx, p.lookup.NewRequest(target.Undo, name)); err != nil {
+		if err := ws.findTarget(ctx, ws.lookup.NewRequest(target.Undo, name)); err != nil {
 			return err
 		}
-		rec := p.records[name]
-		if !rec.Exists && len(p.lookup.FindStrays(rec)) > 0 {
-			withStrays = new(p.targets[name])
+		rec := ws.records[name]
+		if !rec.Exists && len(ws.lookup.FindStrays(rec)) > 0 {
+			withStrays = new(ws.targets[name])
 		}
 	}
-	if withStrays == nil || !p.loaded.File.DescribesProject {
+	if withStrays == nil || !ws.loaded.File.DescribesProject {
 		return nil
 	}
-	built, err := p.loader.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})
+	built, err := ws.loader.BuildEach(ctx, ws.loaded, input.BuildOptions{Client: ws.client, Unresolved: true})
 	if err == nil {
-		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: p.client}, withStrays.Namespace)
+		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: ws.client}, withStrays.Namespace)
 	}
 	if err != nil {
 		return fmt.Errorf("find the objects of environment %s: %w", withStrays.Qualifier, err)
 	}
-	_, err = continueRecords(ctx, p, target.Undo, built.Results)
+	_, err = continueRecords(ctx, ws, target.Undo, built.Results)
 	return err
 }

@@ -87,11 +87,13 @@ func (s *Store) awaitHolder(
 	ctx context.Context, l *lease, u *unstructured.Unstructured, watched *watchedLease, isLate bool,
 ) error {
 	held := readLock(l.address, u)
-	if !watched.reported {
+	hasOtherHolder := watched.asked != nil && watched.asked.holder != watched.session
+	if !watched.reported || hasOtherHolder { // consent only covers the run that was reported
 		watched.reported = true
+		watched.asked = nil
 		s.reportWait(ctx, held)
 		if s.MayInterrupt != nil && s.MayInterrupt() {
-			watched.asked = &interruption{}
+			watched.asked = &interruption{holder: watched.session}
 		}
 	}
 	locked := &LockedError{Lock: held, ClusterFlags: s.ClusterFlags}

@@ -74,6 +74,8 @@ type Run struct {
 	// IsCancelled is set if the user has stopped the run. OldCopy is that of the Record.
 	IsCancelled bool     `json:"cancelled,omitempty"`
 	OldCopy     *OldCopy `json:"oldCopy,omitempty"`
+	// OutdatedUIDs has the first digits of the recorded UIDs whose objects a run has begun to create again.
+	OutdatedUIDs []string `json:"outdatedUIDs,omitempty"`
 	// Format is currentFormat if the annotations about environments are up to date. Older versions keep
 	// those annotations, but drop this field.
 	Format int `json:"format,omitempty"`

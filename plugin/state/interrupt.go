@@ -98,7 +98,7 @@ func (l *lease) handOver(ctx context.Context, live *unstructured.Unstructured) e
 
 // interruption is the state of a waiting run that wants the holder to stop.
 type interruption struct {
-	// holder is the session that was asked, and last the time of the last request.
+	// holder is the session that may be asked, and last the time of the last request.
 	holder string
 	last   time.Time
 	// refusal is that holder's last answer.
@@ -111,9 +111,6 @@ func (s *Store) interrupt(
 	ctx context.Context, l *lease, u *unstructured.Unstructured, w *watchedLease, asked *interruption,
 ) (isPending bool, err error) {
 	now := s.clock().Now()
-	if asked.holder != w.session {
-		*asked = interruption{holder: w.session}
-	}
 	request := readInterrupt(u)
 	isOwn := request.Session == l.session
 	switch {

@@ -105,3 +105,30 @@ func TestHolderWithoutAnAnswerIsNotReplaced(t *testing.T) {
 		})
 	}
 }
+
+func TestConsentToInterruptCoversOnlyTheReportedRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t).withNamespace()
+		pipeline := begin(t, newRunStore(f, "pipeline", false), "m")
+		s := newRunStore(f, "oncall", false)
+		reports := 0
+		s.OnWait = func(Lock) { reports++ }
+		s.MayInterrupt = func() bool {
+			if reports > 1 {
+				return false
+			}
+			// Another run takes the lock before the user agrees.
+			require.NoError(t, pipeline.End(t.Context()))
+			begin(t, newRunStore(f, "repair", false), "m").OnInterrupt(func(string) string {
+				t.Error("the repair was asked to stop")
+				return "it writes"
+			})
+			return true
+		}
+		_, err := s.Begin(t.Context(), Address{Manifest: "m"}, "rollback")
+		var locked *LockedError
+		require.ErrorAs(t, err, &locked)
+		assert.False(t, locked.WasAsked)
+		assert.Equal(t, 2, reports)
+	})
+}

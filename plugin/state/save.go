@@ -367,5 +367,6 @@ func (s *Session) run(result string) Run {
 	run.Environment = s.record.Qualifier
 	run.Format = currentFormat
 	run.OldCopy = s.oldCopy
+	run.OutdatedUIDs = s.listOutdatedUIDs()
 	return run
 }

@@ -52,6 +52,8 @@ type Session struct {
 	isCancelled func() bool
 	// hiding has the objects in which this run is going to hide further values.
 	hiding map[object.Ref]bool
+	// outdatedUIDs are the marks of ExpectNewUID.
+	outdatedUIDs []string
 	// savedRenderings are the renderings in the cluster.
 	savedRenderings []Rendering
 

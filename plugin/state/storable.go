@@ -1,7 +1,11 @@
 package state
 
 import (
+	"fmt"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -41,11 +45,27 @@ func IsStorable(body map[string]any, hidden []object.Path) bool {
 // hiddenByAnnotation reports whether an annotation declares values of the object as secret.
 func hiddenByAnnotation(body map[string]any) bool {
 	for name := range readAnnotations(body) {
-		if name == "werf.io/sensitive" || name == "werf.io/sensitive-paths" {
+		if isHidingAnnotation(name) {
 			return true
 		}
 	}
 	return false
+}
+
+func isHidingAnnotation(name string) bool {
+	return name == "werf.io/sensitive" || name == "werf.io/sensitive-paths"
+}
+
+// CopyHidingAnnotations returns a body with the annotations that declare the values of another version as secret.
+func CopyHidingAnnotations(body, from map[string]any) map[string]any {
+	for name, value := range readAnnotations(from) {
+		if isHidingAnnotation(name) {
+			copied := unstructured.Unstructured{Object: object.Copy(body)}
+			copied.SetAnnotations(labels.Merge(copied.GetAnnotations(), labels.Set{name: fmt.Sprint(value)}))
+			body = copied.Object
+		}
+	}
+	return body
 }
 
 // hashedWhereMasked reports whether a value differs from its masked form only in hashes. It finds

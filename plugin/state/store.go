@@ -33,9 +33,10 @@ type Store struct {
 	// LazyBodies leaves Entry.Body nil, and Entry.LastApplied decodes the body on demand. Most runs
 	// need few bodies, and a decoded one takes four times the memory.
 	LazyBodies bool
-	// OnWait, if set, is called once if Begin has to wait for another run.
+	// OnWait, if set, is called if Begin has to wait for another run.
 	OnWait func(Lock)
 	// MayInterrupt, if set, is called after OnWait. If it returns true, Begin asks the other run to stop.
+	// If a third run then takes the lock, both functions are called again.
 	MayInterrupt func() bool
 	// ClusterFlags select the connection of Client in a suggested command. Each starts with a space.
 	ClusterFlags string

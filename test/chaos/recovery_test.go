@@ -18,16 +18,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// recovery is a chart whose releases succeed, fail, or are cancelled or killed.
+// recovery is a chart whose releases succeed, fail, or are cancelled or killed. Two clusters get the same releases.
+// One recovers with --atomic, and the other with the command rollback.
 type recovery struct {
-	*past
-	// good has the files of the last good release.
-	good files
+	t              *testing.T
+	random         *rand.Rand
+	atomic, manual *past
+	// versions is the number of API versions of the definition, and foreign that of the objects of other users.
+	versions, foreign int
 }
 
 var deploymentResource = schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}
 
 const (
+	groupOfOthers = `changeGroupBindings: [{name: others, resourceMatchers: [{notMatcher: {matcher: {apiVersionKindMatcher: {apiVersion: apps/v1, kind: Deployment}}}}]}]`
 	// neverReady and failingHook fail a release, since the control plane has no controllers.
 	neverReady = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: slow}, spec: {selector: {matchLabels: {a: b}},
   template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`
@@ -35,35 +39,75 @@ const (
   spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}}`
 )
 
-// step does one random thing. After each failure and its recovery, the cluster must equal one that only got the
-// last good files.
+// step plays a good release, or a failed one in both ways. Both clusters must then be equal, and as before the release.
 func (m *recovery) step() {
 	next := m.newFiles()
-	broken := m.breakRelease(next)
+	takenOver := m.addTakeover(next)
+	if m.random.IntN(4) == 0 {
+		m.release(next)
+		return
+	}
+	before := m.atomic.readObjects(m.t)
 	pick(m.random, []func(){
-		func() { m.release(next) },
-		func() { m.fail(broken); m.rollBack() },
-		func() { m.fail(broken); m.fail(m.breakRelease(m.newFiles())); m.rollBack() },
-		func() { m.fail(broken, "--atomic"); m.compare(); m.rollBack() },
-		func() { m.stop(next); m.rollBack() },
-		func() { m.stop(next); m.fail(next, "--atomic"); m.compare() },
-		func() {
-			m.stop(next)
-			m.stop(m.newFiles())
-			m.fail(m.breakRelease(m.newFiles()), "--atomic")
-			m.compare()
-		},
+		func() { m.fail(m.breakRelease(next)) },
+		func() { m.fail(m.breakRelease(next)); m.checkRollbackChangesNothing() },
+		func() { m.fail(m.breakRelease(next)); m.fail(m.breakRelease(m.newFiles())) },
+		func() { m.fail(withRejectedUpdate(next)) },
+		func() { m.stop(next); m.rollBack(m.atomic) },
+		func() { m.stop(next); m.fail(next) },
+		func() { m.stop(next); m.stop(m.newFiles()); m.fail(m.breakRelease(m.newFiles())) },
 	})()
-	m.compare()
+	m.rollBack(m.manual)
+	m.compare(before, takenOver)
 }
 
-// newFiles keeps the definition, since a rollback never changes one.
+// newFiles adds objects that only a replacement can change, and sometimes a new version of the definition.
 func (m *recovery) newFiles() files {
 	f := randomFiles(m.random)
-	if m.good != nil {
-		f["name: widgets"] = m.good["name: widgets"]
+	f["name: fixed"] = fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: fixed}, immutable: true, data: {k: v%d}}`, m.random.IntN(3))
+	f["name: sealed"] = fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: sealed}, immutable: true, stringData: {k: hunter2-%d}}`, m.random.IntN(2))
+	// Only the broken object may reach the short time limit of a failing release.
+	for _, name := range []string{"fixed", "sealed", "widgets"} {
+		f["name: "+name] = strings.Replace(f["name: "+name], "metadata: {", "metadata: {annotations: {tazuna.pepabo.com/wait-timeout: 1m}, ", 1)
+	}
+	if m.random.IntN(4) == 0 {
+		m.versions++
+	}
+	for i := 2; i <= m.versions; i++ {
+		version := fmt.Sprintf("{name: v%d, served: true, storage: false, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}, ", i)
+		f["name: widgets"] = strings.Replace(f["name: widgets"], "versions: [", "versions: ["+version, 1)
+	}
+	if widget, ok := f["name: w"]; ok {
+		f["name: w"] = strings.Replace(widget, "/v1", fmt.Sprint("/v", m.versions), 1)
 	}
 	return f
+}
+
+// addTakeover may create an object as another user, and add it to the files with other values. It returns its name
+// in a snapshot, or "".
+func (m *recovery) addTakeover(f files) string {
+	if m.random.IntN(2) == 0 {
+		return ""
+	}
+	m.foreign++
+	name := fmt.Sprint("foreign", m.foreign)
+	kind := pick(m.random, []string{"ConfigMap", "Secret"})
+	field := map[string]string{"ConfigMap": "data", "Secret": "stringData"}[kind]
+	value := map[string]string{"ConfigMap": "v", "Secret": "hunter2-"}[kind]
+	for _, side := range m.sides() {
+		side.create(m.t, configMaps.GroupVersion().WithResource(strings.ToLower(kind)+"s"), fmt.Sprintf(
+			`{"apiVersion":"v1","kind":%q,"metadata":{"name":%q,"namespace":%q},%q:{"changed":"%s1","theirs":"x"}}`, kind, name, side.id, field, value))
+	}
+	f[name] = fmt.Sprintf(`{apiVersion: v1, kind: %s, metadata: {name: %s}, %s: {changed: %s2, added: x}}`, kind, name, field, value)
+	return kind + " ID/" + name
+}
+
+func (m *recovery) sides() []*past { return []*past{m.atomic, m.manual} }
+
+func withRejectedUpdate(f files) files {
+	broken := maps.Clone(f)
+	broken["name: login"] = strings.Replace(f["name: login"], "user:", "no key:", 1)
+	return broken
 }
 
 func (m *recovery) breakRelease(f files) files {
@@ -82,53 +126,90 @@ func writeChart(t *testing.T, w *world, f files, flags ...string) []string {
 	w.write(t, "rules.yaml", f[""])
 	w.write(t, "chart/templates/all.yaml", objects.String())
 	path := w.write(t, "tazuna.yaml", "spec: {rules: [rules.yaml], manifests: [{name: ID, type: helm, path: chart}]}")
-	return append([]string{"apply", "--yes", "-f", path, "-n", w.id, "--prune"}, flags...)
+	return append([]string{"apply", "--yes", "-f", path, "-n", w.id, "--prune", "--recreate", "--force-conflicts"}, flags...)
 }
 
 func (m *recovery) release(f files) {
-	m.good = f
-	m.finish(m.prepare(m.t, writeChart(m.t, m.world, f)...), nil)
-	m.twin.must(m.t, writeChart(m.t, m.twin, f, "--secret-history=false")...)
+	for _, side := range m.sides() {
+		side.finish(side.prepare(m.t, writeChart(m.t, side.world, f)...), nil)
+	}
 }
 
-func (m *recovery) fail(f files, flags ...string) {
-	o := m.prepare(m.t, writeChart(m.t, m.world, f, append(flags, "--wait-timeout=200ms")...)...).run(m.t)
-	m.t.Logf("a broken release %s: %s", flags, endOf(o))
-	require.Equal(m.t, 1, o.code, o.text)
-	require.NotRegexp(m.t, secretValue, o.text)
+func (m *recovery) fail(f files) {
+	for _, side := range m.sides() {
+		flag := fmt.Sprint("--atomic=", side == m.atomic)
+		o := side.prepare(m.t, writeChart(m.t, side.world, f, flag, "--wait-timeout=200ms")...).run(m.t)
+		m.t.Logf("a broken release with %s: %s", flag, endOf(o))
+		require.Contains(m.t, []int{1, 3}, o.code, o.text)
+		require.NotContains(m.t, o.text, "could not be rolled back")
+		require.NotRegexp(m.t, secretValue, o.text)
+		side.checkNoSecretIsStored()
+	}
 }
 
-// stop cancels or kills an atomic run while it waits.
+// stop cancels or kills a run while it waits. It adds the object that the run waits for to the files.
 func (m *recovery) stop(f files) {
-	f["slow"] = strings.Replace(neverReady, "image: i", fmt.Sprint("image: i", m.runs), 1)
-	run := m.prepare(m.t, writeChart(m.t, m.world, f, "--atomic")...)
-	require.NoError(m.t, run.command.Start())
-	deployments := m.client.Resource(deploymentResource).Namespace(m.id)
-	require.Eventually(m.t, func() bool {
-		u, err := deployments.Get(m.t.Context(), "slow", metav1.GetOptions{})
-		return err == nil && strings.Contains(fmt.Sprint(u.Object), fmt.Sprint("image:i", m.runs-1, " "))
-	}, time.Minute, 10*time.Millisecond)
+	image := fmt.Sprint("i", m.atomic.runs)
+	f["slow"] = strings.Replace(neverReady, "image: i", "image: "+image, 1)
+	// The signal must find the same writes in both clusters, so this object is the last one.
+	f["slow"] = strings.Replace(f["slow"], "{name: slow}", `{name: slow, annotations: {kapp.k14s.io/change-rule: upsert after upserting others}}`, 1)
+	f[""] = strings.Replace(f[""], "kind: Config,", "kind: Config, "+groupOfOthers+",", 1)
 	signal := pick(m.random, []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL})
-	require.NoError(m.t, run.command.Process.Signal(signal))
-	m.t.Logf("an atomic run gets the signal %s: %s", signal, endOf(run.end(m.t)))
-	require.NoError(m.t, m.store(m.t).Unlock(m.t.Context(), state.Address{Manifest: m.id}, true))
+	for _, side := range m.sides() {
+		run := side.prepare(m.t, writeChart(m.t, side.world, f, fmt.Sprint("--atomic=", side == m.atomic))...)
+		require.NoError(m.t, run.command.Start())
+		deployments := side.client.Resource(deploymentResource).Namespace(side.id)
+		require.Eventually(m.t, func() bool {
+			u, err := deployments.Get(m.t.Context(), "slow", metav1.GetOptions{})
+			return err == nil && strings.Contains(fmt.Sprint(u.Object), "image:"+image+" ")
+		}, time.Minute, 10*time.Millisecond)
+		require.NoError(m.t, run.command.Process.Signal(signal))
+		m.t.Logf("a run gets the signal %s: %s", signal, endOf(run.end(m.t)))
+		require.NoError(m.t, side.store(m.t).Unlock(m.t.Context(), state.Address{Manifest: side.id}, true))
+	}
 }
 
-func (m *recovery) rollBack() {
-	m.finish(m.prepare(m.t, "rollback", "--yes", "--manifest", m.id, "--restore-secrets", "--prune"), nil)
+// rollBack has neither --recreate nor --force-conflicts, although the releases have both.
+func (m *recovery) rollBack(side *past) {
+	side.finish(side.prepare(m.t, "rollback", "--yes", "--manifest", side.id, "--restore-secrets", "--prune"), nil)
 }
 
-func (m *recovery) compare() {
-	require.Empty(m.t, differing("object", m.readObjects(m.t), m.twin.readObjects(m.t)))
-	deployments, err := m.client.Resource(deploymentResource).Namespace(m.id).List(m.t.Context(), metav1.ListOptions{})
-	require.NoError(m.t, err)
-	require.Empty(m.t, deployments.Items)
+// checkRollbackChangesNothing follows a run with --atomic.
+func (m *recovery) checkRollbackChangesNothing() {
+	before := m.atomic.readObjects(m.t)
+	m.rollBack(m.atomic)
+	require.Empty(m.t, differing("object", m.atomic.readObjects(m.t), before))
+}
+
+// compare checks both clusters against each other, and against the objects from before the failed release. The
+// definition may be newer than before, and an object that was taken over has new owners.
+func (m *recovery) compare(before map[string]string, takenOver string) {
+	after := m.atomic.readObjects(m.t)
+	require.Empty(m.t, differing("object", after, m.manual.readObjects(m.t)), "--atomic differs from rollback")
+	require.Equal(m.t, secretData.FindString(before[takenOver]), secretData.FindString(after[takenOver]), takenOver)
+	mayDiffer := func(name, _ string) bool {
+		return name == takenOver || strings.HasPrefix(name, "CustomResourceDefinition")
+	}
+	maps.DeleteFunc(before, mayDiffer)
+	maps.DeleteFunc(after, mayDiffer)
+	require.Empty(m.t, differing("object", after, before), "the objects differ from those before the release")
+	for _, side := range m.sides() {
+		deployments, err := side.client.Resource(deploymentResource).Namespace(side.id).List(m.t.Context(), metav1.ListOptions{})
+		require.NoError(m.t, err)
+		require.Empty(m.t, deployments.Items)
+	}
 }
 
 func newRecovery(t *testing.T, p, twin plane, seed uint64) *recovery {
 	t.Helper()
 	const id = "recovery"
-	m := &recovery{past: &past{world: newWorld(t, p, id), twin: newWorld(t, twin, id), t: t, random: rand.New(rand.NewPCG(seed, 1)), name: id}}
+	m := &recovery{
+		t:        t,
+		random:   rand.New(rand.NewPCG(seed, 1)),
+		atomic:   &past{world: newWorld(t, p, id), t: t, name: id},
+		manual:   &past{world: newWorld(t, twin, id), t: t, name: id},
+		versions: 1,
+	}
 	m.release(m.newFiles())
 	m.release(m.newFiles())
 	return m

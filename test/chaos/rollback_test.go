@@ -19,8 +19,8 @@ import (
 // TestRollbacksFollowTheModel applies random files, also in part, leaves objects over, renames the manifest,
 // moves objects into it, rolls back, and kills runs. A rollback to revision N with --prune must give the
 // objects of a second cluster that only gets the files of what ran then. Secret values and the definition
-// must stay as they were, and no record, revision or output may hold a secret value. After a
-// failed or interrupted release, rollback --restore-secrets and --atomic must give the last good release, with its secrets.
+// must stay as they were, and no record, revision or output may hold a secret value. Each failed or
+// interrupted release is played twice. --atomic and rollback --prune --restore-secrets must give the same objects.
 //
 //nolint:tparallel // the tests of this package start their control planes in turn
 func TestRollbacksFollowTheModel(t *testing.T) {

@@ -51,6 +51,14 @@ func IsAdmissionDenied(err error) bool {
 		strings.Contains(err.Error(), "admission webhook")
 }
 
+// IsDenial reports whether validation or admission refused a write. A webhook that doesn't answer refuses it too.
+func IsDenial(err error) bool {
+	if apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) {
+		return true
+	}
+	return IsAdmissionDenied(err) || IsTooLarge(err) || strings.Contains(err.Error(), "failed calling webhook")
+}
+
 // MentionsImmutable recognises the server's usual messages about immutable fields.
 func MentionsImmutable(err error) bool {
 	for _, words := range []string{"immutable", "updates to ", "may not be changed", "may not change", "cannot be changed", "cannot change"} {

@@ -46,7 +46,7 @@ func tryReplace(ctx context.Context, s *subject) (refusal string) {
 }
 
 func mayReplace(o *plan.Object, p Policy) bool {
-	if o.Desired.Annotation(plan.RecreateAnnotation) == "true" {
+	if o.Desired.Annotation(plan.RecreateAnnotation) == "true" || p.Replaceable.Has(o.Ref) {
 		return true
 	}
 	if o.Strategy.Authoritative || o.Strategy.Update == rules.UpdateReplace || o.Strategy.Update == rules.AlwaysReplace {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -30,6 +31,8 @@ type Policy struct {
 	Recreate bool
 	// RecreateRuns is like Recreate, but only for Jobs and bare Pods.
 	RecreateRuns bool
+	// Replaceable has further objects of any kind that are replaced if the server refuses their update.
+	Replaceable sets.Set[object.Ref]
 	// Prune deletes objects that were removed from the files. Otherwise they are listed as left
 	// over.
 	Prune bool

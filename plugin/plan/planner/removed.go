@@ -31,6 +31,8 @@ type removedEntry struct {
 	surplus      bool   // a version beyond the number to keep
 	unservedErr  error
 	waitTimeout  time.Duration
+	// isUIDOutdated is that of prune.Entry.
+	isUIDOutdated bool
 	// whyForgotten is set if the object stays, and leaves the record.
 	whyForgotten string
 }
@@ -78,6 +80,7 @@ func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry,
 	}
 	e.userMarks = in.findMarks(e.ref)
 	e.waitTimeout = in.WaitTimeout
+	e.isUIDOutdated = in.Record.HasOutdatedUID(entry)
 	e.surplus = slices.Contains(in.Versions.surplus, e.ref)
 	if len(holders) > 0 {
 		e.movedTo = holders[0].Manifest
@@ -106,17 +109,18 @@ func (e *removedEntry) isDeletedIfMissing() bool {
 // candidate builds the input of the prune filters.
 func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidate {
 	c := prune.Candidate{Ref: e.ref, Entry: prune.Entry{
-		Manifest:     e.manifest,
-		UID:          types.UID(e.entry.UID),
-		Confirmed:    e.entry.ContentHash != "",
-		FoundByLabel: e.entry.FoundByLabel,
-		Label:        e.label,
-		Marks:        e.userMarks,
-		MovedTo:      e.movedTo,
-		Elsewhere:    e.waits,
-		ReadErr:      e.readErr,
-		Damaged:      e.damaged,
-		Surplus:      e.surplus,
+		Manifest:      e.manifest,
+		UID:           types.UID(e.entry.UID),
+		IsUIDOutdated: e.isUIDOutdated,
+		Confirmed:     e.entry.ContentHash != "",
+		FoundByLabel:  e.entry.FoundByLabel,
+		Label:         e.label,
+		Marks:         e.userMarks,
+		MovedTo:       e.movedTo,
+		Elsewhere:     e.waits,
+		ReadErr:       e.readErr,
+		Damaged:       e.damaged,
+		Surplus:       e.surplus,
 	}}
 	if !e.mappingKnown {
 		c.Entry.UnservedErr = e.unservedErr

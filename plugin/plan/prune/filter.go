@@ -22,6 +22,8 @@ type Entry struct {
 	Manifest string
 	// UID identifies the last-applied object. It is empty if unknown.
 	UID types.UID
+	// IsUIDOutdated is set if a run has begun to create the object again, and hasn't recorded the new UID.
+	IsUIDOutdated bool
 	// Confirmed is set if an apply of the object succeeded. It is false for an entry that was only
 	// written ahead of an apply.
 	Confirmed bool
@@ -93,7 +95,7 @@ func EntryFilters(desired map[types.UID]object.Ref, manager string, claimedBy Cl
 		Moved{},
 		UnservedKind{Asked: asked},
 		StillDesired{UIDs: desired},
-		Recreated{},
+		Recreated{Manager: manager},
 		Unconfirmed{},
 		Unmarked{Manager: manager},
 		OtherRecord{ClaimedBy: claimedBy},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -24,7 +26,7 @@ import (
 type Overrides struct {
 	// ByName has each name that had an override.
 	ByName map[string]Deployed
-	// Result is that of the last run.
+	// Result is that of the last run, or of the good revision that is live again after it.
 	Result history.Result
 	// ReadErr is set if further names may have an override.
 	ReadErr error
@@ -48,6 +50,12 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides,
 	all := newTimeline(past)
 	if len(all) == 0 {
 		return found, nil
+	}
+	good, isRestored := past.FindRestored()
+	isReady := !slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return e.Awaited })
+	if isRestored && isReady && good.Imported != history.FromRecord { // the overrides of an imported record are unknown
+		found = Overrides{ByName: map[string]Deployed{}, Result: good.Result}
+		all = slice.Filter(all, func(r revision) bool { return r.Number <= good.Number })
 	}
 	found.last = all[len(all)-1]
 	if found.last.Imported != history.FromRecord {
@@ -85,7 +93,7 @@ func describeRecord(rec *state.Record, reasonErr error) Overrides {
 
 func newTimeline(past *history.History) timeline {
 	var all timeline
-	for _, r := range past.Revisions {
+	for _, r := range past.ListStarted() {
 		all = append(all, revision{r, sync.OnceValues(func() (map[place]string, error) {
 			return listApplied(past, r)
 		})})

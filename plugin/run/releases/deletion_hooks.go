@@ -54,7 +54,7 @@ func toRecordedHooks(releases []Hooked) []state.ReleaseHooks {
 // built.
 func (s Set) HooksToRecord(current *plan.Plan, manifest string) []state.ReleaseHooks {
 	_, built := s.findResult(manifest)
-	if !built || slices.Contains(s.RecordOnly, manifest) {
+	if !built {
 		return nil
 	}
 	out := toRecordedHooks(s.releasesWithDeletionHooks(manifest))
@@ -147,22 +147,20 @@ func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
 
 // CheckLostHooks returns an error for a destroyed manifest whose record names hooks of a release that this
 // run hasn't rendered. With noHooks it only reports them.
-func (s Set) CheckLostHooks(noHooks bool) error {
-	for _, name := range s.RecordOnly {
-		built, _ := s.findResult(name)
-		var known []state.ReleaseHooks
-		for _, r := range built.Releases {
-			known = append(known, state.ReleaseHooks{Release: r.Name, Namespace: r.Namespace})
+func (s Set) CheckLostHooks(name string, noHooks bool) error {
+	built, _ := s.findResult(name)
+	var known []state.ReleaseHooks
+	for _, r := range built.Releases {
+		known = append(known, state.ReleaseHooks{Release: r.Name, Namespace: r.Namespace})
+	}
+	for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
+		text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)",
+			name, lost.Release, strings.Join(lost.Hooks, ", "))
+		if noHooks {
+			s.Remarks.AddNote("%s: they don't run", text)
+			continue
 		}
-		for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
-			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)",
-				name, lost.Release, strings.Join(lost.Hooks, ", "))
-			if noHooks {
-				s.Remarks.AddNote("%s: they don't run", text)
-				continue
-			}
-			return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart or --chart, or --no-hooks to delete without them; nothing was deleted", text)
-		}
+		return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart or --chart, or --no-hooks to delete without them; nothing was deleted", text)
 	}
 	return nil
 }

@@ -26,16 +26,8 @@ func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
 	return out
 }
 
-// VisitHooks calls a function once for each hook that runs around a plan, until it fails.
-func (s Set) VisitHooks(
-	current *plan.Plan, destroys bool, visit func(manifest, release string, h helm.Hook) error,
-) error {
-	hooked := s.ToHook(current)
-	for _, built := range s.Results {
-		if destroys {
-			hooked = append(hooked, s.ToDestroy(current, built.Manifest)...)
-		}
-	}
+// VisitHooks calls a function once for each hook that the releases run, until it fails.
+func VisitHooks(hooked []Hooked, visit func(manifest, release string, h helm.Hook) error) error {
 	for _, r := range hooked {
 		for _, h := range r.Hooks {
 			if !h.On(r.before) && !h.On(r.after) {

@@ -72,7 +72,7 @@ func nameHook(h helm.Hook) object.Ref {
 func (s Set) listApplied() []Hooked {
 	var out []Hooked
 	for _, r := range s.Results {
-		if !s.Selected[r.Manifest] || slices.Contains(s.RecordOnly, r.Manifest) {
+		if !s.Selected[r.Manifest] {
 			continue
 		}
 		for _, release := range r.Releases {

@@ -15,12 +15,9 @@ import (
 // A run doesn't start what is known to fail half-way. Otherwise a migration would run, and the old code would stay.
 
 // FindHolds returns the other writes of a release whose workload can't follow its pre-upgrade hook, and those of
-// a manifest with an invalid update. A run without files, such as a rollback, has none.
+// a manifest with an invalid update.
 func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 	holds := map[*plan.Object]plan.Hold{}
-	if len(s.RecordOnly) > 0 {
-		return holds
-	}
 	add := func(hold plan.Hold, selects func(*plan.Object) bool) {
 		for _, o := range current.Objects {
 			if o.Manifest == hold.By.Manifest && o.Op.Writes() && selects(o) {

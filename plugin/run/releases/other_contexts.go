@@ -13,7 +13,7 @@ import (
 func (s Set) WarnAboutOtherContexts() (found bool) {
 	for _, result := range s.Results {
 		rec := s.Records[result.Manifest]
-		if rec == nil || !s.Selected[result.Manifest] || slices.Contains(s.RecordOnly, result.Manifest) {
+		if rec == nil || !s.Selected[result.Manifest] {
 			continue
 		}
 		for _, other := range result.OtherContexts {

@@ -14,29 +14,21 @@ import (
 // The created Namespace and the CRDs of crds/ come with a release, and outlive it. prune.Outlives keeps them
 // from deletion.
 
-// DescribeOutliving adds these objects to the input of a manifest.
-func (s Set) DescribeOutliving(in *planner.Input) {
-	if in.Record == nil {
-		return
-	}
-	built, _ := s.findResult(in.Manifest)
-	in.ChartDefinitions = listChartDefinitions(*in, built.Releases)
-	if slices.Contains(s.RecordOnly, in.Manifest) {
-		return
-	}
+// KeepOutliving keeps such recorded objects while the releases of a manifest need them.
+func KeepOutliving(in *planner.Input, releases []build.Release) {
 	keep := func(ref object.Ref) {
 		if !slices.ContainsFunc(in.Objects, func(o object.Object) bool { return o.Ref() == ref }) {
 			in.Kept = append(in.Kept, ref)
 		}
 	}
-	if slices.ContainsFunc(built.Releases, func(r build.Release) bool { return r.SkipsCRDs }) {
+	if slices.ContainsFunc(releases, func(r build.Release) bool { return r.SkipsCRDs }) {
 		for _, name := range in.ChartDefinitions {
 			keep(kinds.NewDefinitionRef(name))
 		}
 	}
 	for _, n := range in.ListCreatedNamespaces() {
 		hasObject := slices.ContainsFunc(in.Objects, func(o object.Object) bool { return o.Namespace() == n.Name })
-		hasRelease := slices.ContainsFunc(built.Releases, func(r build.Release) bool {
+		hasRelease := slices.ContainsFunc(releases, func(r build.Release) bool {
 			return newKey(r).Namespace == n.Name
 		})
 		if hasObject || hasRelease {
@@ -45,9 +37,9 @@ func (s Set) DescribeOutliving(in *planner.Input) {
 	}
 }
 
-// listChartDefinitions returns the names of the CRDs that come from crds/, or that came from there and are
+// ListChartDefinitions returns the names of the CRDs that come from crds/, or that came from there and are
 // still recorded. The result isn't nil.
-func listChartDefinitions(in planner.Input, releases []build.Release) []string {
+func ListChartDefinitions(in planner.Input, releases []build.Release) []string {
 	names := sets.New[string]()
 	skipsCRDs := false
 	for _, r := range releases {

@@ -23,9 +23,8 @@ type Set struct {
 	// Results are the built manifests, and Records their records.
 	Results []build.Result
 	Records map[string]*state.Record
-	// Selected has the manifests of the run. RecordOnly has those that are planned without files.
-	Selected   map[string]bool
-	RecordOnly []string
+	// Selected has the manifests of the run.
+	Selected map[string]bool
 	// Saved are the releases of a saved plan.
 	Saved []saved.Release
 	// Listed has the last revision of each release that Helm has installed and still lists.

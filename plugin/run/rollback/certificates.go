@@ -54,6 +54,7 @@ func (r *Restoration) certifyDefinitions(live map[object.Ref]Live, secrets []map
 		}
 		r.Kept = slices.DeleteFunc(r.Kept, func(kept object.Ref) bool { return kept == ref })
 		r.certified = append(r.certified, ref)
+		now.Key.Manifest = e.Key.Manifest
 		r.add(now, desired)
 	}
 }

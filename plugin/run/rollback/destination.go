@@ -1,89 +1,132 @@
 package rollback
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// Timeline has the revisions of a record, oldest first.
-type Timeline []history.Revision
+// Destination is the state that a rollback returns to: a revision, or the start of a failed run.
+type Destination struct {
+	// Name is for messages, such as "revision 3".
+	Name string
+	// Revision is zero for the start of a run.
+	history.Revision
+	// Entries are the objects of the destination. The key of each names the manifest that gets it.
+	Entries []state.Entry
+	// Record has the entries that are recorded now.
+	Record *state.Record
+	// HashKey is the key for the hashes in the entries. It is empty if it is unknown.
+	HashKey []byte
+	// WasRecorded reports whether an object has ever belonged to the manifest.
+	WasRecorded func(object.Ref) bool
+	// Replaced are the objects that runs have replaced since the destination.
+	Replaced []object.Ref
 
-// Current returns the newest revision. It is zero for an empty timeline.
-func (t Timeline) Current() history.Revision {
-	if len(t) == 0 {
-		return history.Revision{}
-	}
-	return t[len(t)-1]
+	// Covers selects the objects of the rollback. The others stay as they are. If it is nil, it selects all.
+	Covers func(object.Ref) bool
+	// Earlier has the secret values that runs have kept in the cluster, by namespace.
+	Earlier map[string]mask.Originals
+	// Snapshots has versions of objects with their secret values, which a run has in its memory.
+	Snapshots map[object.Ref][]map[string]any
+	// RestoresSecrets allows writing the values of Earlier and Snapshots.
+	RestoresSecrets bool
+	// SkipsLost leaves an object out if its content is lost. Otherwise the object is refused.
+	SkipsLost bool
+	// DeletesClaims and DeletesDefinitions pass such objects that were added later to the guards against deletions.
+	// Otherwise they stay.
+	DeletesClaims      bool
+	DeletesDefinitions bool
 }
 
-// ListDestinations returns the revisions before the current one that have run, and that no rollback has left,
-// the newest first. If the current one hasn't run, only the last good one is a destination. A rollback that didn't
-// succeed is continued instead.
-func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers []int, err error) {
-	current := t.Current()
-	switch {
-	case current.RollbackTo > 0 && current.Result == history.Done:
-		return nil, fmt.Errorf("revision %d is already a rollback to revision %d: use --to to choose a revision",
-			current.Number, current.RollbackTo)
-	case current.RollbackTo > 0:
-		return []int{current.RollbackTo}, nil
-	case len(t) < 2:
-		return nil, errors.New("it has no earlier revision")
+// FindRevision returns a revision as a destination, with the settings for the record after the rollback.
+func FindRevision(past *history.History, number int, rec *state.Record) (Destination, error) {
+	revision, err := past.Find(number)
+	if err != nil {
+		return Destination{}, err
 	}
-	for _, r := range slices.Backward(t[:len(t)-1]) {
-		isLeft := slices.ContainsFunc(t, func(later history.Revision) bool {
-			return later.RollbackFrom == r.Number && later.RollbackTo != r.Number
-		})
-		if !isLeft && hasRun(r) {
-			numbers = append(numbers, r.Number)
+	if revision.Settings.IsRejected {
+		return Destination{}, fmt.Errorf("the server rejected revision %d, so it has no objects of its own: choose another one", number)
+	}
+	entries, err := past.Objects(number)
+	if err != nil {
+		return Destination{}, err
+	}
+	timeline := Timeline(past.Revisions)
+	if revision.Imported != "" { // it was made without these settings
+		now := timeline.Current().Settings
+		revision.Settings.Rules = now.Rules
+		revision.Settings.RecreateRuns = now.RecreateRuns
+	}
+	revision.Settings.Renderings = timeline.RestoreRenderings(revision, rec)
+	return Destination{
+		Name:        fmt.Sprintf("revision %d", number),
+		Revision:    revision,
+		Entries:     entries,
+		Record:      rec,
+		WasRecorded: past.HasHad,
+		Replaced:    timeline.listReplacedAfter(number),
+	}, nil
+}
+
+// InNamespace returns a value for Covers. It selects one installation of a record that has two.
+func InNamespace(namespace string) func(object.Ref) bool {
+	return func(ref object.Ref) bool { return kinds.FindNamespace(ref) == namespace }
+}
+
+func (d Destination) covers(ref object.Ref) bool { return d.Covers == nil || d.Covers(ref) }
+
+// HasCoveredObjects reports whether the run of the revision has applied any object that Covers selects.
+func (d Destination) HasCoveredObjects() bool {
+	leftover := sets.New(d.Leftover...)
+	return slices.ContainsFunc(d.sortEntries(), func(e state.Entry) bool { return !leftover.Has(e.Key.Ref()) })
+}
+
+// ListReplaceable returns the objects that the rollback may replace without a flag. Consent to replace an object covers
+// undoing that replacement, unless the object itself holds data.
+func (d Destination) ListReplaceable() sets.Set[object.Ref] {
+	refs := slices.Clone(d.Replaced)
+	for _, e := range d.Record.Entries {
+		// No flag replaces a StatefulSet, and the revisions of older versions don't list their replacements.
+		isStatefulSet := e.Key.Ref().GroupKind() == kinds.StatefulSet
+		if isStatefulSet && fields.TextAt(e.LastApplied(), "metadata", "annotations", plan.RecreateAnnotation) == "true" {
+			refs = append(refs, e.Key.Ref())
 		}
 	}
-	switch {
-	case len(numbers) == 0:
-		return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one",
-			current.Number)
-	case !hasRun(current):
-		return numbers[:1], nil
-	}
-	return numbers, nil
+	return sets.New(slice.Reject(refs, prune.IsProtected)...)
 }
 
-// CanUndoFailure reports whether the current revision has failed, and objects were written since the
-// default destination.
-func (t Timeline) CanUndoFailure(hasRun func(history.Revision) bool) bool {
-	destinations, err := t.ListDestinations(hasRun)
-	return err == nil && t.Current().Result == history.Failed && slices.ContainsFunc(t, func(r history.Revision) bool {
-		return r.Number > destinations[0] && r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
+// ToRead returns the entries whose live objects Restore needs.
+func (d Destination) ToRead() []state.Entry {
+	return slice.Filter(d.sortEntries(), func(e state.Entry) bool {
+		return kinds.IsDefinition(e.Key.Ref()) || isSecret(e.Key.Ref()) || containsHash(e.LastApplied())
 	})
 }
 
-// FindRolledBack returns the revision with these files that the last rollbacks have undone. ok is false
-// without such a revision, or if other files were applied since.
-func (t Timeline) FindRolledBack(filesDigest string) (undone history.Revision, ok bool) {
-	if t.Current().RollbackTo == 0 || t.Current().FilesDigest == filesDigest {
-		return history.Revision{}, false
-	}
-	for _, r := range slices.Backward(t) {
-		if r.Number > t.Current().RollbackTo && r.RollbackTo == 0 && r.FilesDigest == filesDigest {
-			return r, true
-		}
-	}
-	return history.Revision{}, false
+// ListFollowers returns the entries with fields that belong to the values of a Secret.
+func (d Destination) ListFollowers() []state.Entry {
+	return slice.Filter(d.sortEntries(), func(e state.Entry) bool {
+		body := e.LastApplied()
+		followsSecret := hasBundle(body) || len(listChecksums(e.Key.Ref(), body)) > 0
+		return followsSecret && !kinds.IsDefinition(e.Key.Ref())
+	})
 }
 
-// RestoreRenderings returns the renderings for the record after a rollback. It runs no hooks, so they only
-// claim the hooks that the record claims now, and that no unfinished run since then may have replaced.
-func (t Timeline) RestoreRenderings(destination history.Revision, rec *state.Record) []state.Rendering {
-	out := state.KeepCommonHooks(destination.Settings.Renderings, rec.Renderings)
-	for _, r := range slices.Backward(t) {
-		if r.Result == history.Done {
-			break
-		}
-		out = state.KeepCommonHooks(out, r.Settings.Renderings)
-	}
-	return out
+// sortEntries returns the covered entries in the order of their apply.
+func (d Destination) sortEntries() []state.Entry {
+	covered := slice.Filter(d.Entries, func(e state.Entry) bool { return d.covers(e.Key.Ref()) })
+	slices.SortStableFunc(covered, func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
+	return covered
 }

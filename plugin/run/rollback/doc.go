@@ -1,39 +1,28 @@
-// Package rollback decides what objects return to: after a failed atomic run, and for the command
-// rollback. Package run applies the resulting plan like any other. The package doesn't access the
-// cluster, and no desired object contains a hash.
+// Package rollback decides what objects return to, for the command rollback and for --atomic. Package run plans and
+// applies the result. This package doesn't access the cluster.
 //
-// Both ways have a Restoration, which reveals and masks secret values, and both end with ListRemaining.
+// # Flow
 //
-// # To a revision
+// Both ways have a Destination, and only differ in its fields.
 //
-//	revisions ─ Timeline.ListDestinations ─► Destination                       destination.go
-//	live objects ─ Destination.Restore ─► Restoration: objects for the planner restore.go, restore_values.go
-//	                                 fields that follow a Secret              certificates.go, checksums.go
-//	plan ─ LeaveUnwritable, Announce, Check ─► notes, and reasons to refuse   review.go
+//	revisions ─ Timeline.ListDestinations, FindRevision ─► Destination    timeline.go, destination.go
+//	FailedRun ─ FindStart, Start.NewDestination ─► Destination            start.go, taken_over.go, interrupted.go
 //
-// These invariants hold:
+//	live objects ─ Destination.Restore ─► Restoration: desired objects    restore.go, restore_values.go
+//	                                      fields that follow a Secret     certificates.go, checksums.go
+//	                                      objects that follow their CRD   definitions.go
 //
-//   - Secret values come from the live object that has them. Earlier ones need Destination.RestoresSecrets.
-//     Without it, a Secret with other values isn't written.
-//   - An existing CustomResourceDefinition isn't deleted, and gets at most an earlier caBundle.
-//   - If a selected object has lost a value, the whole rollback is refused.
+//	plan ─ Announce, Check ─► notes and refusals of the command           review.go
+//	plan ─ Start.Review, Start.Report ─► the changes that --atomic keeps  start_review.go
+//	applied plan ─ ListRemaining ─► the objects that still differ         remaining.go
 //
-// # After a failed atomic run
+// # Invariants
 //
-//	plan of the run ─────┐
-//	written objects ─────┼─ Run.Rollback ─► Rollback: desired objects for planner.Planner, and losses
-//	records from before ─┘                     │
-//	                                           └ Rollback.Restrict: removes other objects from the new plan
-//
-// These invariants hold:
-//
-//   - An object returns to its recorded state from before the run. Changes that others had made to
-//     the live object are not restored.
-//   - The writes of interrupted runs just before it count as its own (interrupted.go).
-//   - Only objects that the run has written are changed. An object that the run has created is
-//     deleted if it had no record, unless a guard against deletions keeps it.
-//   - The rollback doesn't wait for objects that weren't ready before the run.
-//   - A record has some values only as hashes. They are restored from the live object before the
-//     run, from the desired one or from the kept values, if these have the same hashes. Otherwise the
-//     object is reported as lost.
+//   - No desired object contains a hash. A secret value is only used if it has the recorded hash.
+//   - Earlier secret values need Destination.RestoresSecrets. Without it, a Secret with other values isn't written.
+//   - An existing CustomResourceDefinition gets at most an earlier caBundle.
+//   - A recorded object returns to its recorded state, without the changes that others had made to it.
+//   - An object that a run took over returns to its live values from before that run, and isn't deleted.
+//   - Consent to a replacement covers undoing it, except for the kinds that --prune-protected guards.
+//   - The start of a run only covers the objects that it has written, or interrupted runs just before it.
 package rollback

@@ -16,7 +16,7 @@ import (
 // then are kept in namespace x.
 func restoreOver(t *testing.T, then, now []string, restoresSecrets bool) *Restoration {
 	t.Helper()
-	destination, live := newTarget(entries(t, then...), entries(t, now...)), map[object.Ref]Live{}
+	destination, live := newDestination(entries(t, then...), entries(t, now...)), map[object.Ref]Live{}
 	destination.RestoresSecrets = restoresSecrets
 	destination.Earlier = map[string]mask.Originals{"x": {}}
 	for i, e := range destination.Entries {

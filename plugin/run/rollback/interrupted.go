@@ -19,6 +19,8 @@ type Interrupted struct {
 	Revision history.Revision
 	// Changed has the objects that they have written or were going to write. Created has those that didn't exist.
 	Changed, Created sets.Set[object.Ref]
+	// Replaced are the objects that they have replaced, or were going to replace.
+	Replaced []object.Ref
 	// Before is the record before the first of them. Last has the changed entries after the newest.
 	Before *state.Record
 	Last   []state.Entry
@@ -28,7 +30,7 @@ type Interrupted struct {
 
 // FindInterrupted returns the interrupted applies that directly precede a revision, or nil.
 func FindInterrupted(past *history.History, number int, isApply func(history.Revision) bool) (*Interrupted, error) {
-	earlier := slice.Filter(past.Revisions, func(r history.Revision) bool { return r.Number < number })
+	earlier := slice.Filter(past.ListStarted(), func(r history.Revision) bool { return r.Number < number })
 	first := len(earlier)
 	isInterruptedApply := func(r history.Revision) bool {
 		return r.Result == history.Interrupted && r.Imported == "" && isApply(r)
@@ -70,6 +72,7 @@ func (i *Interrupted) add(r history.Revision, entries []state.Entry) {
 		}
 	}
 	i.Revision = r
+	i.Replaced = append(i.Replaced, r.Settings.Replaced...)
 	i.Created.Insert(r.Settings.Unfinished.Created...)
 	i.Last = slice.Filter(entries, func(e state.Entry) bool {
 		old, _ := i.Before.Find(e.Key.Ref())
@@ -93,7 +96,7 @@ func (i *Interrupted) ToRead() []state.Entry {
 // ListLastObjects returns the objects that the newest interrupted run has changed, as it wanted them. p is the plan of
 // the atomic run. isComplete is false if that run is known to have left one out, or if the content of one is unknown.
 func (i *Interrupted) ListLastObjects(p *plan.Plan, hashKey []byte) (wanted *Restoration, isComplete bool) {
-	wanted = newRestoration(Destination{HashKey: hashKey}, "the interrupted run")
+	wanted = newRestoration(Destination{Name: "the interrupted run", HashKey: hashKey})
 	planned := indexObjects(p)
 	for _, e := range i.Last {
 		body := wanted.reveal(e, i.Live[e.Key.Ref()].Body)

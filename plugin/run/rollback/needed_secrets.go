@@ -32,7 +32,7 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 		}
 		for _, use := range links.Find(o.Ref, o.Desired.Body) {
 			ref := use.Target
-			if !isSecret(ref) || use.IsOptional || restored[ref] {
+			if !isSecret(ref) || use.IsOptional || restored[ref] || !r.destination.covers(ref) {
 				continue
 			}
 			if _, ok := known[ref]; !ok {

@@ -1,12 +1,8 @@
 package rollback
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -14,40 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
-
-// Destination is the revision that the command rollback returns to.
-type Destination struct {
-	history.Revision
-	// Entries is the record after that revision, and Record is the current one.
-	Entries []state.Entry
-	Record  *state.Record
-	// HashKey is the key for the hashes in the entries. It is empty if it is unknown.
-	HashKey []byte
-	// Earlier has the secret values that runs have kept, by namespace. RestoresSecrets allows writing them.
-	Earlier         map[string]mask.Originals
-	RestoresSecrets bool
-	// WasRecorded reports whether any revision has an object.
-	WasRecorded func(object.Ref) bool
-	// DeletesClaims lets the rollback prune the claims of later revisions.
-	DeletesClaims bool
-	// OnlyNamespace is set for a record with two installations. Objects outside this namespace stay as they are.
-	OnlyNamespace string
-}
-
-func (t Destination) isOutside(e state.Entry) bool {
-	return t.OnlyNamespace != "" && kinds.FindNamespace(e.Key.Ref()) != t.OnlyNamespace
-}
-
-// IsOfOtherInstallation reports whether the run of the revision has applied nothing to OnlyNamespace.
-func (t Destination) IsOfOtherInstallation() bool {
-	leftover := sets.New(t.Leftover...)
-	return t.OnlyNamespace != "" &&
-		!slices.ContainsFunc(t.Entries, func(e state.Entry) bool {
-			return !t.isOutside(e) && !leftover.Has(e.Key.Ref())
-		})
-}
 
 // Live is the result of reading an object. If both fields are nil, the object doesn't exist.
 type Live struct {
@@ -57,7 +20,7 @@ type Live struct {
 
 func (l Live) isMissing() bool { return l.Body == nil && l.Err == nil }
 
-// Restoration has the desired state of a rollback to a revision.
+// Restoration has the desired state of a rollback.
 type Restoration struct {
 	// Objects are the desired objects. They contain no hashes.
 	Objects []object.Object
@@ -67,8 +30,8 @@ type Restoration struct {
 	Refused map[object.Ref]string
 
 	destination Destination
-	// origin names the source of the objects in messages.
-	origin string
+	// manifests has the manifest of each of Objects.
+	manifests map[object.Ref]string
 	// hidden has the paths of the secret values in Objects.
 	hidden map[object.Ref][]object.Path
 	// secrets are the objects whose secret values differ from the revision.
@@ -78,68 +41,55 @@ type Restoration struct {
 	restorable map[object.Ref]bool
 	// certified are the definitions that only get the caBundle of a restored certificate.
 	certified []object.Ref
+	// converted are the objects that get a served API version in place of their own.
+	converted []object.Ref
 	// definitions stay at a newer version, and the revision lacks the bodies of the unknown objects.
 	definitions, unknown []object.Ref
 	// left has further objects that stay as they are, with the reason.
 	left []Lost
 }
 
-// ToRead returns the entries whose live objects Restore needs.
-func (t Destination) ToRead() []state.Entry {
-	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
-		return !kinds.IsDefinition(e.Key.Ref()) && !isSecret(e.Key.Ref()) && !containsHash(e.LastApplied())
-	})
-}
-
-// sortEntries returns the entries in the order of their apply.
-func (t Destination) sortEntries() []state.Entry {
-	inside := slice.Reject(t.Entries, t.isOutside)
-	return slices.SortedStableFunc(slices.Values(inside), func(a, b state.Entry) int {
-		return cmp.Compare(a.Order, b.Order)
-	})
-}
-
-func newRestoration(t Destination, origin string) *Restoration {
+func newRestoration(d Destination) *Restoration {
 	return &Restoration{
-		destination: t,
-		origin:      origin,
+		destination: d,
+		manifests:   map[object.Ref]string{},
 		hidden:      map[object.Ref][]object.Path{},
 		Refused:     map[object.Ref]string{},
 		restorable:  map[object.Ref]bool{},
 	}
 }
 
-// ListFollowers returns the entries with fields that belong to the values of a Secret.
-func (t Destination) ListFollowers() []state.Entry {
-	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
-		body := e.LastApplied()
-		return kinds.IsDefinition(e.Key.Ref()) || (!hasBundle(body) && len(listChecksums(e.Key.Ref(), body)) == 0)
-	})
-}
-
 // Restore decides what each object returns to. live has the objects of ToRead. If ListOtherValues of the result isn't
 // empty, it also needs those of ListFollowers, and Destination.Earlier.
-func (t Destination) Restore(live map[object.Ref]Live) *Restoration {
-	r := newRestoration(t, fmt.Sprintf("revision %d", t.Number))
+func (d Destination) Restore(live map[object.Ref]Live) *Restoration {
+	r := newRestoration(d)
 	selected := map[object.Ref]bool{}
-	for _, e := range t.sortEntries() {
+	for _, e := range d.sortEntries() {
 		selected[e.Key.Ref()] = true
 		r.restoreEntry(e, live[e.Key.Ref()])
 	}
-	for _, e := range t.Record.Entries {
+	for _, e := range d.Record.Entries {
 		ref := e.Key.Ref()
-		if t.isOutside(e) {
+		switch {
+		case selected[ref]:
+		case !d.covers(ref):
 			r.Kept = append(r.Kept, ref)
-		} else if kinds.IsDefinition(ref) && !selected[ref] {
+		case kinds.IsDefinition(ref) && !d.DeletesDefinitions:
 			r.Kept = append(r.Kept, ref)
 			r.definitions = append(r.definitions, ref)
-		} else if isClaim(ref) && !selected[ref] && !t.DeletesClaims {
+		case isClaim(ref) && !d.DeletesClaims:
 			r.leave(ref, "a later revision has added it, and it may hold data")
 		}
 	}
+	r.followDefinitions(live)
 	r.followCertificates(live)
 	r.followChecksums(live)
 	return r
+}
+
+// ListObjects returns the desired objects of one manifest.
+func (r *Restoration) ListObjects(manifest string) []object.Object {
+	return slice.Filter(r.Objects, func(o object.Object) bool { return r.manifests[o.Ref()] == manifest })
 }
 
 func (r *Restoration) restoreEntry(e state.Entry, live Live) {
@@ -182,6 +132,8 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 		switch {
 		case plan.IsUnserved(o.Err):
 			r.leave(o.Ref, "the cluster no longer serves "+o.Key.APIVersion())
+		case slices.Contains(r.converted, o.Ref) && o.IsRejected():
+			r.leave(o.Ref, "the cluster no longer serves its API version, and its fields don't fit "+o.Key.APIVersion())
 		case isClaim(o.Ref) && o.Op == plan.OpBlocked:
 			r.leave(o.Ref, "the server refuses its earlier spec, and it may hold data")
 		case slices.Contains(r.certified, o.Ref) && !changesOnlyBundles(o):
@@ -203,10 +155,15 @@ func (r *Restoration) IsLive(p *plan.Plan) bool {
 
 func (r *Restoration) add(e state.Entry, body map[string]any) {
 	r.hidden[e.Key.Ref()] = e.Hidden
-	r.Objects = append(r.Objects, object.Object{Body: body, Origin: object.Origin{File: r.origin}})
+	r.manifests[e.Key.Ref()] = e.Key.Manifest
+	r.Objects = append(r.Objects, object.Object{Body: body, Origin: object.Origin{File: r.destination.Name}})
 }
 
 func (r *Restoration) refuse(e state.Entry, reason string) {
+	if r.destination.SkipsLost {
+		r.leave(e.Key.Ref(), reason)
+		return
+	}
 	meta := map[string]any{"name": e.Key.Name}
 	if e.Key.Namespace != "" {
 		meta["namespace"] = e.Key.Namespace

@@ -37,9 +37,9 @@ func entries(t *testing.T, texts ...string) (out []state.Entry) {
 	return out
 }
 
-func newTarget(then, now []state.Entry) Destination {
+func newDestination(then, now []state.Entry) Destination {
 	wasRecorded := func(ref object.Ref) bool { _, ok := state.RecordOf("m", then).Find(ref); return ok }
-	return Destination{WasRecorded: wasRecorded, Revision: history.Revision{Number: 2, Result: history.Done}, Entries: then, Record: state.RecordOf("m", now), HashKey: testHasher().Key}
+	return Destination{WasRecorded: wasRecorded, Name: "revision 2", Revision: history.Revision{Number: 2, Result: history.Done}, Entries: then, Record: state.RecordOf("m", now), HashKey: testHasher().Key}
 }
 
 func TestRestoreNeverWritesAHash(t *testing.T) {
@@ -75,7 +75,7 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 		"a deleted definition":   {crd("spec: {v: 1}"), "", "", crd("spec: {v: 1}"), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			destination, live := newTarget(entries(t, c.then), entries(t, c.now)), map[object.Ref]Live{}
+			destination, live := newDestination(entries(t, c.then), entries(t, c.now)), map[object.Ref]Live{}
 			for _, e := range destination.ToRead() {
 				if c.live != "" {
 					live[e.Key.Ref()] = Live{Body: body(t, c.live)}
@@ -105,7 +105,7 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 
 func TestUnknownSecretValuesCountAsChanged(t *testing.T) {
 	const text = "{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {k: YQ==}}"
-	ref, destination := object.RefOf(body(t, text)), newTarget(entries(t, text), entries(t, text))
+	ref, destination := object.RefOf(body(t, text)), newDestination(entries(t, text), entries(t, text))
 	assert.Contains(t, destination.Restore(map[object.Ref]Live{ref: {Err: errors.New("forbidden")}}).secrets[0].Reason, "can't be read")
 	destination.HashKey = nil
 	assert.Contains(t, destination.Restore(map[object.Ref]Live{ref: {Body: body(t, text)}}).secrets[0].Reason, "key for hashes")
@@ -126,7 +126,7 @@ func TestRestoreSelectsTheObjectsThatRan(t *testing.T) {
 	}
 	then, now := record("old"), record("new")
 	then[2].Body, then[3].Body = nil, nil
-	destination := newTarget(then, now)
+	destination := newDestination(then, now)
 	destination.Leftover = []object.Ref{then[1].Key.Ref()}
 	r := destination.Restore(nil)
 	var got []string
@@ -172,7 +172,7 @@ func TestNoPodStartsWithoutItsSecret(t *testing.T) {
 		if c.live != "" {
 			live.Body = body(t, c.live)
 		}
-		r := newTarget(entries(t, c.recorded), nil).Restore(nil)
+		r := newDestination(entries(t, c.recorded), nil).Restore(nil)
 		reason, err := r.CheckNeededSecrets(func(object.Ref) Live { return live })(t.Context(), p, workload)
 		require.NoError(t, err)
 		assert.Contains(t, reason, c.refusal, name)
@@ -184,7 +184,7 @@ func TestNoPodStartsWithoutItsSecret(t *testing.T) {
 func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 	then := entries(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: plain}}", "{apiVersion: batch/v1, kind: Job, metadata: {name: job}}",
 		"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: claim}}", "{apiVersion: v1, kind: Secret, metadata: {name: secret}, data: {k: YQ==}}")
-	destination, p := newTarget(then, nil), &plan.Plan{}
+	destination, p := newDestination(then, nil), &plan.Plan{}
 	for _, e := range then {
 		destination.Leftover = append(destination.Leftover, e.Key.Ref())
 	}

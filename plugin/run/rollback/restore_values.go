@@ -26,7 +26,8 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 	if isSecret(ref) {
 		keys = findChangedKeys(body, recorded, live.Body)
 	}
-	if live.Err == nil && (len(keys) > 0 || containsHash(body)) {
+	isComparable := live.Err == nil || len(r.destination.Snapshots[ref]) > 0
+	if isComparable && (len(keys) > 0 || containsHash(body)) {
 		earlier := r.revealEarlier(e, body, live.Body)
 		if !containsHash(earlier) && r.destination.RestoresSecrets {
 			r.restored = append(r.restored, ref)
@@ -79,13 +80,13 @@ func (r *Restoration) describeChange(names []string, live Live) string {
 	case live.isMissing():
 		return "it is missing, and has secret values"
 	case live.Err != nil:
-		return fmt.Sprintf("its values can't be read, so they weren't compared with revision %d", r.destination.Number)
+		return fmt.Sprintf("its values can't be read, so they weren't compared with %s", r.destination.Name)
 	case len(r.destination.HashKey) == 0:
-		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with revision %d",
-			r.destination.Number)
+		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with %s",
+			r.destination.Name)
 	}
-	return fmt.Sprintf("its secret values differ from revision %d: %s",
-		r.destination.Number, wording.List(names, maxNames))
+	return fmt.Sprintf("its secret values differ from %s: %s",
+		r.destination.Name, wording.List(names, maxNames))
 }
 
 // findChangedKeys returns the keys of a Secret that still have a hash, and those that a later apply

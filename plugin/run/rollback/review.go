@@ -7,11 +7,16 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
+
+// blockedSetNote replaces the annotation that an apply would need.
+const blockedSetNote = "a rollback reads no files, so it can't get the annotation. " +
+	"Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its Pods and claims, and roll back again"
 
 // Announce adds to a plan what the rollback from the current revision doesn't restore.
 func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
@@ -28,6 +33,9 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 		p.Warnings = append(p.Warnings, "not rolled back: "+l.String())
 	}
 	for _, o := range p.Objects {
+		if o.Op == plan.OpBlocked && o.Ref.GroupKind() == kinds.StatefulSet {
+			o.Notes = append(o.Notes, blockedSetNote)
+		}
 		text := describeRecreation(o)
 		if text != "" {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s", o.Ref, text))
@@ -38,7 +46,7 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 			t.Number, wording.List(r.restored, maxNames)))
 	}
 	if len(r.definitions) > 0 {
-		notes = append(notes, "a rollback leaves these definitions at their current version: "+wording.List(r.definitions, maxNames))
+		notes = append(notes, describeKeptDefinitions(r.definitions))
 	}
 	if len(r.unknown) > 0 {
 		notes = append(notes, "not checked, because the history doesn't have their content: "+wording.List(r.unknown, maxNames))

@@ -16,11 +16,15 @@ func (r *Restoration) reveal(e state.Entry, from ...map[string]any) map[string]a
 	return revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), from...), from...)
 }
 
-// revealEarlier replaces further hashes in the body of an entry by kept values, and by live values at other places.
+// revealEarlier replaces further hashes in the body of an entry by kept values, by those of snapshots, and by live
+// values at other places.
 // An object outside a namespace has no kept values. It gets those of the Secrets that it repeats.
 func (r *Restoration) revealEarlier(e state.Entry, body, live map[string]any) map[string]any {
 	hasher := mask.Hasher{Key: r.destination.HashKey}
 	values := hasher.FindOriginals(live, e.HiddenPaths())
+	for _, snapshot := range r.destination.Snapshots[e.Key.Ref()] {
+		maps.Copy(values, hasher.FindOriginals(snapshot, e.HiddenPaths()))
+	}
 	for namespace, kept := range r.destination.Earlier {
 		switch e.Key.Namespace {
 		case namespace:
@@ -48,13 +52,13 @@ func revealSecret(h mask.Hasher, recorded map[string]any, from ...map[string]any
 		values, _ := object.FoldStringData(body)["data"].(map[string]any)
 		hashes, _ := keyed["data"].(map[string]any)
 		for _, field := range []string{"data", "stringData"} {
-			target, _ := out[field].(map[string]any)
-			for key, hash := range target {
+			stored, _ := out[field].(map[string]any)
+			for key, hash := range stored {
 				if hashes[key] == nil || hashes[key] != hash {
 					continue
 				}
 				if value, ok := encodeForField(field, values[key]); ok {
-					target[key] = value
+					stored[key] = value
 				}
 			}
 		}

@@ -12,17 +12,17 @@ import (
 // The caller holds both locks.
 func Copy(ctx context.Context, client state.Client, from, to *state.Record) error {
 	source := newSecret(client, from)
-	target := newSecret(client, to)
-	target.partBytes = source.partBytes
+	destination := newSecret(client, to)
+	destination.partBytes = source.partBytes
 	own, err := source.readOwn(ctx)
 	if err == nil || errors.Is(err, ErrDamaged) {
-		_, err = target.readOwn(ctx)
+		_, err = destination.readOwn(ctx)
 	}
 	if err == nil || errors.Is(err, ErrDamaged) {
-		err = target.replace(ctx, own)
+		err = destination.replace(ctx, own)
 	}
 	if err != nil {
-		return fmt.Errorf("copying the history to Secret %s/%s: %w", to.Home, target.name(0), err)
+		return fmt.Errorf("copying the history to Secret %s/%s: %w", to.Home, destination.name(0), err)
 	}
 	return nil
 }

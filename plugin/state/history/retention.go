@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -83,6 +85,11 @@ func (h *History) dropOldest() bool {
 	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return !protected[r.Number] })
 	if i < 0 {
 		return false
+	}
+	if i > 0 { // a rollback to an older revision still undoes its replacements
+		next := &h.Revisions[i+1].Settings
+		replaced := sets.New(next.Replaced...).Insert(h.Revisions[i].Settings.Replaced...)
+		next.Replaced = slices.SortedFunc(maps.Keys(replaced), object.CompareRefs)
 	}
 	h.Revisions = slices.Delete(h.Revisions, i, i+1)
 	h.dropVersions(func(v version) bool {

@@ -134,6 +134,11 @@ type Settings struct {
 	KeepsNoSecrets bool `json:"keepsNoSecrets,omitempty"`
 	// CommitTime is that of Revision.Commit.
 	CommitTime time.Time `json:"commitTime,omitzero"`
+	// Replaced are the objects that the run has deleted and created again. A rollback may replace them too.
+	Replaced []object.Ref `json:"replaced,omitempty"`
+	// IsRejected is set if the server rejected the run before its first write. The other settings are then those of the
+	// revision before.
+	IsRejected bool `json:"rejected,omitempty"`
 	// Unfinished is only set while the result is Running or Interrupted.
 	Unfinished Unfinished `json:"unfinished,omitzero"`
 }

@@ -18,7 +18,31 @@ const secretRevisions = 2
 // ListRestorable returns the selected objects that have hashes in the last good revisions. An object may have
 // several entries.
 func (h *History) ListRestorable(selects func(object.Ref) bool) []state.Entry {
-	var ends []moment
+	ends := h.listRestorableEnds()
+	return h.listHashed(func(v version) bool { return slices.ContainsFunc(ends, v.existsAt) && selects(v.ref()) })
+}
+
+// ListHashAges returns an age for each hash in the last good revisions. The lowest age belongs to the revision that a
+// rollback needs first.
+func (h *History) ListHashAges() map[string]int {
+	ends := h.listRestorableEnds()
+	last, _ := h.Last()
+	if last.RollbackTo > 0 && !last.IsGood() { // the next rollback continues this one
+		ends = slices.Insert(ends, 0, runEnd(last.RollbackTo))
+	}
+	ages := map[string]int{}
+	for age, end := range slices.Backward(ends) {
+		for _, e := range h.listHashed(func(v version) bool { return v.existsAt(end) }) {
+			for _, hash := range mask.ListHashes(e.Body) {
+				ages[hash] = age
+			}
+		}
+	}
+	return ages
+}
+
+// listRestorableEnds returns the ends of the last good revisions, the newest first.
+func (h *History) listRestorableEnds() (ends []moment) {
 	found := 0
 	for _, r := range slices.Backward(h.Revisions) {
 		if found == secretRevisions || !h.HasRun(r) {
@@ -26,11 +50,11 @@ func (h *History) ListRestorable(selects func(object.Ref) bool) []state.Entry {
 		}
 		found++
 		ends = append(ends, runEnd(r.Number))
-		if r.RollbackTo > 0 { // it may have kept the current secrets, and so still lack those of its target
+		if r.RollbackTo > 0 { // it may have kept the current secrets, and so still lack those of its destination
 			ends = append(ends, runEnd(r.RollbackTo))
 		}
 	}
-	return h.listHashed(func(v version) bool { return slices.ContainsFunc(ends, v.existsAt) && selects(v.ref()) })
+	return ends
 }
 
 // ListCurrentHashes returns the hashes that the selected objects have after the newest revision.

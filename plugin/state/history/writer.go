@@ -45,8 +45,10 @@ type Writer struct {
 	record  LockedRecord
 	// number is the revision of the run, or 0.
 	number int
-	// wasUnproven is set if the last revision had an object that had failed.
-	wasUnproven bool
+	// needsRevision is set if the last revision had an object that had failed, or if the run takes an object over.
+	needsRevision bool
+	// takenOver are the versions of AddTakenOver.
+	takenOver []version
 }
 
 // Open reads the history of a locked record. It writes nothing.
@@ -70,7 +72,7 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 	}
 	last, _ := h.Last()
 	w.history = h
-	w.wasUnproven = !h.HasRun(last)
+	w.needsRevision = !h.HasRun(last)
 	return w, nil
 }
 
@@ -104,7 +106,8 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
 	hasChanges := r.Counts != (Counts{}) || changes != (Counts{})
-	differsFromLast := exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r) || hasOtherImages(last, r))
+	differsFromLast := exists &&
+		(!last.IsGood() || w.needsRevision || hasOtherCharts(last, r) || hasOtherImages(last, r))
 	if hasChanges || differsFromLast {
 		r.Number = w.record.Record().LastRun.Revision + 1
 		r.Result = Running
@@ -133,7 +136,9 @@ func hasOtherImages(last, next Revision) bool {
 // the rollback of a failed run, aren't part of the revision.
 func (w *Writer) MarkEnd() {
 	if w.number > 0 {
-		w.history.set(runEnd(w.number), w.record.Entries())
+		entries := w.record.Entries()
+		w.dropUntaken(entries)
+		w.history.set(runEnd(w.number), entries)
 	}
 }
 

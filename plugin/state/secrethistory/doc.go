@@ -7,8 +7,12 @@
 //
 // # Flow
 //
-//	Keep ─► (the run) ─► Trim or Delete      under the lock of the record
-//	Read                                     for a rollback
+//	Keeper.Keep ─► (the run) ─► Trim ─► StoreWaiting      under the lock of the record
+//	Keeper.Read                                           for a rollback
+//
+// The copy gives way to the release. QuotaClient deletes it if a quota lacks room for a Secret of the release
+// (quota.go). A full Secret drops its oldest values, and then its largest (size.go). Such values wait in the Keeper,
+// and StoreWaiting stores them if the run has made room.
 //
 // Nothing lists these Secrets. The history knows the namespaces in which a value has changed.
 //

@@ -21,22 +21,22 @@ type Replacement struct {
 	Desired map[string]any
 }
 
-// Keep stores the values that the replacements remove, if the last good revisions have them.
-func (s Store) Keep(ctx context.Context, past *history.History, replacements map[object.Ref]Replacement) error {
+// findReplacedValues returns the values of the last good revisions that the replacements remove, by namespace.
+func (s Store) findReplacedValues(
+	past *history.History, replacements map[object.Ref]Replacement,
+) (map[string]mask.Originals, error) {
 	lost := map[string]mask.Originals{}
-	for _, e := range past.ListRestorable(func(ref object.Ref) bool { _, isReplaced := replacements[ref]; return isReplaced }) {
+	for _, e := range past.ListRestorable(sets.KeySet(replacements).Has) {
 		found, err := s.findLost(e, replacements[e.Key.Ref()])
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if len(found) > 0 {
 			maps.Copy(found, lost[e.Key.Namespace])
 			lost[e.Key.Namespace] = found
 		}
 	}
-	return s.edit(ctx, sets.KeySet(lost), func(namespace string, values mask.Originals) {
-		maps.Copy(values, lost[namespace])
-	})
+	return lost, nil
 }
 
 // findLost returns the values of an entry that the live object has, and that the desired one lacks.
@@ -58,6 +58,20 @@ func (s Store) Trim(ctx context.Context, past *history.History, namespaces sets.
 	if len(s.Hasher.Key) == 0 || len(namespaces) == 0 { // without the key, the history lacks bodies
 		return nil
 	}
+	needed := listNeededHashes(past, namespaces, isRecordLive)
+	return s.edit(ctx, namespaces, func(namespace string, values mask.Originals) {
+		keepOnly(values, needed[namespace])
+	})
+}
+
+func keepOnly(values mask.Originals, hashes sets.Set[string]) {
+	maps.DeleteFunc(values, func(hash string, _ []byte) bool { return !hashes.Has(hash) })
+}
+
+// listNeededHashes returns the hashes of the values that need a copy, by namespace.
+func listNeededHashes(
+	past *history.History, namespaces sets.Set[string], isRecordLive bool,
+) map[string]sets.Set[string] {
 	isInside := func(ref object.Ref) bool { return namespaces.Has(ref.Namespace) }
 	var live map[object.Ref]sets.Set[string]
 	if isRecordLive {
@@ -70,9 +84,7 @@ func (s Store) Trim(ctx context.Context, past *history.History, namespaces sets.
 		}
 		maps.Copy(needed[e.Key.Namespace], sets.New(mask.ListHashes(e.Body)...).Difference(live[e.Key.Ref()]))
 	}
-	return s.edit(ctx, namespaces, func(namespace string, values mask.Originals) {
-		maps.DeleteFunc(values, func(hash string, _ []byte) bool { return !needed[namespace].Has(hash) })
-	})
+	return needed
 }
 
 // ListNamespaces returns all namespaces in which a record may have a Secret. past may be nil.

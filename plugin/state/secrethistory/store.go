@@ -54,12 +54,6 @@ func secrets() cluster.Mapping {
 
 func (s Store) name() string { return state.SecretHistoryName(s.Record.Name()) }
 
-// Read returns the values of a namespace.
-func (s Store) Read(ctx context.Context, namespace string) (mask.Originals, error) {
-	stored, _, err := s.get(ctx, namespace)
-	return s.Hasher.Verify(stored), s.describe(namespace, err)
-}
-
 // Delete deletes the Secrets of namespaces.
 func (s Store) Delete(ctx context.Context, namespaces sets.Set[string]) error {
 	return s.edit(ctx, namespaces, func(_ string, values mask.Originals) { clear(values) })
@@ -67,7 +61,7 @@ func (s Store) Delete(ctx context.Context, namespaces sets.Set[string]) error {
 
 // CopyTo adds the values of namespaces to those of another record.
 func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set[string]) error {
-	target := Store{Client: s.Client, Record: to}
+	destination := Store{Client: s.Client, Record: to}
 	for _, namespace := range sets.List(namespaces) {
 		stored, _, err := s.get(ctx, namespace)
 		if err != nil {
@@ -76,7 +70,9 @@ func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set
 		if len(stored) == 0 {
 			continue
 		}
-		err = target.edit(ctx, sets.New(namespace), func(_ string, values mask.Originals) { maps.Copy(values, stored) })
+		err = destination.edit(ctx, sets.New(namespace), func(_ string, values mask.Originals) {
+			maps.Copy(values, stored)
+		})
 		if err != nil {
 			return err
 		}
@@ -84,38 +80,50 @@ func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set
 	return nil
 }
 
-// edit lets a function add and remove values, for several namespaces at a time. It returns the first error.
-func (s Store) edit(
-	ctx context.Context, namespaces sets.Set[string], change func(namespace string, values mask.Originals),
-) error {
+// forEach calls a function for several namespaces at a time. It returns the first error.
+func (s Store) forEach(namespaces sets.Set[string], do func(namespace string) error) error {
 	var group errgroup.Group
 	group.SetLimit(maxParallelNamespaces)
 	for _, namespace := range sets.List(namespaces) {
-		group.Go(func() error { return s.describe(namespace, s.editOne(ctx, namespace, change)) })
+		group.Go(func() error { return s.describe(namespace, do(namespace)) })
 	}
 	return group.Wait()
 }
 
-func (s Store) editOne(
-	ctx context.Context, namespace string, change func(namespace string, values mask.Originals),
+// edit lets a function add and remove values.
+func (s Store) edit(
+	ctx context.Context, namespaces sets.Set[string], change func(namespace string, values mask.Originals),
 ) error {
-	before, live, err := s.get(ctx, namespace)
-	if err != nil {
-		return err
-	}
-	after := maps.Clone(before)
-	change(namespace, after)
-	switch {
-	case len(after) == 0 && live != nil:
-		err = s.Client.Delete(ctx, secrets(), namespace, s.name(), cluster.DeleteOptions{UID: live.GetUID()})
-		if apierrors.IsNotFound(err) {
+	return s.forEach(namespaces, func(namespace string) error {
+		before, live, err := s.get(ctx, namespace)
+		if err != nil {
+			return err
+		}
+		after := maps.Clone(before)
+		change(namespace, after)
+		if len(after) > 0 && maps.EqualFunc(before, after, slices.Equal) {
 			return nil
 		}
+		return s.put(ctx, namespace, live, after)
+	})
+}
+
+// put writes the Secret of a namespace. Without values, it deletes the live Secret, which may be nil.
+func (s Store) put(
+	ctx context.Context, namespace string, live *unstructured.Unstructured, values mask.Originals,
+) error {
+	if len(values) > 0 {
+		options := cluster.ApplyOptions{Manager: "tazuna", Force: true}
+		_, err := s.Client.Apply(ctx, secrets(), s.newSecret(namespace, values), options)
 		return err
-	case maps.EqualFunc(before, after, slices.Equal):
+	}
+	if live == nil {
 		return nil
 	}
-	_, err = s.Client.Apply(ctx, secrets(), s.newSecret(namespace, after), cluster.ApplyOptions{Manager: "tazuna", Force: true})
+	err := s.Client.Delete(ctx, secrets(), namespace, s.name(), cluster.DeleteOptions{UID: live.GetUID()})
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
 	return err
 }
 

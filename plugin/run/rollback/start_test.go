@@ -1,6 +1,8 @@
 package rollback
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -11,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -25,13 +28,13 @@ func body(t *testing.T, text string) map[string]any {
 type world struct {
 	t   *testing.T
 	h   mask.Hasher
-	run Run
+	run FailedRun
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	h := mask.Hasher{Key: make([]byte, 32)}
-	return &world{t: t, h: h, run: Run{
+	return &world{t: t, h: h, run: FailedRun{
 		Plan:    &plan.Plan{Manifests: []plan.Manifest{{Name: "m"}}},
 		Written: map[object.Ref]bool{}, Hasher: h,
 		Before: map[string]*state.Record{},
@@ -49,6 +52,7 @@ func (w *world) did(op plan.Op, desired, live string) *plan.Object {
 	if desired != "" {
 		o.Desired = object.Object{Body: body(w.t, desired)}
 		o.Ref = o.Desired.Ref()
+		o.Key = state.KeyOf("m", o.Desired)
 	}
 	w.run.Plan.Objects = append(w.run.Plan.Objects, o)
 	w.run.Written[o.Ref] = true
@@ -66,24 +70,40 @@ func (w *world) recorded(text string) state.Entry {
 	return state.Entry{Key: state.KeyOf("m", object.Object{Body: b}), ContentHash: hash, Body: keyed}
 }
 
-func (w *world) back(entries ...state.Entry) Rollback {
+// undone has the results of both steps before the planner.
+type undone struct {
+	*Start
+	*Restoration
+}
+
+// back rolls the run back. entries are those of the record before it.
+func (w *world) back(entries ...state.Entry) undone {
 	w.run.Before["m"] = state.RecordOf("m", entries)
-	return w.run.Rollback()
+	live := map[object.Ref]Live{}
+	var now []state.Entry
+	for _, o := range slice.Reject(w.run.Plan.Objects, (*plan.Object).IsRemovedFromFiles) {
+		live[o.Ref] = Live{Body: object.FoldStringData(o.Desired.Body)}
+		now = append(now, state.Entry{Key: o.Key, ContentHash: "new"})
+	}
+	start := w.run.FindStart()
+	restoration := start.NewDestination(now).Restore(live)
+	start.Review(restoration, &plan.Plan{})
+	return undone{start, restoration}
 }
 
 const (
 	fast   = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {mode: fast}}"
 	slow   = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {mode: slow}}"
-	oldKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: old}, data: {l: b2xk}}"
-	newKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: new}, data: {l: b2xk}}"
+	oldKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: old}, data: {l: c2FtZQ==}}"
+	newKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: new}, data: {l: c2FtZQ==}}"
 )
 
 func TestRollbackRestoresRecordedObjects(t *testing.T) {
 	w := newWorld(t)
 	w.did(plan.OpUpdate, slow, fast)
 	b := w.back(w.recorded(fast))
-	require.Len(t, b.ByManifest["m"], 1)
-	assert.True(t, object.Equal(body(t, fast), b.ByManifest["m"][0].Body))
+	require.Len(t, b.Objects, 1)
+	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
 	assert.Empty(t, b.Lost)
 }
 
@@ -92,7 +112,7 @@ func TestRollbackDoesNotRestoreDrift(t *testing.T) {
 	w := newWorld(t)
 	w.did(plan.OpUpdate, fast, slow)
 	b := w.back(w.recorded(fast))
-	assert.True(t, object.Equal(body(t, fast), b.ByManifest["m"][0].Body))
+	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
 }
 
 func TestRollbackDeletesCreatedObjects(t *testing.T) {
@@ -105,16 +125,10 @@ func TestRollbackDeletesCreatedObjects(t *testing.T) {
 	next := &plan.Plan{
 		Objects:  []*plan.Object{made, other},
 		Leftover: []plan.Leftover{{}},
-		Manifests: []plan.Manifest{{Name: "m", Gone: []state.Key{
-			{Manifest: "m", Kind: "ConfigMap", Version: "v1", Namespace: "x", Name: "other"},
-			{Manifest: "m", Kind: "ConfigMap", Version: "v1", Namespace: "x", Name: "a"},
-		}}},
 	}
-	b.Restrict(next)
+	b.Review(b.Restoration, next)
 	assert.Equal(t, []*plan.Object{made}, next.Objects, "the plan has no other recorded objects")
 	assert.Empty(t, next.Leftover)
-	require.Len(t, next.Manifests[0].Gone, 1)
-	assert.Equal(t, "a", next.Manifests[0].Gone[0].Name)
 }
 
 // The run has recreated a recorded object that was missing. The rollback keeps it in its recorded
@@ -123,23 +137,23 @@ func TestRollbackKeepsRecreatedObjects(t *testing.T) {
 	w := newWorld(t)
 	w.did(plan.OpCreate, slow, "")
 	b := w.back(w.recorded(fast))
-	assert.True(t, object.Equal(body(t, fast), b.ByManifest["m"][0].Body))
+	assert.True(t, object.Equal(body(t, fast), b.Objects[0].Body))
 }
 
 func TestRollbackRestoresSecretsFromLiveValues(t *testing.T) {
-	live := "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: b2xk, l: b2xk, theirs: eA==}}"
+	live := "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: b2xk, l: c2FtZQ==, theirs: eA==}}"
 	w := newWorld(t)
 	w.did(plan.OpUpdate, newKey, live)
 	b := w.back(w.recorded(oldKey))
 	require.Empty(t, b.Lost)
-	assert.True(t, object.Equal(body(t, oldKey), b.ByManifest["m"][0].Body), "the values stay in data or stringData")
+	assert.True(t, object.Equal(body(t, oldKey), b.Objects[0].Body), "the values stay in data or stringData")
 
 	w = newWorld(t)
 	w.did(plan.OpUpdate, newKey, "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: ZHJpZnQ=, l: ZHJpZnQ=}}")
 	b = w.back(w.recorded(oldKey))
 	assert.Empty(t, b.Objects)
 	require.Len(t, b.Lost, 1)
-	assert.Contains(t, b.Lost[0].String(), "Secret x/s: the record has only hashes of some values")
+	assert.Contains(t, b.Lost[0].String(), "Secret x/s: its secret values differ from the start of the run: k")
 }
 
 func TestRollbackReportsLosses(t *testing.T) {
@@ -149,16 +163,6 @@ func TestRollbackReportsLosses(t *testing.T) {
 		reason  string
 		desired int
 	}{
-		"taken over": {
-			did:    func(w *world) *plan.Object { return w.did(plan.OpAdopt, slow, fast) },
-			entry:  func(*world) []state.Entry { return nil },
-			reason: "the object existed without a record",
-		},
-		"an apply that never ended": {
-			did:    func(w *world) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
-			entry:  func(w *world) []state.Entry { e := w.recorded(fast); e.ContentHash = ""; return []state.Entry{e} },
-			reason: "the object existed without a record",
-		},
 		"a record of the original tool": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
 			entry:  func(w *world) []state.Entry { e := w.recorded(fast); e.Body = nil; return []state.Entry{e} },
@@ -193,7 +197,7 @@ func TestRollbackReportsLosses(t *testing.T) {
 		b := w.back(c.entry(w)...)
 		require.Len(t, b.Lost, 1, name)
 		assert.Contains(t, b.Lost[0].Reason, c.reason, name)
-		assert.Len(t, b.ByManifest["m"], c.desired, name)
+		assert.Len(t, b.Objects, c.desired, name)
 	}
 }
 
@@ -202,9 +206,10 @@ func TestRollbackSkipsUnwrittenObjects(t *testing.T) {
 	o := w.did(plan.OpUpdate, slow, fast)
 	w.run.Written = nil
 	b := w.back(w.recorded(fast))
+	assert.Equal(t, []object.Ref{o.Ref}, b.Kept)
 	assert.Empty(t, b.Objects)
 	next := &plan.Plan{Objects: []*plan.Object{o}}
-	b.Restrict(next)
+	b.Review(b.Restoration, next)
 	assert.Empty(t, next.Objects)
 }
 
@@ -222,9 +227,87 @@ func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
 		o := w.did(plan.OpUpdate, job("b", ready), job("a", ready))
 		b := w.back(w.recorded(job("a", ready)))
 		require.Empty(t, b.Lost)
-		assert.Equal(t, ready, len(b.Unready) == 0)
+		assert.Equal(t, ready, len(b.unready) == 0)
 		way := &plan.Object{Ref: o.Ref, Op: plan.OpUpdate}
-		b.Restrict(&plan.Plan{Objects: []*plan.Object{way}})
+		b.Review(b.Restoration, &plan.Plan{Objects: []*plan.Object{way}})
 		assert.Equal(t, !ready, way.Strategy.NoWait)
+	}
+}
+
+func TestTakenOverObjectGetsItsEarlierValues(t *testing.T) {
+	for name, wasAnnounced := range map[string]bool{"at the first attempt": false, "after a run that didn't reach it": true} {
+		w := newWorld(t)
+		o := w.did(plan.OpUpdate, slow, fast)
+		o.Untracked = !wasAnnounced
+		o.Diff.Before = o.Live
+		o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictConflict}}
+		var before []state.Entry
+		if wasAnnounced {
+			before = []state.Entry{{Key: o.Key}}
+		}
+		b := w.back(before...)
+		assert.Empty(t, b.Lost, name)
+		require.Len(t, b.ListObjects("m"), 1, name)
+		assert.Equal(t, body(t, fast), b.Objects[0].Body, name)
+		assert.Len(t, ListTakenOver(w.run.Plan, plan.Manifest{Name: "m", Record: w.run.Before["m"]}, w.h), 1, name)
+	}
+}
+
+func TestEarlierValuesOfATakeoverAreHiddenLikeTheDesiredOnes(t *testing.T) {
+	w := newWorld(t)
+	o := w.did(plan.OpUpdate, slow, fast)
+	o.Untracked = true
+	o.Diff.Before = o.Live
+	o.Differences = []plan.Difference{{Path: ".data.mode"}}
+	m := plan.Manifest{Name: "m", Record: state.RecordOf("m", nil)}
+
+	// Like a secret source, the hasher only knows the desired value.
+	bySource := w.h
+	bySource.Hide = func(body map[string]any) []mask.Rule {
+		if object.Field(body, "data", "mode") != "slow" {
+			return nil
+		}
+		return mask.HidePaths(o.Ref, []object.Path{{"data", "mode"}})
+	}
+	entries := ListTakenOver(w.run.Plan, m, bySource)
+	require.Len(t, entries, 1)
+	assert.True(t, mask.IsKeyed(object.Field(entries[0].Body, "data", "mode")))
+
+	o.Desired.Unstructured().SetAnnotations(map[string]string{"werf.io/sensitive": "true"})
+	assert.Empty(t, ListTakenOver(w.run.Plan, m, w.h))
+}
+
+func TestConsentToAReplacementDoesNotCoverClaims(t *testing.T) {
+	set := object.Ref{Group: "apps", Kind: "StatefulSet", Namespace: "x", Name: "db"}
+	claim := object.Ref{Kind: "PersistentVolumeClaim", Namespace: "x", Name: "data"}
+	d := Destination{Record: state.RecordOf("m", nil), Replaced: []object.Ref{set, claim, {Kind: "Namespace", Name: "x"}}}
+	assert.Equal(t, []object.Ref{set}, d.ListReplaceable().UnsortedList())
+}
+
+func TestObjectsFollowTheDefinitionThatStays(t *testing.T) {
+	const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.a.example},
+  spec: {group: a.example, names: {kind: Widget}, conversion: {strategy: %s}, versions: [{name: v1, served: %t}, {name: v2, served: true}]}}`
+	const widget = "{apiVersion: a.example/v1, kind: Widget, metadata: {name: w, namespace: x}}"
+	for name, c := range map[string]struct {
+		strategy string
+		isServed bool
+		want     []string
+	}{
+		"the version is still served": {"Webhook", true, []string{"v1"}},
+		"only its name has changed":   {"None", false, []string{"v2"}},
+		"a webhook converts it":       {"Webhook", false, nil},
+	} {
+		w := newWorld(t)
+		earlier := fmt.Sprintf(definition, "None", true)
+		w.did(plan.OpUpdate, fmt.Sprintf(definition, c.strategy, c.isServed), earlier)
+		w.did(plan.OpUpdate, strings.Replace(widget, "v1", "v2", 1), widget)
+		b := w.back(w.recorded(earlier), w.recorded(widget))
+		var versions []string
+		for _, o := range b.Objects {
+			versions = append(versions, o.GVK().Version)
+		}
+		assert.Equal(t, c.want, versions, name)
+		assert.Len(t, b.Lost, 1-len(c.want), name)
+		assert.True(t, b.KeepsChanges(), name)
 	}
 }

@@ -1,14 +1,14 @@
 package history
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // HasRun reports whether a revision is good, and its objects aren't known to have failed.
@@ -77,24 +77,38 @@ func (h *History) HasNeverReady() bool {
 	return slices.ContainsFunc(h.versions, func(v version) bool { return v.IsNeverReady })
 }
 
-// Backdate adds objects that move here from another record to the earlier revisions, with their content from
-// before the move. A rollback then restores them instead of deleting them. An empty history gets the
-// revision r for them.
-func (w *Writer) Backdate(r Revision, entries []state.Entry) {
-	h := w.history
-	if len(h.Revisions) == 0 || len(entries) == 0 {
-		w.Import(r, entries)
-		return
+// FindRestored returns the last good revision, if the runs after it have failed and left its objects in the record.
+// CustomResourceDefinitions don't count, since no rollback restores them.
+func (h *History) FindRestored() (Revision, bool) {
+	started := h.ListStarted()
+	if len(started) == 0 || !h.isUndone(started[len(started)-1]) {
+		return Revision{}, false
 	}
-	since := map[object.Ref]moment{}
-	for _, v := range h.versions {
-		since[v.ref()] = max(since[v.ref()], cmp.Or(v.To, latest))
-	}
-	h.learn(entries)
-	for _, e := range entries {
-		from := since[e.Key.Ref()]
-		if from != latest {
-			h.versions = append(h.versions, version{contentID: identify(e), From: from})
+	for _, r := range slices.Backward(started) {
+		if r.IsGood() {
+			return r, h.HasRun(r) && h.isRecorded(r)
 		}
 	}
+	return Revision{}, false
+}
+
+// isUndone reports whether a run has failed, and has either written nothing or begun to roll back.
+func (h *History) isUndone(r Revision) bool {
+	if r.Result != Failed {
+		return r.Result == RolledBack
+	}
+	hasWritten := r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
+	laterChanges := countChanges(h.versions.at(runEnd(r.Number)), h.versions.at(latest))
+	return !hasWritten || laterChanges != Counts{}
+}
+
+// isRecorded reports whether the record has the objects of a revision, and no further one that has failed.
+func (h *History) isRecorded(r Revision) bool {
+	leftover := sets.New(r.Leftover...)
+	isIgnored := func(v version) bool { return leftover.Has(v.ref()) || kinds.IsDefinition(v.ref()) }
+	then := slice.Reject(h.versions.at(runEnd(r.Number)), isIgnored)
+	now := slice.Reject(h.versions.at(latest), isIgnored)
+	changes := countChanges(then, now)
+	hasFailed := slices.ContainsFunc(now, func(v version) bool { return v.IsNeverReady })
+	return changes.Updated+changes.Deleted == 0 && !hasFailed
 }

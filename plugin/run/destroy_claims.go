@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -19,16 +20,34 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// findOwnedClaims finds the claims of a record's StatefulSets that have kapp's annotation
-// owned-for-deletion. Destroy plans them like recorded objects, so all guards apply.
-func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]planner.Former, error) {
+// claimOwners maps the claims that a destroy deletes to their StatefulSets.
+type claimOwners map[object.Ref]object.Ref
+
+// addOwnedClaims adds the claims of recorded StatefulSets that have kapp's annotation owned-for-deletion to the inputs.
+// Destroy plans them like recorded objects, so all guards apply.
+func addOwnedClaims(ctx context.Context, ws *workspace) (claimOwners, error) {
+	owners := claimOwners{}
+	for i, in := range ws.inputs {
+		claims, err := owners.findOwnedClaims(ctx, ws.client, in.Record)
+		if err != nil {
+			return nil, err
+		}
+		ws.inputs[i].Former = claims
+	}
+	return owners, nil
+}
+
+// findOwnedClaims finds these claims for one record, and notes their owners.
+func (owners claimOwners) findOwnedClaims(
+	ctx context.Context, client *cluster.Client, rec *state.Record,
+) ([]planner.Former, error) {
 	var sets []state.Entry
 	for _, e := range rec.Entries {
 		if e.Key.Ref().GroupKind() == kinds.StatefulSet {
 			sets = append(sets, e)
 		}
 	}
-	live, err := inventory.Live(ctx, p.client, sets)
+	live, err := inventory.Live(ctx, client, sets)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +57,7 @@ func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]pl
 		if set == nil || string(set.GetUID()) != e.UID {
 			continue
 		}
-		claims, err := p.listClaims(ctx, set)
+		claims, err := listClaims(ctx, client, set)
 		if err != nil {
 			return nil, fmt.Errorf("find the claims of %s: %w", e.Key.Ref(), err)
 		}
@@ -57,7 +76,7 @@ func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]pl
 					Entry: state.Entry{Key: key, UID: string(claim.GetUID())},
 					Marks: map[string]string{rules.KappOwnedForDeletion: mark},
 				})
-				p.claimOwners[key.Ref()] = e.Key.Ref()
+				owners[key.Ref()] = e.Key.Ref()
 			}
 		}
 	}
@@ -65,8 +84,9 @@ func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]pl
 }
 
 // listClaims lists the claims that a StatefulSet has created from templates with the annotation.
-func (p *Prepared) listClaims(
-	ctx context.Context, set *unstructured.Unstructured,
+func listClaims(
+	ctx context.Context,
+	client *cluster.Client, set *unstructured.Unstructured,
 ) ([]*unstructured.Unstructured, error) {
 	var names []string
 	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
@@ -80,11 +100,11 @@ func (p *Prepared) listClaims(
 	if len(names) == 0 || selector == nil {
 		return nil, nil
 	}
-	m, err := p.client.Mapping(ctx, kinds.PersistentVolumeClaim, "v1")
+	m, err := client.Mapping(ctx, kinds.PersistentVolumeClaim, "v1")
 	if err != nil {
 		return nil, err
 	}
-	all, err := p.client.List(ctx, m, cluster.ListOptions{
+	all, err := client.List(ctx, m, cluster.ListOptions{
 		Namespace:     set.GetNamespace(),
 		LabelSelector: selector.String(),
 		MetadataOnly:  true,
@@ -97,16 +117,18 @@ func (p *Prepared) listClaims(
 
 // dropKeptClaims removes the claims whose StatefulSet the plan doesn't delete from the inputs. It
 // reports whether there were any.
-func (p *Prepared) dropKeptClaims(planned *plan.Plan) (dropped bool) {
-	for i := range p.inputs {
-		p.inputs[i].Former = slices.DeleteFunc(p.inputs[i].Former, func(f planner.Former) bool {
-			owner := p.claimOwners[f.Entry.Key.Ref()]
-			kept := !slices.ContainsFunc(planned.Objects, func(o *plan.Object) bool {
-				return o.Ref == owner && o.Op == plan.OpDelete
-			})
-			dropped = dropped || kept
-			return kept
+func (owners claimOwners) dropKeptClaims(inputs []planner.Input, p *plan.Plan) (hasDropped bool) {
+	isKept := func(claim planner.Former) bool {
+		owner := owners[claim.Entry.Key.Ref()]
+		return !slices.ContainsFunc(p.Objects, func(o *plan.Object) bool {
+			return o.Ref == owner && o.Op == plan.OpDelete
 		})
 	}
-	return dropped
+	for i, in := range inputs {
+		if slices.ContainsFunc(in.Former, isKept) {
+			inputs[i].Former = slices.DeleteFunc(in.Former, isKept)
+			hasDropped = true
+		}
+	}
+	return hasDropped
 }

@@ -27,7 +27,7 @@ func timeline(text string) Timeline {
 	return out
 }
 
-func TestDefaultTarget(t *testing.T) {
+func TestDefaultDestination(t *testing.T) {
 	for revisions, want := range map[string]int{
 		"done done done":                 2,
 		"done done failed":               2,
@@ -55,7 +55,7 @@ func TestDefaultTarget(t *testing.T) {
 	}
 }
 
-func TestOnlyAGoodRevisionHasFurtherTargets(t *testing.T) {
+func TestOnlyAGoodRevisionHasFurtherDestinations(t *testing.T) {
 	for revisions, want := range map[string][]int{
 		"done done done":        {2, 1},
 		"done done failed":      {2},

@@ -12,10 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// continuesInterrupted reports whether an atomic run follows one that was cancelled or killed. It then locks the
-// record even without a change, since it may have to undo the writes of that run.
-func (r *Run) continuesInterrupted(m plan.Manifest) bool {
-	if !r.options.Atomic || m.Record == nil || !m.Record.Exists {
+// followsInterruptedApply reports whether the last run of a manifest was an apply that was cancelled or killed.
+func followsInterruptedApply(m plan.Manifest) bool {
+	if m.Record == nil || !m.Record.Exists {
 		return false
 	}
 	last := history.DescribeLastRun(m.Record)
@@ -26,26 +25,27 @@ func isApply(r history.Revision) bool {
 	return r.Operation != OperationRollback && r.Operation != releases.OperationDestroy
 }
 
-// findInterrupted notes the interrupted runs that a failure of this one would undo too. It runs before the first write.
-func (r *Run) findInterrupted(ctx context.Context) {
-	r.interrupted = map[string]*rollback.Interrupted{}
-	for _, m := range r.planned.Plan.Manifests {
-		if !r.continuesInterrupted(m) {
+// findInterrupted returns the interrupted runs that a failure of this one would undo too, by manifest.
+func findInterrupted(ctx context.Context, j *journal) map[string]*rollback.Interrupted {
+	all := map[string]*rollback.Interrupted{}
+	for _, m := range j.planned.Plan.Manifests {
+		if !followsInterruptedApply(m) {
 			continue
 		}
-		found, err := r.planned.findUndeployed(ctx, m, r.histories[m.Name])
+		found, err := j.planned.findUndeployed(ctx, m, j.histories[m.Name])
 		if err != nil && ctx.Err() == nil {
-			r.result.AddWarning("manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v",
+			j.remarks.AddWarning("manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v",
 				m.Name, err)
 		}
 		if found != nil {
-			r.interrupted[m.Name] = found
+			all[m.Name] = found
 		}
 	}
+	return all
 }
 
 // findUndeployed returns the interrupted runs before the current revision, unless their result is complete and ready.
-func (p *Planned) findUndeployed(
+func (c *comparison) findUndeployed(
 	ctx context.Context, m plan.Manifest, w *history.Writer,
 ) (*rollback.Interrupted, error) {
 	if w == nil {
@@ -58,7 +58,7 @@ func (p *Planned) findUndeployed(
 	if found == nil || len(found.Changed) == 0 {
 		return nil, nil
 	}
-	found.Live, err = p.readLive(ctx, found.ToRead())
+	found.Live, err = c.readLive(ctx, found.ToRead())
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (p *Planned) findUndeployed(
 			return nil, live.Err
 		}
 	}
-	isDeployed, err := p.isDeployed(ctx, m, found)
+	isDeployed, err := c.isDeployed(ctx, m, found)
 	if err != nil {
 		return nil, err
 	}
@@ -78,8 +78,8 @@ func (p *Planned) findUndeployed(
 }
 
 // isDeployed reports whether an interrupted run has written all its objects, and they are ready now.
-func (p *Planned) isDeployed(ctx context.Context, m plan.Manifest, earlier *rollback.Interrupted) (bool, error) {
-	wanted, isComplete := earlier.ListLastObjects(p.Plan, p.hasher.Key)
+func (c *comparison) isDeployed(ctx context.Context, m plan.Manifest, earlier *rollback.Interrupted) (bool, error) {
+	wanted, isComplete := earlier.ListLastObjects(c.Plan, c.hasher.Key)
 	if !isComplete {
 		return false, nil
 	}
@@ -90,7 +90,7 @@ func (p *Planned) isDeployed(ctx context.Context, m plan.Manifest, earlier *roll
 		Hidden:           wanted.MaskRules(),
 		DefaultNamespace: m.DefaultNamespace,
 	}
-	again, err := p.newComparer().Plan(ctx, []planner.Input{input})
+	again, err := c.newComparer().Plan(ctx, []planner.Input{input})
 	if err != nil {
 		return false, err
 	}
@@ -98,18 +98,4 @@ func (p *Planned) isDeployed(ctx context.Context, m plan.Manifest, earlier *roll
 		return o.Op != plan.OpNone && o.Op != plan.OpSkip && !o.IsRemovedFromFiles()
 	}
 	return !slices.ContainsFunc(again.Objects, differs) && !again.HasUnready(), nil
-}
-
-// describeUnfinished returns what a later run must know if this one is interrupted.
-func (p *Planned) describeUnfinished(manifest string, isWritten func(*plan.Object) bool) (u history.Unfinished) {
-	for _, o := range p.Plan.Objects {
-		switch {
-		case o.Manifest != manifest || !o.Op.Writes() || o.IsRemovedFromFiles():
-		case !isWritten(o):
-			u.HasUnwritten = true
-		case o.Op == plan.OpCreate:
-			u.Created = append(u.Created, o.Ref)
-		}
-	}
-	return u
 }

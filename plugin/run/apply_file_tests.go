@@ -13,6 +13,23 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/filetest"
 )
 
+// tester runs the tests of a tazuna.yaml.
+type tester struct {
+	planned  *comparison
+	observer Observer
+	// skips is set if the user has left objects out. The tests may need these objects.
+	skips bool
+}
+
+// newTester adds a note to the result if the tests don't run.
+func newTester(w *writer, c *comparison) tester {
+	skips := c.Plan.OmittedChanges() > 0
+	if skips && len(allTests(c.loaded)) > 0 {
+		w.result.AddNote("tests don't run, because they may need the objects that aren't selected")
+	}
+	return tester{planned: c, observer: w.observer, skips: skips}
+}
+
 // fileTests returns the tests of the tazuna.yaml itself. They run after all manifests.
 func fileTests(l *input.Loaded) []config.Test {
 	return l.File.Tazuna.Spec.Tests
@@ -39,60 +56,52 @@ func compileTests(tests []config.Test) ([]*filetest.Test, error) {
 	return all, errors.Join(errs...)
 }
 
-// skipsTests reports whether the user has left objects out, and adds a note then.
-func (r *Run) skipsTests() bool {
-	skips := r.planned.Plan.OmittedChanges() > 0 && len(allTests(r.planned.loaded)) > 0
-	if skips {
-		r.result.AddNote("tests don't run, because they may need the objects that aren't selected")
+// compile returns the tests that run.
+func (t tester) compile(tests []config.Test) ([]*filetest.Test, error) {
+	if t.skips {
+		return nil, nil
 	}
-	return skips
+	return compileTests(tests)
 }
 
-func (r *Run) runTests(ctx context.Context, tests []config.Test) error {
-	if r.skipsTests() {
-		return nil
-	}
-	compiled, err := compileTests(tests)
+func (t tester) runAll(ctx context.Context) error {
+	tests, err := t.compile(allTests(t.planned.loaded))
 	if err != nil {
 		return err
 	}
-	return r.runCompiled(ctx, compiled)
+	return t.run(ctx, tests)
 }
 
-// runCompiled runs the tests in order until one fails.
-func (r *Run) runCompiled(ctx context.Context, tests []*filetest.Test) error {
-	for _, t := range tests {
-		if err := t.Run(ctx, r.planned.client, r.loader.Clock); err != nil {
+// run runs the tests in order until one fails.
+func (t tester) run(ctx context.Context, tests []*filetest.Test) error {
+	for _, test := range tests {
+		if err := test.Run(ctx, t.planned.client, t.planned.loader.Clock); err != nil {
 			return err
 		}
-		r.observer.TestPassed(t.String())
+		t.observer.TestPassed(test.String())
 	}
 	return nil
 }
 
-// addTestGates adds the tests of the file to the gates, and returns the names of their groups.
+// addGates adds the tests of the file to the gates, and returns the names of their groups.
 // Deletions wait for the tests, except for a test that waits for a deletion.
-func (r *Run) addTestGates(gates map[string]apply.Gate) (names []string, err error) {
-	p := r.planned
-	if r.options.Plan.Destroys || r.skipsTests() {
-		return nil, nil
-	}
+func (t tester) addGates(gates map[string]apply.Gate) (names []string, err error) {
 	byGate := map[string][]config.Test{}
-	for _, t := range fileTests(p.loaded) {
+	for _, test := range fileTests(t.planned.loaded) {
 		name := order.GateTests
-		if slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return isAwaitedDeletion(t, o) }) {
+		if slices.ContainsFunc(t.planned.Plan.Objects, func(o *plan.Object) bool { return isAwaitedDeletion(test, o) }) {
 			name = order.GateLastTests
 		}
-		byGate[name] = append(byGate[name], t)
+		byGate[name] = append(byGate[name], test)
 	}
 	for _, name := range []string{order.GateTests, order.GateLastTests} {
-		tests, err := compileTests(byGate[name])
+		tests, err := t.compile(byGate[name])
 		if err != nil {
 			return nil, err
 		}
 		if len(tests) > 0 {
 			names = append(names, name)
-			gates[name] = func(ctx context.Context, _ func(apply.Event)) error { return r.runCompiled(ctx, tests) }
+			gates[name] = func(ctx context.Context, _ func(apply.Event)) error { return t.run(ctx, tests) }
 		}
 	}
 	return names, nil

@@ -1,0 +1,263 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// ApplyOptions are the options that only an Apply has.
+type ApplyOptions struct {
+	// Atomic refuses a plan that can't be applied completely, and rolls back a failed run.
+	Atomic bool
+	// Saved is the only plan that the run may apply; nil allows any plan.
+	Saved *SavedPlan
+}
+
+// Apply is a Run that writes the objects of files.
+type Apply struct {
+	proposal
+	loader  *input.Loader
+	options Options
+	own     ApplyOptions
+	// started is the time of the first plan, so that a second plan renews the same objects.
+	started time.Time
+	// current is the plan of the proposal, with its files.
+	current *Planned
+}
+
+// PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
+func PlanApply(ctx context.Context, loader *input.Loader, o Options, own ApplyOptions) (*Apply, error) {
+	return Apply{loader: loader, options: o, own: own, started: loader.Clock.Now()}.start(ctx)
+}
+
+// Without implements Run.
+func (a *Apply) Without(ctx context.Context, except map[object.Ref]bool) (Run, error) {
+	next := *a
+	next.options.Plan.Except = except
+	return next.start(ctx)
+}
+
+// start returns a copy of the run with a new plan.
+func (a Apply) start(ctx context.Context) (*Apply, error) {
+	planned, err := a.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a.propose(planned)
+	if err := a.review(ctx); err != nil {
+		return nil, err
+	}
+	if a.own.Saved == nil || a.IsForbidden() {
+		return &a, nil
+	}
+	if err := a.own.Saved.check(ctx, planned); err != nil {
+		a.refusalErr = err
+		a.obstacleErr = err
+	}
+	return &a, nil
+}
+
+// plan builds the files, checks that the run may write their records, and plans like diff.
+func (a *Apply) plan(ctx context.Context) (*Planned, error) {
+	o := a.options
+	saved := a.own.Saved
+	o.Source.FindGenerated = saved != nil && saved.File.AllowsGenerated()
+	if err := saved.checkValueKeys(o.Source.Overrides); err != nil {
+		return nil, err
+	}
+	f, err := prepare(ctx, a.loader, o, buildOptions{started: a.started, saved: saved, willPlan: true})
+	if err != nil {
+		return nil, err
+	}
+	if err := f.loaded.NeedRecord(); err != nil && !o.DryRun {
+		return nil, err
+	}
+	if err := f.loaded.CheckMayPrune(f.records); err != nil && o.Plan.Prune {
+		return nil, err
+	}
+	if err := f.checkFrozen(); err != nil && !o.DryRun {
+		return nil, err
+	}
+	if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
+		return nil, err
+	}
+	if err := f.placeRecords(ctx); err != nil {
+		return nil, err
+	}
+	return f.plan(ctx, o.newPolicy())
+}
+
+// propose makes a plan the current one.
+func (a *Apply) propose(p *Planned) {
+	a.current = p
+	a.proposal = a.findWork()
+	a.finder.Hooks = p.files.releases().ListHookObjects(p.Plan)
+	a.refusalErr = p.refuseMoves()
+	switch {
+	case a.own.Atomic:
+		a.incompleteErr = checkAtomic(p.Plan)
+	case !a.isDryRun && p.areAllWritesHeld():
+		a.incompleteErr = fmt.Errorf("%w\nnothing was written", checkComplete(p.Plan))
+	}
+}
+
+func (a *Apply) findWork() proposal {
+	p := newProposal(a.current.comparison, a.options, "Apply these changes")
+	for _, m := range a.current.Plan.Manifests {
+		if a.own.Atomic && followsInterruptedApply(m) { // the run may have to undo the writes of that apply
+			p.addWork(m.Name)
+		}
+	}
+	return p
+}
+
+// holdBack refuses the writes that depend on a known failure. The plan has shown them as changes.
+func (a *Apply) holdBack() {
+	a.current.files.releases().ApplyHolds(a.current.Plan)
+	rest := a.findWork()
+	a.toLock = rest.toLock
+	a.hasWork = rest.hasWork
+}
+
+// planAgain implements replanner.
+func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.ChangedError) (*proposal, error) {
+	next, err := a.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &a.proposal, a.replacePlan(ctx, w, next, changed)
+}
+
+// replacePlan returns nil if the run may continue with a second plan.
+func (a *Apply) replacePlan(ctx context.Context, w *writer, next *Planned, changed *records.ChangedError) error {
+	first := a.current
+	if err := next.refuseOvertaken(ctx, first); err != nil {
+		return err
+	}
+	a.propose(next)
+	if err := a.findEffects(ctx); err != nil {
+		return err
+	}
+	a.holdBack()
+	wasShown := hasShownChanges(first.Plan, next.Plan, changed)
+	if !wasShown && a.own.Saved != nil && a.refusalErr == nil {
+		a.refusalErr = a.own.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
+	}
+	return w.acceptSecondPlan(ctx, &a.proposal, changed, wasShown)
+}
+
+// Execute implements Run.
+func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	w := newWriter(a.options, observer)
+	isConfirmed := a.options.Agreed || a.Question() != ""
+	j := &journal{}
+	err := a.Obstacle()
+	if a.mayWrite() {
+		j, err = a.write(ctx, w, stop)
+		err = explainStop(ctx, j.outcome, err)
+	}
+	_, isLockedOut := errors.AsType[*state.LockedError](err)
+	if err != nil && isConfirmed && !isLockedOut {
+		a.storeRejection(ctx, w, j.held)
+	}
+	if a.planned.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
+		w.result.Next = a.planned.suggestInspection(j.outcome)
+		if a.mayWrite() && !host.IsRefused(ctx, err) {
+			w.result.Next.Rollbacks = suggestRollbacks(ctx, a.planned, j.histories)
+		}
+	}
+	return w.completeResult(ctx, a.planned, err), err
+}
+
+// write has all steps of an apply after its confirmation. Another run may call stop.
+func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFunc) (*journal, error) {
+	// Lock the records. If another run has changed one, lock plans again.
+	a.holdBack()
+	defer w.unlock(ctx)
+	if err := w.lock(ctx, &a.proposal, a.planAgain); err != nil {
+		return &journal{}, err
+	}
+	p := a.current
+	describe := p.newDescriber(ctx, a.own.Saved.digest(), &w.result.Remarks)
+	if !a.hasWork {
+		w.unlock(ctx)
+		return &journal{}, finishUnchangedApply(ctx, w, p, describe)
+	}
+
+	// Store the intent, and keep what a rollback needs.
+	if err := p.ensureHashKeyForFiles(ctx, &w.result.Remarks); err != nil {
+		return &journal{}, err
+	}
+	j := w.begin(ctx, p.comparison, describe)
+	var back *undo
+	if a.own.Atomic {
+		back = prepareUndo(ctx, w, j, p, describe)
+	}
+
+	// Write the objects, run hooks and tests, wait, delete, and judge the outcome.
+	err := writeFiles(ctx, w, j, p, acceptInterrupts(j.held, a.loader.Clock, stop))
+	runErr := judgeOutcome(j.outcome)
+	switch {
+	case err != nil:
+	case runErr == nil:
+		err = finishApply(ctx, w, p)
+	case a.own.Atomic:
+		err = back.rollBack(ctx, runErr)
+	default:
+		err = runErr
+	}
+	j.finish(ctx)
+	w.unlock(ctx)
+	if !w.hasRunToEnd(ctx) {
+		return j, err
+	}
+
+	// The remaining steps take locks of their own.
+	w.dropUnchangedSecrets(ctx, p.comparison, j.histories)
+	w.warnAboutUnready(ctx, p.comparison, j.outcome)
+	if runErr == nil || !a.own.Atomic {
+		w.updateFormerOwners(ctx, p.comparison, j.outcome)
+	}
+	if err == nil {
+		w.confirmAwaited(ctx, p.comparison, j, describe)
+		err = p.renameMovedInstallations(ctx)
+	}
+	return j, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
+}
+
+// finishApply ends the takeovers from Helm, and collects the texts of charts and manifests.
+func finishApply(ctx context.Context, w *writer, p *Planned) error {
+	charts := p.files.releases()
+	taken, err := charts.FinishTakeovers(ctx, p.takeovers)
+	w.result.TakenReleases = taken
+	w.result.ChartNotes = charts.ListNotes(p.Plan, p.masker(w.options.ShowSecrets))
+	w.result.Texts = p.files.listTexts()
+	return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
+}
+
+// finishUnchangedApply ends an apply that has nothing to write. It still runs the tests of the tazuna.yaml.
+func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe describer) error {
+	w.dropUnchangedSecrets(ctx, p.comparison, nil)
+	if err := w.judgeUnchanged(p.Plan); err != nil {
+		return err
+	}
+	w.result.Texts = p.files.listTexts()
+	if err := newTester(w, p.comparison).runAll(ctx); err != nil {
+		return err
+	}
+	if !p.Plan.HasUnready() {
+		w.confirmAwaited(ctx, p.comparison, &journal{}, describe)
+	}
+	return nil
+}

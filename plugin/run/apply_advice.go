@@ -1,0 +1,69 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// warnAboutRolledBackFiles warns if the plan applies the files again that a rollback has undone. It only
+// reads the history of a changed manifest whose last run may be that rollback.
+func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
+	for _, m := range p.Plan.Manifests {
+		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
+		followsRollback := m.Record != nil && m.Record.LastRun.Operation == OperationRollback
+		if !followsRollback || !slices.ContainsFunc(p.Plan.Objects, differs) {
+			continue
+		}
+		past, err := p.lookup.ReadHistory(ctx, m.Record)
+		if err != nil {
+			klog.V(2).InfoS("the history can't be read", "manifest", m.Name, "error", err)
+			continue
+		}
+		timeline := rollback.Timeline(past.ListStarted())
+		if undone, ok := timeline.FindRolledBack(p.filesDigest(m.Name)); ok {
+			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
+				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
+				m.Name, undone.Number, timeline.Current().RollbackTo))
+		}
+	}
+}
+
+// readUndoneAhead starts the reads of warnAboutRolledBackFiles for the files that differ from their record.
+func (f *builtFiles) readUndoneAhead(ctx context.Context) {
+	for _, r := range f.results {
+		rec := f.records[r.Manifest]
+		if rec == nil || rec.LastRun.Operation != OperationRollback || !f.loaded.Selected[r.Manifest] {
+			continue
+		}
+		changes, err := state.Diff(rec, r.Objects, f.hasher)
+		if err == nil && len(changes) > 0 {
+			go f.lookup.ReadHistory(ctx, rec) //nolint:errcheck // the next call returns it
+		}
+	}
+}
+
+// suggestRollbacks returns a command for each manifest of a failed apply that has a good revision to return to.
+func suggestRollbacks(ctx context.Context, c *comparison, written map[string]*history.Writer) (commands []string) {
+	for _, m := range c.Plan.Manifests {
+		past := &history.History{}
+		hadFailed := m.Record != nil && m.Record.LastRun.Result == state.ResultFailed
+		switch {
+		case written[m.Name] != nil:
+			past = written[m.Name].History()
+		case hadFailed && c.Plan.HasUnready(): // the run has only waited again
+			past = c.readHistory(ctx, m.Record)
+		}
+		if rollback.Timeline(past.Revisions).CanUndoFailure(past.HasRun) {
+			commands = append(commands, c.rollbackCommand(m.Name, ""))
+		}
+	}
+	return commands
+}

@@ -1,0 +1,101 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// isWhole reports whether a plan destroys all of a manifest.
+func isWhole(p *plan.Plan, m plan.Manifest) bool {
+	return m.Record != nil && m.Record.Exists && !p.Partial(m.Name) && m.OnlyNamespace == ""
+}
+
+// removesRecord reports whether a destroy deletes the record of a manifest.
+func removesRecord(c *comparison, m plan.Manifest) bool {
+	return isWhole(c.Plan, m) && !c.keepsPreview(m.Name, c.Plan.Leftover)
+}
+
+// deleteRecords deletes the empty records, and returns their names. It also returns an error if a record still has
+// objects, since these couldn't be deleted.
+func deleteRecords(ctx context.Context, j *journal, manifests []plan.Manifest) (removed []string, err error) {
+	c := j.planned
+	var left []string
+	for _, m := range manifests {
+		hasNoOthers := c.forgetOutliving(m.Name, j.held[m.Name], c.Plan.Leftover)
+		if hasNoOthers && !removesRecord(c, m) {
+			continue
+		}
+		isDeleted, err := j.deleteRecord(ctx, m.Name)
+		switch {
+		case errors.Is(err, state.ErrRecordNotEmpty):
+			left = append(left, m.Name)
+		case err != nil:
+			return removed, err
+		case isDeleted:
+			removed = append(removed, c.targets[m.Name].Name)
+		}
+	}
+	if plan.CountHeld(c.Plan.Leftover) > 0 {
+		return removed, plan.UncheckedError(c.Plan.Leftover)
+	}
+	if len(left) > 0 {
+		return removed, host.Refuse("some objects could not be deleted and remain in the records of %s: see above",
+			strings.Join(left, ", "))
+	}
+	c.noteOutliving(c.Plan.Leftover, j.remarks)
+	return removed, nil
+}
+
+// endReleases ends the releases of the records that weren't removed, and deletes their earlier secret values.
+func endReleases(ctx context.Context, j *journal, manifests []plan.Manifest, removed []string) error {
+	ctx, cancel := host.NewCleanupContext(ctx)
+	defer cancel()
+	hasFinished := j.outcome.Verdict == apply.VerdictDone || j.outcome.Verdict == apply.VerdictRefused
+	var failed []error
+	for _, m := range manifests {
+		if slices.Contains(removed, j.planned.targets[m.Name].Name) {
+			continue
+		}
+		session := j.held[m.Name]
+		if hasStarted(j.outcome, m.Name) && hasOnlyKeptObjects(session, j.planned.Plan.Leftover) {
+			session.EndReleases(judgeDestroy(j.outcome, m.Name))
+			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
+		}
+		if hasFinished {
+			j.deleteSecrets(ctx, m.Name)
+		}
+	}
+	return errors.Join(failed...)
+}
+
+func judgeDestroy(outcome apply.Result, manifest string) string {
+	if outcome.Succeeded[manifest] {
+		return state.ResultDone
+	}
+	return state.ResultFailed
+}
+
+func hasStarted(outcome apply.Result, manifest string) bool {
+	isWritten := func(o apply.ObjectResult) bool { return o.Manifest == manifest && o.Written }
+	return outcome.Succeeded[manifest] || slices.ContainsFunc(outcome.Objects, isWritten)
+}
+
+// hasOnlyKeptObjects reports whether a record only has objects that are protected, or that others use.
+func hasOnlyKeptObjects(session *state.Session, leftover []plan.Leftover) bool {
+	for _, e := range session.Entries() {
+		ref := e.Key.Ref()
+		isInUse := slices.ContainsFunc(leftover, func(l plan.Leftover) bool { return l.InUse && l.Ref() == ref })
+		if !isInUse && !prune.IsProtected(ref) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,81 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+func (conn *connection) readHashKeyAhead(ctx context.Context) {
+	store := conn.store
+	conn.hashKey = cluster.ReadAhead(func() ([]byte, error) { return store.HashKey(ctx, false) })
+}
+
+// awaitHashKey returns the key for the records that were read. A key never changes. But another run may have
+// created it after the early request, and then written a record with it.
+func (ws *workspace) awaitHashKey(ctx context.Context) ([]byte, error) {
+	if ws.hashKey == nil {
+		return ws.store.HashKey(ctx, false)
+	}
+	key, err := ws.hashKey()
+	lacksNeededKey := errors.Is(err, state.ErrNoHashKey) &&
+		slices.ContainsFunc(slices.Collect(maps.Values(ws.records)), hasKeyedHashes)
+	if lacksNeededKey {
+		return ws.store.HashKey(ctx, false)
+	}
+	return key, err
+}
+
+func hasKeyedHashes(rec *state.Record) bool {
+	hasHooks := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool {
+		return r.Hooks != nil && len(r.Hooks.Hashes) > 0
+	})
+	return hasHooks || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
+}
+
+// ensureHashKey creates the cluster's key for hashes, if the plan has secret values.
+func (c *comparison) ensureHashKey(ctx context.Context) error {
+	if len(c.hasher.Key) > 0 || !c.Plan.NeedsHashKey() {
+		return nil
+	}
+	return c.createHashKey(ctx)
+}
+
+func (c *comparison) createHashKey(ctx context.Context) error {
+	key, err := c.store.HashKey(ctx, true)
+	if err != nil {
+		return err
+	}
+	c.hasher.Key = key
+	c.hasher.IsKeyLost = false
+	c.result.Planner.Hasher = c.hasher
+	return c.Plan.Rehash(c.hasher)
+}
+
+// ensureHashKeyForFiles also creates the key for the hashes of hooks and of --set. A run can do without these.
+func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Remarks) error {
+	if err := p.ensureHashKey(ctx); err != nil {
+		return err
+	}
+	hasHooks := p.files.releases().HasHooksToHash()
+	hasValues := len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) > 0
+	if len(p.hasher.Key) > 0 || (!hasHooks && !hasValues) {
+		return nil
+	}
+	err := p.createHashKey(ctx)
+	switch {
+	case err == nil || ctx.Err() != nil:
+		return err
+	case hasHooks:
+		remarks.AddNote("the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err)
+	default:
+		remarks.AddNote("the revision gets no hashes of the values of --set: %v", err)
+	}
+	return nil
+}

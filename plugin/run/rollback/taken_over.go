@@ -1,0 +1,88 @@
+package rollback
+
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// An object that a run takes over has no earlier entry. It gets one with its live values, so that a rollback restores
+// it instead of deleting it.
+
+// ListTakenOver returns these entries for the history of a manifest. A new record has no revision to return to. It
+// only gets the changed objects, for an --atomic run that follows an interruption.
+func ListTakenOver(p *plan.Plan, m plan.Manifest, hasher mask.Hasher) (entries []state.Entry) {
+	for _, o := range p.Objects {
+		isNeeded := m.Record.Exists || len(o.Differences) > 0
+		if o.Manifest != m.Name || !isNeeded || !isTakenOver(o, m.Record) {
+			continue
+		}
+		e, isKnown := describeEarlier(o, hasher)
+		if isKnown && state.IsStorable(e.Body, e.Hidden) {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+// isTakenOver reports whether a run records a live object that no record has applied.
+func isTakenOver(o *plan.Object, rec *state.Record) bool {
+	isRecordedByRun := o.Op.Writes() || o.IsNewToRecord
+	if o.Live == nil || o.IsRemovedFromFiles() || !isRecordedByRun {
+		return false
+	}
+	e, isListed := rec.Find(o.Ref)
+	hasLabel := fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) != ""
+	wasOnlyAnnounced := isListed && e.ContentHash == "" && !hasLabel
+	return o.Untracked || wasOnlyAnnounced
+}
+
+// describeEarlier returns an entry with the live values of a planned object. It hides the places that the desired
+// object hides. isKnown is false if that needs the hash key, and the key is missing.
+func describeEarlier(o *plan.Object, files mask.Hasher) (e state.Entry, isKnown bool) {
+	body := state.CopyHidingAnnotations(findEarlierFields(o), o.Desired.Body)
+	hasher := files
+	if len(o.Differences) > 0 {
+		hasher = hideAlso(files, mask.HidePaths(o.Ref, mask.AnchorPaths(o.Desired.Body, files.Hidden(o.Desired.Body))))
+	}
+	hash, err := hasher.Content(body)
+	if err != nil {
+		return state.Entry{}, false
+	}
+	keyed, err := hasher.Keyed(body)
+	if err != nil {
+		return state.Entry{}, false
+	}
+	return state.Entry{Key: o.Key, ContentHash: hash, Body: keyed, Hidden: hasher.Hidden(body)}, true
+}
+
+// findEarlierFields returns the live values of the fields that the run applies or removes.
+func findEarlierFields(o *plan.Object) map[string]any {
+	body := o.Diff.Before
+	runsOnce := kinds.FindWorkload(o.Ref.GroupKind()).Ends // the server adds fields that a new Job must not have
+	switch {
+	case len(o.Differences) == 0:
+		body = o.Desired.Body
+	case o.Op == plan.OpReplace && !runsOnce: // a replacement also removes the fields of other managers
+		body = o.Diff.FullBefore
+	}
+	body = compare.WithoutHistory(compare.WithoutStatus(body))
+	return compare.WithoutMetadata(body, "labels", state.PartOfLabel)
+}
+
+// hideAlso returns a hasher with further rules.
+func hideAlso(hasher mask.Hasher, more []mask.Rule) mask.Hasher {
+	hide := hasher.Hide
+	hasher.Hide = func(body map[string]any) []mask.Rule {
+		if hide == nil {
+			return more
+		}
+		return slices.Concat(hide(body), more)
+	}
+	return hasher
+}

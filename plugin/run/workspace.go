@@ -1,0 +1,159 @@
+package run
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// connection is the cluster of a run, and the records that the run means there. Several plans may share it.
+type connection struct {
+	loader   *input.Loader
+	loaded   *input.Loaded
+	client   *cluster.Client
+	store    *state.Store
+	lookup   *records.Lookup
+	settings *plan.SettingsSchemas
+	targets  targets
+	// renamed are the records that the run continues under another name.
+	renamed []state.Address
+	// hashKey is nil unless the key is read ahead.
+	hashKey func() ([]byte, error)
+	// dropsSecrets is set by --secret-history=false.
+	dropsSecrets bool
+}
+
+// workspace collects the input of one plan: the records, the desired objects and their rules.
+type workspace struct {
+	*connection
+	records map[string]*state.Record
+	inputs  []planner.Input
+	rules   *rules.Config
+	hasher  mask.Hasher
+	// liveSecrets are masked in the plan. Unlike those of hasher, they don't change what a record stores.
+	liveSecrets *mask.Secrets
+	// remarks become warnings and notes of the plan.
+	remarks plan.Remarks
+}
+
+// openWorkspace connects to the cluster. The result has the built-in rules, and no records yet.
+func openWorkspace(ctx context.Context, loader *input.Loader, loaded *input.Loaded, o Options) (*workspace, error) {
+	lookup, err := records.NewLookup(ctx, loader, loaded, o.Requests)
+	if err != nil {
+		return nil, err
+	}
+	lookup.Store.Wait = o.LockTimeout
+	defaults, err := rules.Defaults()
+	if err != nil {
+		return nil, err
+	}
+	keepsSecrets := cmp.Or(o.SecretHistory, loaded.File.Tazuna.Spec.SecretHistory, new(true))
+	conn := &connection{
+		loader:       loader,
+		loaded:       loaded,
+		client:       lookup.Client,
+		store:        lookup.Store,
+		lookup:       lookup,
+		settings:     &plan.SettingsSchemas{Cluster: lookup.Client},
+		targets:      targets{},
+		dropsSecrets: !*keepsSecrets,
+	}
+	return conn.newWorkspace(&defaults), nil
+}
+
+func (conn *connection) newWorkspace(config *rules.Config) *workspace {
+	return &workspace{connection: conn, records: map[string]*state.Record{}, rules: config}
+}
+
+// addInput adds a manifest with its record, and with the objects that outlive its releases. charts are the
+// releases that were rendered for it.
+func (ws *workspace) addInput(in planner.Input, charts []build.Release) {
+	declared, _ := ws.loaded.File.FindManifest(in.Manifest) // a removed manifest has no timeout
+	in.WaitTimeout = declared.Timeout
+	if in.Record != nil {
+		ws.records[in.Manifest] = in.Record
+		in.Implicit = findCreatedNamespaces(in.Record)
+		in.ChartDefinitions = releases.ListChartDefinitions(in, charts)
+	}
+	ws.inputs = append(ws.inputs, in)
+}
+
+// findInput returns the input of a manifest, or an empty one.
+func (ws *workspace) findInput(manifest string) *planner.Input {
+	for i := range ws.inputs {
+		if ws.inputs[i].Manifest == manifest {
+			return &ws.inputs[i]
+		}
+	}
+	return &planner.Input{}
+}
+
+func (ws *workspace) warnAboutDamage(rec *state.Record) {
+	for _, d := range rec.Damaged {
+		ws.remarks.AddWarning("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
+	}
+}
+
+// masker hides secret values in messages, including those that the rules in the files select.
+func (ws *workspace) masker(show bool) mask.Masker {
+	return ws.loader.Masker(show).WithRules(rules.MaskRules(ws.rules))
+}
+
+func (ws *workspace) hideLiveSecrets(secrets *mask.Secrets) {
+	ws.liveSecrets = ws.liveSecrets.With(secrets)
+	if ws.loader.Hide != nil {
+		ws.loader.Hide(secrets)
+	}
+}
+
+// newReleases returns the releases of built manifests.
+func (ws *workspace) newReleases(results []build.Result) releases.Set {
+	return releases.Set{
+		Client:   ws.client,
+		Results:  results,
+		Records:  ws.records,
+		Selected: ws.loaded.Selected,
+		HashKey:  ws.hasher.Key,
+		Remarks:  &ws.remarks,
+		Hide:     ws.hideLiveSecrets,
+	}
+}
+
+func (conn *connection) readLive(ctx context.Context, entries []state.Entry) (map[object.Ref]rollback.Live, error) {
+	all, err := inventory.Live(ctx, conn.client, entries)
+	out := map[object.Ref]rollback.Live{}
+	for key, found := range all {
+		live := rollback.Live{Err: found.Err}
+		if found.Object != nil {
+			live.Body = found.Object.Object
+		}
+		out[key.Ref()] = live
+	}
+	return out, err
+}
+
+// readHistory returns the revisions of a record. It has none if they can't be read, because they only serve an advice.
+func (ws *workspace) readHistory(ctx context.Context, rec *state.Record) *history.History {
+	past, err := history.Read(ctx, ws.store, rec, ws.hasher)
+	if err != nil {
+		klog.V(2).InfoS("the history can't be read", "manifest", rec.Manifest, "error", err)
+		return &history.History{}
+	}
+	return past
+}

@@ -1,0 +1,62 @@
+package history
+
+import (
+	"cmp"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Backdate adds objects that move here from another record to the earlier revisions, with their content from
+// before the move. A rollback then restores them instead of deleting them. An empty history gets the
+// revision r for them.
+func (w *Writer) Backdate(r Revision, entries []state.Entry) {
+	h := w.history
+	if len(h.Revisions) == 0 || len(entries) == 0 {
+		w.Import(r, entries)
+		return
+	}
+	h.backdate(entries)
+}
+
+// AddTakenOver is like Backdate for objects that had no record. It adds no revision for them, but the run gets one.
+func (w *Writer) AddTakenOver(entries []state.Entry) {
+	if len(entries) > 0 {
+		w.takenOver = w.history.backdate(entries)
+		w.needsRevision = true
+	}
+}
+
+// backdate returns the versions that it adds.
+func (h *History) backdate(entries []state.Entry) (added []version) {
+	since := map[object.Ref]moment{}
+	for _, v := range h.versions {
+		since[v.ref()] = max(since[v.ref()], cmp.Or(v.To, latest))
+	}
+	h.learn(entries)
+	for _, e := range entries {
+		from := since[e.Key.Ref()]
+		if from != latest {
+			added = append(added, version{contentID: identify(e), From: from})
+		}
+	}
+	h.versions = append(h.versions, added...)
+	return added
+}
+
+// dropUntaken undoes AddTakenOver for the objects that the run didn't reach. A rollback must not take them over.
+func (w *Writer) dropUntaken(entries []state.Entry) {
+	now := state.RecordOf(w.history.Manifest, entries)
+	untaken := map[contentID]moment{}
+	for _, v := range w.takenOver {
+		e, _ := now.Find(v.ref())
+		if e.ContentHash == "" {
+			untaken[v.contentID] = v.From
+		}
+	}
+	w.history.versions = slice.Reject(w.history.versions, func(v version) bool {
+		from, ok := untaken[v.contentID]
+		return ok && v.From == from
+	})
+}
