@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -145,6 +146,24 @@ func TestKilledAtAnyWrite(t *testing.T) {
 		}
 		assert.Greater(t, killed, 2, name)
 	}
+}
+
+func TestRepeatedUpgradeLeavesOneDeployedRevision(t *testing.T) {
+	w := newWorld(t)
+	w.upgrade(configMap("d8a-shop-a", ""))
+	for at := range int64(30) {
+		text := configMap("d8a-shop-a", fmt.Sprintf("x: step-%d", at))
+		wasKilled := w.kill(at+1, false, func(ctx context.Context, s *Service) error {
+			_, err := s.Upgrade(ctx, w.request(text))
+			return err
+		})
+		w.upgrade(text)
+		require.Equal(t, 1, strings.Count(standing(w.history()), "deployed"), "killed at write %d", at+1)
+		if !wasKilled {
+			return
+		}
+	}
+	t.Fatal("the upgrade never ends")
 }
 
 // configMaps lists the ConfigMaps of the application.

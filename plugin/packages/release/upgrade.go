@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // concludeTimeout limits the writes after the context has ended.
@@ -95,6 +96,9 @@ func (u *upgrade) run(ctx context.Context) error {
 	due, err := u.decide(ctx)
 	if err == nil && !due {
 		due, err = u.handleUnsigned(ctx)
+	}
+	if err == nil && !due {
+		err = u.supersedeOlder(ctx, u.last()) // a killed process may have stopped before this step
 	}
 	if err != nil || !due {
 		u.warn(u.arranged.warnings)
@@ -386,14 +390,21 @@ func (u *upgrade) conclude(ctx context.Context, revision *Revision, runErr error
 	if err := u.record.setStatus(ctx, revision, common.StatusDeployed, word+" complete"); err != nil {
 		return err
 	}
-	for _, old := range u.record.revisions {
-		if old != revision && old.Deployed() {
-			if err := u.record.setStatus(ctx, old, common.StatusSuperseded, old.Description); err != nil {
-				return err
-			}
-		}
+	if err := u.supersedeOlder(ctx, revision); err != nil {
+		return err
 	}
 	return u.forget(ctx)
+}
+
+// supersedeOlder leaves only one revision marked as deployed.
+func (u *upgrade) supersedeOlder(ctx context.Context, deployed *Revision) error {
+	isOlder := func(r *Revision) bool { return r.Number != deployed.Number && r.Deployed() }
+	for _, old := range slice.Filter(u.record.revisions, isOlder) {
+		if err := u.record.setStatus(ctx, old, common.StatusSuperseded, old.Description); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // forget deletes the oldest revisions beyond the limit.
