@@ -73,7 +73,7 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 func (u *undo) describeFailedRun() rollback.FailedRun {
 	p := u.applied
 	failed := rollback.FailedRun{
-		Plan:        p.Plan,
+		Plan:        p.describeStart(),
 		Written:     findWrittenObjects(u.journal.outcome),
 		Undone:      map[object.Ref]bool{},
 		Interrupted: u.interrupted,

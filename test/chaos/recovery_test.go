@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -47,7 +48,7 @@ func (m *recovery) step() {
 		m.release(next)
 		return
 	}
-	before := m.atomic.readObjects(m.t)
+	before := m.read(m.atomic)
 	pick(m.random, []func(){
 		func() { m.fail(m.breakRelease(next)) },
 		func() { m.fail(m.breakRelease(next)); m.checkRollbackChangesNothing() },
@@ -176,16 +177,27 @@ func (m *recovery) rollBack(side *past) {
 
 // checkRollbackChangesNothing follows a run with --atomic.
 func (m *recovery) checkRollbackChangesNothing() {
-	before := m.atomic.readObjects(m.t)
+	before := m.read(m.atomic)
 	m.rollBack(m.atomic)
-	require.Empty(m.t, differing("object", m.atomic.readObjects(m.t), before))
+	require.Empty(m.t, differing("object", m.read(m.atomic), before))
+}
+
+var widgetVersion = regexp.MustCompile(`ID\.example/v\d+`)
+
+// read omits the API version in managedFields. No run writes an object whose values are unchanged.
+func (m *recovery) read(side *past) map[string]string {
+	all := side.readObjects(m.t)
+	for name, text := range all {
+		all[name] = widgetVersion.ReplaceAllString(text, "VERSION")
+	}
+	return all
 }
 
 // compare checks both clusters against each other, and against the objects from before the failed release. The
 // definition may be newer than before, and an object that was taken over has new owners.
 func (m *recovery) compare(before map[string]string, takenOver string) {
-	after := m.atomic.readObjects(m.t)
-	require.Empty(m.t, differing("object", after, m.manual.readObjects(m.t)), "--atomic differs from rollback")
+	after := m.read(m.atomic)
+	require.Empty(m.t, differing("object", after, m.read(m.manual)), "--atomic differs from rollback")
 	require.Equal(m.t, secretData.FindString(before[takenOver]), secretData.FindString(after[takenOver]), takenOver)
 	mayDiffer := func(name, _ string) bool {
 		return name == takenOver || strings.HasPrefix(name, "CustomResourceDefinition")

@@ -143,6 +143,7 @@ func (r FailedRun) findOrigin(o *plan.Object) origin {
 	case manifest != "":
 		found.entry = entry
 		found.manifest = manifest
+	case o.Err != nil: // it may have existed
 	case o.Live == nil:
 		found.isCreated = true
 	case o.IsRemovedFromFiles():
@@ -187,7 +188,7 @@ func (s *Start) add(o *plan.Object, to origin) {
 	case to.isCreated:
 		s.writable.Insert(o.Ref)
 	case to.entry.ContentHash == "":
-		s.lose(o.Ref, "the object existed without a record, and its earlier values are unknown")
+		s.lose(o.Ref, "it had no record, and its earlier values are unknown")
 	case s.run.Undone[o.Ref]:
 		to.entry.UID = string(o.UID)
 		s.LeftAlone[to.manifest] = append(s.LeftAlone[to.manifest], to.entry)

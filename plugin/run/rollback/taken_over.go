@@ -18,7 +18,7 @@ import (
 // only gets the changed objects, for an --atomic run that follows an interruption.
 func ListTakenOver(p *plan.Plan, m plan.Manifest, hasher mask.Hasher) (entries []state.Entry) {
 	for _, o := range p.Objects {
-		isNeeded := m.Record.Exists || len(o.Differences) > 0
+		isNeeded := m.Record.Exists || changesValues(o)
 		if o.Manifest != m.Name || !isNeeded || !isTakenOver(o, m.Record) {
 			continue
 		}
@@ -37,17 +37,22 @@ func isTakenOver(o *plan.Object, rec *state.Record) bool {
 		return false
 	}
 	e, isListed := rec.Find(o.Ref)
-	hasLabel := fields.TextAt(o.Live, "metadata", "labels", state.PartOfLabel) != ""
-	wasOnlyAnnounced := isListed && e.ContentHash == "" && !hasLabel
+	wasOnlyAnnounced := isListed && e.ContentHash == "" && !hasRecordLabel(o.Live)
 	return o.Untracked || wasOnlyAnnounced
 }
+
+func hasRecordLabel(live map[string]any) bool {
+	return fields.TextAt(live, "metadata", "labels", state.PartOfLabel) != ""
+}
+
+func changesValues(o *plan.Object) bool { return o.Diff.Before != nil }
 
 // describeEarlier returns an entry with the live values of a planned object. It hides the places that the desired
 // object hides. isKnown is false if that needs the hash key, and the key is missing.
 func describeEarlier(o *plan.Object, files mask.Hasher) (e state.Entry, isKnown bool) {
 	body := state.CopyHidingAnnotations(findEarlierFields(o), o.Desired.Body)
 	hasher := files
-	if len(o.Differences) > 0 {
+	if changesValues(o) {
 		hasher = hideAlso(files, mask.HidePaths(o.Ref, mask.AnchorPaths(o.Desired.Body, files.Hidden(o.Desired.Body))))
 	}
 	hash, err := hasher.Content(body)
@@ -66,7 +71,7 @@ func findEarlierFields(o *plan.Object) map[string]any {
 	body := o.Diff.Before
 	runsOnce := kinds.FindWorkload(o.Ref.GroupKind()).Ends // the server adds fields that a new Job must not have
 	switch {
-	case len(o.Differences) == 0:
+	case !changesValues(o):
 		body = o.Desired.Body
 	case o.Op == plan.OpReplace && !runsOnce: // a replacement also removes the fields of other managers
 		body = o.Diff.FullBefore
