@@ -131,6 +131,8 @@ type origin struct {
 	isCreated bool
 	// isDeleted is set if an interrupted run has deleted the object.
 	isDeleted bool
+	// isFromInterrupted is set if an interrupted run has changed the object, or was going to.
+	isFromInterrupted bool
 	// isTakenOver is set if the entry has the live values from before the run.
 	isTakenOver bool
 	wasReady    bool
@@ -157,11 +159,12 @@ func (r FailedRun) findOrigin(o *plan.Object) origin {
 func (i *Interrupted) findOrigin(o *plan.Object) origin {
 	entry, isRecorded := i.Before.Find(o.Ref)
 	return origin{
-		entry:     entry,
-		manifest:  o.Manifest,
-		isCreated: !isRecorded && (o.Live == nil || i.Created.Has(o.Ref)),
-		isDeleted: isRecorded && o.Live == nil,
-		wasReady:  true,
+		entry:             entry,
+		manifest:          o.Manifest,
+		isCreated:         !isRecorded && (o.Live == nil || i.Created.Has(o.Ref)),
+		isDeleted:         isRecorded && o.Live == nil,
+		wasReady:          true,
+		isFromInterrupted: true,
 	}
 }
 

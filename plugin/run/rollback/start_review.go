@@ -46,14 +46,17 @@ func (s *Start) noteLosses(o *plan.Object, to origin) {
 		s.lose(o.Ref, "the run has replaced it, and a rollback doesn't restore data")
 	}
 	if !to.isTakenOver {
-		s.noteOverwritten(o)
+		s.noteOverwritten(o, to)
 	}
 }
 
 // noteOverwritten notes the changes of other users that the run has overwritten.
-func (s *Start) noteOverwritten(o *plan.Object) {
+func (s *Start) noteOverwritten(o *plan.Object, to origin) {
 	var paths, managers []string
 	for _, d := range slice.Filter(o.Differences, plan.Difference.IsForeign) {
+		if to.isFromInterrupted && len(d.Authors) == 0 { // a field that a killed run has removed has no author
+			continue
+		}
 		paths = append(paths, strings.TrimPrefix(d.Path, "."))
 		for _, a := range d.Authors {
 			managers = appendOnce(managers, a.Manager)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -309,5 +310,16 @@ func TestObjectsFollowTheDefinitionThatStays(t *testing.T) {
 		assert.Equal(t, c.want, versions, name)
 		assert.Len(t, b.Lost, 1-len(c.want), name)
 		assert.True(t, b.KeepsChanges(), name)
+	}
+}
+
+func TestFieldThatAKilledRunRemovedIsNoLostHotfix(t *testing.T) {
+	for lost, authors := range [][]compare.Author{nil, {{Manager: "kubectl-edit"}}} {
+		w := newWorld(t)
+		o := w.did(plan.OpUpdate, fast, slow)
+		o.Differences = []plan.Difference{{Path: ".data.mode", Verdict: plan.VerdictDrift, Authors: authors}}
+		before := state.RecordOf("m", []state.Entry{w.recorded(fast)})
+		w.run.Interrupted = map[string]*Interrupted{"m": {Before: before, Changed: sets.New(o.Ref)}}
+		assert.Len(t, w.back(before.Entries...).Lost, lost)
 	}
 }
