@@ -119,7 +119,7 @@ func newDeletion(d *draft, e *removedEntry) *plan.Object {
 		Mapping:      e.mapping,
 		MappingKnown: true,
 		Masking:      newMasking(d.planner, e.entry),
-		Marks:        e.userMarks,
+		Marks:        e.marks,
 		Strategy:     rules.Strategy{WaitTimeout: e.waitTimeout},
 	}
 	o.SetOp(plan.OpDelete, "")

@@ -23,7 +23,7 @@ type removedEntry struct {
 	mapping      cluster.Mapping
 	mappingKnown bool
 	label        string // the record's ApplySet label
-	userMarks    map[string]string
+	marks        map[string]string
 	readErr      error  // set if reading the live object is forbidden
 	movedTo      string // the manifest that now contains the object
 	waits        bool   // that manifest is not part of the run
@@ -78,7 +78,7 @@ func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry,
 		label:    in.applySetID(),
 		damaged:  len(in.Record.Damaged) > 0,
 	}
-	e.userMarks = in.findMarks(e.ref)
+	e.marks = in.findMarks(e.ref)
 	e.waitTimeout = in.WaitTimeout
 	e.isUIDOutdated = in.Record.HasOutdatedUID(entry)
 	e.surplus = slices.Contains(in.Versions.surplus, e.ref)
@@ -115,7 +115,7 @@ func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidat
 		Confirmed:     e.entry.ContentHash != "",
 		FoundByLabel:  e.entry.FoundByLabel,
 		Label:         e.label,
-		Marks:         e.userMarks,
+		Marks:         e.marks,
 		MovedTo:       e.movedTo,
 		Elsewhere:     e.waits,
 		ReadErr:       e.readErr,

@@ -24,6 +24,7 @@ fi
 echo '{"op":"add","path":"/internal/peers","value":'$(wc -l < $journal)'}' > $VALUES_JSON_PATCH_PATH`
 }
 
+//nolint:tparallel // newWorld makes each subtest parallel
 func TestLoopThroughTheValuesIsPausedAndReported(t *testing.T) {
 	t.Parallel()
 	const restarting = `metadata: {annotations: {peers: "{{ .Values.internal.peers }}"}, labels:`

@@ -56,7 +56,7 @@ func TestConsoleGivesTheProgramATerminalAndRestoresIt(t *testing.T) {
 	before, err := term.GetState(int(user.Fd()))
 	require.NoError(t, err)
 	screen, out := io.Pipe()
-	defer out.Close()
+	defer func() { assert.NoError(t, out.Close()) }()
 	go func() {
 		for lines := bufio.NewScanner(screen); lines.Scan(); {
 			if lines.Text() == "24 80" {
