@@ -38,6 +38,7 @@ type Reader struct {
 	isSurvey, isWide bool
 	lists            cluster.Cache[listKey, *list]
 	objects          cluster.Cache[object.Ref, *unstructured.Unstructured]
+	autoscalers      cluster.Cache[links.Scope, autoscalersByTarget]
 }
 
 // NewReader returns a Reader that has read nothing yet. If several of the expected workloads share a

@@ -5,12 +5,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -46,7 +45,7 @@ func listUncounted(rec *state.Record) (entries []state.Entry) {
 // no manager when kubectl scales such a workload, so the sign is a count that no autoscaler explains.
 func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[state.Key]Found) map[state.Key]string {
 	notes := map[state.Key]string{}
-	lists := map[string]func() ([]*unstructured.Unstructured, error){}
+	reader := pods.NewReader(c.Client)
 	for _, e := range listUncounted(rec) {
 		k := e.Key
 		u := cmp.Or(live[e.Key].Object, &unstructured.Unstructured{})
@@ -54,30 +53,17 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 		if !found || count == 1 || c.isCountedByProgram(u) {
 			continue
 		}
-		if lists[k.Namespace] == nil {
-			lists[k.Namespace] = sync.OnceValues(func() ([]*unstructured.Unstructured, error) {
-				return c.listAutoscalers(ctx, k.Namespace)
-			})
-		}
-		autoscalers, err := lists[k.Namespace]()
+		isAutoscaled, err := reader.IsAutoscaledTo(ctx, k.Ref(), count)
 		how := "by hand"
 		if err != nil {
 			how = "by hand or by an autoscaler"
 		}
-		if !slices.ContainsFunc(autoscalers, func(a *unstructured.Unstructured) bool { return canScale(a, k, count) }) {
+		if !isAutoscaled {
 			notes[k] = fmt.Sprintf("scaled to %s %s: the files have no count, so apply keeps it",
 				wording.Count(int(count), "replica"), how)
 		}
 	}
 	return notes
-}
-
-// canScale reports whether an autoscaler explains a count. Only one with a controller, such as KEDA, reaches 0.
-func canScale(autoscaler *unstructured.Unstructured, k state.Key, count int64) bool {
-	target := fields.MapAt(autoscaler.Object, "spec", "scaleTargetRef")
-	return target["kind"] == k.Kind &&
-		target["name"] == k.Name &&
-		(count > 0 || len(autoscaler.GetOwnerReferences()) > 0)
 }
 
 func (c Comparison) isCountedByProgram(live *unstructured.Unstructured) bool {
@@ -86,12 +72,4 @@ func (c Comparison) isCountedByProgram(live *unstructured.Unstructured) bool {
 		return compare.Holds(o.Fields, fieldpath.MakePathOrDie("spec", "replicas")) &&
 			!c.Rules.IsByHand(o.Author.Manager, o.Author.Operation)
 	})
-}
-
-func (c Comparison) listAutoscalers(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
-	m, err := c.Client.Mapping(ctx, kinds.HorizontalPodAutoscaler, "")
-	if err != nil {
-		return nil, err
-	}
-	return c.Client.List(ctx, m, cluster.ListOptions{Namespace: namespace})
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
@@ -91,8 +90,6 @@ type planContext struct {
 	workloads map[string][]object.Object
 	pruned    map[object.Ref]bool
 	pods      *pods.Reader
-	// scaled has the targets of the live autoscalers of one kind and namespace.
-	scaled cluster.Cache[links.Scope, map[object.Ref]bool]
 }
 
 // newDraft finds the resource of every desired object, and of every record entry whose object was

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -36,16 +35,16 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 			s.edit(edits, edits)
 		}
 	case !s.scaled && !isOwnedByAutoscaler(c.ownership):
-		return leaveZeroReplicas(ctx, s)
+		return leaveUnownedReplicas(ctx, s)
 	case s.scaled || object.Equal(desired.V, live.V):
 		s.note(leftToAutoscaler)
 		c.left = append(c.left, p)
 	default:
-		exists, isKnown, err := findAutoscaler(ctx, s, links.ListScalers())
-		if err != nil {
+		exists, listErr := s.run.pods.HasAutoscaler(ctx, s.Ref)
+		if err := checkAutoscalerRead(s, listErr); err != nil {
 			return err
 		}
-		c.autoscalerDeparted = isKnown && !exists
+		c.autoscalerDeparted = listErr == nil && !exists
 		if !c.autoscalerDeparted {
 			s.note(leftToAutoscaler)
 			c.leave(p, "left to the autoscaler")
@@ -54,22 +53,27 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 	return ctx.Err()
 }
 
-// leaveZeroReplicas leaves a workload at zero if an autoscaler may have set that. The server records no owner for
-// a zero from the scale subresource.
-func leaveZeroReplicas(ctx context.Context, s *subject) error {
+// leaveUnownedReplicas leaves a count without a manager if an autoscaler explains it. After a workload was scaled
+// to zero, the server records no manager for any count from the scale subresource.
+func leaveUnownedReplicas(ctx context.Context, s *subject) error {
 	c := s.comparison
 	p := replicasPath()
-	isZero := func(body map[string]any) bool { return object.Equal(fields.Lookup(body, p).V, int64(0)) }
-	isScaledToZero := isZero(c.live) && !isZero(c.desired)
-	if !isScaledToZero || compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p) {
+	count, hasCount := fields.Lookup(c.live, p).V.(int64)
+	if !hasCount || object.Equal(fields.Lookup(c.desired, p).V, count) {
 		return nil
 	}
-	exists, _, err := findAutoscaler(ctx, s, listScalersToZero())
-	if exists {
+	hasManager := compare.Holds(c.ownership.OwnedOrAdopted().Union(c.ownership.Theirs()), p)
+	// Files gain a count when they give up their autoscaler, which exists until the run prunes it.
+	isNewInFiles := c.applied != nil && !fields.Lookup(c.applied, p).OK
+	if hasManager || (isNewInFiles && count > 0) {
+		return nil
+	}
+	isAutoscaled, err := s.run.pods.IsAutoscaledTo(ctx, s.Ref, count)
+	if isAutoscaled {
 		s.note(leftToAutoscaler)
 		c.leave(p, "left to the autoscaler")
 	}
-	return err
+	return checkAutoscalerRead(s, err)
 }
 
 // mustKeepCount reports whether an update must send the live count although the files have none. Until
@@ -85,12 +89,12 @@ func mustKeepCount(ctx context.Context, s *subject, live any) (keeps bool, err e
 	}
 	exists := s.scaled
 	if !exists && !object.Equal(live, int64(1)) {
-		exists, _, err = findAutoscaler(ctx, s, links.ListScalers())
+		exists, err = s.run.pods.HasAutoscaler(ctx, s.Ref)
 	}
 	if exists {
 		s.note(leftToAutoscaler)
 	}
-	return exists, err
+	return exists, checkAutoscalerRead(s, err)
 }
 
 func isOwnedByAutoscaler(own compare.Ownership) bool {
