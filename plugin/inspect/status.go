@@ -144,6 +144,7 @@ func (r *Set) judgeRecord(
 			o.Note = "a Pod of " + r.pod.owner.Brief()
 			continue
 		}
+		o.StoppedReplicas = comparison.CountStopped(e, o.Live)
 		added, err := comparison.FindAdded(ctx, rec, e, live[e.Key])
 		if err != nil {
 			m.Unchecked = append(m.Unchecked, err)

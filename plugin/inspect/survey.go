@@ -43,7 +43,11 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) l
 	for _, o := range objects {
 		isAllReady = isAllReady && o.Status == inventory.Ready
 		if o.Live != nil {
-			subjects[object.RefOf(o.Live.Object)] = warnings.Subject{Live: o.Live, IsReady: o.Status == inventory.Ready}
+			subjects[object.RefOf(o.Live.Object)] = warnings.Subject{
+				Live:            o.Live,
+				IsReady:         o.Status == inventory.Ready,
+				StoppedReplicas: o.StoppedReplicas,
+			}
 			namespaces.Insert(o.Live.GetNamespace())
 		}
 	}

@@ -36,7 +36,7 @@ func (f Finder) findPendingClaim(ctx context.Context, pod *unstructured.Unstruct
 // explainClaim returns no root for a claim that has a volume, or that only waits for its first Pod.
 func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructured) Root {
 	if claim.GetDeletionTimestamp() != nil {
-		return Root{"claim " + claim.GetName() + ": " + readiness.Deletion(claim.Object), Cure{"save its data before its last Pod ends", SpellDescribe(claim)}}
+		return Root{"claim " + claim.GetName() + ": " + readiness.Deletion(claim.Object), CureDeletedClaim(claim)}
 	}
 	if fields.TextAt(claim.Object, "status", "phase") != "Pending" {
 		return Root{}
@@ -58,4 +58,9 @@ func (f Finder) explainClaim(ctx context.Context, claim *unstructured.Unstructur
 		return Root{}
 	}
 	return Root{prefix + events[telling].Message, Cure{"check the class of the claim, and its provisioner", "kubectl get storageclasses"}}
+}
+
+// CureDeletedClaim returns the step for a terminating claim.
+func CureDeletedClaim(claim *unstructured.Unstructured) Cure {
+	return Cure{"save its data before its last Pod ends", SpellDescribe(claim)}
 }

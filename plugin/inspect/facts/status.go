@@ -50,6 +50,8 @@ type ObjectStatus struct {
 	Reason string `json:"reason,omitempty"`
 	// Note describes a replica count that a person has set, or names the owner of a Pod.
 	Note string `json:"note,omitempty"`
+	// StoppedReplicas is the recorded count of a workload that is now scaled to zero.
+	StoppedReplicas int `json:"-"`
 	// Cause has a few lines from the object's Pod, its log or its events.
 	Cause []string `json:"cause,omitempty"`
 	// HasCause is set if the first line of Cause says more than Reason.
@@ -106,7 +108,7 @@ type Dependent struct {
 
 // Warning is trouble in an object that counts as ready.
 type Warning struct {
-	// Type is restarts, job, link or autoscaler.
+	// Type is restarts, job, link, replicas or autoscaler.
 	Type    string    `json:"type"`
 	Message string    `json:"message"`
 	Time    time.Time `json:"time,omitzero"`

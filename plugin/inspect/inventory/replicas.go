@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -64,6 +65,16 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 		}
 	}
 	return notes
+}
+
+// CountStopped returns the recorded replicas of a workload that is scaled to zero. It returns 0 if the files have
+// no count, or if a program manages the zero. live may be nil.
+func (c Comparison) CountStopped(e state.Entry, live *unstructured.Unstructured) int {
+	if live == nil || describeIdle(e.Key, live) == "" || c.isCountedByProgram(live) {
+		return 0
+	}
+	count, _ := object.Field(e.LastApplied(), "spec", "replicas").(int64)
+	return int(count)
 }
 
 func (c Comparison) isCountedByProgram(live *unstructured.Unstructured) bool {

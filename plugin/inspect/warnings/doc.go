@@ -1,9 +1,9 @@
 // Package warnings finds trouble in objects that count as ready: recent restarts, failing Jobs of a CronJob,
-// broken links, and autoscalers that can't scale. Each has a file, and a line in Finder.Find.
+// broken links, stopped workloads, and autoscalers that can't scale. Each has a file, and a line in Finder.Find.
 //
 // Invariants:
 //
-//   - A healthy application gets no warning, also if it is scaled to zero.
+//   - A healthy application gets no warning, also if its files or its autoscaler scale it to zero.
 //   - The search lists each kind at most once for each namespace. Only a finding costs further requests.
 //   - A failed read is never a finding. The result names the kinds that it couldn't read.
 //   - All texts are masked.

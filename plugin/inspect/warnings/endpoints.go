@@ -1,11 +1,9 @@
 package warnings
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -19,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // checkEndpoints reports a Service that reaches no Pod.
@@ -48,7 +45,7 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 			explain: func(ctx context.Context, f cause.Finder) cause.Cause { return f.Find(ctx, pod, "") },
 		}}
 	default:
-		return checkTargetPorts(ref, service, selected)
+		return checkPorts(ref, service, selected)
 	}
 }
 
@@ -148,26 +145,4 @@ func findOperatedWithoutPods(subjects map[object.Ref]Subject) sets.Set[object.Re
 		}
 	}
 	return found
-}
-
-// checkTargetPorts reports a port that no selected Pod has. A Pod may listen on a number without declaring it, so a
-// number only counts if the Service has no other port that works.
-func checkTargetPorts(ref object.Ref, service map[string]any, selected []*unstructured.Unstructured) []finding {
-	ports := slices.DeleteFunc(links.Find(ref, service), func(l links.Link) bool { return l.Port == "" })
-	broken := slice.Filter(ports, func(l links.Link) bool {
-		hasPort := func(pod *unstructured.Unstructured) bool {
-			spec := fields.MapAt(pod.Object, "spec")
-			return links.ListPorts(spec).Has(l.Port) || links.MayListenOn(spec, l.Port)
-		}
-		return !slices.ContainsFunc(selected, hasPort)
-	})
-	isHeadless := object.Field(service, "spec", "clusterIP") == "None"
-	for _, l := range broken {
-		if !isHeadless && (!links.IsNumber(l.Port) || len(broken) == len(ports)) {
-			declared := strings.Join(sets.List(links.ListPorts(fields.MapAt(selected[0].Object, "spec"))), ", ")
-			cure := cause.Cure{Advice: "correct its targetPort. The Pods declare " + cmp.Or(declared, "no port")}
-			return []finding{{kind: "link", text: "none of its Pods declares its target port " + l.Port, cure: cure}}
-		}
-	}
-	return nil
 }

@@ -22,7 +22,7 @@ import (
 
 // Warning is trouble in an object that counts as ready.
 type Warning struct {
-	// Type is restarts, job, link or autoscaler.
+	// Type is restarts, job, link, replicas or autoscaler.
 	Type    string
 	Message string
 	// Time is when the trouble was last seen to begin. It may be zero.
@@ -46,6 +46,8 @@ type finding struct {
 type Subject struct {
 	Live    *unstructured.Unstructured
 	IsReady bool
+	// StoppedReplicas is the recorded count of a workload that is now scaled to zero.
+	StoppedReplicas int
 }
 
 // Finder searches the cluster at one moment.
@@ -73,13 +75,14 @@ const (
 type search struct {
 	Finder
 	subjects map[object.Ref]Subject
-	// needsContent has the kinds whose keys or ports a link asks for. The others are listed as metadata.
-	needsContent sets.Set[schema.GroupKind]
-	templates    map[string]*labelIndex
-	withoutPods  sets.Set[object.Ref]
-	lists        cluster.Cache[links.Scope, map[string]map[string]any]
-	selectable   cluster.Cache[string, *labelIndex]
-	troubled     cluster.Cache[string, []pastTrouble]
+	// needsContent has the kinds whose content a link asks for. The others are listed as metadata.
+	needsContent  sets.Set[schema.GroupKind]
+	templates     map[string]*labelIndex
+	withoutPods   sets.Set[object.Ref]
+	lists         cluster.Cache[links.Scope, map[string]map[string]any]
+	selectable    cluster.Cache[string, *labelIndex]
+	troubled      cluster.Cache[string, []pastTrouble]
+	deletedClaims cluster.Cache[string, []deletedClaim]
 
 	mu     sync.Mutex
 	unread map[string]error
@@ -95,7 +98,14 @@ func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Resul
 		withoutPods:  findOperatedWithoutPods(subjects),
 		unread:       map[string]error{},
 	}
-	checks := []func(context.Context, object.Ref, *unstructured.Unstructured) []finding{s.checkRestarts, s.checkJobs, s.checkLinks, checkAutoscaler}
+	checks := []func(context.Context, object.Ref, *unstructured.Unstructured) []finding{
+		s.checkClaims,
+		s.checkReplicas,
+		s.checkRestarts,
+		s.checkJobs,
+		s.checkLinks,
+		checkAutoscaler,
+	}
 	refs := slices.SortedFunc(maps.Keys(subjects), object.CompareRefs)
 	found := make([][]finding, len(refs))
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(refs), func(i int) {

@@ -110,7 +110,12 @@ func TestJobsOfACronJob(t *testing.T) {
 		"suspended":          {cron("spec: {suspend: true}"), failed, ""},
 		"refused":            {cron(""), event("FailedCreate", "11:30"), "its Job can't start: M"},
 		"refused earlier":    {cron(""), event("FailedCreate", "10:30") + job("b", "11:00", "Complete"), ""},
-		"hangs":              {cron(""), event("JobAlreadyActive", "11:30") + job("b", "11:00", "None"), "Job b still runs.*"},
+		"an earlier one ends later": {
+			cron("status: {lastSuccessfulTime: " + at("11:00") + "}"),
+			failed + strings.Replace(job("z", "09:00", "Complete"), "status: {", "status: {completionTime: "+at("11:00")+", ", 1),
+			"Job a failed.*",
+		},
+		"hangs": {cron(""), event("JobAlreadyActive", "11:30") + job("b", "11:00", "None"), "Job b still runs.*"},
 	})
 }
 

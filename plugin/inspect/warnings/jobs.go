@@ -16,6 +16,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
+// maxJobWait is how long a Job may wait for a node, which an autoscaler may have to start first.
+const maxJobWait = 5 * time.Minute
+
 // checkJobs reports the newest trouble of a CronJob: a Job that can't start, or the failure of the last one.
 func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
 	if ref.GroupKind() != kinds.CronJob || kinds.IsIdle(live.Object) {
@@ -42,6 +45,10 @@ func (s *search) checkJobs(ctx context.Context, ref object.Ref, live *unstructur
 	if found != nil {
 		return found
 	}
+	found = s.findReplacedJob(ctx, live, jobs)
+	if found != nil {
+		return found
+	}
 	return findDeletedFailure(live, jobs)
 }
 
@@ -53,7 +60,7 @@ func (s *search) findFailingJob(
 		verdict := readiness.Of(job)
 		switch {
 		case job.GetDeletionTimestamp() != nil:
-		case verdict.State == readiness.Ready, readTime(cron, "lastSuccessfulTime").After(job.GetCreationTimestamp().Time):
+		case verdict.State == readiness.Ready, isFollowedBySuccess(cron, job, jobs):
 			return nil
 		case verdict.State == readiness.Failed:
 			return reportJob(job, "failed ("+readiness.FindCondition(job.Object, "Failed").Reason+")")
@@ -62,6 +69,19 @@ func (s *search) findFailingJob(
 		}
 	}
 	return nil
+}
+
+// isFollowedBySuccess reports whether a later Job has succeeded, which may be deleted. An earlier Job that merely
+// ended later doesn't count.
+func isFollowedBySuccess(cron, job *unstructured.Unstructured, jobs []*unstructured.Unstructured) bool {
+	success := readTime(cron, "lastSuccessfulTime")
+	for _, other := range jobs {
+		if !success.IsZero() && readTime(other, "completionTime").Equal(success) {
+			success = other.GetCreationTimestamp().Time
+			break
+		}
+	}
+	return success.After(job.GetCreationTimestamp().Time)
 }
 
 func reportJob(job *unstructured.Unstructured, state string) []finding {
@@ -74,7 +94,7 @@ func reportJob(job *unstructured.Unstructured, state string) []finding {
 	}}
 }
 
-// isStuck reports whether the Pods of an unfinished Job are refused, have no node, or all fail.
+// isStuck reports whether the Pods of an unfinished Job are refused, have had no node for long, or all fail.
 func (s *search) isStuck(ctx context.Context, job *unstructured.Unstructured) bool {
 	all, err := s.Pods.Find(ctx, job)
 	if s.hasFailed(kinds.Pod.Kind, err) {
@@ -85,9 +105,15 @@ func (s *search) isStuck(ctx context.Context, job *unstructured.Unstructured) bo
 	}
 	return !slices.ContainsFunc(all, func(pod readiness.Pod) bool {
 		pod.Events = s.listEvents(ctx, pod.Unstructured)
-		return !readiness.JudgePod(pod).IsBroken() &&
-			readiness.FindCondition(pod.Object, "PodScheduled").Status != "False"
+		if readiness.FindCondition(pod.Object, "PodScheduled").Status == "False" {
+			return s.mayStillWait(job)
+		}
+		return !readiness.JudgePod(pod).IsBroken()
 	})
+}
+
+func (s *search) mayStillWait(job *unstructured.Unstructured) bool {
+	return s.Now.Sub(job.GetCreationTimestamp().Time) < maxJobWait
 }
 
 func (s *search) listEvents(ctx context.Context, about *unstructured.Unstructured) []readiness.Event {
@@ -110,6 +136,10 @@ func (s *search) findSkippedRun(
 		case !e.Last.After(started) || e.Reason == "SuccessfulCreate":
 			return nil
 		case e.Reason == "JobAlreadyActive" && len(jobs) > 0 && readiness.Of(jobs[0]).State == readiness.Waiting:
+			isStarting := object.Field(jobs[0].Object, "status", "ready") == int64(0)
+			if isStarting && s.mayStillWait(jobs[0]) {
+				return nil
+			}
 			return reportJob(jobs[0], "still runs, so the next one can't start")
 		case slices.Contains(failureReasons, e.Reason):
 			cure := cause.Cure{Advice: "read its events", Command: cause.SpellDescribe(cron)}
@@ -119,21 +149,24 @@ func (s *search) findSkippedRun(
 	return nil
 }
 
-// findDeletedFailure reports a last run without a success whose Job is deleted. With a time to live of 0, the
-// controller may miss a success too.
+// findDeletedFailure reports a last run without a success whose Job is deleted.
 func findDeletedFailure(cron *unstructured.Unstructured, jobs []*unstructured.Unstructured) []finding {
 	scheduled := readTime(cron, "lastScheduleTime")
 	hasJob := (len(jobs) > 0 && !jobs[0].GetCreationTimestamp().Time.Before(scheduled)) ||
 		object.Field(cron.Object, "status", "active") != nil
-	isDeletedAtOnce := object.Field(cron.Object, "spec", "jobTemplate", "spec", "ttlSecondsAfterFinished") == int64(0)
-	if hasJob || isDeletedAtOnce || !scheduled.After(readTime(cron, "lastSuccessfulTime")) {
+	if hasJob || deletesJobsAtOnce(cron) || !scheduled.After(readTime(cron, "lastSuccessfulTime")) {
 		return nil
 	}
 	cure := cause.Cure{Advice: "keep failed Jobs for longer, and read its events", Command: cause.SpellDescribe(cron)}
 	return []finding{{kind: "job", text: "its last Job was deleted without a success", time: scheduled, cure: cure}}
 }
 
-func readTime(cron *unstructured.Unstructured, field string) time.Time {
-	at, _ := time.Parse(time.RFC3339, fields.TextAt(cron.Object, "status", field)) // zero if it is missing
+// deletesJobsAtOnce reports a time to live of 0. The controller may then miss a success.
+func deletesJobsAtOnce(cron *unstructured.Unstructured) bool {
+	return object.Field(cron.Object, "spec", "jobTemplate", "spec", "ttlSecondsAfterFinished") == int64(0)
+}
+
+func readTime(live *unstructured.Unstructured, field string) time.Time {
+	at, _ := time.Parse(time.RFC3339, fields.TextAt(live.Object, "status", field)) // zero if it is missing
 	return at
 }

@@ -26,13 +26,14 @@ func listNeeded(ref object.Ref, live *unstructured.Unstructured) []links.Link {
 	})
 }
 
-// findContentKinds returns the kinds that must be listed with their content, since a link needs one of their keys
-// or ports. For the other kinds, the names are enough.
+// findContentKinds returns the kinds that must be listed with their content, since a link needs one of their keys,
+// ports or certificates. For the other kinds, the names are enough.
 func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind] {
 	found := sets.New(kinds.Service).Insert(kinds.ListLastingWorkloads()...) // see checkEndpoints
 	for ref, subject := range subjects {
 		for _, l := range listNeeded(ref, subject.Live) {
-			if subjects[l.Target].Live == nil && (len(l.Keys) > 0 || l.Port != "") {
+			needsContent := len(l.Keys) > 0 || l.Port != "" || mayHaveCertificate(l)
+			if needsContent && subjects[l.Target].Live == nil {
 				found.Insert(l.Target.GroupKind())
 			}
 		}
@@ -40,13 +41,13 @@ func findContentKinds(subjects map[object.Ref]Subject) sets.Set[schema.GroupKind
 	return found
 }
 
-// checkLinks reports the broken links of an object, once for each target. Then it reports the linked Services
-// that exist but don't work, such as the backend of an Ingress.
+// checkLinks reports the broken links of an object, once for each target. Then it reports the targets
+// that exist but don't work, such as the backend or the certificate of an Ingress.
 func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
 	if ref.GroupKind() == kinds.Service {
 		return s.checkEndpoints(ctx, ref, live.Object)
 	}
-	var own, ofBackends []finding
+	var own, ofTargets []finding
 	broken := sets.New[object.Ref]()
 	followed := sets.New[object.Ref]()
 	for _, l := range listNeeded(ref, live) {
@@ -58,12 +59,16 @@ func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructu
 		case l.DescribeLack(target) != "":
 			broken.Insert(l.Target)
 			own = append(own, reportLack(l, target))
-		case !followed.Has(l.Target):
+		case followed.Has(l.Target):
+		case mayHaveCertificate(l):
 			followed.Insert(l.Target)
-			ofBackends = append(ofBackends, s.checkBackend(ctx, l.Target, target)...)
+			ofTargets = append(ofTargets, checkCertificate(target, s.Now)...)
+		case l.Target.GroupKind() == kinds.Service:
+			followed.Insert(l.Target)
+			ofTargets = append(ofTargets, s.checkBackend(ctx, l.Target, target)...)
 		}
 	}
-	return append(own, ofBackends...)
+	return append(own, ofTargets...)
 }
 
 func reportLack(l links.Link, target map[string]any) finding {
@@ -76,7 +81,7 @@ func reportLack(l links.Link, target map[string]any) finding {
 
 // checkBackend checks the endpoints of a linked Service. It skips a Service that gets its own warnings.
 func (s *search) checkBackend(ctx context.Context, ref object.Ref, target map[string]any) []finding {
-	if ref.GroupKind() != kinds.Service || s.subjects[ref].Live != nil {
+	if s.subjects[ref].Live != nil {
 		return nil
 	}
 	found := s.checkEndpoints(ctx, ref, target)

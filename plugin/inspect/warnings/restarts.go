@@ -22,9 +22,8 @@ const maxRestartAge = time.Hour
 
 // pastTrouble is the last restart or the eviction of a Pod.
 type pastTrouble struct {
-	pod   *unstructured.Unstructured
-	owner object.Ref
-	at    time.Time
+	pod *unstructured.Unstructured
+	at  time.Time
 }
 
 // checkRestarts reports the newest restart or eviction among the Pods of an object.
@@ -38,7 +37,7 @@ func (s *search) checkRestarts(ctx context.Context, ref object.Ref, live *unstru
 	if s.hasFailed(kinds.Pod.Kind, err) {
 		return nil
 	}
-	own := slice.Filter(all, func(t pastTrouble) bool { return s.owns(ctx, ref, t) })
+	own := slice.Filter(all, func(t pastTrouble) bool { return s.owns(ctx, ref, t.pod) })
 	if len(own) == 0 {
 		return nil
 	}
@@ -57,18 +56,18 @@ func (s *search) listTroubled(ctx context.Context, namespace string) (troubled [
 		isOver := pod.GetDeletionTimestamp() != nil || fields.TextAt(pod.Object, "status", "phase") == "Succeeded"
 		_, at := readiness.JudgePast(readiness.Pod{Unstructured: pod})
 		if !isOver && s.Now.Sub(at) < maxRestartAge {
-			troubled = append(troubled, pastTrouble{pod, kinds.GuessOwner(pod), at})
+			troubled = append(troubled, pastTrouble{pod, at})
 		}
 	}
 	return troubled, err
 }
 
 // owns only reads the owners of a Pod for a custom resource, whose workloads have unknown names.
-func (s *search) owns(ctx context.Context, ref object.Ref, t pastTrouble) bool {
+func (s *search) owns(ctx context.Context, ref object.Ref, pod *unstructured.Unstructured) bool {
 	if kinds.IsWorkload(ref) {
-		return ref == t.owner || ref == object.RefOf(t.pod.Object)
+		return ref == kinds.GuessOwner(pod) || ref == object.RefOf(pod.Object)
 	}
-	chain, err := s.Pods.FindChain(ctx, object.RefOf(t.pod.Object), t.pod, func(owner object.Ref, _ labels.Set) bool {
+	chain, err := s.Pods.FindChain(ctx, object.RefOf(pod.Object), pod, func(owner object.Ref, _ labels.Set) bool {
 		return owner == ref
 	})
 	return !s.hasFailed("the owners of Pods", err) && chain != nil

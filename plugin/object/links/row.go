@@ -52,6 +52,7 @@ const (
 	AsSubject
 	AsScaled  // an autoscaler sets its replicas
 	AsBackend // of an Ingress or a route
+	AsCertificate
 )
 
 // IsOfPod reports whether the source is a Pod or a Pod template.

@@ -158,7 +158,7 @@ func listTrafficRows() []*Row {
 			Use:     AsBackend,
 			unless:  isAction,
 		},
-		{From: ingress, Path: "spec.tls", To: secret, NameAt: "secretName", Purpose: "its certificate"},
+		{From: ingress, Path: "spec.tls", To: secret, NameAt: "secretName", Purpose: "its certificate", Use: AsCertificate},
 		{From: ingress, Path: "spec", To: ingressClass, NameAt: "ingressClassName", Purpose: "its class"},
 		{
 			From:              gateway,
@@ -166,6 +166,7 @@ func listTrafficRows() []*Row {
 			To:                secret,
 			NameAt:            "name",
 			Purpose:           "its certificate",
+			Use:               AsCertificate,
 			CrossesNamespaces: true,
 		},
 		{From: gateway, Path: "spec", To: gatewayClass, NameAt: "gatewayClassName", Purpose: "its class"},

@@ -1,0 +1,68 @@
+package warnings
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+)
+
+// minValidity is the remaining life below which a certificate gets a warning.
+const minValidity = 7 * 24 * time.Hour
+
+// mayHaveCertificate reports whether an object serves or mounts the Secret that a link names.
+func mayHaveCertificate(l links.Link) bool {
+	return l.Target.GroupKind() == kinds.Secret && (l.Use == links.AsCertificate || l.Use == links.AsVolume)
+}
+
+// checkCertificate reports the certificate in a Secret if it has expired, or will soon.
+func checkCertificate(secret map[string]any, now time.Time) []finding {
+	certificate := readCertificate(secret)
+	if certificate == nil {
+		return nil
+	}
+	margin := minValidity
+	cure := cause.Cure{Advice: "renew the certificate"}
+	ref := object.RefOf(secret)
+	if fields.TextAt(secret, "metadata", "annotations", "cert-manager.io/certificate-name") != "" {
+		// A healthy certificate may live for a day. cert-manager renews it when a third of its life is left.
+		margin = min(margin, certificate.NotAfter.Sub(certificate.NotBefore)/4)
+		cure = cause.Cure{
+			Advice:  "find out why cert-manager doesn't renew it",
+			Command: "kubectl describe certificates.cert-manager.io -n " + ref.Namespace,
+		}
+	}
+	if certificate.NotAfter.Sub(now) > margin {
+		return nil
+	}
+	verb := "expires"
+	if now.After(certificate.NotAfter) {
+		verb = "expired"
+	}
+	end := certificate.NotAfter.UTC().Format("2006-01-02 at 15:04 MST")
+	text := fmt.Sprintf("the certificate in Secret %s %s on %s", ref.Name, verb, end)
+	return []finding{{kind: "link", text: text, cure: cure}}
+}
+
+// readCertificate returns the first certificate of a TLS Secret, or nil. The rest of its chain may have expired
+// without harm, since clients find their own way to a root.
+func readCertificate(secret map[string]any) *x509.Certificate {
+	data, isBase64 := object.DecodeBase64(fields.TextAt(secret, "data", corev1.TLSCertKey))
+	if !isBase64 {
+		return nil
+	}
+	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
+		if certificate, err := x509.ParseCertificate(block.Bytes); err == nil {
+			return certificate
+		}
+	}
+	return nil
+}
