@@ -289,10 +289,17 @@ func (o *hooksRunOptions) run(ctx context.Context, env *cli.Env, ids []string) e
 	if err != nil {
 		return err
 	}
+	var readyErr error
 	if len(ids) == 0 && o.binding == "" && !runs.Failed() {
-		runs.Ready = hooks.Ready(ctx, set)
+		runs.Ready, readyErr = hooks.Ready(ctx, set)
 	}
-	return o.print(env, runs)
+	if err := o.print(env, runs); err != nil {
+		return err
+	}
+	if readyErr != nil {
+		return cli.Exit(cli.ExitFailed, readyErr)
+	}
+	return nil
 }
 
 func (o *hooksRunOptions) readEvents(env *cli.Env) ([]offline.Event, error) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
 )
@@ -15,7 +16,7 @@ import (
 // Settings are valid if the program prints nothing and exits with code 0. Otherwise the program
 // prints its verdict to standard error. CheckSettings reads that verdict whatever the exit code
 // is, since a program also exits with code 1 for valid settings with warnings. CheckSettings
-// returns an error if the program fails without a verdict.
+// returns an error if the program fails without a verdict. A recovered panic is a warning, see FailsOnPanic.
 func (r *Runner) CheckSettings(
 	ctx context.Context, c Check, settings map[string]any,
 ) (validation output.Validation, err error) {
@@ -50,7 +51,14 @@ func (r *Runner) CheckSettings(
 	if err != nil {
 		return validation, &Error{Hook: c.File, Doing: doing, Err: err, Stderr: lastLines(ran)}
 	}
-	return output.Validation{Valid: true}, nil
+	panicErr := findPanic(ran, r.Masker, []map[string]any{mask.AsSecret([]any{settings})})
+	if panicErr == nil {
+		return output.Validation{Valid: true}, nil
+	}
+	if r.FailsOnPanic {
+		return validation, &Error{Hook: c.File, Doing: doing, Err: panicErr}
+	}
+	return output.Validation{Valid: true, Warnings: []string{"not checked: " + panicErr.Error()}}, nil
 }
 
 // sdkMessage returns the message that the SDK writes as JSON in the last line of standard

@@ -31,19 +31,22 @@ func CheckSettings(
 }
 
 // Ready runs the readiness hooks of a set with the current values. An instance that isn't ready
-// is a normal answer, and not an error.
-func (t *Hooks) Ready(ctx context.Context, set *hook.Set) []report.Readiness {
+// is a normal answer, and not an error. A panic is an error.
+func (t *Hooks) Ready(ctx context.Context, set *hook.Set) ([]report.Readiness, error) {
 	var all []report.Readiness
 	for _, h := range set.Ready {
 		answer := report.Readiness{Hook: h.ID, Ready: true}
-		_, err := t.start(ctx, hook.Request{Hook: h, Values: t.Values, Settings: t.Settings, Source: t.Cluster})
+		result, err := t.start(ctx, hook.Request{Hook: h, Values: t.Values, Settings: t.Settings, Source: t.Cluster})
+		if result.Panic != nil {
+			return all, fmt.Errorf("hook %s: %s", h.ID, t.Masker.Scrub(result.Panic.Error(), t.secrets()...))
+		}
 		if err != nil {
 			answer.Ready = false
 			answer.Message = t.Masker.Scrub(reason(err), t.secrets()...)
 		}
 		all = append(all, answer)
 	}
-	return all
+	return all, nil
 }
 
 // reason returns the message of a program, or the way it ended if it printed none.

@@ -96,9 +96,13 @@ func TestStore(t *testing.T) {
 	assert.Equal(t, map[string]any{"members": `["d8a-shop-server-0"]`}, state[0].After["data"])
 	assert.NotEmpty(t, all.Runs[1].Notes, "the note explains the added prefix")
 
-	assert.Equal(t, []report.Readiness{{Hook: "hooks/batchhooks:ready", Ready: true}}, h.Ready(t.Context(), set))
+	answers, err := h.Ready(t.Context(), set)
+	require.NoError(t, err)
+	assert.Equal(t, []report.Readiness{{Hook: "hooks/batchhooks:ready", Ready: true}}, answers)
 	fresh := hooks(t, set, "", map[string]any{})
-	assert.Equal(t, []report.Readiness{{Hook: "hooks/batchhooks:ready", Message: "the cluster is not made yet"}}, fresh.Ready(t.Context(), set))
+	answers, err = fresh.Ready(t.Context(), set)
+	require.NoError(t, err)
+	assert.Equal(t, []report.Readiness{{Hook: "hooks/batchhooks:ready", Message: "the cluster is not made yet"}}, answers)
 
 	again := runs(t, h, Reconciliation(set))
 	for _, r := range again.Runs {
@@ -290,4 +294,12 @@ echo '{"operation":"Create","object":{"apiVersion":"v1","kind":"ConfigMap","meta
 	}
 	assert.NotContains(t, run(false), "correct-horse")
 	assert.Contains(t, run(true), "correct-horse", "generated example values aren't secrets")
+}
+
+func TestPanicOfAReadinessHookIsAnError(t *testing.T) {
+	const body = `echo '{"level":"error","msg":"panic recover","panic":{"error":"nil map"}}'`
+	set := bundleOf(t, map[string][2]string{"ready.sh": {"{configVersion: v1, onStartup: 1}", body}})
+	set.Ready = set.Hooks
+	_, err := hooks(t, set, "", nil).Ready(t.Context(), set)
+	assert.ErrorContains(t, err, "nil map")
 }
