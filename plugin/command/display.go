@@ -124,13 +124,18 @@ func (d *display) reportUnfinishedRuns(p *plan.Plan) {
 
 // reportInterruptedRollback says which objects of a manifest have the version of the files.
 func (d *display) reportInterruptedRollback(p *plan.Plan, manifest string) {
-	names := map[bool][]string{}
+	var same, different []string
 	for _, o := range p.Objects {
-		if o.Manifest == manifest && o.Live != nil && !o.IsRemovedFromFiles() {
-			names[o.Op == plan.OpNone] = append(names[o.Op == plan.OpNone], o.Ref.String())
+		if o.Manifest != manifest || o.Live == nil || o.IsRemovedFromFiles() {
+			continue
+		}
+		if o.Op == plan.OpNone {
+			same = append(same, o.Ref.String())
+		} else {
+			different = append(different, o.Ref.String())
 		}
 	}
 	list := func(all []string) string { return cmp.Or(strings.Join(all, ", "), "none") }
 	d.env.Note("Manifest %s: the rollback of an earlier run was interrupted.\n  With the version of the files: %s\n  With another version: %s",
-		manifest, list(names[true]), list(names[false]))
+		manifest, list(same), list(different))
 }

@@ -22,6 +22,15 @@
 //	writer       locks the records, and writes the objects           writer.go, locks.go
 //	journal      stores the intent of the run, and later its result  journal.go, intent.go
 //
+// # Packages below
+//
+//	releases    the steps that concern the releases of charts
+//	hooks       runs the hooks of charts
+//	images      finds the deployed overrides of --image
+//	filetest    runs the tests of a tazuna.yaml
+//	rollback    decides what objects return to
+//	unchanged   remembers the objects that an earlier run found unchanged
+//
 // # Invariants
 //
 //   - Only Run.Execute and Apply.StoreRejection write.

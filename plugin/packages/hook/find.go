@@ -32,9 +32,9 @@ type candidate struct {
 // argument would run the hook instead of answering.
 func (c candidate) mayBatch() bool { return !c.script && path.Ext(c.file) == "" }
 
-// mayBePortable reports whether a program that didn't answer --config gets "hook config". A script
+// mayAnswerHookConfig reports whether a program that didn't answer --config gets "hook config". A script
 // that mentions --config is a broken shell hook, which would run the hook instead of answering.
-func (c candidate) mayBePortable() bool {
+func (c candidate) mayAnswerHookConfig() bool {
 	if path.Ext(c.file) != "" || !c.script {
 		return c.mayBatch()
 	}

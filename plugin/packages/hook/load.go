@@ -117,29 +117,33 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 	return set, nil
 }
 
-// detectProtocol detects which protocol a program implements, and adds its hooks to the set.
+// detectProtocol adds the hooks of a program to the set. It tries three questions, until the program answers one:
+// "hook list" of module-sdk, "--config" of a shell hook, and "hook config" alone, which is all that Deckhouse asks.
 func (l Loader) detectProtocol(ctx context.Context, c candidate, set *Set) error {
 	if err := checkInterpreter(c.path, l.Env); err != nil {
 		return err
 	}
 	var listErr error
 	if c.mayBatch() {
-		var count int
-		count, listErr = l.list(ctx, c)
-		if listErr == nil {
+		count, err := l.list(ctx, c)
+		if err == nil {
 			return l.askBatch(ctx, c, count, set)
 		}
+		listErr = err
 	}
-	err := l.askShell(ctx, c, listErr, set)
-	if err == nil || !c.mayBePortable() {
-		return err
+	shellErr := l.askShell(ctx, c, listErr, set)
+	if shellErr == nil || !c.mayAnswerHookConfig() {
+		return shellErr
 	}
 	batchErr := l.askBatch(ctx, c, unlisted, set)
-	_, failed := errors.AsType[*Error](batchErr)
-	if failed || (batchErr != nil && !c.script) {
-		return errors.Join(err, batchErr)
+	if batchErr == nil {
+		return nil
 	}
-	return batchErr
+	_, hasProgramFailed := errors.AsType[*Error](batchErr)
+	if c.script && !hasProgramFailed {
+		return batchErr // the script has answered, so only the mistakes of its answer matter
+	}
+	return errors.Join(shellErr, batchErr)
 }
 
 // unlisted is the number of hooks of a program without "hook list", which Deckhouse doesn't need.

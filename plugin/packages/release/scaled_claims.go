@@ -13,9 +13,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-// retainScaledClaims changes whenScaled to Retain in the StatefulSets that an unattended update scales down. It
-// stays so while their kept claims exist, since the old Pods may still be there. The function reports whether it
-// has changed a part.
+// retainScaledClaims keeps an unattended update from deleting data. A StatefulSet with "whenScaled: Delete" loses
+// claims when it is scaled down, so that field becomes Retain. Later upgrades repeat this while the claims exist.
+//
+// The function edits parts and u.Objects, and adds to u.keptClaims. If it returns true, the caller must plan again.
 func (u *upgrade) retainScaledClaims(ctx context.Context, st *stage, parts []part) (hasChanged bool) {
 	for _, o := range st.plan.Objects {
 		if !kinds.DeletesClaims(o.Desired.Body, "whenScaled") {
@@ -32,8 +33,9 @@ func (u *upgrade) retainScaledClaims(ctx context.Context, st *stage, parts []par
 		u.keptClaims = append(u.keptClaims, sets.List(claims)...)
 		i := slices.IndexFunc(parts, func(p part) bool { return p.object.Ref() == o.Ref })
 		parts[i].object = withRetainedClaims(parts[i].object)
+		// The release records the same value, which would otherwise be drift. The slice belongs to the caller.
 		u.Objects = slices.Clone(u.Objects)
-		for i, recorded := range u.Objects { // otherwise the field would be drift
+		for i, recorded := range u.Objects {
 			if recorded.Name() == o.Ref.Name && recorded.Ref().GroupKind() == o.Ref.GroupKind() {
 				u.Objects[i] = withRetainedClaims(recorded)
 			}

@@ -273,8 +273,11 @@ func (a *annotations) number(key string, least int64) int64 {
 	}
 	n, err := strconv.ParseInt(a.text(key), 10, 32)
 	if err != nil || n < least {
-		a.fault(key, "wanted a whole number%s; found %q",
-			map[bool]string{true: " that is not negative"}[least == 0], a.text(key))
+		wanted := "a whole number"
+		if least == 0 {
+			wanted += " that is not negative"
+		}
+		a.fault(key, "wanted %s; found %q", wanted, a.text(key))
 		return 0
 	}
 	return n
