@@ -297,9 +297,18 @@ echo '{"operation":"Create","object":{"apiVersion":"v1","kind":"ConfigMap","meta
 }
 
 func TestPanicOfAReadinessHookIsAnError(t *testing.T) {
-	const body = `echo '{"level":"error","msg":"panic recover","panic":{"error":"nil map"}}'`
-	set := bundleOf(t, map[string][2]string{"ready.sh": {"{configVersion: v1, onStartup: 1}", body}})
-	set.Ready = set.Hooks
+	const program = `#!/bin/sh
+case "$*" in
+"hook config") echo '{"version":"v1","hooks":[],"readiness":{"configVersion":"v1","metadata":{"name":"ready"},
+  "schedule":[{"name":"often","crontab":"* * * * *"}]}}' ;;
+"hook ready") echo '{"level":"error","msg":"panic recover","panic":{"error":"nil map"}}' ;;
+*) exit 1 ;;
+esac
+`
+	dir := t.TempDir()
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "hooks"), 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "hooks", "batch"), []byte(program), 0o755))
+	set := loaded(t, dir)
 	_, err := hooks(t, set, "", nil).Ready(t.Context(), set)
 	assert.ErrorContains(t, err, "nil map")
 }
