@@ -161,6 +161,7 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 		r.fail(n, explanation{reason: dying})
 		return
 	}
+	r.expectReloads(n)
 	r.openEdges(n, order.NeedApplied)
 	r.waitReady(n, rep.answer)
 }

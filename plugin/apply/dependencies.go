@@ -146,7 +146,7 @@ func (r *run) startNode(n *node) {
 			r.startDeletion(n, r.buildGuards(r.findFailure()))
 			return
 		}
-		r.recheck.precede(n)
+		r.confirmation.precede(n)
 	case plan.OpCreate, plan.OpUpdate, plan.OpAdopt, plan.OpReplace, plan.OpExists:
 		r.enqueue(n)
 	default:
@@ -182,6 +182,7 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	r.open--
 	r.tracker.drop(n)
 	r.sendOutcome(n)
+	r.confirmation.handleOutcome(n)
 	if !o.isSuccess() {
 		r.endEdges(n)
 		return

@@ -36,6 +36,8 @@ type Executor struct {
 	Heartbeat time.Duration
 	// Gates are steps that run between objects, by the name of their group in the graph.
 	Gates map[string]Gate
+	// Reloads are the restarts that controllers start after the writes. The run waits for them.
+	Reloads []plan.Reload
 	// Replan plans one object again after a conflict. If it is nil, a conflict is final.
 	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)
 	// Hasher hashes secret values in the bodies that are recorded.

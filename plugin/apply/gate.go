@@ -38,8 +38,8 @@ func (r *run) countGates() {
 	}
 }
 
-// hasPending reports whether an object, a gate or a recheck of the run is still open.
-func (r *run) hasPending() bool { return r.open > 0 || r.gates > 0 || r.recheck.pending > 0 }
+// hasPending reports whether an object, a gate or a confirmation of the run is still open.
+func (r *run) hasPending() bool { return r.open > 0 || r.gates > 0 || r.confirmation.isActive }
 
 // startGate runs a gate outside the loop.
 func (r *run) startGate(n *node) {

@@ -61,7 +61,7 @@ func (r *run) countRecorded() int {
 
 // isIgnoredByDeletions reports whether deletions don't need this object ready.
 func (r *run) isIgnoredByDeletions(n *node) bool {
-	return r.exec.Policy.IgnoreUnchanged && !r.requiresReady(n) && n.outcome == OutcomeUnchanged
+	return (r.exec.Policy.IgnoreUnchanged || n.isOutside) && !r.requiresReady(n) && n.outcome == OutcomeUnchanged
 }
 
 // findIncomplete names the first object that failed or isn't ready. Such an object blocks all

@@ -39,6 +39,10 @@ func (r *run) listPending() []PendingObject {
 		if e != nil {
 			out = append(out, PendingObject{Ref: e.Ref(), Reason: e.Reason, Elapsed: r.clock.Since(e.Time) + e.Elapsed})
 		}
+		if n.subject != nil && n.subject.doubt.exists() {
+			reason := r.scrub(n.planned, n.subject.doubt.reason)
+			out = append(out, PendingObject{Ref: n.planned.Ref, Reason: reason, Elapsed: r.clock.Since(n.startTime())})
+		}
 		if n.planned == nil || !n.isBusy() {
 			continue
 		}

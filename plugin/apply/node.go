@@ -43,8 +43,13 @@ type node struct {
 	// isUnconfirmed is set if the wait has ended with a pause, or without a verdict.
 	isUnconfirmed bool
 	operator      operatorWait
+	reload        reloadWait
+	// subject is nil unless the confirmation knows the object.
+	subject *subject
+	// isOutside is set for a workload that isn't in the plan. It only has a result if it fails.
+	isOutside bool
 
-	index            int
+	shown            *plan.Object // as in the plan; nil for groups
 	position         int          // in the graph's sequence, counted from 1
 	planned          *plan.Object // nil for groups; replaced if the object is planned again
 	group            string
@@ -66,7 +71,9 @@ type node struct {
 	// The wait is for the object with this uid, from this version on.
 	uid     types.UID
 	version string
-	// first is the object at the start of the wait.
+	// waits counts the waits, so that the time limit of an earlier one has no effect.
+	waits int
+	// first is the object at the start of the first wait for its readiness.
 	first      *unstructured.Unstructured
 	latest     *unstructured.Unstructured
 	denials    int // how often the server refused to show the object
@@ -77,7 +84,7 @@ type node struct {
 	// faults has the time at which each fault was first seen.
 	faults  map[podFault]time.Time
 	isStuck bool
-	// crashes has the counts of the Pods at the last look.
+	// crashes has the counts of a Job's Pods at the last read of their logs.
 	crashes map[types.UID]int
 	repair  repair
 	// lastCrash explains a Job's Pod that may be deleted by now. It may be nil, and may block.
@@ -93,7 +100,7 @@ type node struct {
 	ready   bool
 	written bool
 	unready bool // the object failed during the wait
-	// isUndone is set if another user has rolled the workload back.
+	// isUndone is set if another user has overwritten the run's change of the Pod template.
 	isUndone bool
 	arrived  bool // see tracker.markArrived
 	// interrupted is set if an interrupt or failFast ended the wait.
@@ -124,9 +131,10 @@ type explanation struct {
 func buildNodes(p *plan.Plan, g order.Graph) []*node {
 	nodes := make([]*node, len(g.Nodes))
 	for i, gn := range g.Nodes {
-		nodes[i] = &node{index: i, group: gn.Group, openDependencies: len(gn.After)}
+		nodes[i] = &node{group: gn.Group, openDependencies: len(gn.After)}
 		if gn.Object >= 0 {
 			nodes[i].planned = p.Objects[gn.Object]
+			nodes[i].shown = p.Objects[gn.Object]
 			nodes[i].step = firstStep(nodes[i].planned.Op)
 		}
 	}
@@ -158,6 +166,9 @@ func (n *node) name() string {
 	}
 	return n.planned.Ref.String()
 }
+
+// hasFailed reports whether an object has failed, or is about to.
+func (n *node) hasFailed() bool { return n.outcome == OutcomeFailed || n.phase == phaseExplaining }
 
 // isSuccess reports whether the outcome unblocks dependants that don't need the object ready.
 func (o Outcome) isSuccess() bool {

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -48,7 +49,7 @@ func newPodWatch(r *run) *podWatch {
 
 // add registers an object that the run waits for. Objects without Pods are ignored.
 func (p *podWatch) add(n *node) {
-	if !kinds.IsWorkload(n.planned.Ref) || n.step == stepGone || n.planned.Strategy.NoAssociatedWait {
+	if !n.followsPods() || n.step == stepGone {
 		return
 	}
 	p.pending[n] = true
@@ -69,10 +70,10 @@ func (p *podWatch) lookAtAll() {
 	}
 	reader := r.newPodReader(slices.Collect(maps.Keys(p.pending)))
 	for n := range p.pending {
-		live := n.latest
-		readsEvents := r.clock.Since(n.applied) >= podsEvery
+		query := r.newPodQuery(n)
+		query.readsEvents = r.clock.Since(n.applied) >= podsEvery
 		go func() {
-			found := r.lookAtPods(reader, live, readsEvents)
+			found := r.lookAtPods(reader, query)
 			r.post(func() { p.handleReport(n, found) })
 		}()
 	}
@@ -89,15 +90,47 @@ func (r *run) newPodReader(nodes []*node) *pods.Reader {
 	return pods.NewReader(r.exec.Client, expected...)
 }
 
+// followsPods reports whether the run looks at the Pods of an object.
+func (n *node) followsPods() bool {
+	o := n.planned
+	mayHavePods := kinds.IsWorkload(o.Ref) || (n.operator.hasNewSpec && kinds.MayOwnPods(o.Ref))
+	return mayHavePods && !o.Strategy.NoAssociatedWait
+}
+
+// podQuery selects the Pods of an object.
+type podQuery struct {
+	live        *unstructured.Unstructured
+	isSkipped   bool
+	readsEvents bool
+	// isOperated is set for a custom resource. Its new Pods are those that were created after since.
+	isOperated bool
+	since      time.Time
+}
+
+func (r *run) newPodQuery(n *node) podQuery {
+	query := podQuery{live: n.latest, isSkipped: !n.followsPods(), isOperated: !kinds.IsWorkload(n.planned.Ref)}
+	if query.isOperated && n.planned.Live != nil {
+		query.since = cmp.Or(r.lastWriteTime(n), n.applied)
+	}
+	return query
+}
+
 // lookAtPods runs outside the loop.
-func (r *run) lookAtPods(reader *pods.Reader, live *unstructured.Unstructured, readsEvents bool) (found podReport) {
-	found.all, found.err = reader.Find(r.work, live)
+func (r *run) lookAtPods(reader *pods.Reader, query podQuery) (found podReport) {
+	live := query.live
+	switch {
+	case query.isSkipped:
+	case query.isOperated:
+		found.all, found.err = reader.FindOperated(r.work, object.RefOf(live.Object), query.since)
+	default:
+		found.all, found.err = reader.Find(r.work, live)
+	}
 	found.troubles = readiness.JudgePods(live, found.all)
 	if len(found.troubles) == 0 {
 		return found
 	}
 	finder := r.newFinder(reader)
-	if readsEvents {
+	if query.readsEvents {
 		found.troubles = finder.Judge(r.work, live, found.all)
 	}
 	t := found.troubles[0]
@@ -121,7 +154,6 @@ func (p *podWatch) handleReport(n *node, found podReport) {
 		if r.mayLoseLog(n) {
 			r.keepLastCrash(n, pod)
 		}
-		n.noteCrashes(pod)
 	}
 	if r.isRepaired(n) {
 		n.repair.noteTroubles(found.troubles)

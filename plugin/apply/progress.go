@@ -9,7 +9,7 @@ func (r *run) send(e Event) {
 		return
 	}
 	e.Time = r.lastEvent
-	e.Settled = r.total - r.open
+	e.Settled = max(0, r.total-r.open)
 	e.Total = r.total
 	r.exec.Events(e)
 }
@@ -63,7 +63,7 @@ func (r *run) sendOutcome(n *node) {
 		return
 	}
 	e := r.newEvent(n, t, n.explanation)
-	e.Op = r.plan.Objects[n.index].Op
+	e.Op = n.shown.Op
 	r.send(e)
 }
 
@@ -102,27 +102,31 @@ func (r *run) result(others ...ObjectResult) Result {
 		TimedOut:    r.timedOut,
 		Warnings:    r.warnings,
 		Elapsed:     r.clock.Since(r.start),
-		Objects:     make([]ObjectResult, r.total),
+		Objects:     make([]ObjectResult, 0, r.total),
 		Gates:       r.failedGates,
 	}
-	for i, o := range r.plan.Objects {
-		n := r.nodes[i]
-		out.Objects[i] = ObjectResult{
-			Manifest: o.Manifest,
-			Ref:      o.Ref,
-			Op:       o.Op,
-			Outcome:  n.outcome,
-			Ready:    n.ready,
-			Written:  n.written,
-			Unready:  n.unready,
-			HasLog:   n.explanation.hasLog,
-			Reason:   n.explanation.reason,
-			Details:  n.explanation.details,
-			Notes:    n.notes,
-			Elapsed:  n.elapsed,
-			Err:      n.explanation.err,
-			IsUndone: n.isUndone,
+	for _, n := range r.nodes {
+		o := n.shown
+		if o == nil || (n.isOutside && !n.hasFailed()) {
+			continue
 		}
+		out.Objects = append(out.Objects, ObjectResult{
+			Manifest:  o.Manifest,
+			Ref:       o.Ref,
+			Op:        o.Op,
+			Outcome:   n.outcome,
+			Ready:     n.ready,
+			Written:   n.written,
+			Unready:   n.unready,
+			HasLog:    n.explanation.hasLog,
+			Reason:    n.explanation.reason,
+			Details:   n.explanation.details,
+			Notes:     n.notes,
+			Elapsed:   n.elapsed,
+			Err:       n.explanation.err,
+			IsUndone:  n.isUndone,
+			IsOutside: n.isOutside,
+		})
 	}
 	out.Objects = append(out.Objects, others...)
 	out.count()

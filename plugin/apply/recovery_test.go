@@ -26,7 +26,7 @@ func deploymentWith(account string) string {
   template: {spec: {serviceAccountName: ` + account + `, containers: [{name: c, image: ` + account + `, envFrom: [{configMapRef: {name: settings}}]}]}}}}`
 }
 
-func TestWorkloadThatIsRolledBackFailsTheRun(t *testing.T) {
+func TestOverwrittenWorkloadFailsTheRun(t *testing.T) {
 	changed := plan.Difference{At: fields.Path([]string{"spec", "template", "spec", "serviceAccountName"}), Verdict: plan.VerdictChange, RestartsPods: true}
 	drifted := func(manager string) plan.Difference {
 		d := changed
@@ -40,7 +40,7 @@ func TestWorkloadThatIsRolledBackFailsTheRun(t *testing.T) {
 		isResumed, isUndone bool
 	}{
 		"the earlier value":            {difference: changed, later: "old", isUndone: true},
-		"a third value":                {difference: changed, later: "other"},
+		"a third value":                {difference: changed, later: "other", isUndone: true},
 		"a person repeats a rollback":  {difference: drifted("kubectl-rollout"), later: "old", isUndone: true},
 		"a controller repeats a value": {difference: drifted("operator"), later: "old"},
 		"a resumed wait":               {isResumed: true, later: "old", isUndone: true},
@@ -83,7 +83,7 @@ func TestRepairWaitsForTheNextRestart(t *testing.T) {
 		want     Outcome
 		from, to time.Duration
 	}{
-		"the Pod recovers": {plan.OpUpdate, func(h *harness) { h.cluster.change("Deployment x/d", rollOut) }, OutcomeUnchanged, time.Minute, time.Minute},
+		"the Pod recovers": {plan.OpUpdate, (*harness).recoverPod, OutcomeUnchanged, time.Minute + lifeMargin, time.Minute + lifeMargin},
 		"it crashes again": {plan.OpUpdate, func(h *harness) {
 			h.changePod("status", "{containerStatuses: ["+strings.Replace(crashLoop, "3", "4", 1)+"]}")
 		}, OutcomeFailed, time.Minute, time.Minute + podsEvery + podsAfter},

@@ -61,7 +61,7 @@ func (r *run) writesConfiguration(uses []links.Link) bool {
 // isRepaired reports whether the run writes the configuration of a workload, and keeps its Pods.
 func (r *run) isRepaired(n *node) bool {
 	o := n.planned
-	keepsPods := o.Live != nil && o.Op != plan.OpReplace && !o.RestartsPods()
+	keepsPods := o.Live != nil && o.Op != plan.OpReplace && !o.RestartsPods() && !n.isReloaded()
 	return keepsPods &&
 		kinds.FindWorkload(o.Ref.GroupKind()).RollsOut &&
 		r.writesConfiguration(links.Find(o.Ref, o.Desired.Body))

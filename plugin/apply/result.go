@@ -35,8 +35,10 @@ type ObjectResult struct {
 	Written bool `json:"written,omitempty"`
 	// Unready is set if the object was written, or unchanged, and then didn't become ready.
 	Unready bool `json:"unready,omitempty"`
-	// IsUndone is set if another user has rolled the workload back while the run waited.
+	// IsUndone is set if another user has overwritten the run's change of the Pod template.
 	IsUndone bool `json:"-"`
+	// IsOutside is set for a workload outside the plan that has failed after a reload.
+	IsOutside bool `json:"-"`
 	// HasLog is set if the object failed, and the container in trouble has a log.
 	HasLog bool `json:"-"`
 	// Reason explains every outcome except a plain success.

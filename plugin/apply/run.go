@@ -28,7 +28,7 @@ type run struct {
 	clock clock.Clock
 	start time.Time
 
-	nodes    []*node // as in the graph: objects first
+	nodes    []*node // as in the graph: objects first. Workloads outside the plan come last
 	total    int     // number of objects
 	deletes  bool    // the plan deletes objects
 	open     int     // objects without an outcome
@@ -38,8 +38,11 @@ type run struct {
 	timers   timerQueue
 	tracker  *tracker
 	pods     *podWatch
-	recheck  *recheck
 	claims   *volumeClaims
+	// confirmation has the last word on the objects that were ready.
+	confirmation *confirmation
+	// reloads has the workloads that the write of an object restarts.
+	reloads map[object.Ref][]*node
 	// lastGuards are those of the deletions that come after all writes.
 	lastGuards func() *guards
 	// shared are objects that deletions have left to other records, by manifest.
@@ -105,7 +108,8 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r.countGates()
 	r.tracker = newTracker(r)
 	r.pods = newPodWatch(r)
-	r.recheck = &recheck{run: r, seenAt: map[*node]time.Time{}}
+	r.confirmation = &confirmation{run: r}
+	r.indexReloads()
 	r.logs = sync.OnceValue(r.newLogReader)
 	r.claims = newVolumeClaims(r)
 	r.lastGuards = sync.OnceValue(func() *guards { return r.buildGuards(r.findIncomplete()) })
@@ -150,7 +154,7 @@ func (r *run) loop(ctx context.Context) {
 	r.watchCredentials()
 	r.openRoots()
 	r.handlePending(ctx)
-	r.recheck.start()
+	r.confirmation.start()
 	r.handlePending(ctx)
 }
 
@@ -253,6 +257,7 @@ func (r *run) expire() {
 			r.endUnconfirmed(n)
 		}
 	}
+	r.confirmation.expire()
 	if !r.hasPending() {
 		return
 	}
@@ -293,6 +298,7 @@ func (r *run) stopAll(end func(*node)) {
 	r.schedule(grace, r.stopWork)
 	r.queue = nil
 	r.leaveGates()
+	r.confirmation.stop()
 	for _, n := range r.nodes {
 		if n.planned != nil && n.phase != phaseSettled && n.phase != phaseRunning {
 			end(n)

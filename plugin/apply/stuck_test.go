@@ -25,6 +25,12 @@ func (h *harness) putPod(owner, labels, container string) {
   ownerReferences: [{controller: true, uid: %q}]}, status: {containerStatuses: [%s]}}`, labels, h.uid(owner), container))
 }
 
+// recoverPod ends the crash loop of the Deployment d.
+func (h *harness) recoverPod() {
+	h.changePod("status", "{containerStatuses: [{name: c, restartCount: 4, state: {running: {}}}]}")
+	h.cluster.change("Deployment x/d", rollOut)
+}
+
 func (h *harness) uid(key string) (uid string) {
 	h.cluster.mu.Lock()
 	defer h.cluster.mu.Unlock()
@@ -132,7 +138,7 @@ func TestStuckObjectIsReportedOnceAndMayRecover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, objects := newStuckHarness(t, "Deployment", func(h *harness) { h.putPod("ReplicaSet x/d-2", "", crashLoop) })
 		h.exec.Policy.Stuck = WarnIfStuck
-		time.AfterFunc(time.Minute, func() { h.cluster.change("Deployment x/d", rollOut) })
+		time.AfterFunc(time.Minute, h.recoverPod)
 		r := h.run(objects...)
 		assert.Equal(t, VerdictDone, r.Verdict)
 		assert.Equal(t, []string{"Deployment.apps x/d: its new Pods keep crashing. Unless they recover, the run only waits for the timeout of 5m0s. " +

@@ -151,7 +151,7 @@ func (t *tracker) drop(n *node) {
 // markArrived notes that an object is now pending, or never will be. A watch stays open while more
 // objects of its kind are expected.
 func (t *tracker) markArrived(n *node) {
-	o := t.run.plan.Objects[n.index]
+	o := n.shown
 	if !n.arrived && o.Op.Writes() {
 		n.arrived = true
 		t.expected[o.Mapping.GVR]--
@@ -232,7 +232,7 @@ func (t *tracker) handleForbiddenRead(n *node, err error) {
 		})
 		return
 	}
-	t.run.fail(n, t.run.explainError(n, "can't read the object while waiting: ", err))
+	t.run.failUnseen(n, t.run.explainError(n, "can't read the object while waiting: ", err))
 }
 
 // readAll reads every pending object of a scope whose watch is refused.

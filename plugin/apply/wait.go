@@ -2,6 +2,7 @@ package apply
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,10 +18,16 @@ import (
 // the server's answer to a write, or the live object if nothing was written.
 func (r *run) waitReady(n *node, u *unstructured.Unstructured) {
 	r.beginOperatorWait(n, u)
-	verdict := r.judgeReadiness(n, u)
+	r.beginReloadWait(n)
+	verdict := r.weighReload(n, r.judgeReadiness(n, u))
 	isUnread := !n.written && hasOnlyMetadata(u.Object) // a written object may have no spec
 	if isUnread && (readiness.NeedsStatus(n.planned.Ref.GroupKind()) || r.hasReadinessRule(n, u)) {
 		verdict = readiness.Verdict{State: readiness.Waiting, Reason: "not looked at yet"}
+	}
+	isInMotion := verdict.State != readiness.Ready || n.planned.Awaited || n.operator.hasNewSpec
+	if n.first == nil && isInMotion {
+		n.first = u
+		n.latest = u
 	}
 	switch {
 	case verdict.State == readiness.Ready:
@@ -57,9 +64,11 @@ func (r *run) mustWait(n *node) bool {
 		return false
 	case n.planned.Op.Writes(), n.planned.Op == plan.OpExists, r.requiresReady(n):
 		return true
+	case r.awaitsReloader(n), n.isReloaded():
+		return true
 	default:
 		// Deletions start when all objects are ready, including unchanged ones.
-		return r.deletes && !r.exec.Policy.IgnoreUnchanged
+		return r.deletes && !r.exec.Policy.IgnoreUnchanged && !n.isOutside
 	}
 }
 
@@ -76,12 +85,15 @@ func (n *node) successOutcome() Outcome {
 
 // wait hands an object to the tracker and sets its time limit.
 func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
+	r.waitAtMost(n, u, reason, r.waitTimeout(n))
+}
+
+func (r *run) waitAtMost(n *node, u *unstructured.Unstructured, reason string, limit time.Duration) {
 	n.phase = phaseWaiting
 	n.latest = u
 	n.waitReason = reason
-	n.first = u
-	r.recordAwaited(n, r.requiresReady(n) || n.planned.Op.Writes())
-	limit := r.waitTimeout(n)
+	n.waits++
+	r.recordAwaited(n, r.requiresReady(n) || n.planned.Op.Writes() || n.reload.isExpected)
 	switch {
 	case r.interrupted:
 		r.interruptWaiting(n)
@@ -96,10 +108,10 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	e := r.newEvent(n, EventWaiting, explanation{reason: r.scrub(n.planned, reason)})
 	e.Provisional = n.planned.Op == plan.OpNone && hasOnlyMetadata(u.Object)
 	r.send(e)
-	begun := n.applied
+	current := n.waits
 	r.schedule(limit, func() {
-		if n.phase == phaseWaiting && n.applied.Equal(begun) {
-			r.timeOut(n, limit)
+		if n.phase == phaseWaiting && n.waits == current {
+			r.timeOut(n, r.waitTimeout(n))
 		}
 	})
 	r.readBeforeLimit(n, limit)
@@ -152,19 +164,17 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 		r.setReason(n, n.describeDeletion(u))
 		return
 	}
-	if r.isUndoneIn(n.planned, n.first, u) {
-		r.failUndone(n)
+	if r.isOverwritten(n, u) {
+		r.failOverwritten(n)
 		return
 	}
-	written := n.operator.unanswered
-	if written != nil && readiness.HasAnswered(written, u) {
-		n.operator.unanswered = nil
-	}
+	n.noteAnswer(u)
 	r.handleVerdict(n, r.judgeReadiness(n, u))
 }
 
 // handleVerdict ends or continues the wait, depending on the verdict.
 func (r *run) handleVerdict(n *node, verdict readiness.Verdict) {
+	verdict = r.weighReload(n, verdict)
 	switch verdict.State {
 	case readiness.Ready:
 		r.becomeReady(n, verdict)
@@ -231,7 +241,7 @@ func (r *run) plannedVerdict(n *node) readiness.Verdict {
 // nothing, or nothing that led to a new generation.
 func (n *node) isUntouched() bool {
 	if !n.planned.Op.Writes() {
-		return true
+		return !n.isReloaded()
 	}
 	was := (&unstructured.Unstructured{Object: n.planned.Live}).GetGeneration()
 	return was > 0 && n.latest != nil && n.latest.GetGeneration() == was
@@ -250,7 +260,8 @@ func (r *run) acceptOldFailure(n *node, reason string) {
 // skipped.
 func (r *run) judgePaused(n *node, reason string) {
 	meant, _, _ := unstructured.NestedBool(n.planned.Desired.Body, "spec", "paused")
-	if !meant && (!n.isUntouched() || r.requiresReady(n)) {
+	mayPause := meant || (n.isReloaded() && !n.planned.RestartsPods()) // Reloader can pause a workload to collect changes
+	if !mayPause && (!n.isUntouched() || r.requiresReady(n)) {
 		r.failWithCause(n, explanation{reason: reason + ". The files don't pause it: resume it with kubectl rollout resume"})
 		return
 	}
@@ -261,9 +272,8 @@ func (r *run) judgePaused(n *node, reason string) {
 
 func (r *run) becomeReady(n *node, verdict readiness.Verdict) {
 	n.ready = true
-	r.recheck.add(n)
 	r.recordAwaited(n, false)
-	if verdict.Note != "" {
+	if verdict.Note != "" && !slices.Contains(n.notes, verdict.Note) {
 		n.notes = append(n.notes, verdict.Note)
 	}
 	if kinds.IsDefinition(n.planned.Ref) && n.written {
@@ -282,7 +292,7 @@ func (r *run) handleMissing(n *node) {
 	case n.latest != nil && readiness.CleansUp(n.latest):
 		r.becomeReady(n, readiness.Verdict{Note: "it finished and was cleaned up before its result could be read"})
 	default:
-		r.fail(n, explanation{reason: "another user or a controller deleted it while the run waited for it"})
+		r.failUnseen(n, explanation{reason: "another user or a controller deleted it while the run waited for it"})
 	}
 }
 

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"maps"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,10 +19,12 @@ const maxOperatorLead = 30 * time.Second
 // release in its first answer.
 const minPause = time.Second
 
-// operatorWait is the state of the wait for a custom resource that has no rule of the user.
+// operatorWait is the state of the wait for a custom resource.
 type operatorWait struct {
 	// isBinding is set if the operator's reports may hold or fail the run.
 	isBinding bool
+	// hasNewSpec is set if the operator works on a change of this run, or of an earlier one that didn't finish.
+	hasNewSpec bool
 	// unanswered is the object after the write, until the operator has answered it.
 	unanswered *unstructured.Unstructured
 }
@@ -29,22 +32,47 @@ type operatorWait struct {
 // beginOperatorWait decides what the run expects from the operator of an object. u is as in waitReady.
 func (r *run) beginOperatorWait(n *node, u *unstructured.Unstructured) {
 	o := n.planned
-	if kinds.IsBuiltIn(o.Ref.Group) || r.judgeByRules(n, u).Source == readiness.FromRule {
+	if kinds.IsBuiltIn(o.Ref.Group) {
 		return
 	}
 	before := &unstructured.Unstructured{Object: o.Live}
 	isNew := n.written && before.GetUID() != u.GetUID()
 	isChanged := n.written && before.GetGeneration() != u.GetGeneration()
-	n.operator = operatorWait{isBinding: isNew || o.Awaited || (n.written && !r.wasUnhealthy(n, before))}
+	hasNewSpec := r.exec.Policy.AwaitsOperators && (isNew || isChanged || o.Awaited)
+	if r.judgeByRules(n, u).Source == readiness.FromRule {
+		n.operator.hasNewSpec = hasNewSpec && r.isRuledByUser(n, u) && r.needsStatus(n, u)
+		return
+	}
+	isBinding := isNew || o.Awaited || n.reload.isExpected || (n.written && !r.wasUnhealthy(n, before))
+	n.operator = operatorWait{isBinding: isBinding}
 	hasStatus := (isNew && o.Mapping.HasStatus()) || (isChanged && !readiness.IsSilent(before))
 	hasOwnStatus := o.Status != nil || o.Send["status"] != nil
 	if hasStatus && !hasOwnStatus {
 		n.operator.unanswered = u
 	}
+	isOperated := n.operator.unanswered != nil || !readiness.IsSilent(before)
+	n.operator.hasNewSpec = hasNewSpec && isBinding && isOperated && !hasOwnStatus
 	// kstatus holds the dependants for as long as it takes.
 	if readiness.ByStatus(u).State == readiness.Ready {
 		r.schedule(r.findOperatorLead(n), func() { r.releaseDependants(n) })
 	}
+}
+
+// needsStatus reports whether an object wouldn't be ready without its status. A rule may turn the wait off.
+func (r *run) needsStatus(n *node, u *unstructured.Unstructured) bool {
+	body := maps.Clone(u.Object)
+	delete(body, "status")
+	return r.judgeByRules(n, &unstructured.Unstructured{Object: body}).State != readiness.Ready
+}
+
+// noteAnswer reports whether a state of the object is the operator's first answer to the write.
+func (n *node) noteAnswer(u *unstructured.Unstructured) bool {
+	written := n.operator.unanswered
+	if written == nil || !readiness.HasAnswered(written, u) {
+		return false
+	}
+	n.operator.unanswered = nil
+	return true
 }
 
 // wasUnhealthy reports whether an object was in trouble before the run. A workload that is under way isn't, since

@@ -29,9 +29,14 @@ func (r *run) judgeByRules(n *node, u *unstructured.Unstructured) readiness.Verd
 	return readiness.Of(u, append(slices.Clip(r.readinessRules(n)), readiness.NewImagesRun(n.planned.Live))...)
 }
 
-// hasReadinessRule reports whether a rule of the user decides when the object is ready.
+// hasReadinessRule reports whether a rule of the user or the table of operators decides when the object is ready.
 func (r *run) hasReadinessRule(n *node, u *unstructured.Unstructured) bool {
 	return readiness.IsRuled(u, r.readinessRules(n)...)
+}
+
+// isRuledByUser is hasReadinessRule without the table of operators.
+func (r *run) isRuledByUser(n *node, u *unstructured.Unstructured) bool {
+	return r.hasReadinessRule(n, u) && r.judgeByRules(n, u).Source == readiness.FromRule
 }
 
 func (r *run) readinessRules(n *node) []readiness.Rule {
@@ -112,6 +117,9 @@ func (r *run) isInconclusive(n *node) bool {
 		return false
 	}
 	verdict := r.judgeReadiness(n, n.latest)
+	if r.awaitsReloader(n) && verdict.State == readiness.Ready {
+		return true
+	}
 	hasLasted := n.failing.isFailure && r.clock.Since(n.failing.since) >= verdict.EndsAfter
 	return endsWithoutFailure(verdict) || (verdict.Source == readiness.FromSigns && !hasLasted)
 }

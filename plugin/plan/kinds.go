@@ -19,7 +19,13 @@ func RestartsPods(after map[string]any, d Difference) bool {
 		len(d.At) > len(template) &&
 		fields.AreRelated(d.At, template) &&
 		d.Verdict != VerdictRelease &&
-		object.Field(after, "spec", "paused") != true && object.Field(after, "spec", "updateStrategy", "type") != "OnDelete"
+		FollowsTemplate(after)
+}
+
+// FollowsTemplate reports whether the settings of a workload let a new template replace its Pods.
+func FollowsTemplate(workload map[string]any) bool {
+	return object.Field(workload, "spec", "paused") != true &&
+		object.Field(workload, "spec", "updateStrategy", "type") != "OnDelete"
 }
 
 // RestartsPods reports whether one of the object's differences starts a rollout.

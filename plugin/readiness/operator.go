@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// maxSilence is how long a run waits for an operator's answer to a write.
-	maxSilence = 5 * time.Second
+	// MaxSilence is how long a run waits for an operator's answer to a write.
+	MaxSilence = 5 * time.Second
 	// maxProgress is how long a general sign of progress holds a run.
 	maxProgress = 2 * time.Minute
 	// minFailure is how long a general sign of failure must last.
@@ -31,7 +31,7 @@ const (
 
 // Silence is the verdict while an operator hasn't answered.
 func Silence() Verdict {
-	verdict := notChecked("its operator hasn't answered", maxSilence)
+	verdict := notChecked("its operator hasn't answered", MaxSilence)
 	verdict.Source = FromSigns
 	return verdict
 }

@@ -182,7 +182,7 @@ func (u *undo) writeObjects(ctx context.Context, c *comparison) (apply.Result, e
 	for name := range u.journal.held {
 		executor.EarlierMetadata[name] = u.applied.records[name].Metadata
 	}
-	outcome, err := u.writer.runExecutor(ctx, executor, c.Plan, graph)
+	outcome, err := u.writer.runExecutor(ctx, executor, c, graph)
 	if err != nil {
 		return outcome, err
 	}

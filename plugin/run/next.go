@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // needsAdvice reports whether a run has failed in a way that further commands may help with.
@@ -21,12 +22,13 @@ func (conn *connection) needsAdvice(ctx context.Context, err error) bool {
 
 // suggestInspection returns a command that shows more about the first object in trouble.
 func (c *comparison) suggestInspection(outcome apply.Result) NextCommands {
-	for _, o := range outcome.Objects {
+	recorded := slice.Reject(outcome.Objects, func(o apply.ObjectResult) bool { return o.IsOutside })
+	for _, o := range recorded {
 		if o.HasLog {
 			return NextCommands{Logs: c.inspectCommand("logs", o)}
 		}
 	}
-	for _, o := range outcome.Objects {
+	for _, o := range recorded {
 		if o.Unready || (o.Outcome == apply.OutcomeFailed && o.Written) {
 			return NextCommands{Status: c.inspectCommand("status", o)}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -166,5 +167,10 @@ func resumesWaiting(p *plan.Plan) bool {
 	unready := p.NotReady()
 	hasFailed := slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Failed })
 	isAwaited := slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Awaited })
-	return isAwaited && !hasFailed
+	return (isAwaited || slices.ContainsFunc(p.Objects, needsConfirmation)) && !hasFailed
+}
+
+// needsConfirmation reports whether an awaited object may only seem ready, for example between two crashes.
+func needsConfirmation(o *plan.Object) bool {
+	return o.Awaited && o.Op == plan.OpNone && kinds.MayOwnPods(o.Ref) && !kinds.FindWorkload(o.Ref.GroupKind()).Ends
 }

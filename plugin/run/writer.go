@@ -73,7 +73,7 @@ func (w *writer) runSchedule(ctx context.Context, j *journal, s schedule) (apply
 	executor.Inquiries = s.inquiries
 	before := w.podsWithLogs(ctx, c)
 	ctx, span := trace.Start(ctx, "tazuna.ApplyToCluster", trace.Attribute{Key: "objects", Value: len(c.Plan.Objects)})
-	outcome, err := w.runExecutor(ctx, executor, c.Plan, graph)
+	outcome, err := w.runExecutor(ctx, executor, c, graph)
 	span.End(err)
 	if err == nil || len(outcome.Unsaved) > 0 {
 		w.observer.Ended(Phase{Plan: c.Plan, Counts: outcome.Counts, Logs: w.readLogs(ctx, c, before)})
@@ -106,8 +106,14 @@ func (w *writer) newExecutor(j *journal, c *comparison) *apply.Executor {
 
 // runExecutor runs an executor and reports its progress.
 func (w *writer) runExecutor(
-	ctx context.Context, executor *apply.Executor, p *plan.Plan, graph order.Graph,
+	ctx context.Context, executor *apply.Executor, c *comparison, graph order.Graph,
 ) (apply.Result, error) {
+	p := c.Plan
+	reloads, err := c.newFinder().FindReloads(ctx, p)
+	if err != nil {
+		w.result.AddWarning("not checked: the workloads that a reloader restarts: %v", err)
+	}
+	executor.Reloads = reloads
 	receive, end, err := w.observer.Begin(executor.IsUndo)
 	if err != nil {
 		return apply.Result{}, err

@@ -52,7 +52,7 @@ func allChecks() []effectType {
 		{"takeover", findTakeovers},
 		{plan.NewObjectEffect, findUnmetNeeds},
 		{plan.StaleConfigEffect, findStaleConfig},
-		{plan.RestartEffect, combine(findRestarts, combine(findEarlyStops, findWaitsForClaims))},
+		{plan.RestartEffect, combine(combine(findRestarts, findReloads), combine(findEarlyStops, findWaitsForClaims))},
 	}
 }
 

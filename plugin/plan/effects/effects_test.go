@@ -115,6 +115,25 @@ func TestStaleConfig(t *testing.T) {
 	})
 }
 
+func TestReloadIsAnnounced(t *testing.T) {
+	const config, reads = "Secret s stringData: {A: old}\n", "envFrom: [{secretRef: {name: s}}]"
+	const restarts = "info Deployment n/web restarts its Pods: a reloader watches Secret s"
+	annotated := func(annotation string) string { return "Deployment web meta: {annotations: {" + annotation + "}}" }
+	auto := annotated("reloader.stakater.com/auto: 'true'")
+	edit := func(files, others string, want ...string) scenario {
+		return scenario{files: config + files, edits: texts("old", "new"), others: others, want: want}
+	}
+	checkScenarios(t, "restart", map[string]scenario{
+		"outside the files": edit("", webPod(reads, "")+auto, restarts),
+		"volume":            edit("", webPod("", "volumes: [{name: v, secret: {secretName: s}}]")+auto, restarts),
+		"Wave":              edit("", webPod(reads, "")+annotated("wave.pusher.com/update-on-config-change: 'true'"), restarts),
+		"only by name":      edit(annotated("secret.reloader.stakater.com/reload: 's.*'"), "", restarts),
+		"unused":            edit(auto, ""),
+		"no annotation":     edit("", webPod(reads, "")+annotated("")),
+		"paused":            edit("", webPod(reads, "")+auto+", spec: {paused: true}"),
+	})
+}
+
 func TestMissingReference(t *testing.T) {
 	needs := func(name string) string { return web("Deployment", "envFrom: [{secretRef: {name: "+name+"}}]", "") }
 	lacks := func(what string) []string {

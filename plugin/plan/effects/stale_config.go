@@ -4,9 +4,7 @@ import (
 	"context"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
-	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -88,8 +86,11 @@ func (w *world) findStaleReaders(
 	}
 	var out []finding
 	for _, owner := range sortRefs(owners) {
-		body, _ := w.findAfter(ctx, owner) // without it, the annotations of the Pod decide
-		if isReloaded(body, config) || isReloaded(owners[owner], config) {
+		body, err := w.findAfter(ctx, owner)
+		if err != nil || body == nil { // the annotations of the Pod decide
+			body = owners[owner]
+		}
+		if w.readReloader(owner, body).watches(config, true) {
 			continue
 		}
 		n := counts[owner]
@@ -176,29 +177,4 @@ func indexMounts(pod map[string]any) map[string][]map[string]any {
 		}
 	}
 	return index
-}
-
-// isReloaded reports whether an annotation makes Stakater's Reloader or Wave restart a workload.
-func isReloaded(owner map[string]any, config *change) bool {
-	const reloader = "reloader.stakater.com/"
-	kind := strings.ToLower(config.Ref.Kind)
-	read := func(body map[string]any, key string) string {
-		return fields.TextAt(body, "metadata", "annotations", key)
-	}
-	names := func(key string) bool {
-		return slices.ContainsFunc(splitList(read(owner, key)), func(pattern string) bool {
-			matches, err := regexp.MatchString("^(?:"+pattern+")$", config.Ref.Name)
-			return err == nil && matches
-		})
-	}
-	switch {
-	case read(owner, "wave.pusher.com/update-on-config-change") == "true":
-		return true
-	case read(config.after, reloader+"ignore") == "true", names(kind + "s.exclude." + reloader + "reload"):
-		return false
-	}
-	return read(owner, reloader+"auto") == "true" ||
-		read(owner, kind+"."+reloader+"auto") == "true" ||
-		names(kind+"."+reloader+"reload") ||
-		(read(owner, reloader+"search") == "true" && read(config.after, reloader+"match") == "true")
 }

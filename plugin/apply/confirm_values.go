@@ -1,0 +1,129 @@
+package apply
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// isOverwritten reports whether a workload has lost a value that the run has set in its Pod template. Its readiness
+// then says nothing about the run.
+func (r *run) isOverwritten(n *node, now *unstructured.Unstructured) bool {
+	o := n.planned
+	written := n.first
+	rollsOut := kinds.FindWorkload(o.Ref.GroupKind()).RollsOut
+	if written == nil || !rollsOut || now.GetGeneration() == written.GetGeneration() {
+		return false
+	}
+	if !o.RestartsPods() {
+		// No difference tells the run's fields from those that a controller resets, so only the images count.
+		hasOwnTemplate := o.Awaited || o.Op == plan.OpCreate
+		return hasOwnTemplate && hasOtherImage(o.Ref, written.Object, now.Object)
+	}
+	var finder fields.Finder
+	return slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
+		if !d.RestartsPods || r.isSetByController(d) {
+			return false
+		}
+		earlier := finder.Lookup(o.Live, d.At).V
+		ours := finder.Lookup(written.Object, d.At).V
+		return !keepsChange(earlier, ours, finder.Lookup(now.Object, d.At).V)
+	})
+}
+
+// isSetByController reports whether a program has set the earlier value. It sets that value again after every run.
+func (r *run) isSetByController(d plan.Difference) bool {
+	isProgram := func(a compare.Author) bool { return !r.plan.Rules.IsByHand(a.Manager, a.Operation) }
+	return d.Verdict == plan.VerdictServer || (d.IsForeign() && slices.ContainsFunc(d.Authors, isProgram))
+}
+
+// keepsChange reports whether a field still has the change from earlier to ours. nil is a missing field.
+func keepsChange(earlier, ours, live any) bool {
+	switch {
+	case object.Equal(earlier, ours), object.Equal(live, ours):
+		return true
+	case object.Equal(live, earlier):
+		return false
+	case ours == nil:
+		return isExtensible(earlier) && !containsValue(live, earlier)
+	default:
+		return containsValue(live, ours)
+	}
+}
+
+// isExtensible reports whether other managers can add to a value: a mapping, or a list of mappings.
+func isExtensible(value any) bool {
+	if list, isList := value.([]any); isList {
+		return slices.ContainsFunc(list, isExtensible)
+	}
+	_, isMap := value.(map[string]any)
+	return isMap
+}
+
+// containsValue reports whether live equals part, apart from additions and pinned images.
+func containsValue(live, part any) bool {
+	switch part := part.(type) {
+	case map[string]any:
+		mapping, _ := live.(map[string]any)
+		for key, value := range part {
+			if !containsValue(mapping[key], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		if isExtensible(part) {
+			items, _ := live.([]any)
+			return containsItems(items, part)
+		}
+	case string:
+		text, _ := live.(string)
+		return text == part || isPinnedImage(text, part)
+	}
+	return object.Equal(live, part)
+}
+
+func containsItems(live, part []any) bool {
+	for _, wanted := range part {
+		if !slices.ContainsFunc(live, func(item any) bool { return containsValue(item, wanted) }) {
+			return false
+		}
+	}
+	return true
+}
+
+var imageTag = regexp.MustCompile(`:[^:/]+$`)
+
+// isPinnedImage reports whether live is an image with its digest. A controller may drop the tag, and add the default
+// registry.
+func isPinnedImage(live, image string) bool {
+	name, _, hasDigest := strings.Cut(live, "@sha256:")
+	if !imageTag.MatchString(name) {
+		image = imageTag.ReplaceAllString(image, "")
+	}
+	return hasDigest && (name == image || strings.HasSuffix(name, "/"+image))
+}
+
+func hasOtherImage(ref object.Ref, before, now map[string]any) bool {
+	images := map[string]string{}
+	for _, container := range kinds.Containers(kinds.PodSpec(ref, before)) {
+		images[fields.TextAt(container, "name")] = fields.TextAt(container, "image")
+	}
+	return slices.ContainsFunc(kinds.Containers(kinds.PodSpec(ref, now)), func(container map[string]any) bool {
+		image, wasThere := images[fields.TextAt(container, "name")]
+		return wasThere && !containsValue(container["image"], image)
+	})
+}
+
+func (r *run) failOverwritten(n *node) {
+	n.isUndone = true
+	r.fail(n, explanation{reason: "another user changed its Pod template while the run waited, so the new version isn't live"})
+}
