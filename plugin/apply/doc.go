@@ -14,7 +14,7 @@
 //	      ↑         │ the object has changed: plan it again                        │
 //	      │         │ temporary error: try later                                   │
 //	      └── dependants start ←───────────────────────────────────────────────────┘
-//	  └ deletions, after everything else
+//	  └ confirmation ─→ deletions ─→ confirmation
 //	save of the records
 //
 // One goroutine, the loop in run.go, owns the state of the run and sends all events. Attempts
@@ -22,7 +22,7 @@
 // needs no locks. An object that has to wait (for another attempt, or for the end of a deletion)
 // doesn't count against the limit of concurrent attempts.
 //
-// [readiness.Of] decides when an object is ready, and cluster.Rewatch keeps the watches.
+// [rules.Judge] decides when an object is ready, and cluster.Rewatch keeps the watches.
 // retry.go decides about a single error. The guards of deletions are in package prune.
 //
 // # Invariants
@@ -34,9 +34,10 @@
 //     requires it.
 //   - An object that fails or is refused stops only the objects that depend on it by a hard edge.
 //     With [FailIfStuck], an object whose new Pods keep failing stops the run.
-//   - Before the first deletion and before its end, the run looks again at the workloads whose Pods it
-//     replaced. One that keeps crashing fails, although it was ready.
-//   - A workload fails if another user returns its Pod template to the earlier values during the run.
+//   - Before the first deletion and before its end, the run confirms everything that it has set in motion
+//     (confirm*.go). Each such object must keep the run's values, stay ready, and have settled Pods. So an
+//     object may wait or fail after it was ready.
+//   - A workload that a reloader restarts is awaited like a written one, also outside the plan (wait_reload.go).
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen. A workload that stops before its successor only needs that nothing
 //     has failed so far, and that the successor passes a dry run.
@@ -47,7 +48,7 @@
 //   - If a run ends while it waits for an object, the record marks it. The next run continues to
 //     wait, and fails if the object does, even if it has nothing to write.
 //   - An object that is ready according to the server's answer costs no further request, unless its operator
-//     has yet to answer.
+//     has yet to answer, or an earlier run ended while it waited for the object.
 //   - Beyond kstatus, the report of an operator only holds or fails an object that a run wrote, and that was
 //     healthy before (wait_operator.go).
 //   - Nothing is printed. Texts in events and results contain no secret values.

@@ -12,7 +12,7 @@ type EventType string
 
 // Event types. The last event of an object is Unchanged, Ready, Failed, Refused, Skipped,
 // Deleted, Kept or Left. It is Applied if the run doesn't wait for the object, or if the object
-// had failed before the run and still does. Failed follows Ready if a workload crashes later in the run.
+// had failed before the run and still does. Waiting or Failed follows Ready if an object doesn't stay healthy.
 const (
 	EventStarted   EventType = "Started"   // the first attempt begins
 	EventApplied   EventType = "Applied"   // written

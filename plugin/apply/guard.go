@@ -77,6 +77,11 @@ func (r *run) findIncomplete() string {
 			return fmt.Sprintf("%s %s", n.name(), describeOutcome(n))
 		case n.isUnconfirmedWorkload() && r.replacesDeleted(n):
 			return fmt.Sprintf("%s is not ready", n.name())
+		case r.lacksAddress(n):
+			old := r.findFormerServer(n.planned)
+			if old != nil {
+				return fmt.Sprintf("%s has no address, and %s still serves its hosts", n.name(), old.Ref)
+			}
 		case !n.ready && !r.exec.Policy.NoWait && !n.isExemptFromWait() && !r.isIgnoredByDeletions(n):
 			return fmt.Sprintf("%s is not ready", n.name())
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -38,7 +39,8 @@ type run struct {
 	timers   timerQueue
 	tracker  *tracker
 	pods     *podWatch
-	claims   *volumeClaims
+	// bindings has the storage classes that the run has requested, by name.
+	bindings map[string]readiness.Binding
 	// confirmation has the last word on the objects that were ready.
 	confirmation *confirmation
 	// reloads has the workloads that the write of an object restarts.
@@ -111,7 +113,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r.confirmation = &confirmation{run: r}
 	r.indexReloads()
 	r.logs = sync.OnceValue(r.newLogReader)
-	r.claims = newVolumeClaims(r)
+	r.bindings = map[string]readiness.Binding{}
 	r.lastGuards = sync.OnceValue(func() *guards { return r.buildGuards(r.findIncomplete()) })
 	return r
 }

@@ -5,12 +5,10 @@ import (
 	"strings"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -95,12 +93,8 @@ func (r *run) findMissingClassByName(namespace, name string) readiness.Fault {
 
 // findMissingClass returns a fault for a claim without a volume whose class doesn't exist.
 func (r *run) findMissingClass(claim *unstructured.Unstructured) readiness.Fault {
-	class := fields.TextAt(claim.Object, "spec", "storageClassName")
-	if class == "" || fields.TextAt(claim.Object, "spec", "volumeName") != "" {
-		return readiness.Fault{}
-	}
-	_, err := r.exec.Client.Get(r.work, classMapping(), "", class)
-	if !apierrors.IsNotFound(err) {
+	class := readiness.FindDecidingClass(claim.Object)
+	if class == "" || pods.NewReader(r.exec.Client).FindBinding(r.work, claim.Object) != readiness.NoClass {
 		return readiness.Fault{}
 	}
 	fault := readiness.Fault{Text: "claim " + claim.GetName() + " gets no volume: StorageClass " + class + " doesn't exist"}
@@ -115,5 +109,5 @@ func writesVolume(o *plan.Object) bool {
 }
 
 func mayCreateClasses(o *plan.Object) bool {
-	return o.Op == plan.OpCreate && (o.Ref.Group == classMapping().GVK.Group || !kinds.IsBuiltIn(o.Ref.Group))
+	return o.Op == plan.OpCreate && (o.Ref.Group == kinds.StorageClass.Group || !kinds.IsBuiltIn(o.Ref.Group))
 }

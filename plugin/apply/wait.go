@@ -120,7 +120,6 @@ func (r *run) waitAtMost(n *node, u *unstructured.Unstructured, reason string, l
 	r.tracker.add(n)
 	r.pods.add(n)
 	r.watchJobPods(n)
-	r.claims.add(n)
 	r.watchCreation(n)
 	if n.planned.Op == plan.OpNone && kinds.IsDefinition(n.planned.Ref) {
 		// Definitions can be very large, and most are ready. A single GET is likely faster

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"maps"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
 // maxOperatorLead is how long later objects and hooks wait for an operator. It may need one of them, as a
@@ -45,13 +47,16 @@ func (r *run) beginOperatorWait(n *node, u *unstructured.Unstructured) {
 	}
 	isBinding := isNew || o.Awaited || n.reload.isExpected || (n.written && !r.wasUnhealthy(n, before))
 	n.operator = operatorWait{isBinding: isBinding}
-	hasStatus := (isNew && o.Mapping.HasStatus()) || (isChanged && !readiness.IsSilent(before))
+	hasStatus := rules.ExpectsAnswer(u, o.Mapping.HasStatus())
+	if !isNew {
+		hasStatus = !readiness.IsSilent(before) && rules.ExpectsAnswer(u, true)
+	}
 	hasOwnStatus := o.Status != nil || o.Send["status"] != nil
-	if hasStatus && !hasOwnStatus {
+	isOperated := hasStatus && !hasOwnStatus
+	if isOperated && (isNew || isChanged) {
 		n.operator.unanswered = u
 	}
-	isOperated := n.operator.unanswered != nil || !readiness.IsSilent(before)
-	n.operator.hasNewSpec = hasNewSpec && isBinding && isOperated && !hasOwnStatus
+	n.operator.hasNewSpec = hasNewSpec && isBinding && isOperated
 	// kstatus holds the dependants for as long as it takes.
 	if readiness.ByStatus(u).State == readiness.Ready {
 		r.schedule(r.findOperatorLead(n), func() { r.releaseDependants(n) })
@@ -97,11 +102,7 @@ func (r *run) weighOperator(n *node, u *unstructured.Unstructured, verdict readi
 	case !r.exec.Policy.AwaitsOperators:
 		return plain
 	case verdict.IsPaused:
-		if n.written && kinds.IsWorkload(n.planned.Ref) {
-			verdict.EndsAfter = minPause
-			verdict.Condition = "pause"
-		}
-		return verdict
+		return n.weighPause(u, verdict)
 	case isUnanswered && plain.State == readiness.Ready && (verdict.State == readiness.Ready || n.planned.Live == nil):
 		return readiness.Silence()
 	case verdict.State == readiness.Ready:
@@ -112,6 +113,7 @@ func (r *run) weighOperator(n *node, u *unstructured.Unstructured, verdict readi
 		}
 		return verdict
 	case plain.State != readiness.Ready:
+		plain.Reason = cmp.Or(verdict.Reason, plain.Reason)
 		return plain
 	case n.written:
 		before := r.judgeByRules(n, &unstructured.Unstructured{Object: n.planned.Live})
@@ -119,6 +121,19 @@ func (r *run) weighOperator(n *node, u *unstructured.Unstructured, verdict readi
 	default:
 		return readiness.Verdict{Reason: verdict.Reason, IsUnchecked: true}
 	}
+}
+
+// weighPause delays a pause that may be from before the write.
+func (n *node) weighPause(u *unstructured.Unstructured, verdict readiness.Verdict) readiness.Verdict {
+	switch {
+	case n.written && kinds.IsWorkload(n.planned.Ref):
+		verdict.EndsAfter = minPause
+		verdict.Condition = "pause"
+	case n.operator.unanswered != nil && !readiness.IsSuspendedBySpec(u):
+		verdict.EndsAfter = readiness.MaxSilence
+		verdict.Condition = "earlier pause"
+	}
+	return verdict
 }
 
 func (r *run) findOperatorLead(n *node) time.Duration {
@@ -143,10 +158,10 @@ func (r *run) findRecoveryTime() (rest time.Duration) {
 	for _, other := range r.nodes {
 		switch {
 		case other.phase == phaseSettled:
-			rest = max(rest, staleGrace-r.clock.Since(other.succeeded))
+			rest = max(rest, readiness.MinFailure-r.clock.Since(other.succeeded))
 		case other.phase == phaseBlocked, other.failing.isFailure:
-		case other.planned == nil || other.planned.Op.Writes():
-			return staleGrace
+		case other.planned == nil, other.planned.Op.Writes(), other.planned.Awaited, other.isReloaded():
+			return readiness.MinFailure
 		}
 	}
 	return rest

@@ -18,6 +18,8 @@ import (
 const (
 	widgetType  = "apiVersion: example.org/v1, kind: Widget"
 	rolloutType = "apiVersion: argoproj.io/v1alpha1, kind: Rollout"
+	gatewayType = "apiVersion: gateway.networking.k8s.io/v1, kind: Gateway"
+	noAddress   = "conditions: [{type: Programmed, status: 'False', reason: AddressNotAssigned}]"
 )
 
 // operated describes a custom resource named a, and what its operator does.
@@ -62,6 +64,12 @@ func TestWaitForAnOperator(t *testing.T) {
 		"silence":              {operated{}, nil, "done 5s"},
 		"silent Rollout":       {operated{objectType: rolloutType}, nil, "done 5s"},
 		"kind without status":  {operated{}, func(_ *Policy, o *plan.Object) { o.Mapping.Subresources = nil }, "ready 0s"},
+		"never answers":        {operated{objectType: "apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor"}, nil, "ready 0s"},
+		"no subresource":       {operated{objectType: "apiVersion: velero.io/v1, kind: Schedule", answers: at{1: failed}}, func(_ *Policy, o *plan.Object) { o.Mapping.Subresources = nil }, "failed 1m1s"},
+		"no address":           {operated{objectType: gatewayType, answers: at{1: noAddress}}, nil, "done 2m0s"},
+		"no address, timeout":  {operated{objectType: gatewayType, answers: at{1: noAddress}}, shorten, "done 20s"},
+		"stays paused":         {operated{op: update, before: "observedGeneration: 1, phase: Paused"}, nil, "done 5s"},
+		"resumed":              {operated{op: update, before: "observedGeneration: 1, phase: Paused", answers: at{2: failed}}, nil, "failed 1m2s"},
 		"no wait":              {operated{}, func(p *Policy, _ *plan.Object) { p.NoWait = true }, "done 0s"},
 		"hook":                 {operated{}, func(p *Policy, _ *plan.Object) { p.AwaitsOperators = false }, "ready 0s"},
 		"success":              {operated{answers: at{1: pending, 90: running}}, nil, "ready 1m33s"},
@@ -118,7 +126,7 @@ func TestSilentOperatorsAreAwaitedSideBySide(t *testing.T) {
 func TestLaterObjectMayCureAFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		widget := operated{answers: map[int]string{1: "phase: Failed", 205: "phase: Running"}}.plan(t, h)
+		widget := operated{answers: map[int]string{1: "phase: Failed", 255: "phase: Running"}}.plan(t, h)
 		job := creates(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: x, annotations: {kapp.k14s.io/change-rule: upsert after upserting first}}}")[0]
 		time.AfterFunc(200*time.Second, func() { h.cluster.change("Job x/j", complete) })
 		r := h.run(widget, job)
@@ -155,6 +163,34 @@ func TestWorkloadStaysUntilItsSuccessorIsReady(t *testing.T) {
 				assert.Equal(t, c.stays, h.cluster.has(old.GetKind()+" x/"+old.GetName()))
 			})
 		})
+	}
+}
+
+func TestHostsKeepTheirServerWhileAGatewayHasNoAddress(t *testing.T) {
+	const ingress = `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: old, namespace: x},
+  spec: {rules: [{host: %q, http: {paths: [{backend: {service: {name: s}}}]}}]}}`
+	const route = `{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: %s, namespace: x},
+  spec: {parentRefs: [{name: %s}], hostnames: [shop.example], rules: [{backendRefs: [{name: s}]}]}}`
+	for old, stays := range map[string]bool{
+		fmt.Sprintf(ingress, "shop.example"): true,
+		fmt.Sprintf(ingress, "*.example"):    true,
+		fmt.Sprintf(ingress, "blog.example"): false,
+		fmt.Sprintf(route, "old", "other"):   true,
+		fmt.Sprintf(route, "old", "a"):       false,
+		"{" + gatewayType + ", metadata: {name: old, namespace: x}, spec: {listeners: [{name: http}]}}": true,
+	} {
+		firstRun := operated{objectType: gatewayType, answers: map[int]string{1: noAddress}}
+		secondRun := operated{objectType: gatewayType, before: noAddress}
+		for _, c := range []operated{firstRun, secondRun} {
+			synctest.Test(t, func(t *testing.T) {
+				h := newHarness(t)
+				gateway := c.plan(t, h)
+				gateway.Desired.Body["spec"] = map[string]any{"listeners": []any{map[string]any{"name": "http"}}}
+				kind := h.cluster.put(t, old).GetKind()
+				h.run(gateway, creates(t, fmt.Sprintf(route, "new", "a"))[0], h.cluster.over(t, plan.OpDelete, old))
+				assert.Equal(t, stays, h.cluster.has(kind+" x/old"), old)
+			})
+		}
 	}
 }
 

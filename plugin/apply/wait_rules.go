@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -26,21 +25,23 @@ func (r *run) judgeReadiness(n *node, u *unstructured.Unstructured) readiness.Ve
 
 // judgeByRules judges a state of the node's object by the user's rules and the built-in ones.
 func (r *run) judgeByRules(n *node, u *unstructured.Unstructured) readiness.Verdict {
-	return readiness.Of(u, append(slices.Clip(r.readinessRules(n)), readiness.NewImagesRun(n.planned.Live))...)
+	judge := rules.Judge{
+		Strategy:  n.planned.Strategy,
+		WaitRules: r.exec.Policy.WaitRules,
+		Binding:   r.bindings[readiness.FindDecidingClass(u.Object)],
+		Before:    n.planned.Live,
+	}
+	return judge.Decide(u)
 }
 
 // hasReadinessRule reports whether a rule of the user or the table of operators decides when the object is ready.
 func (r *run) hasReadinessRule(n *node, u *unstructured.Unstructured) bool {
-	return readiness.IsRuled(u, r.readinessRules(n)...)
+	return readiness.IsRuled(u, rules.ReadinessRules(n.planned.Strategy, r.exec.Policy.WaitRules)...)
 }
 
 // isRuledByUser is hasReadinessRule without the table of operators.
 func (r *run) isRuledByUser(n *node, u *unstructured.Unstructured) bool {
 	return r.hasReadinessRule(n, u) && r.judgeByRules(n, u).Source == readiness.FromRule
-}
-
-func (r *run) readinessRules(n *node) []readiness.Rule {
-	return rules.ReadinessRules(n.planned.Strategy, r.exec.Policy.WaitRules)
 }
 
 // failingCondition is a condition that ends the wait after some time.
@@ -67,7 +68,7 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 		r.judgePaused(n, verdict.Reason)
 		return
 	}
-	r.claims.add(n) // the claim's class may be new
+	r.readClass(n)
 	switch {
 	case endsWithoutFailure(verdict) && verdict.EndsAfter == 0:
 		r.endUnconfirmed(n)

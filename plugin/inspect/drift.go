@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -77,7 +78,7 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 		case found.Err != nil:
 			out.objects[ref] = facts.ObjectDrift{Unknown: found.Err.Error()}
 		case found.Object == nil:
-			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
+			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, rules.Judge{}).Status == inventory.Missing}
 		case planner.IsUntouched(e, found.Object, &r.Rules):
 		case inventory.HasHashedValues(e):
 			key, err := r.hashKey(ctx, rec.Home)

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -127,8 +128,9 @@ func (r *Set) judgeRecord(
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	scaled := comparison.FindScaled(ctx, rec, live)
 	m.Objects = make([]facts.ObjectStatus, len(rec.Entries))
+	classes := pods.NewReader(r.Client)
 	for i, e := range rec.Entries {
-		v := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
+		v := inventory.Judge(e, live[e.Key], r.newJudge(ctx, classes, live[e.Key]))
 		m.Objects[i] = facts.ObjectStatus{
 			Resource: facts.NewResource(e.Key),
 			Key:      e.Key,
@@ -156,6 +158,14 @@ func (r *Set) judgeRecord(
 		m.Added = append(m.Added, added...)
 	}
 	return m
+}
+
+func (r *Set) newJudge(ctx context.Context, classes *pods.Reader, found inventory.Found) rules.Judge {
+	judge := rules.Judge{WaitRules: r.Rules.WaitRules}
+	if found.Object != nil {
+		judge.Binding = classes.FindBinding(ctx, found.Object.Object)
+	}
+	return judge
 }
 
 // listObjects returns pointers, so that later steps can add their findings.

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -84,6 +85,8 @@ type Object struct {
 		Err        error
 	}
 	Handover Handover
+	// Binding is set for a live claim whose class decides whether it is ready.
+	Binding readiness.Binding
 	// Admitted has the fields of the record that are still as admission rewrote them.
 	Admitted []state.Admitted
 	// Marks are the annotations that link a deleted object to the record.

@@ -15,11 +15,11 @@ import (
 // Readiness judges a live version of the object by its strategy and the wait rules. config may be
 // nil.
 func (o *Object) Readiness(live map[string]any, config *rules.Config) readiness.Verdict {
-	var wait []rules.WaitRule
+	judge := rules.Judge{Strategy: o.Strategy, Binding: o.Binding}
 	if config != nil {
-		wait = config.WaitRules
+		judge.WaitRules = config.WaitRules
 	}
-	return readiness.Of(&unstructured.Unstructured{Object: live}, rules.ReadinessRules(o.Strategy, wait)...)
+	return judge.Decide(&unstructured.Unstructured{Object: live})
 }
 
 // WasReady reports whether an object existed and was ready when the plan was made.

@@ -21,6 +21,6 @@
 //     earlier states.
 //   - Failed means that waiting can't help. A problem that may resolve itself, such as a Pod
 //     without a node, is Waiting.
-//   - Every caller checks readiness with Of and the rules of the user. So diff, apply and status
-//     never disagree. Verdict.Source tells a run how far it may act on a verdict.
+//   - Every caller checks readiness with rules.Judge, which calls Of. So diff, apply, status and
+//     applications agree. Verdict.Source tells a run how far it may act on a verdict.
 package readiness

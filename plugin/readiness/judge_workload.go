@@ -57,11 +57,13 @@ func JudgePods(workload *unstructured.Unstructured, all []Pod) []Trouble {
 func judgeMember(workload *unstructured.Unstructured, pod Pod) Trouble {
 	kind := kinds.FindWorkload(workload.GroupVersionKind().GroupKind())
 	isDeleted := pod.GetDeletionTimestamp() != nil
-	waitsForDeletion := kind.ReplacesInPlace || object.Field(workload.Object, "spec", "strategy", "type") == "Recreate"
+	isRecreated := object.Field(workload.Object, "spec", "strategy", "type") == "Recreate"
+	// Such a Deployment only raises its revision after the old Pods are gone, so they may pass for new ones.
+	isReplaced := pod.Age == Old || counts(workload)("updatedReplicas") == 0
 	switch {
 	case isDeleted && isBarePod(workload):
 		return Trouble{Pod: pod, Reason: "still terminating", rank: rankOld}
-	case isDeleted && ((pod.Age == Old && waitsForDeletion) || kind.ReplacesInPlace):
+	case isDeleted && ((isRecreated && isReplaced) || kind.ReplacesInPlace):
 		return Trouble{Pod: pod, Reason: "still terminating, and the new Pod starts only afterwards", rank: rankOld}
 	case isDeleted, pod.Age == Old && !kind.ReplacesInPlace:
 		return Trouble{}

@@ -2,12 +2,9 @@ package readiness
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 const (
@@ -15,8 +12,8 @@ const (
 	MaxSilence = 5 * time.Second
 	// maxProgress is how long a general sign of progress holds a run.
 	maxProgress = 2 * time.Minute
-	// minFailure is how long a general sign of failure must last.
-	minFailure = time.Minute
+	// MinFailure is how long a general sign of failure must last. Many operators retry once a minute.
+	MinFailure = time.Minute
 )
 
 // Source says how much is known about the status of a kind.
@@ -43,61 +40,57 @@ func bySigns(live *unstructured.Unstructured) Verdict {
 	verdict := ByStatus(live)
 	verdict.Source = FromTable
 	switch {
-	case found.meaning == needsPerson:
+	case found.meaning == needsPerson && verdict.State != Failed:
 		verdict = Verdict{Reason: found.text, IsPaused: true, Source: FromSigns}
 	case verdict.State != Ready:
 		verdict.Reason = cmp.Or(verdict.Reason, found.text)
 	case found.meaning == failure:
-		verdict = Verdict{Reason: found.text, EndsAfter: minFailure, Condition: "failure", Source: FromSigns}
+		verdict = Verdict{Reason: found.text, EndsAfter: MinFailure, Condition: "failure", Source: FromSigns}
 	case found.meaning == progress:
 		verdict = inProgress(found.text)
 	}
-	return noteSuspension(live, verdict)
+	return noteSuspension(live, quoteStaleFailure(live, verdict))
+}
+
+// quoteStaleFailure adds a failure to a reason that only names an old generation. The failure may be why the operator
+// hasn't raised it.
+func quoteStaleFailure(live *unstructured.Unstructured, verdict Verdict) Verdict {
+	if explainStaleStatus(live) == "" {
+		return verdict
+	}
+	worst := findWorst(listSigns(live))
+	if worst.meaning == failure {
+		verdict.Reason += "; its last report is " + worst.text
+	}
+	return verdict
+}
+
+// AwaitAddress is the verdict of a row for a Gateway that only lacks an address. Without load balancers, it never gets one.
+func AwaitAddress() Verdict {
+	return Verdict{IsUnchecked: true, LacksAddress: true, EndsAfter: maxProgress, Condition: "address"}
 }
 
 func inProgress(reason string) Verdict {
 	return Verdict{Reason: reason, IsUnchecked: true, EndsAfter: maxProgress, Condition: "progress", Source: FromSigns}
 }
 
-// ByRow completes the verdict of a row in the table of operators. A row only judges a status that is about the
-// current spec, and its reason is in the operator's words.
-func ByRow(live *unstructured.Unstructured, row Verdict) Verdict {
+// ByRow completes the verdict of a row in the table of operators. Its reason is in the operator's words. A status about
+// an earlier generation doesn't count, apart from a pause, and from a failure without trustsGeneration.
+func ByRow(live *unstructured.Unstructured, row Verdict, trustsGeneration bool) Verdict {
 	row.Source = FromTable
 	stale := explainStaleStatus(live)
+	if (row.IsPaused && canStayPaused(live)) || (row.isFailing() && !trustsGeneration) {
+		stale = ""
+	}
 	switch {
 	case IsSilent(live):
 		row = Silence()
 	case stale != "" && ByStatus(live).State == Ready:
-		row = inProgress(stale)
+		row = quoteStaleFailure(live, inProgress(stale))
 	case stale != "":
-		row = Verdict{Reason: stale, Source: FromTable}
+		row = quoteStaleFailure(live, Verdict{Reason: stale, Source: FromTable})
 	case row.State != Ready:
 		row.Reason = cmp.Or(describeState(live), "its operator hasn't reported it as ready")
 	}
 	return noteSuspension(live, row)
-}
-
-// SuspendedNote is the note on a ready object that its operator leaves alone.
-const SuspendedNote = "it is suspended until a user resumes it"
-
-// noteSuspension ends the wait for an object that its operator leaves alone.
-func noteSuspension(live *unstructured.Unstructured, verdict Verdict) Verdict {
-	switch {
-	case !isSuspended(live):
-		return verdict
-	case verdict.State == Ready:
-		return Verdict{State: Ready, Note: SuspendedNote, IsPaused: true, Source: verdict.Source}
-	default:
-		return Verdict{Reason: verdict.Reason, IsPaused: true, Source: verdict.Source}
-	}
-}
-
-// isSuspended only trusts a current status, since a write may have resumed the object.
-func isSuspended(live *unstructured.Unstructured) bool {
-	spec := fields.MapAt(live.Object, "spec")
-	isSet := func(key string) bool { return spec[key] == true }
-	if slices.ContainsFunc([]string{"suspend", "suspended", "pause", "paused"}, isSet) {
-		return true
-	}
-	return explainStaleStatus(live) == "" && hasSign(listSigns(live), suspension)
 }

@@ -2,6 +2,7 @@ package readiness
 
 import (
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -73,7 +74,7 @@ func readConditionSign(c Condition) sign {
 		s.meaning = readProgress(c, ofReason)
 	case c.Status == "True":
 		s.meaning = ofType
-	case c.Status == "":
+	case c.Status == "", c.Status == "Unknown" && s.isMinor:
 	case (isGoal || ofType == success) && ofReason > success:
 		s.meaning = ofReason
 	case isGoal && c.Status == "False":
@@ -82,6 +83,9 @@ func readConditionSign(c Condition) sign {
 		s.meaning = progress
 	case ofType == progress && ofReason == failure: // the work has stopped
 		s.meaning = failure
+	case c.Status == "False" && ofReason == failure && ofType != failure: // Degraded=False may keep its last reason
+		s.meaning = failure
+		s.isMinor = true
 	}
 	return s
 }
@@ -94,4 +98,6 @@ func readProgress(c Condition, ofReason meaning) meaning {
 	return max(progress, ofReason)
 }
 
-func describeCondition(c Condition) string { return joinTexts(c.Type+"="+c.Status, c.Text()) }
+func describeCondition(c Condition) string {
+	return joinTexts(strings.TrimSuffix(c.Type+"="+c.Status, "="), c.Text())
+}

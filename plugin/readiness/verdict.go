@@ -34,6 +34,8 @@ type Verdict struct {
 	IsPaused bool
 	// IsUnchecked means that the readiness can't be known. The wait then ends without a failure, after EndsAfter.
 	IsUnchecked bool
+	// LacksAddress is set with IsUnchecked for a Gateway that clients may be unable to reach.
+	LacksAddress bool
 	// EndsAfter, if it isn't 0, ends the wait once Condition has held for so long. Without IsUnchecked, the object fails.
 	EndsAfter time.Duration
 	Condition string
@@ -89,6 +91,9 @@ func firstMatch(rules []Rule, live *unstructured.Unstructured) (verdict Verdict,
 func waiting(reason string) Verdict { return Verdict{State: Waiting, Reason: reason} }
 
 func failed(reason string) Verdict { return Verdict{State: Failed, Reason: reason} }
+
+// isFailing reports whether the object has failed, or fails if its state lasts.
+func (v Verdict) isFailing() bool { return v.State == Failed || (v.EndsAfter > 0 && !v.IsUnchecked) }
 
 // Describe returns the reason for a caller that doesn't wait any longer.
 func (v Verdict) Describe() string {

@@ -2,9 +2,67 @@
 #
 # A row only sees a status that an operator has written for the current generation. An
 # object that is neither ready, paused nor failed is awaited until the timeout.
-apiVersion: kapp.k14s.io/v1alpha1
-kind: Config
-waitRules:
+#
+# A row has the keys of a wait rule. Without conditions and expressions, the general rules
+# judge its kinds. Only this table has the following keys:
+#
+#   answers           Whether an operator writes the status, so that a run waits for it. The default is true.
+#   trustsGeneration  false if only a success raises the observed generation. A failure then always counts.
+#   lacksAddress      True if only an address is missing. The wait then ends with a note after two minutes.
+
+# These kinds have a status, but by default no operator writes it.
+- answers: false
+  resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: AlertmanagerConfig}
+  - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: PodMonitor}
+  - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: Probe}
+  - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: PrometheusRule}
+  - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: ScrapeConfig}
+  - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: ServiceMonitor}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: DestinationRule}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: EnvoyFilter}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: Gateway}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: ProxyConfig}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: ServiceEntry}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: Sidecar}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: VirtualService}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: WorkloadEntry}
+  - apiGroupKindMatcher: {apiGroup: networking.istio.io, kind: WorkloadGroup}
+  - apiGroupKindMatcher: {apiGroup: security.istio.io, kind: AuthorizationPolicy}
+  - apiGroupKindMatcher: {apiGroup: security.istio.io, kind: PeerAuthentication}
+  - apiGroupKindMatcher: {apiGroup: security.istio.io, kind: RequestAuthentication}
+  - apiGroupKindMatcher: {apiGroup: telemetry.istio.io, kind: Telemetry}
+  - apiGroupKindMatcher: {apiGroup: extensions.istio.io, kind: WasmPlugin}
+  - apiGroupKindMatcher: {apiGroup: cloud.google.com, kind: BackendConfig}
+  - apiGroupKindMatcher: {apiGroup: networking.gke.io, kind: FrontendConfig}
+  - apiGroupKindMatcher: {apiGroup: opentelemetry.io, kind: Instrumentation}
+
+# These kinds get a status, although they have no status subresource.
+- answers: true
+  resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: velero.io, kind: Backup}
+  - apiGroupKindMatcher: {apiGroup: velero.io, kind: BackupStorageLocation}
+  - apiGroupKindMatcher: {apiGroup: velero.io, kind: Restore}
+  - apiGroupKindMatcher: {apiGroup: velero.io, kind: Schedule}
+  - apiGroupKindMatcher: {apiGroup: networking.gke.io, kind: ManagedCertificate}
+
+# Argo CD. Its conditions have no status, and an application without objects is healthy. It compares again
+# after three minutes. Some applications stay out of sync after a successful operation.
+- resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: argoproj.io, kind: Application}
+  cel:
+    failed: >-
+      self.status.?conditions.orValue([]).exists(c, c.type.endsWith('Error')) ||
+      self.status.?health.status.orValue('') == 'Degraded' ||
+      self.status.sync.status != 'Synced' && self.status.operationState.phase in ['Failed', 'Error']
+    timeout: 5m
+    paused: >-
+      self.status.sync.status == 'OutOfSync' && self.status.health.status in ['Healthy', 'Missing'] &&
+      !has(self.operation) && !self.status.?conditions.orValue([]).exists(c, c.type.endsWith('Error')) &&
+      (!self.?spec.syncPolicy.automated.hasValue() || self.spec.syncPolicy.automated.?enabled.orValue(true) == false)
+    ready: >-
+      self.status.health.status == 'Healthy' && !has(self.operation) &&
+      (self.status.sync.status == 'Synced' || self.status.operationState.phase == 'Succeeded')
 
 # Argo Rollouts. An invalid spec may only lack a Service that the run creates later.
 - resourceMatchers:
@@ -55,6 +113,11 @@ waitRules:
       self.status.conditions.exists(c, c.type in ['Programmed', 'Ready'] && c.status == 'True') &&
       ([self.status] + self.status.?listeners.orValue([])).all(part, part.?conditions.orValue([]).all(c,
       c.status == 'True' ? c.type != 'Conflicted' : !(c.type in ['Accepted', 'Programmed', 'ResolvedRefs'])))
+  lacksAddress: >-
+    self.status.conditions.exists(c, c.type == 'Programmed' && c.status == 'False' && c.reason == 'AddressNotAssigned') &&
+    ([self.status] + self.status.?listeners.orValue([])).all(part, part.?conditions.orValue([]).all(c,
+    c.status == 'True' ? c.type != 'Conflicted' : c.type == 'Programmed' ? c.reason in ['AddressNotAssigned', 'Pending'] :
+    !(c.type in ['Accepted', 'ResolvedRefs'])))
 # The entry of a parent that the spec no longer names may stay behind, with an earlier generation.
 - resourceMatchers:
   - apiGroupKindMatcher: {apiGroup: gateway.networking.k8s.io, kind: HTTPRoute}
@@ -112,7 +175,7 @@ waitRules:
   - {type: Synced, status: "False", failure: true, timeout: 1m}
   - {type: Synced, status: "True", success: true}
 
-# Prometheus. Available is False or Degraded until all Pods have replayed their logs.
+# Prometheus. Available is False or Degraded until all Pods have replayed their logs. Old Pods keep it True.
 - resourceMatchers:
   - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: Prometheus}
   - apiGroupKindMatcher: {apiGroup: monitoring.coreos.com, kind: PrometheusAgent}
@@ -123,7 +186,9 @@ waitRules:
   cel:
     ready: >-
       self.status.?conditions.orValue([]).all(c, c.status == 'True' ||
-      c.type != 'Reconciled' && (c.type != 'Available' || self.?spec.replicas.orValue(1) == 0))
+      c.type != 'Reconciled' && (c.type != 'Available' || self.?spec.replicas.orValue(1) == 0)) &&
+      (!has(self.status.updatedReplicas) || self.status.updatedReplicas >= self.status.?replicas.orValue(0) ||
+      self.?spec.updateStrategy.type.orValue('') == 'OnDelete')
 
 # KEDA. An idle scaler is ready. One that uses its fallback can't read its metrics.
 - resourceMatchers:
@@ -154,6 +219,7 @@ waitRules:
   - apiGroupKindMatcher: {apiGroup: postgresql.cnpg.io, kind: Database}
   - apiGroupKindMatcher: {apiGroup: postgresql.cnpg.io, kind: Publication}
   - apiGroupKindMatcher: {apiGroup: postgresql.cnpg.io, kind: Subscription}
+  trustsGeneration: false
   cel:
     failed: self.status.applied == false
     timeout: 5m

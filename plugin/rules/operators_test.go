@@ -76,11 +76,24 @@ func listOperatorCases() map[string]map[string]string {
 			"phase: Progressing, canary: {currentBackgroundAnalysisRunStatus: {status: Running}}":  "waits",
 			"phase: Progressing, blueGreen: {prePromotionAnalysisRunStatus: {status: Successful}}": "waits",
 		},
+		"ServiceMonitor.monitoring.coreos.com": {"": "ready"},
+		"Schedule.velero.io":                   {"phase: FailedValidation": fails},
+		"Application.argoproj.io": {
+			"": isSilent,
+			"health: {status: Healthy}, sync: {status: Synced}":                "ready",
+			"health: {status: Progressing}, sync: {status: Synced}":            "waits",
+			"health: {status: Degraded}, sync: {status: Synced}":               failsLate,
+			"health: {status: Suspended}, sync: {status: Synced}":              "paused",
+			"health: {status: Missing}, sync: {status: OutOfSync}":             "paused",
+			"health: {status: Healthy}, conditions: [{type: ComparisonError}]": failsLate,
+		},
 		"AnalysisRun.argoproj.io": {"phase: Successful": "ready", "phase: Running": "paused", "phase: Error": "failed"},
 		"GatewayClass" + gateway:  {c("Accepted=True"): "ready", c("Accepted=False"): fails},
 		"Gateway" + gateway: {
 			"conditions: [{type: Accepted, status: Unknown, lastTransitionTime: '1970-01-01T00:00:00Z'}]":   isSilent,
-			c("Accepted=True Programmed=False:AddressNotAssigned"):                                          "waits",
+			c("Accepted=True Programmed=False:AddressNotAssigned"):                                          progresses,
+			c("Accepted=True Programmed=False:NoResources"):                                                 "waits",
+			c("Programmed=False:AddressNotAssigned") + ", listeners: [{" + c("Conflicted=True") + "}]":      "waits",
 			c("Accepted=False:UnsupportedAddress"):                                                          fails,
 			c("Programmed=True") + ", listeners: [{" + c("Conflicted=False") + "}]":                         "ready",
 			c("Programmed=True") + ", listeners: [{" + c("ResolvedRefs=False:InvalidCertificateRef") + "}]": "waits",
@@ -101,9 +114,10 @@ func listOperatorCases() map[string]map[string]string {
 		"ClusterExternalSecret.external-secrets.io": {c("Ready=True"): "ready", c("Ready=True") + ", failedNamespaces: [{namespace: a}]": "waits"},
 		"SealedSecret.bitnami.com":                  {c("Synced=True"): "ready", c("Synced=False"): fails, "observedGeneration: 1": "waits"},
 		"Prometheus.monitoring.coreos.com": {
-			c("Available=True Reconciled=True"):     "ready",
-			c("Available=Degraded Reconciled=True"): "waits",
-			c("Available=True Reconciled=False"):    fails,
+			c("Available=True Reconciled=True"):                       "ready",
+			c("Available=Degraded Reconciled=True"):                   "waits",
+			c("Available=True Reconciled=False"):                      fails,
+			c("Available=True") + ", replicas: 2, updatedReplicas: 0": "waits",
 		},
 		"ScaledObject.keda.sh": {
 			c("Ready=True Active=False"):   "ready",
@@ -117,12 +131,17 @@ func listOperatorCases() map[string]map[string]string {
 			"phase: Waiting for user action":    "paused",
 			"phase: Invalid cluster definition": fails,
 		},
-		"Database.postgresql.cnpg.io": {"applied: true": "ready", "applied: false": failsLate},
+		"Database.postgresql.cnpg.io": {
+			"applied: true":                         "ready",
+			"applied: true, observedGeneration: 1":  "waits",
+			"applied: false, observedGeneration: 1": failsLate,
+		},
 		"Kafka.kafka.strimzi.io": {
-			c("Warning=True Ready=True"):                "ready",
-			c("NotReady=True:TimeoutException"):         "waits",
-			c("NotReady=True:InvalidResourceException"): fails,
-			c("ReconciliationPaused=True"):              "paused",
+			c("Warning=True Ready=True"):                               "ready",
+			c("NotReady=True:TimeoutException"):                        "waits",
+			c("NotReady=True:InvalidResourceException"):                fails,
+			c("ReconciliationPaused=True"):                             "paused",
+			c("ReconciliationPaused=True") + ", observedGeneration: 1": "paused",
 		},
 		"KafkaRebalance.kafka.strimzi.io": {c("ProposalReady=True"): "paused", c("Ready=True"): "ready"},
 		"Elasticsearch.elasticsearch.k8s.elastic.co": {
@@ -144,14 +163,14 @@ func listOperatorCases() map[string]map[string]string {
 func TestTableOfOperators(t *testing.T) {
 	table, err := readOperators()
 	require.NoError(t, err)
-	untested := slices.Clone(table.WaitRules)
+	untested := slices.Clone(table)
 	for kind, cases := range listOperatorCases() {
 		for status, want := range cases {
 			live := newCustom(t, kind, "status: {"+status+"}")
 			verdict := readiness.Of(live, ReadinessRules(Strategy{}, nil)...)
 			assert.Equal(t, want, summarizeVerdict(verdict), "%s %s", kind, status)
 			assert.NotContains(t, verdict.Reason, "self.", "%s %s", kind, status)
-			untested = slices.DeleteFunc(untested, func(row WaitRule) bool { return selectsAny(row.Matchers, live.Object) })
+			untested = slices.DeleteFunc(untested, func(row operatorRow) bool { return selectsAny(row.Matchers, live.Object) })
 		}
 	}
 	assert.Empty(t, untested)
@@ -164,20 +183,22 @@ func TestGeneralRulesForOtherKinds(t *testing.T) {
 			"", "phase: Running", "phase: WaitForFirstConsumer", "state: NoError", "phase: ProvisioningComplete", "lastPhase: Failed",
 			c("Available=True Progressing=True:NewReplicaSetAvailable Degraded=False"),
 			c("Ready=True BackupFailed=True"), c("Active=False"), c("Synced=False Synced=True"),
+			c("IPsAvailable=Unknown"), c("Ready=True Uploaded=False:UploadFailed"), c("Degraded=False:SyncFailed"),
 			"conditions: [{type: Synced, status: 'False', observedGeneration: 1}, {type: Available, status: 'True', observedGeneration: 2}]",
 		},
 		progresses: {
 			"phase: Pending", "state: CREATE_IN_PROGRESS", "health: NotReady", "ready: false", "observedGeneration: '1', phase: Failed",
 			"error: {message: busy}", "zones: {a: {state: Rejected}}",
-			c("Available=False"), c("Synced=False:Pending"), c("DNSReady=False"), c("BackupFailed=True"),
+			c("Available=False"), c("Synced=False:Pending"), c("DNSReady=False"), c("Uploaded=False:UploadFailed"), c("BackupFailed=True"),
 			c("Degraded=True Progressing=True"), c("Available=True Progressing=True:ReplicaSetUpdated"),
 		},
 		fails: {
 			"phase: Failed", "state: CREATE_FAILED", "health: {status: Degraded}",
 			c("Ready=True Synced=False"), c("Degraded=True"), c("Available=False:InvalidSpec"), "listeners: [{" + c("Accepted=False") + "}]",
 		},
-		"waits":     {"phase: Failed, " + c("Ready=False"), "observedGeneration: 1"},
-		"paused":    {"phase: RequiresApproval", c("Ready=False Paused=True")},
+		"waits":     {"phase: Failed, " + c("Ready=False"), "observedGeneration: 1, phase: Stopped", "phase: Stopped, " + c("Ready=False:InvalidSpec")},
+		"failed":    {"phase: Stopped, " + c("Stalled=True"), "phase: RequiresApproval, " + c("Stalled=True")},
+		"paused":    {"phase: RequiresApproval", c("Ready=False Paused=True"), "observedGeneration: 1, " + c("Paused=True")},
 		"suspended": {"phase: Suspended"},
 	} {
 		for _, status := range statuses {
@@ -191,6 +212,25 @@ func TestReasonQuotesTheOperator(t *testing.T) {
 	for _, kind := range []string{"Widget.example.org", "Rollout.argoproj.io"} {
 		live := newCustom(t, kind, "status: {phase: Degraded, message: disk is full}")
 		assert.Equal(t, "phase Degraded: disk is full", readiness.Of(live, ReadinessRules(Strategy{}, nil)...).Reason)
+	}
+}
+
+func TestOldGenerationHidesNoFailure(t *testing.T) {
+	for _, kind := range []string{"Widget.example.org", "Rollout.argoproj.io", "Database.postgresql.cnpg.io"} {
+		live := newCustom(t, kind, "status: {observedGeneration: 1, applied: false, phase: Degraded, message: disk is full}")
+		assert.Contains(t, Judge{}.Decide(live).Reason, "disk is full", kind)
+	}
+}
+
+func TestAutomatedApplicationIsAwaitedUntilItHasSynced(t *testing.T) {
+	const state = "spec: {syncPolicy: {automated: {}}}, status: {health: {status: Healthy}, sync: {status: OutOfSync}, "
+	for rest, want := range map[string]string{
+		"}":                                   "waits",
+		"operationState: {phase: Succeeded}}": "ready",
+		"operationState: {phase: Succeeded}}, operation: {sync: {}}": "waits",
+		"operationState: {phase: Failed}}":                           failsLate,
+	} {
+		assert.Equal(t, want, summarizeVerdict(Judge{}.Decide(newCustom(t, "Application.argoproj.io", state+rest))), rest)
 	}
 }
 

@@ -6,6 +6,23 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
+// Judge decides whether an object is ready. diff, apply, status and applications all ask it, so they agree. Any of
+// its fields may be zero.
+type Judge struct {
+	Strategy  Strategy
+	WaitRules []WaitRule
+	// Binding is that of a claim's class, see pods.Reader.FindBinding.
+	Binding readiness.Binding
+	// Before is the object before a write.
+	Before map[string]any
+}
+
+// Decide returns the verdict on a live state of the object.
+func (j Judge) Decide(live *unstructured.Unstructured) readiness.Verdict {
+	all := append(ReadinessRules(j.Strategy, j.WaitRules), j.Binding.JudgeClaim, readiness.NewImagesRun(j.Before))
+	return readiness.Of(live, all...)
+}
+
 // ReadinessRules returns the rules for an object in the order that readiness.Of needs: the
 // object's own annotations, the user's wait rules, the minimum number of Pods, and the table of operators.
 func ReadinessRules(s Strategy, rules []WaitRule) []readiness.Rule {

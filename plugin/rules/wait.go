@@ -42,19 +42,23 @@ type WaitCondition struct {
 
 func (r *reader) waitRule(n *yamlio.Node, at string) WaitRule {
 	rule := WaitRule{At: r.place(n, at)}
-	r.strict(n, at, []yamlio.Field{
-		r.matchersField(&rule.Matchers),
-		{Key: "conditionMatchers", Read: each(r, &rule.Conditions, r.waitCondition)},
-		{Key: "supportsObservedGeneration", Read: func(v *yamlio.Node, at string) { rule.ObservedGeneration = r.Bool(v, at) }},
-		{Key: "cel", Read: func(v *yamlio.Node, at string) { r.waitExpressions(v, at, &rule) }},
-		{Key: "ytt", Read: func(v *yamlio.Node, at string) {
-			r.Found(v, at, "ytt functions are not supported: name conditions with conditionMatchers, or write an expression under cel")
-		}},
-	}, func() []string {
+	r.strict(n, at, r.waitFields(&rule), func() []string {
 		return append(absent("resourceMatchers", len(rule.Matchers) == 0),
 			absent("conditionMatchers", len(rule.Conditions) == 0 && rule.Ready == nil && rule.Failed == nil)...)
 	})
 	return rule
+}
+
+func (r *reader) waitFields(rule *WaitRule) []yamlio.Field {
+	return []yamlio.Field{
+		r.matchersField(&rule.Matchers),
+		{Key: "conditionMatchers", Read: each(r, &rule.Conditions, r.waitCondition)},
+		{Key: "supportsObservedGeneration", Read: func(v *yamlio.Node, at string) { rule.ObservedGeneration = r.Bool(v, at) }},
+		{Key: "cel", Read: func(v *yamlio.Node, at string) { r.waitExpressions(v, at, rule) }},
+		{Key: "ytt", Read: func(v *yamlio.Node, at string) {
+			r.Found(v, at, "ytt functions are not supported: name conditions with conditionMatchers, or write an expression under cel")
+		}},
+	}
 }
 
 // waitExpressions reads the CEL expressions of a rule.

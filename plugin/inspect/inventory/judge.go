@@ -25,9 +25,8 @@ type ObjectStatus struct {
 	Failed bool
 }
 
-// Judge returns the status of an entry's object. The user's wait rules
-// take precedence over the rules that apply uses.
-func Judge(e state.Entry, f Found, wait []rules.WaitRule) ObjectStatus {
+// Judge returns the status of an entry's object. It gives the judge the strategy of the live object.
+func Judge(e state.Entry, f Found, judge rules.Judge) ObjectStatus {
 	switch {
 	case f.Err != nil:
 		return ObjectStatus{Status: Unknown, Reason: f.Err.Error()}
@@ -40,7 +39,8 @@ func Judge(e state.Entry, f Found, wait []rules.WaitRule) ObjectStatus {
 	if err != nil {
 		return ObjectStatus{Status: Unknown, Reason: err.Error()}
 	}
-	v := readiness.Of(f.Object, rules.ReadinessRules(strategy, wait)...)
+	judge.Strategy = strategy
+	v := judge.Decide(f.Object)
 	switch v.State {
 	case readiness.Ready:
 		return ObjectStatus{Status: Ready, Reason: cmp.Or(v.Note, describeIdle(e.Key, f.Object))}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -38,10 +39,10 @@ func TestJudge(t *testing.T) {
 		"was never applied":           {entry: state.Entry{Body: job}, want: Missing},
 		"a job that has just started": {entry: state.Entry{ContentHash: "x", Body: job}, found: Found{Object: &unstructured.Unstructured{Object: job}}, want: NotReady},
 	} {
-		verdict := Judge(test.entry, test.found, nil)
+		verdict := Judge(test.entry, test.found, rules.Judge{})
 		require.Equal(t, test.want, verdict.Status, name)
 		require.Equal(t, name == "being deleted", verdict.Failed, name)
 	}
 	job["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded"}}}
-	require.True(t, Judge(state.Entry{}, Found{Object: &unstructured.Unstructured{Object: job}}, nil).Failed)
+	require.True(t, Judge(state.Entry{}, Found{Object: &unstructured.Unstructured{Object: job}}, rules.Judge{}).Failed)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -73,7 +74,7 @@ func (t Tree) Below(owner types.UID) []facts.Dependent {
 		for _, u := range t[owner] {
 			if !seen[u.GetUID()] {
 				seen[u.GetUID()] = true
-				status := Judge(state.Entry{}, Found{Object: u}, nil).Status // its reason isn't masked
+				status := Judge(state.Entry{}, Found{Object: u}, rules.Judge{}).Status // its reason isn't masked
 				d := facts.Dependent{Depth: depth, Kind: u.GetKind(), Name: u.GetName(), Status: status}
 				if u.GroupVersionKind().GroupKind() == kinds.Pod {
 					d.PodFacts = &facts.PodFacts{Live: u, Created: u.GetCreationTimestamp().Time}

@@ -33,6 +33,7 @@ func complete(ctx context.Context, d *draft) error {
 			return err
 		}
 	}
+	readBindings(ctx, d)
 	listManifests(d)
 	collectRemarks(d)
 	planDeletions(d, guards)

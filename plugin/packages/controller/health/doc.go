@@ -6,7 +6,7 @@
 //
 //	two watches of the whole cluster, or of each configured namespace, shared by all
 //	applications (follow.Pool)
-//	   └ Of, for each workload ─→ Sum, for each application ─→ Monitor.Report
+//	   └ Judge, for each workload ─→ Sum, for each application ─→ Monitor.Report
 //
 // Invariants:
 //

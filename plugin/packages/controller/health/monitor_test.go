@@ -24,7 +24,10 @@ func workload(namespace, instance, name string, available int) map[string]any {
 	return map[string]any{
 		"apiVersion": "apps/v1", "kind": "Deployment",
 		"metadata": map[string]any{"namespace": namespace, "name": name, "labels": map[string]any{"health.deckhouse.io/package": instance}},
-		"status":   map[string]any{"replicas": int64(1), "updatedReplicas": int64(1), "availableReplicas": int64(available)},
+		"status": map[string]any{
+			"replicas": int64(1), "updatedReplicas": int64(1), "availableReplicas": int64(available), "readyReplicas": int64(available),
+			"conditions": []any{map[string]any{"type": "Available", "status": "True"}},
+		},
 	}
 }
 

@@ -1,111 +1,30 @@
 package health
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// Judge judges a Deployment or StatefulSet by the rules of the condition Scaled. Any other object is
-// ready.
-//
-// These rules differ from readiness.Of on purpose: they are about the replicas that run now, not
-// about the success of an apply. A paused rollout isn't ready, and old Pods of a StatefulSet don't
-// matter if its update strategy keeps them.
+// Judge returns the verdict of apply and status on a workload, for the condition Scaled. As in Deckhouse, a paused or
+// terminating workload counts as under way.
 func Judge(body map[string]any) readiness.Verdict {
-	u := &unstructured.Unstructured{Object: body}
-	if u.GetDeletionTimestamp() != nil {
+	live := &unstructured.Unstructured{Object: body}
+	switch {
+	case live.GetDeletionTimestamp() != nil:
 		return readiness.Verdict{State: readiness.Waiting, Reason: "being deleted"}
-	}
-	var reason string
-	switch u.GetKind() {
-	case "Deployment":
-		for _, c := range readiness.Conditions(body) {
-			if c.Type == "Progressing" && c.Reason == "ProgressDeadlineExceeded" {
-				return readiness.Verdict{State: readiness.Failed, Reason: c.Text()}
-			}
-		}
-		reason = judgeDeployment(readNumbers(u))
-	case "StatefulSet":
-		reason = statefulSet(u, readNumbers(u))
-	}
-	if reason != "" {
-		return readiness.Verdict{State: readiness.Waiting, Reason: reason}
-	}
-	return readiness.Verdict{State: readiness.Ready}
-}
-
-// numbers are the replica counts and generations of a workload.
-type numbers struct {
-	generation, observed                   int64
-	wanted, all, updated, ready, available int64
-	paused                                 bool
-}
-
-func readNumbers(u *unstructured.Unstructured) numbers {
-	at := func(fields ...string) int64 {
-		n, _, _ := unstructured.NestedInt64(u.Object, fields...)
-		return n
-	}
-	n := numbers{
-		generation: u.GetGeneration(),
-		observed:   at("status", "observedGeneration"),
-		wanted:     1,
-		all:        at("status", "replicas"),
-		updated:    at("status", "updatedReplicas"),
-		ready:      at("status", "readyReplicas"),
-		available:  at("status", "availableReplicas"),
-	}
-	wanted, ok, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
-	if ok {
-		n.wanted = wanted
-	}
-	n.paused, _, _ = unstructured.NestedBool(u.Object, "spec", "paused")
-	return n
-}
-
-func judgeDeployment(n numbers) string {
-	switch {
-	case n.observed < n.generation:
-		return fmt.Sprintf("its controller has observed generation %d of %d", n.observed, n.generation)
-	case n.paused:
-		return "the rollout is paused"
-	case n.updated < n.wanted:
-		return fmt.Sprintf("%d of %d replicas are up to date", n.updated, n.wanted)
-	case n.all > n.updated:
-		return fmt.Sprintf("%d old replicas are pending termination", n.all-n.updated)
-	case n.available < n.wanted:
-		return fmt.Sprintf("%d of %d replicas are available", n.available, n.wanted)
+	case object.Field(body, "spec", "paused") == true:
+		return readiness.Verdict{State: readiness.Waiting, Reason: "the rollout is paused"}
 	default:
-		return ""
-	}
-}
-
-func statefulSet(u *unstructured.Unstructured, n numbers) string {
-	current, _, _ := unstructured.NestedString(u.Object, "status", "currentRevision")
-	update, _, _ := unstructured.NestedString(u.Object, "status", "updateRevision")
-	onDelete, _, _ := unstructured.NestedString(u.Object, "spec", "updateStrategy", "type")
-	partition, _, _ := unstructured.NestedInt64(u.Object, "spec", "updateStrategy", "rollingUpdate", "partition")
-	switch {
-	case n.observed < n.generation:
-		return fmt.Sprintf("its controller has observed generation %d of %d", n.observed, n.generation)
-	case n.ready < n.wanted:
-		return fmt.Sprintf("%d of %d replicas are ready", n.ready, n.wanted)
-	case onDelete == "OnDelete" || partition > 0:
-		return "" // the update strategy keeps old replicas
-	case update != "" && current != update && n.updated < n.wanted:
-		return fmt.Sprintf("%d of %d replicas are up to date", n.updated, n.wanted)
-	case update != "" && current != update:
-		return "the rollout of the new revision is not complete"
-	default:
-		return ""
+		return rules.Judge{}.Decide(live)
 	}
 }
 

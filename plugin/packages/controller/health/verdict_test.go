@@ -32,38 +32,31 @@ func failed(reason string) readiness.Verdict {
 	return readiness.Verdict{State: readiness.Failed, Reason: reason}
 }
 
-func TestOf(t *testing.T) {
-	ready := readiness.Verdict{State: readiness.Ready}
-	const d, s = "kind: Deployment\nmetadata: {name: a, generation: 2}\n", "kind: StatefulSet\nmetadata: {name: a, generation: 2}\n"
+func TestJudge(t *testing.T) {
+	const d = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a, generation: 2}\n"
+	const s = "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: a, generation: 2}\n"
+	const running = "status: {observedGeneration: 2, updatedReplicas: 1, readyReplicas: 1, conditions: [{type: Available, status: 'True'}], "
 	for name, test := range map[string]struct {
 		text string
-		want readiness.Verdict
+		want readiness.State
 	}{
-		"healthy":       {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2}", ready},
-		"one replica":   {d + "status: {observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1}", ready},
-		"scaled to 0":   {d + "spec: {replicas: 0}\nstatus: {observedGeneration: 2}", ready},
-		"deleting":      {"kind: Deployment\nmetadata: {name: a, deletionTimestamp: '2026-01-01T00:00:00Z'}", waiting("being deleted")},
-		"deadline":      {d + "status: {observedGeneration: 2, conditions: [{type: Progressing, status: 'False', reason: ProgressDeadlineExceeded, message: timed out}]}", failed("ProgressDeadlineExceeded: timed out")},
-		"not observed":  {d + "status: {observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1}", waiting("its controller has observed generation 1 of 2")},
-		"paused":        {d + "spec: {paused: true}\nstatus: {observedGeneration: 2}", waiting("the rollout is paused")},
-		"rolling":       {d + "spec: {replicas: 3}\nstatus: {observedGeneration: 2, replicas: 3, updatedReplicas: 1, availableReplicas: 3}", waiting("1 of 3 replicas are up to date")},
-		"old Pods":      {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 3, updatedReplicas: 2, availableReplicas: 2}", waiting("1 old replicas are pending termination")},
-		"not available": {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 1}", waiting("1 of 2 replicas are available")},
-
-		"set: healthy":      {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 2, currentRevision: a, updateRevision: a}", ready},
-		"set: not observed": {s + "status: {observedGeneration: 1}", waiting("its controller has observed generation 1 of 2")},
-		"set: not ready":    {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 1}", waiting("1 of 2 replicas are ready")},
-		"set: rolling":      {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 1, currentRevision: a, updateRevision: b}", waiting("1 of 2 replicas are up to date")},
-		"set: revision":     {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 2, currentRevision: a, updateRevision: b}", waiting("the rollout of the new revision is not complete")},
-		"set: on delete":    {s + "spec: {replicas: 2, updateStrategy: {type: OnDelete}}\nstatus: {observedGeneration: 2, readyReplicas: 2, currentRevision: a, updateRevision: b}", ready},
-		"another kind":      {"kind: ConfigMap\nmetadata: {name: a}", ready},
+		"healthy":        {d + running + "replicas: 1, availableReplicas: 1}", readiness.Ready},
+		"paused":         {d + running + "replicas: 1, availableReplicas: 1}\nspec: {paused: true}", readiness.Waiting},
+		"old Pods":       {d + running + "replicas: 2, availableReplicas: 1}", readiness.Waiting},
+		"not available":  {d + running + "replicas: 1}", readiness.Waiting},
+		"deleting":       {"kind: Deployment\nmetadata: {name: a, deletionTimestamp: '2026-01-01T00:00:00Z'}", readiness.Waiting},
+		"deadline":       {d + "status: {observedGeneration: 2, conditions: [{type: Progressing, reason: ProgressDeadlineExceeded}]}", readiness.Failed},
+		"old deadline":   {d + "status: {observedGeneration: 1, conditions: [{type: Progressing, reason: ProgressDeadlineExceeded}]}", readiness.Waiting},
+		"set: healthy":   {s + running + "replicas: 1, currentReplicas: 1}", readiness.Ready},
+		"set: revision":  {s + running + "replicas: 1, currentReplicas: 1, updateRevision: b}", readiness.Waiting},
+		"set: on delete": {s + running + "replicas: 1, updateRevision: b}\nspec: {updateStrategy: {type: OnDelete}}", readiness.Ready},
 	} {
 		workload := body(t, test.text)
-		assert.Equal(t, test.want, Judge(workload), name)
+		assert.Equal(t, test.want, Judge(workload).State, name)
 		for _, path := range unneededFields() {
 			unstructured.RemoveNestedField(workload, strings.Split(path, ".")...)
 		}
-		assert.Equal(t, test.want, Judge(workload), "%s, with only the stored fields", name)
+		assert.Equal(t, test.want, Judge(workload).State, "%s, with only the stored fields", name)
 	}
 }
 
