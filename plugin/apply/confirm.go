@@ -27,8 +27,8 @@ type confirmation struct {
 	// held has the deletions that wait for the result.
 	held []*node
 	// failed is a subject that has failed.
-	failed                 *node
-	hasPreceded, hasWarned bool
+	failed                             *node
+	hasPreceded, hasWarned, hasExpired bool
 }
 
 // add makes an object a subject. Each call follows the start or the end of a wait.
@@ -57,7 +57,7 @@ func (c *confirmation) precede(deletion *node) {
 
 func (c *confirmation) start() {
 	r := c.run
-	if r.stopping.Load() {
+	if r.stopping.Load() || c.hasExpired {
 		return
 	}
 	c.isActive = true
@@ -178,6 +178,7 @@ func (c *confirmation) handleOutcome(n *node) {
 
 // expire decides with the results of the last look.
 func (c *confirmation) expire() {
+	c.hasExpired = true
 	c.isActive = false
 	for _, s := range c.listRemaining() {
 		if s.doubt.exists() {
@@ -205,6 +206,7 @@ func (c *confirmation) endWatch(s *subject) {
 	s.isDecided = true
 	if last.fault != "" {
 		r.reopen(n)
+		n.latest = s.live
 		n.podReason = last.cause
 		reason := strings.TrimSuffix(last.fault+"; "+last.cause, "; ")
 		r.failWithCause(n, explanation{reason: r.scrub(n.planned, reason)})

@@ -24,11 +24,15 @@ type subject struct {
 	node *node
 	// readyAt is the end of its last wait. lookedAt is zero until the first look after that.
 	readyAt, lookedAt time.Time
+	// live is the object at the last look.
+	live *unstructured.Unstructured
 	// relapses counts how often it was ready, and then wasn't.
 	relapses     int
 	readFailures int
 	containers   map[podContainer]*containerWatch
 	doubt        doubt
+	// hasLateAnswer is set if its operator has only answered after the wait, until the run waits again.
+	hasLateAnswer bool
 	// isDecided is set if it gets no further look.
 	isDecided bool
 }
@@ -103,6 +107,9 @@ func (c *confirmation) examine(s *subject, found look) {
 	s.lookedAt = r.clock.Now()
 	switch {
 	case s.isDecided, c.retriesLook(s, found.err):
+	case found.isMissing && !kinds.IsWorkload(n.planned.Ref): // some operators delete a request that they have served
+		s.doubt = doubt{reason: "another user or a controller has deleted it"}
+		c.endWatch(s)
 	case found.isMissing:
 		r.reopen(n)
 		r.handleMissing(n)
@@ -140,7 +147,8 @@ func (c *confirmation) retriesLook(s *subject, err error) bool {
 func (c *confirmation) examineHealth(s *subject, found look) {
 	r := c.run
 	n := s.node
-	isLateAnswer := n.noteAnswer(found.live)
+	s.live = found.live
+	s.hasLateAnswer = n.noteAnswer(found.live) || s.hasLateAnswer
 	verdict := r.judgeReadiness(n, found.live)
 	isReady := verdict.State == readiness.Ready
 	var next doubt
@@ -151,8 +159,12 @@ func (c *confirmation) examineHealth(s *subject, found look) {
 	hasRelapsed := n.ready && !isReady && !isScaled(n.latest, found.live)
 	switch {
 	case next.isShown():
+		if hasRelapsed && next.fault == "" {
+			next.fault = "it is no longer ready: " + verdict.Reason
+		}
 		c.setDoubt(s, next)
-	case hasRelapsed || isLateAnswer:
+	case hasRelapsed || s.hasLateAnswer:
+		s.hasLateAnswer = false
 		s.relapses++
 		r.reopen(n)
 		r.waitAtMost(n, found.live, verdict.Reason, max(c.findTimeLeft(s), lookInterval))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -138,6 +139,10 @@ func TestCustomResourceMustStayReady(t *testing.T) {
 		"relapses": {reports("True False"), "failed 2m0s"},
 		"recovers": {reports("True False True"), "done 7s"},
 		"flaps":    {reports(strings.Repeat("True False ", 100)), "failed 2m1s"},
+		"deleted after its success": {func(f *fakeRelease) {
+			reports("True")(f)
+			f.at(time.Second, func() { f.cluster.remove("Widget x/a") })
+		}, "done 1s, not checked"},
 		"late first answer": {func(f *fakeRelease) {
 			f.addWidget()(10*time.Second, "False")
 			f.addWorker(0, false)
@@ -159,6 +164,13 @@ func TestOwnedPodsOnlyFailARunByFailing(t *testing.T) {
 		"slow":          {owns("a", "Always", "{name: c, state: {running: {}}}"), "done 30s"},
 		"another owner": {owns("b", "Always", noImage), "done 3s"},
 		"a Job's Pod":   {owns("a", "OnFailure", crashLoop), "done 3s"},
+		"slow, and the owner relapses": {func(f *fakeRelease) {
+			owns("a", "Always", "")(f)
+			f.exec.Policy.ObjectTimeout = 10 * time.Second
+			f.at(time.Second, func() {
+				f.cluster.change("Widget x/a", func(u *unstructured.Unstructured) { setCondition(u, "Ready", "False", "", "") })
+			})
+		}, "failed 10s"},
 	})
 }
 
