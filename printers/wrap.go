@@ -99,9 +99,9 @@ var (
 	commandStart = regexp.MustCompile("^[(`\"']?(?:kubectl-tazuna|(?:kubectl|helm|git) (?:-\\S+|tazuna|annotate|apply|auth|config|create|delete|" +
 		"dependency|describe|edit|events|exec|fetch|get|krew|label|logs|patch|registry|repo|rollout|scale|uninstall))\\b")
 	argument = regexp.MustCompile(`^ (?:'[^']*'|"[^"]*"|[^ ])+`)
-	// nextLabel stays on the line of its command. The value of a nameFlag may look like prose.
+	// nextLabel stays on the line of its command. The name after a nameFlag may look like prose.
 	nextLabel = regexp.MustCompile(`^(?:Next|Logs|Status): `)
-	nameFlag  = regexp.MustCompile(` (?:-[cen]|--manifest|--context|--as|--record-namespace)$`)
+	nameFlag  = regexp.MustCompile(` (?:-[cen]|--manifest|--context|--as|--record-namespace|tazuna (?:rollback|history|destroy|state drift|state unlock))$`)
 	// prose matches the word with which a sentence continues after a command.
 	prose = regexp.MustCompile(`^ (?:\(|(?:a|and|first|for|if|in|is|it|lists|or|shows|that|the|them|then|to|when|which|with|without)[,.;:]?(?: |$))`)
 )

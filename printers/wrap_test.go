@@ -49,6 +49,6 @@ func TestObjectLinesAlignFacts(t *testing.T) {
 }
 
 func TestNextCommandStaysOnOneLine(t *testing.T) {
-	const line = "Next: kubectl tazuna rollback --manifest first -e a --to 4 --context production"
+	const line = "Next: kubectl tazuna rollback first -e a --to 4 --context production"
 	assert.Equal(t, []string{line}, Wrap(line, 40, 2))
 }

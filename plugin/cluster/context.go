@@ -33,6 +33,20 @@ func (c *Client) Namespace() (namespace string, explicit bool) {
 	return namespace, explicit
 }
 
+// HasNamespace reports whether Namespace returns a chosen value, and not "default" for the lack of one.
+func (c *Client) HasNamespace() bool {
+	namespace, explicit := c.Namespace()
+	if explicit || namespace != "default" {
+		return true
+	}
+	raw, err := c.getter.ToRawKubeConfigLoader().RawConfig()
+	if err != nil {
+		return false
+	}
+	selected := raw.Contexts[c.Context().Context]
+	return selected != nil && selected.Namespace != ""
+}
+
 // Context returns the selected context, including the effect of flags.
 func (c *Client) Context() ContextInfo {
 	info := ContextInfo{Server: mask.BareURL(c.base.String())}

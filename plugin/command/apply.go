@@ -32,10 +32,10 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
   %[1]s apply
 
   # plain files under the record "web", from CI
-  %[1]s apply -f manifests/ --manifest web --yes
+  %[1]s apply web -f manifests/ --yes
 
   # a published chart
-  %[1]s apply --chart oci://r.example/web --manifest web -n shop
+  %[1]s apply web --chart oci://r.example/web -n shop
 
   # exactly the plan of "plan --save plan.json"
   %[1]s apply --plan plan.json --yes`, env.Name),

@@ -28,7 +28,7 @@ PersistentVolumes and their claims need --prune-protected. Without it, a created
 and the CRDs of a chart's crds/ stay, and the command still succeeds.
 
 To destroy the objects of a tazuna.yaml, set ` + run.DestroyVariable + `=true.
---manifest may also name manifests of the same project that the file doesn't list.
+You may also name manifests of the same project that the file doesn't list.
 To destroy any other manifest by its record, run without a tazuna.yaml.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,

@@ -44,7 +44,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
   %[1]s diff
 
   # plain files, compared with the last apply of the manifest "web"
-  %[1]s diff -f manifests/ -R --manifest web
+  %[1]s diff web -f manifests/ -R
 
   # the changes of this branch, without a cluster
   %[1]s diff --against-ref origin/main...`, env.Name),

@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
@@ -100,10 +99,12 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 	switch {
 	case err != nil:
 		return err
+	case len(set.Records) == 0 && len(o.source.Manifests) > 0:
+		return errors.Join(set.CheckNamed()...)
 	case o.revision == 0:
 		return o.list(ctx, env, set)
 	case len(set.Records) > 1 && set.Records[0].Manifest == set.Records[len(set.Records)-1].Manifest:
-		rec, err := set.FindByName(ctx, target.Examine, set.Records[0].Manifest)
+		rec, err := set.FindByName(ctx, set.Records[0].Manifest)
 		if err != nil {
 			return err
 		}
@@ -121,15 +122,12 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 	for _, at := range set.Records {
 		name := at.Manifest
 		revisions, err := set.Revisions(ctx, at)
-		if slices.Contains(set.Unrecorded, name) && o.source.Names(name) {
-			err = fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", name, env.Name)
-		}
 		failed = append(failed, err)
 		for _, r := range slices.Backward(revisions) {
 			list = append(list, record.NewRevision(name, r))
 		}
 	}
-	err := errors.Join(failed...)
+	err := errors.Join(append(failed, set.CheckNamed()...)...)
 	switch {
 	case len(list) == 0 && err != nil:
 		return err

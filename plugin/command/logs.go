@@ -104,6 +104,9 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	o.source = search.source
 	o.selection.Object = object
+	if err := errors.Join(set.CheckNamed()...); err != nil {
+		return err
+	}
 	if len(set.Records) == 0 {
 		noteNoRecords(env, set)
 		return nil
@@ -111,10 +114,11 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	selectsNothing := o.source.IsEmpty() &&
 		len(o.source.Manifests) == 0 &&
 		o.selection.Object == "" &&
-		env.Namespace() == ""
+		set.Filter.Namespace == ""
 	if len(set.Records) > 1 && selectsNothing {
-		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
+		return fmt.Errorf("the cluster has several manifests: name one. `%s status` lists them", env.Name)
 	}
+	o.selection.Namespace = set.Filter.Namespace
 	set.Filter.Namespace = "" // the reader selects the Pods, and masks with the Secrets of all namespaces
 	reader := &logs.Reader{
 		Selection: o.selection,
@@ -126,7 +130,6 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		Note:      func(text string) { env.Note("%s", text) },
 		Warn:      env.Warn,
 	}
-	reader.Namespace = env.Namespace()
 	reader.Masker.Show = o.show
 	if o.since > 0 {
 		reader.Log.Since = env.Clock.Now().Add(-o.since)

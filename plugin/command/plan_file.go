@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 const (
@@ -78,13 +79,14 @@ func describeSavedPlan(env *cli.Env, planned *run.Planned, path string) string {
 	if obstacle != "" {
 		return fmt.Sprintf("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
 	}
-	words := []string{env.Name, "apply --plan", host.QuoteArgument(path) + env.Host().ClusterFlags(host.Defaults{})}
+	command := shell.NewCommand(env.Name, "apply", "--plan", path)
+	command = append(command, env.Host().ClusterFlags(host.Defaults{})...)
 	advice := "run"
 	for _, v := range planned.ListUnsavedValues() {
-		words = append(words, "--"+v.Flag, host.QuoteArgument(v.Key+"=VALUE"))
+		command = append(command, "--"+v.Flag, v.Key+"=VALUE")
 		advice = "fill in the same values, and run"
 	}
-	return fmt.Sprintf("Saved the plan. To apply it, %s: %s", advice, strings.Join(words, " "))
+	return fmt.Sprintf("Saved the plan. To apply it, %s: %s", advice, command)
 }
 
 // readPlan reads a saved plan and sets the flags with which it was created. If the user

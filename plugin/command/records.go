@@ -13,15 +13,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // recordOptions select records, and the entries of one namespace.
 type recordOptions struct {
 	source        input.Source
 	allNamespaces bool
-	// findsTeams lets -n and -A find the records in teams' namespaces.
-	findsTeams bool
+	// isOverview covers the whole project, and lets -n and -A find the records in teams' namespaces.
+	isOverview bool
+	// namesObject is set if -n is the namespace of an argument KIND/NAME.
+	namesObject bool
 	// readsObjects is inspect.Scope.HasObjects.
 	readsObjects bool
 }
@@ -43,19 +45,18 @@ func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*inspect.Set, e
 func (o *recordOptions) findWith(ctx context.Context, loader *input.Loader) (*inspect.Set, error) {
 	scope := inspect.Scope{
 		IgnoresNamespace: o.allNamespaces,
-		HasTeams:         o.findsTeams && (o.allNamespaces || loader.TypedNamespace != ""),
+		HasTeams:         o.isOverview && (o.allNamespaces || loader.TypedNamespace != ""),
+		HasWholeProject:  o.isOverview,
+		FiltersObjects:   o.namesObject || len(o.source.Manifests) == 0,
+		HasObjects:       o.readsObjects,
 	}
-	scope.HasObjects = o.readsObjects
-	set, err := inspect.Find(ctx, loader, o.source, scope)
-	if err == nil && !o.allNamespaces {
-		set.Filter.Namespace = loader.TypedNamespace
-	}
-	return set, err
+	return inspect.Find(ctx, loader, o.source, scope)
 }
 
 // findWithObject is find for a command with the argument A/B. That is KIND/NAME, unless only a manifest
 // has this name. It returns the object, or "" for a manifest.
 func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word string) (*inspect.Set, string, error) {
+	o.namesObject = word != ""
 	_, qualifier, hasQualifier := strings.Cut(word, "/")
 	if !hasQualifier || len(o.source.Manifests) > 0 {
 		set, err := o.find(ctx, env)
@@ -70,6 +71,7 @@ func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word s
 	// Without its environment, a file may not load, or may refuse the context.
 	if (err == nil && set.IsManifestName(ctx, word)) || (err != nil && o.source.Declares(qualifier)) {
 		o.source.Manifests = []string{word}
+		o.namesObject = false
 		set, err = o.find(ctx, env)
 		return set, "", err
 	}
@@ -87,17 +89,30 @@ func isChangesView(env *cli.Env, view string) (bool, error) {
 	return view == viewChanges || (view == "" && cli.IsTerminal(env.Out)), nil
 }
 
-// warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether
-// there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
-func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *inspect.Set) (found bool) {
-	for _, name := range set.Unrecorded {
-		if o.source.Names(name) {
-			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.",
-				name, env.Name))
-			found = true
-		}
+// coverage says what a result lacks.
+type coverage struct {
+	// leftOut counts the objects that -n has filtered out.
+	leftOut int
+	// hasGap is set if the result lacks a named manifest, or if -n has left nothing. A check then doesn't pass.
+	hasGap bool
+}
+
+// reportCoverage explains what a result with a number of records lacks.
+func reportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown int) coverage {
+	missing := set.CheckNamed()
+	for _, err := range missing {
+		env.Warn(err.Error() + ".")
 	}
-	return found
+	leftOut := set.CountLeftOut(ctx)
+	switch {
+	case leftOut > 0:
+		env.Note("note: -n %s leaves out %s. Use -A for all namespaces, or name a manifest",
+			set.Filter.Namespace, wording.Count(leftOut, "recorded object"))
+	case shown == 0 && len(missing) == 0:
+		noteNoRecords(env, set)
+	}
+	hasLeftNothing := shown == 0 && set.Filter.Namespace != ""
+	return coverage{leftOut: leftOut, hasGap: len(missing) > 0 || hasLeftNothing}
 }
 
 // noteNoRecords explains an empty result.
@@ -111,7 +126,11 @@ func noteNoRecords(env *cli.Env, set *inspect.Set) {
 }
 
 // stateOptions select the records of the commands that name a manifest as an argument.
-type stateOptions struct{ source input.Source }
+type stateOptions struct {
+	source input.Source
+	// ignoresNamespace is set by -A.
+	ignoresNamespace bool
+}
 
 func addEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
 	cmd.Flags().VarP(environmentValue{s}, "environment", "e",
@@ -126,6 +145,9 @@ func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*
 		o.source.Environment = qualifier
 	}
 	loader := env.Loader()
+	if o.ignoresNamespace {
+		loader.TypedNamespace = ""
+	}
 	l, err := loader.LoadForState(o.source)
 	if err != nil {
 		return nil, err
@@ -135,13 +157,13 @@ func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*
 
 // findExisting returns the record that an argument names, and fails if it doesn't exist.
 func (o stateOptions) findExisting(
-	ctx context.Context, env *cli.Env, use target.Use, word string,
+	ctx context.Context, env *cli.Env, word string,
 ) (*records.Lookup, *state.Record, error) {
 	k, err := o.connect(ctx, env, word)
 	if err != nil {
 		return nil, nil, err
 	}
-	rec, err := k.FindByName(ctx, use, word)
+	rec, err := k.FindByName(ctx, word)
 	if err != nil {
 		return k, rec, err
 	}
@@ -151,11 +173,7 @@ func (o stateOptions) findExisting(
 	if err := k.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return k, rec, err
 	}
-	return k, rec, explainMissing(rec)
-}
-
-func explainMissing(rec *state.Record) error {
-	return fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
+	return k, rec, fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
 }
 
 const recordNamespaceFlag = "record-namespace"

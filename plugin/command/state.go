@@ -83,13 +83,12 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		last := set.DescribeLastRun(ctx, rec)
 		m.Environment = set.ShownEnvironment(at)
 		m.Orphan = orphan
-		m.LastRun = facts.NewLastRun(env.Name, set.Flags(at), set.Name(at), last)
+		m.LastRun = facts.NewLastRun(last, set.Target(at).Command)
 		list = append(list, m)
 	}
-	if len(list) == 0 {
-		noteNoRecords(env, set)
-	}
-	return printResult(env, output, record.NewStateList(list))
+	result := record.NewStateList(list)
+	result.LeftOut = reportCoverage(ctx, env, set, len(list)).leftOut
+	return printResult(env, output, result)
 }
 
 func toStateManifest(rec *state.Record) record.StateManifest {

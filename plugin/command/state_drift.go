@@ -44,7 +44,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	o.records.addFlags(cmd)
 	o.output.AddFlag(cmd, &record.StateDrift{})
 	f := cmd.Flags()
-	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
+	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or MANIFEST or -n finds nothing")
 	f.StringVar(&o.view, "view", "",
 		"Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
@@ -72,13 +72,14 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	result, compareErr := o.compare(ctx, env, set)
-	if len(result.Manifests) == 0 {
-		noteNoRecords(env, set)
-	}
 	noteOrphans(env, set.Orphans(ctx))
-	unrecorded := o.records.warnAboutUnrecorded(env, set)
+	covered := reportCoverage(ctx, env, set, len(result.Manifests))
+	result.LeftOut = covered.leftOut
 	printText := result.Print
-	if showsChanges {
+	switch {
+	case covered.hasGap && len(result.Manifests) == 0: // "no drift" would be wrong
+		printText = func(printers.Options) error { return nil }
+	case showsChanges:
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
 	}
 	if err := errors.Join(compareErr, env.PrintResult(o.output, result, printText)); err != nil {
@@ -87,7 +88,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := (&report.Plan{Added: result.Added, FailOn: set.FailOn(o.failOn)}).CheckFailOn(); err != nil {
 		return cli.Exit(cli.ExitRefused, err)
 	}
-	if o.exitCode && (unrecorded || len(result.Names()) > 0) {
+	if o.exitCode && (covered.hasGap || len(result.Names()) > 0) {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return nil

@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -62,7 +61,7 @@ may have written them.`,
 }
 
 func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, words []string) error {
-	k, rec, err := o.findExisting(ctx, env, target.Edit, manifest)
+	k, rec, err := o.findExisting(ctx, env, manifest)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 func newStateLock(env *cli.Env) *cobra.Command {
@@ -43,7 +42,7 @@ func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message 
 	if message == "" || len(message) > maxMessageBytes {
 		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", maxMessageBytes, len(message))
 	}
-	k, rec, err := o.findExisting(ctx, env, target.Edit, manifest)
+	k, rec, err := o.findExisting(ctx, env, manifest)
 	if err == nil {
 		err = edit.Freeze(ctx, k, rec, message)
 	}
@@ -70,7 +69,8 @@ func newStateUnlock(env *cli.Env) *cobra.Command {
 
 The lock of a run expires by itself 30 seconds after its run died, so this is rarely
 needed. The command first watches the lock for 12 seconds. It refuses to remove a
-lock that its run still renews.`,
+lock that its run still renews. If installations share a lock, --force only removes it
+from a run of the named one.`,
 		Args: wantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return o.unlock(cmd.Context(), env, args[0], yes, force)
@@ -91,7 +91,7 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 		return err
 	}
 	at := state.Address{Manifest: manifest} // the record may be too damaged to be read
-	rec, err := k.FindByName(ctx, target.Edit, manifest)
+	rec, err := k.FindByName(ctx, manifest)
 	isFrozen := err == nil && rec.Freeze != nil
 	if err == nil {
 		at = rec.Address()
@@ -111,6 +111,10 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 	if !held {
 		env.Note("Manifest %s isn't locked: nothing to do.", manifest)
 		return nil
+	}
+	lock = k.DescribeLock(ctx, lock)
+	if force && lock.Neighbour != "" {
+		return host.Refuse("%s\n--force would stop that run: omit --force, or name %s", lock, lock.Neighbour)
 	}
 	env.Note("%s", lock)
 	err = env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), k.Client.Context().Context)

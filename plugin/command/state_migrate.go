@@ -1,11 +1,9 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -77,14 +75,9 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 	}
 	var failed []error
 	for _, word := range names {
-		name, environment, _ := strings.Cut(word, "/")
-		environment = cmp.Or(environment, o.source.Environment)
-		all, err := inspect.ListNewestFirst(ctx, k, name)
-		all = slices.DeleteFunc(all, func(at state.Address) bool {
-			return environment != "" && at.Qualifier != environment
-		})
+		all, err := inspect.ListNewestFirst(ctx, k, word)
 		if err == nil && len(all) == 0 && isNamed {
-			err = explainMissing(&state.Record{Manifest: name})
+			err = fmt.Errorf("manifest %s has no record that -e and -n select: use `state list` to see all records", word)
 		}
 		for i := 0; i < len(all) && err == nil; i++ {
 			err = o.migrate(ctx, env, k, all[i])

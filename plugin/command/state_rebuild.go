@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -87,7 +86,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 func (o *rebuildOptions) search(
 	ctx context.Context, env *cli.Env, k *records.Lookup, manifest string,
 ) (*state.Record, []state.Found, error) {
-	rec, err := k.FindByName(ctx, target.Examine, manifest)
+	rec, err := k.FindByName(ctx, manifest)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -60,7 +59,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if from == to {
 		return o.move(ctx, env, from, yes, sameNameErr)
 	}
-	k, old, err := o.findExisting(ctx, env, target.Edit, from)
+	k, old, err := o.findExisting(ctx, env, from)
 	if err != nil {
 		return err
 	}

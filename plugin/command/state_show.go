@@ -48,13 +48,10 @@ output of "state list". The command writes nothing.`,
 func (o stateOptions) show(
 	ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool,
 ) error {
-	namespace := env.Namespace()
-	if allNamespaces {
-		namespace = ""
-	}
-	k, rec, err := o.findExisting(ctx, env, target.Examine, manifest)
+	o.ignoresNamespace = allNamespaces
+	k, rec, err := o.findExisting(ctx, env, manifest)
 	if several, ok := errors.AsType[*target.AmbiguousError](err); ok { // the command only reads
-		rec, err = joinEnvironments(ctx, k, several)
+		rec, err = joinRecords(ctx, k, manifest, several)
 	}
 	if err != nil {
 		return err
@@ -62,7 +59,7 @@ func (o stateOptions) show(
 	for _, n := range rec.Notes {
 		env.Note("note: %s", n)
 	}
-	entries, err := inventory.Pick(ctx, k.Client, rec, words, namespace)
+	entries, err := inventory.Pick(ctx, k.Client, rec, words, k.Loader.TypedNamespace)
 	if err != nil {
 		return err
 	}
@@ -120,11 +117,18 @@ func listAuthors(entries []metav1.ManagedFieldsEntry) []compare.Author {
 	return out
 }
 
-// joinEnvironments returns a record with the entries of all environments of a manifest.
-func joinEnvironments(ctx context.Context, k *records.Lookup, several *target.AmbiguousError) (*state.Record, error) {
+// joinRecords returns a record with the entries of all records that an argument selects.
+func joinRecords(ctx context.Context, k *records.Lookup, word string, several *target.AmbiguousError) (*state.Record, error) {
+	found, err := k.FindRecorded(ctx, k.ParseRequest(target.Show, word))
+	if err != nil {
+		return nil, err
+	}
+	if len(found) == 0 {
+		return nil, several
+	}
 	var entries []state.Entry
-	for _, h := range several.Candidates {
-		rec, err := k.Reader.Find(ctx, h.Manifest, h.Qualifier)
+	for _, at := range found {
+		rec, err := k.Reader.Read(ctx, at)
 		if err != nil {
 			return nil, err
 		}

@@ -48,7 +48,7 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	if err != nil {
 		return err
 	}
-	found, chain, err := inspect.Which(ctx, k, o.source.Environment, word)
+	found, chain, err := inspect.Which(ctx, k, word)
 	if err != nil {
 		return err
 	}

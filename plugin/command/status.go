@@ -34,14 +34,15 @@ type statusOptions struct {
 }
 
 func newStatus(env *cli.Env) *cobra.Command {
-	o := &statusOptions{records: recordOptions{findsTeams: true, readsObjects: true}}
+	o := &statusOptions{records: recordOptions{isOverview: true, readsObjects: true}}
 	cmd := &cobra.Command{
 		Use:     "status [MANIFEST] [KIND/NAME] [-f FILE]",
 		GroupID: groupLook,
 		Short:   "Show which recorded objects are ready, and why the others aren't",
 		Long: `Shows whether the recorded objects are ready, with the cause from their Pods, events and
-logs. It reads the records of the file, or all records if there is no file. -n selects a
-namespace. -n and -A also find the records that teams keep in their own namespaces.
+logs. It reads the records of the file's project, or all records if there is no file. With
+MANIFEST, -n selects its installation, with all objects. Otherwise -n selects the objects
+of a namespace. -n and -A also find the records that teams keep in their own namespaces.
 
 On a terminal, it prints a row for each manifest: ready objects, drift and the last run.
 Then it lists the objects with a problem. Elsewhere, it lists every object as Ready,
@@ -57,7 +58,7 @@ what to do next. If several objects match, it prefers the namespace of the conte
 --watch continues until everything is ready, and --follow until you end it. Both redraw a
 terminal, where Enter shows the log of a problem and q quits. Elsewhere they print changes.
 
-Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has no record.`,
+Exit codes: 0, or 1 with --exit-code if an object isn't ready, or MANIFEST or -n finds nothing.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 
@@ -149,14 +150,12 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	if len(found) == 0 && o.object != "" {
 		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
 	}
-	if len(found) == 0 {
-		noteNoRecords(env, set)
-	}
 	if !set.Drift { // the overview lists them
 		warnAboutUnchecked(env, found)
 	}
-	unrecorded := o.records.warnAboutUnrecorded(env, set)
+	covered := reportCoverage(ctx, env, set, len(found))
 	result := newStatusResult(set, found)
+	result.LeftOut = covered.leftOut
 	for _, h := range set.ListPreviews(ctx) {
 		if o.object == "" {
 			result.Previews = append(result.Previews, record.Preview{Environment: h.Qualifier, Created: h.Created})
@@ -171,7 +170,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	default:
 		result, err = o.watchLines(ctx, env, set, result)
 	}
-	if err == nil && o.exitCode && (result.Ready < result.Total || unrecorded) {
+	if err == nil && o.exitCode && (result.Ready < result.Total || covered.hasGap) {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err
@@ -192,7 +191,7 @@ func warnAboutUnchecked(env *cli.Env, found []facts.ManifestStatus) {
 
 func (o *statusOptions) print(env *cli.Env, set *inspect.Set, s *record.Status) error {
 	if set.Drift {
-		return env.PrintResult(o.output, s, o.newOverview(env, set, s).Print)
+		return env.PrintResult(o.output, s, o.newOverview(set, s).Print)
 	}
 	if o.output.Value == outputWide {
 		return env.PrintResult(o.output, s, s.PrintWide)
@@ -200,8 +199,8 @@ func (o *statusOptions) print(env *cli.Env, set *inspect.Set, s *record.Status) 
 	return printResult(env, o.output, s)
 }
 
-func (o *statusOptions) newOverview(env *cli.Env, set *inspect.Set, s *record.Status) record.Overview {
-	return record.Overview{Status: s, Context: set.Client.Context().Context, Program: env.Name, All: o.all || o.tree}
+func (o *statusOptions) newOverview(set *inspect.Set, s *record.Status) record.Overview {
+	return record.Overview{Status: s, Context: set.Client.Context().Context, All: o.all || o.tree}
 }
 
 func newStatusResult(set *inspect.Set, found []facts.ManifestStatus) *record.Status {

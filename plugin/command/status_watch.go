@@ -64,7 +64,7 @@ func (o *statusOptions) watchScreen(
 	defer quit()
 	screen := env.ShowScreen(nil, quit)
 	watch := &record.Watch{}
-	watch.Show(o.newOverview(env, set, last))
+	watch.Show(o.newOverview(set, last))
 	err := screen.Show(watch)
 	var lastErr error
 	if err == nil {
@@ -73,7 +73,7 @@ func (o *statusOptions) watchScreen(
 			if connectionErr == nil {
 				last = newStatusResult(set, found)
 			}
-			view := o.newOverview(env, set, last)
+			view := o.newOverview(set, last)
 			if connectionErr != nil {
 				view.Lost = env.Masker(false).Scrub(connectionErr.Error())
 			}

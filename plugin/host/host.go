@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Host provides the environment of a run: streams, clock, variables and clusters.
@@ -28,8 +29,8 @@ type Host struct {
 	// Version is the version of this program. Program is its name on the command line, for commands
 	// in messages.
 	Version, Program string
-	// ClusterFlags returns the flags that select the cluster, for commands in messages. Each starts with a space.
-	ClusterFlags func(Defaults) string
+	// ClusterFlags returns the flags that select the cluster, for commands in messages.
+	ClusterFlags func(Defaults) shell.Command
 	// Getenv and LookupEnv read the environment.
 	Getenv    func(string) string
 	LookupEnv func(string) (string, bool)

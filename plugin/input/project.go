@@ -45,7 +45,7 @@ func (l *Loaded) CheckOwnsRecord(rec *state.Record) error {
 		whose = "and its record belongs to project " + rec.Project
 	}
 	return host.Refuse("%s doesn't name manifest %s, %s, so another file may own it. Nothing was deleted. "+
-		"To delete it anyway, run destroy --manifest %s without -f in a directory without a %s", l.File.Path, rec.Manifest, whose, rec.Manifest, DefaultFile)
+		"To delete it anyway, run this command without -f in a directory without a %s", l.File.Path, rec.Manifest, whose, DefaultFile)
 }
 
 // CheckMayPrune refuses to delete the objects of a project if the files belong to no project.
@@ -53,7 +53,7 @@ func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
 	for _, name := range slices.Sorted(maps.Keys(records)) {
 		rec := records[name]
 		if !l.File.DescribesProject && rec.Project != "" {
-			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another --manifest, or omit --prune",
+			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another manifest name, or omit --prune",
 				rec.Manifest, rec.Project, DefaultFile)
 		}
 	}

@@ -352,5 +352,5 @@ func (l *Loaded) NeedRecord() error {
 	if l.IsRecorded {
 		return nil
 	}
-	return errors.New("--chart, -f and -k need --manifest NAME: choose a name for this set of objects, such as --manifest web")
+	return errors.New("--chart, -f and -k need a name for this set of objects: pass one as the first argument, or use --manifest NAME")
 }

@@ -120,7 +120,7 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 		advice = cause.Advice{
 			Step:   exists,
 			Failed: true,
-			Next:   commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it",
+			Next:   "apply manifest " + o.Key.Manifest + " again. That creates it, if the files still contain it",
 		}
 	case o.Status == inventory.Unknown:
 		advice = cause.Advice{
@@ -148,7 +148,7 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 			advice.Step = names[2]
 		}
 	}
-	o.Next = cmp.Or(advice.Next, commands.Plugin+" status KIND/NAME")
+	o.Next = cmp.Or(advice.Next, o.Command.String())
 	rest := "done"
 	for _, name := range names {
 		step := readiness.Step{Name: name, State: rest}

@@ -16,37 +16,48 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// findAddresses returns the records of a manifest that a command shows. namespace selects among
-// installations. A manifest without a record gets one address too.
-func (r *Set) findAddresses(ctx context.Context, manifest, namespace string) ([]state.Address, error) {
+func (r *Set) newRequest(manifest string) target.Request {
 	q := r.NewRequest(target.Show, manifest)
-	q.Namespace = namespace
-	all, err := r.ListCandidates(ctx, q, nil)
+	q.Namespace = r.namespace
+	q.FiltersObjects = r.scope.FiltersObjects
+	return q
+}
+
+// findAddresses returns the records of a manifest that a command shows. A manifest without any record gets one
+// address too.
+func (r *Set) findAddresses(ctx context.Context, manifest string) ([]state.Address, error) {
+	targets, all, err := r.FindAll(ctx, r.newRequest(manifest))
 	if err != nil {
 		return nil, err
 	}
 	for _, h := range all {
 		r.environments[manifest] = append(r.environments[manifest], h.Qualifier)
 	}
-	targets, err := target.Resolve(q, all)
-	if err != nil {
-		return nil, err
-	}
 	var found []state.Address
 	for _, t := range targets {
-		i := slices.Index(r.environments[manifest], t.Qualifier)
-		if i < 0 {
-			return []state.Address{r.findUnlisted(ctx, t, all)}, nil
+		at := t.Record
+		if !r.isRecorded(at) {
+			at = r.findUnlisted(ctx, t, all)
 		}
-		found = append(found, all[i].Address)
-		if t.IsFurtherInstallation() || (t.IsInstallation && t.HasOthers) {
-			r.installations[all[i].Address] = target.FormatName(all[i])
-		}
+		found = append(found, at)
+		r.targets[at] = t
 	}
-	if len(all) == 1 && targets[0].IsAssumed {
-		return found, r.CheckGuards(ctx, found[0])
+	for _, h := range all {
+		if r.environment == "" && !slices.Contains(found, h.Address) {
+			r.skipped = append(r.skipped, h.Address)
+		}
 	}
 	return found, nil
+}
+
+// checkOnlyEnvironment applies the guards of a manifest's only environment, which needs no -e.
+func (r *Set) checkOnlyEnvironment(ctx context.Context, found []state.Address) error {
+	for _, at := range found {
+		if r.targets[at].IsAssumed && len(r.environments[at.Manifest]) == 1 {
+			return r.CheckGuards(ctx, at)
+		}
+	}
+	return nil
 }
 
 // findUnlisted returns the address for a target that isn't among all records of its manifest.
@@ -111,7 +122,7 @@ func (r *Set) isRecorded(at state.Address) bool {
 
 // ShownEnvironment returns the environment of a record if its manifest has several, or "".
 func (r *Set) ShownEnvironment(at state.Address) string {
-	if len(r.environments[at.Manifest]) < 2 && r.installations[at] == "" && !r.IsOfTeam(at) {
+	if len(r.environments[at.Manifest]) < 2 && !r.targets[at].IsFurtherInstallation() && !r.IsOfTeam(at) {
 		return ""
 	}
 	return at.Qualifier

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -125,10 +126,10 @@ func toObjects(entries []state.Entry, isUnknown func(object.Ref) bool) []object.
 	return objects
 }
 
-// ListNewestFirst returns the records of a manifest. Of those that share their objects, the one with the
+// ListNewestFirst returns the records that an argument selects. Of those that share their objects, the one with the
 // oldest revision is last.
-func ListNewestFirst(ctx context.Context, k *records.Lookup, manifest string) ([]state.Address, error) {
-	all, err := k.Reader.FindAll(ctx, manifest)
+func ListNewestFirst(ctx context.Context, k *records.Lookup, word string) ([]state.Address, error) {
+	all, err := k.FindRecorded(ctx, k.ParseRequest(target.Show, word))
 	first := map[state.Address]history.Revision{}
 	for _, at := range all {
 		rec, err := k.Reader.Read(ctx, at)

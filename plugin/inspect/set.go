@@ -1,13 +1,13 @@
 package inspect
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
@@ -35,15 +35,17 @@ type Set struct {
 	PrefersNamespace bool
 	// ShowAdded doesn't mask the values of fields that were added by hand.
 	ShowAdded bool
-	// Unrecorded has the manifests for which Read has found no record.
-	Unrecorded []string
 
-	// environment is the value of -e.
-	environment string
+	scope Scope
+	// environment is the value of -e. namespace is that of -n, unless the scope ignores it.
+	environment, namespace string
+	// unrecorded has the manifests for which Read has found no record.
+	unrecorded sets.Set[string]
+	// skipped has the installations without an object in the namespace of the Filter.
+	skipped []state.Address
 	// environments maps each manifest to the qualifiers of its records.
 	environments map[string][]string
-	// installations has names such as web/staging, for records that the manifest's name alone doesn't select.
-	installations map[state.Address]string
+	targets      map[state.Address]target.Target
 	// wasRead marks the records that Read has returned. A second Read skips the cache, so a watch sees changes.
 	wasRead map[state.Address]bool
 	causes  map[state.Key]*foundCause
@@ -64,6 +66,10 @@ type Scope struct {
 	IgnoresNamespace bool
 	// HasTeams adds the records in the namespace of -n. With IgnoresNamespace, it adds those of all namespaces.
 	HasTeams bool
+	// HasWholeProject adds the project's records in other namespaces, and those of removed manifests.
+	HasWholeProject bool
+	// FiltersObjects lets -n select objects. Otherwise it selects records with all their objects.
+	FiltersObjects bool
 	// HasObjects says that the caller is going to read the live objects too.
 	HasObjects bool
 }
@@ -89,24 +95,33 @@ func Find(ctx context.Context, loader *input.Loader, s input.Source, scope Scope
 	if scope.HasObjects {
 		r.Client.ReadKindsAhead(ctx)
 	}
-	namespace := loader.TypedNamespace
-	if scope.IgnoresNamespace {
-		namespace = ""
+	r.scope = scope
+	if !scope.IgnoresNamespace {
+		r.namespace = loader.TypedNamespace
+	}
+	if scope.FiltersObjects {
+		r.Filter.Namespace = r.namespace
 	}
 	if scope.HasTeams && r.Store.Home == "" {
-		return r, r.addManifestsAndTeams(ctx, names, namespace)
+		return r, r.addManifestsAndTeams(ctx, names)
 	}
-	return r, r.addManifests(ctx, names, namespace)
+	if err := r.addManifests(ctx, names); err != nil {
+		return nil, err
+	}
+	if scope.HasWholeProject && r.coversProject() {
+		return r, r.addDeclaredHomes(ctx, names)
+	}
+	return r, nil
 }
 
 // addManifestsAndTeams adds the records in the default namespace of records, and those in teams' namespaces. A
 // team often has no access to the default namespace. That is only a note if the team's own records are found.
-func (r *Set) addManifestsAndTeams(ctx context.Context, names []string, namespace string) error {
-	defaultErr := r.addManifests(ctx, names, namespace)
+func (r *Set) addManifestsAndTeams(ctx context.Context, names []string) error {
+	defaultErr := r.addManifests(ctx, names)
 	if host.IsRefused(ctx, defaultErr) {
 		return defaultErr
 	}
-	teamErr := r.addTeams(ctx, namespace, names)
+	teamErr := r.addTeams(ctx, names)
 	if defaultErr == nil {
 		return teamErr
 	}
@@ -134,7 +149,8 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		Rules:         defaults.With(l.File.Tazuna.Spec.Rules),
 		environment:   l.Source.Environment,
 		environments:  map[string][]string{},
-		installations: map[state.Address]string{},
+		targets:       map[state.Address]target.Target{},
+		unrecorded:    sets.New[string](),
 		wasRead:       map[state.Address]bool{},
 		changes:       map[state.Key]foundChange{},
 		drifts:        map[state.Address]*foundDrift{},
@@ -144,7 +160,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 }
 
 // addManifests adds the records of some manifests. Without names and files, it adds all of the cluster.
-func (r *Set) addManifests(ctx context.Context, names []string, namespace string) (err error) {
+func (r *Set) addManifests(ctx context.Context, names []string) (err error) {
 	coversCluster := len(names) == 0 && r.Loaded.Source.IsEmpty()
 	if coversCluster {
 		names, err = r.Reader.Manifests(ctx)
@@ -156,15 +172,21 @@ func (r *Set) addManifests(ctx context.Context, names []string, namespace string
 	}
 	r.Reader.ReadAhead(ctx, names, r.environment)
 	for _, name := range names {
-		found, err := r.findAddresses(ctx, name, namespace)
+		found, err := r.findAddresses(ctx, name)
 		if err != nil {
 			return err
 		}
-		// With -e alone, the user asks for the manifests that have this environment.
-		filtersByEnvironment := coversCluster && r.environment != ""
-		if !filtersByEnvironment || r.isRecorded(found[0]) {
-			r.Records = append(r.Records, found...)
+		if err := r.checkOnlyEnvironment(ctx, found); err != nil {
+			return err
 		}
+		// With -e alone, the user asks for the manifests that have this environment.
+		if coversCluster && r.environment != "" {
+			found = slice.Filter(found, r.isRecorded)
+		}
+		r.Records = append(r.Records, found...)
+	}
+	if r.coversProject() {
+		return r.addRestOfProject(ctx)
 	}
 	if r.environment != "" && !r.Loaded.File.DescribesProject { // a tazuna.yaml has checked the name
 		return r.checkEnvironment()
@@ -182,9 +204,11 @@ func (r *Set) IsManifestName(ctx context.Context, word string) bool {
 	if r.environments[manifest] == nil && !r.Loaded.HasManifest(manifest) {
 		return false
 	}
-	headers, _ := r.Reader.FindHeaders(ctx, manifest, "") // Find has reported the error
-	isNamed := func(h state.Header) bool { return h.Qualifier == qualifier || target.FormatName(h) == word }
-	if !slices.ContainsFunc(headers, isNamed) && !r.Loaded.Source.Declares(qualifier) {
+	q := r.ParseRequest(target.Show, word)
+	q.Namespace = ""
+	found, err := r.FindRecorded(ctx, q)
+	isRecorded := err == nil && len(found) > 0
+	if !isRecorded && !r.Loaded.Source.Declares(qualifier) {
 		return false
 	}
 	return !slices.ContainsFunc(r.Records, func(at state.Address) bool {
@@ -206,6 +230,9 @@ func (r *Set) LoadOrphans(ctx context.Context) []state.Address {
 		r.environments[at.Manifest] = append(r.environments[at.Manifest], at.Qualifier)
 	}
 	r.Reader.ReadAhead(ctx, names, r.environment)
+	for _, at := range orphans {
+		r.targets[at] = r.Describe(ctx, at)
+	}
 	return slices.Concat(r.Records, orphans)
 }
 
@@ -229,12 +256,12 @@ func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, e
 		return nil, err
 	}
 	r.wasRead[at] = true
-	r.SuggestMigration(rec)
+	r.SuggestMigration(ctx, rec)
 	for _, d := range rec.Damaged {
 		r.Loader.Warn("%s", d)
 	}
-	if !rec.Exists && !slices.Contains(r.Unrecorded, at.Manifest) {
-		r.Unrecorded = append(r.Unrecorded, at.Manifest)
+	if !rec.Exists {
+		r.unrecorded.Insert(at.Manifest)
 	}
 	r.secretEntries[at] = slice.Filter(rec.Entries, func(e state.Entry) bool { return inventory.HasHashedValues(e) })
 	return rec, nil
@@ -245,14 +272,5 @@ func (r *Set) IsFilteredOut(rec *state.Record) bool {
 	return (r.Filter.Namespace != "" || r.Filter.Object != "") && len(rec.Entries) == 0
 }
 
-// Name returns the value of --manifest that selects a record in a suggested command.
-func (r *Set) Name(at state.Address) string { return cmp.Or(r.installations[at], at.Manifest) }
-
-// Flags returns the flags that select the environment and the cluster of a record in that command.
-func (r *Set) Flags(at state.Address) string {
-	environment := cmp.Or(r.environment, r.ShownEnvironment(at))
-	if environment != "" && r.installations[at] == "" {
-		return " -e " + host.QuoteArgument(environment) + r.clusterFlagsAt(at)
-	}
-	return r.clusterFlagsAt(at)
-}
+// Target returns the target that has selected a record.
+func (r *Set) Target(at state.Address) target.Target { return r.targets[at] }

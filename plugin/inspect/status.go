@@ -88,12 +88,14 @@ func (r *Set) judge(
 	l := r.findWarnings(ctx, all)
 	r.findCauses(ctx, l, all)
 	for _, m := range out {
+		t := r.Target(m.Record.Address())
 		commands := cause.Commands{
-			Plugin:      r.Loader.Program,
-			Flags:       r.Loader.ClusterFlags(r.Loaded.Defaults()),
-			PluginFlags: r.clusterFlagsAt(m.Record.Address()),
+			Plugin:    r.Loader.Program,
+			Flags:     r.Loader.ClusterFlags(r.Loaded.Defaults()).Suffix(),
+			ForObject: t.ObjectCommand,
 		}
 		for _, o := range listObjects(m) {
+			o.Command = t.ObjectCommand("status", o.Kind, o.Namespace, o.Name)
 			explainObject(o, r.causes[o.Key], commands)
 			r.addWarnings(o, commands)
 		}
@@ -111,17 +113,16 @@ func (r *Set) judgeRecord(
 ) facts.ManifestStatus {
 	at := rec.Address()
 	m := facts.ManifestStatus{
-		Manifest:    at.Manifest,
-		Environment: r.ShownEnvironment(at),
-		Name:        r.Name(at),
-		Flags:       r.Flags(at),
-		Record:      rec,
-		Locked:      rec.Freeze,
+		Manifest:     at.Manifest,
+		Environment:  r.ShownEnvironment(at),
+		DriftCommand: r.Target(at).Command("state drift"),
+		Record:       rec,
+		Locked:       rec.Freeze,
 	}
 	if r.IsOfTeam(at) {
 		m.RecordNamespace = at.Home.String()
 	}
-	m.LastRun = facts.NewLastRun(r.Loader.Program, m.Flags, m.Name, r.DescribeLastRun(ctx, rec))
+	m.LastRun = facts.NewLastRun(r.DescribeLastRun(ctx, rec), r.Target(at).Command)
 	drift := r.findDrift(ctx, rec, live)
 	m.DriftUnknown = drift.unknown
 	m.Notes = drift.notes

@@ -12,10 +12,10 @@ import (
 
 // addTeams adds the readable records that teams keep in their own namespaces. It looks in one namespace, or in
 // all. Without names, it adds every manifest.
-func (r *Set) addTeams(ctx context.Context, namespace string, names []string) error {
-	headers, err := r.ListOtherHomes(ctx, namespace)
+func (r *Set) addTeams(ctx context.Context, names []string) error {
+	headers, err := r.ListOtherHomes(ctx, r.namespace)
 	current, _ := r.Client.Namespace()
-	if apierrors.IsForbidden(err) && namespace == "" {
+	if apierrors.IsForbidden(err) && r.namespace == "" {
 		r.Loader.Note("not checked: the records that teams keep outside the namespaces %s and %s. Use -n for each namespace",
 			r.Store.Home, current)
 		headers, err = r.ListOtherHomes(ctx, current)
@@ -23,8 +23,19 @@ func (r *Set) addTeams(ctx context.Context, namespace string, names []string) er
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
+	r.addFromOtherHomes(ctx, headers, names)
+	return nil
+}
+
+// addFromOtherHomes adds the records that the command selects among some headers.
+func (r *Set) addFromOtherHomes(ctx context.Context, headers []state.Header, names []string) {
 	for _, h := range headers {
-		if (len(names) > 0 && !slices.Contains(names, h.Manifest)) || !r.hasSelectedEnvironment(h) || r.IsOfOtherProject(h) {
+		hasName := len(names) == 0 || slices.Contains(names, h.Manifest) || r.isOfProject(h)
+		if !hasName || r.IsOfOtherProject(h) || slices.Contains(r.Records, h.Address) {
+			continue
+		}
+		t, isSelected := r.resolveInOtherHome(h)
+		if !isSelected {
 			continue
 		}
 		if _, err := r.ReaderAt(h.Home).Read(ctx, h.Address); err != nil { // every team can write such a record
@@ -35,25 +46,23 @@ func (r *Set) addTeams(ctx context.Context, namespace string, names []string) er
 			return at.Home == r.Store.Home && at.Manifest == h.Manifest && !r.isRecorded(at)
 		}
 		r.Records = append(slices.DeleteFunc(r.Records, isMissing), h.Address)
+		r.targets[h.Address] = t
 	}
-	return nil
 }
 
-func (r *Set) hasSelectedEnvironment(h state.Header) bool {
-	qualifier := r.Loaded.Source.Qualifier
-	if qualifier != nil {
-		return target.FormatName(h) == h.Manifest+"/"+*qualifier
+func (r *Set) resolveInOtherHome(h state.Header) (t target.Target, isSelected bool) {
+	q := r.newRequest(h.Manifest)
+	q.Home = h.Home
+	q.HasAllRecords = true // a namespace has only one installation
+	targets, err := target.Resolve(q, []state.Header{h})
+	if err != nil { // the user has named another record
+		return t, false
 	}
-	return r.environment == "" || r.environment == h.Qualifier
+	if len(targets) == 0 {
+		return t, false
+	}
+	return targets[0], targets[0].Record == h.Address
 }
 
 // IsOfTeam reports whether a record is outside the namespace in which the command keeps its records.
 func (r *Set) IsOfTeam(at state.Address) bool { return at.Home != r.Store.Home }
-
-// clusterFlagsAt returns the flags that select the cluster and the namespace of a record.
-func (r *Set) clusterFlagsAt(at state.Address) string {
-	if r.IsOfTeam(at) {
-		return r.Store.ClusterFlags + " --record-namespace " + at.Home.String()
-	}
-	return r.Store.ClusterFlags
-}

@@ -16,12 +16,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // Which returns the manifests that record the object KIND/NAME of the client's namespace, or else
 // one of its owners. chain leads from the object to that owner. It is an error if there is no manifest.
 func Which(
-	ctx context.Context, k *records.Lookup, environment, word string,
+	ctx context.Context, k *records.Lookup, word string,
 ) (manifests []state.Address, chain []object.Ref, err error) {
 	names, err := k.Reader.Manifests(ctx)
 	if err != nil {
@@ -30,18 +31,17 @@ func Which(
 	c := k.Client
 	recorded := map[object.Ref][]state.Address{}
 	namespace, _ := c.Namespace()
-	k.Reader.ReadAhead(ctx, names, environment)
+	k.ReadAhead(ctx, names)
 	var all []state.Address
 	var readErr error
 	for _, name := range names {
-		found, err := k.Reader.FindAll(ctx, name)
+		q := k.NewRequest(target.Show, name)
+		q.Namespace = "" // it is the namespace of the object, whose owner may be cluster-scoped
+		found, err := k.FindRecorded(ctx, q)
 		all = append(all, found...)
 		readErr = errors.Join(readErr, err)
 	}
-	for _, at := range slices.DeleteFunc(all, func(at state.Address) bool {
-		return environment != "" &&
-			at.Qualifier != environment
-	}) {
+	for _, at := range all {
 		rec, err := k.Reader.Read(ctx, at)
 		if err != nil {
 			readErr = errors.Join(readErr, err)

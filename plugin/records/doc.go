@@ -4,6 +4,7 @@
 // # Flow
 //
 //	input.Loaded ─ NewLookup ─► Lookup.Find ─► target, record
+//	                            Lookup.FindAll ─► the targets of a command that reads
 //
 // # Invariants
 //

@@ -66,6 +66,6 @@ func (k *Lookup) RefuseIfElsewhere(ctx context.Context, rec *state.Record, names
 	if other == nil {
 		return err
 	}
-	return host.Refuse("the record of manifest %s is in namespace %s: use --record-namespace %[2]s\nto move it to namespace %s, run: %s state rename %[1]s %[1]s -n %[5]s%[6]s",
-		other.Address(), other.Home, k.Store.Home, k.Loader.Program, cmp.Or(other.Home, k.Store.Home), k.Store.ClusterFlags)
+	return host.Refuse("the record of manifest %s is in namespace %s: use --record-namespace %[2]s\nto move it to namespace %s, run: %s",
+		other.Address(), other.Home, k.Store.Home, k.Describe(ctx, other.Address()).MoveCommand(k.Store.Home))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // Lookup finds the records that a command means: by manifest, by -e and by the tazuna.yaml. It reads each
@@ -26,6 +27,8 @@ type Lookup struct {
 	Loader *input.Loader
 	Loaded *input.Loaded
 
+	// request has the parts that all requests share.
+	request target.Request
 	// files and guards have the results of LoadEnvironment and CheckGuards, by environment.
 	files  map[string]*input.Loaded
 	guards map[string]error
@@ -58,6 +61,8 @@ func NewLookup(ctx context.Context, loader *input.Loader, l *input.Loaded, reque
 		guards: map[string]error{},
 		rights: &cluster.Cache[cluster.Right, bool]{},
 	}
+	k.request = k.newSharedRequest()
+	k.Store.DescribeLock = k.DescribeLock
 	k.Store.Namespaces = map[string]string{}
 	for _, e := range l.File.Declared {
 		if !e.IsPattern() {
@@ -122,11 +127,11 @@ func (k *Lookup) LoadEnvironment(name string) (*input.Loaded, error) {
 }
 
 // SuggestMigration prints one line for the first record that shares its objects with another environment.
-func (k *Lookup) SuggestMigration(rec *state.Record) {
+func (k *Lookup) SuggestMigration(ctx context.Context, rec *state.Record) {
 	if !k.hasSuggested && rec.NeedsMigration() {
 		k.hasSuggested = true
-		k.Loader.Note("the environments of manifest %s share one lock. `%s state migrate %[1]s%[3]s` separates them",
-			rec.Manifest, k.Loader.Program, k.Store.ClusterFlags)
+		command := k.Describe(ctx, rec.Address()).ManifestCommand("state migrate")
+		k.Loader.Note("the environments of manifest %s share one lock. `%s` separates them", rec.Manifest, command)
 	}
 }
 
@@ -154,15 +159,9 @@ func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, home sta
 		Identity:    loader.Identity,
 		LazyBodies:  true,
 	}
-	if loader.ClusterFlags != nil {
-		store.ClusterFlags = loader.ClusterFlags(l.Defaults())
-	}
-	if home != "" {
-		store.ClusterFlags += " --record-namespace " + home.String()
-	}
 	store.OnWait = func(l state.Lock) {
-		loader.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it",
-			l, loader.Program, l.Address, store.ClusterFlags)
+		loader.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s` removes it",
+			l, l.UnlockCommand)
 	}
 	return store
 }

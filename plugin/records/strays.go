@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // FindStrays returns the other records of a manifest that -e can't select. They have no environment, or
@@ -50,9 +50,11 @@ func (k *Lookup) Continue(ctx context.Context, rec *state.Record, objects []obje
 // DescribeStrays returns a text for each result of FindStrays, with the command that renames the record.
 func (k *Lookup) DescribeStrays(rec *state.Record) (texts []string) {
 	for _, at := range k.FindStrays(rec) {
-		texts = append(texts, fmt.Sprintf("manifest %s also has a record %s, whose objects stay. If they belong to %s, run: %s state rename %s %s%s",
-			rec.Manifest, DescribeStray(at.Qualifier), rec.Qualifier, k.Loader.Program,
-			host.QuoteArgument(at.Manifest+"/"+at.Qualifier), host.QuoteArgument(rec.Address().String()), k.Store.ClusterFlags))
+		q := k.NewRequest(target.Show, at.Manifest)
+		q.Qualifier = &at.Qualifier
+		command := q.Describe(state.Header{Address: at}).Command("state rename", rec.Address().String())
+		texts = append(texts, fmt.Sprintf("manifest %s also has a record %s, whose objects stay. If they belong to %s, run: %s",
+			rec.Manifest, DescribeStray(at.Qualifier), rec.Qualifier, command))
 	}
 	return texts
 }

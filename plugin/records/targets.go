@@ -19,16 +19,23 @@ import (
 
 // NewRequest returns the request for a manifest, from the flags, the file and the kubeconfig.
 func (k *Lookup) NewRequest(use target.Use, manifest string) target.Request {
+	q := k.request
+	q.Use = use
+	q.Manifest = manifest
+	return q
+}
+
+func (k *Lookup) newSharedRequest() target.Request {
 	source := k.Loaded.Source
 	q := target.Request{
-		Use:                use,
-		Manifest:           manifest,
-		Environment:        source.Environment,
-		IsEnvironmentEmpty: source.IsEnvironmentEmpty,
-		Qualifier:          source.Qualifier,
-		Context:            k.Client.Context().Context,
-		Home:               k.Store.Home,
-		File:               k.Loaded.File,
+		Environment:         source.Environment,
+		IsEnvironmentEmpty:  source.IsEnvironmentEmpty,
+		Qualifier:           source.Qualifier,
+		Context:             k.Client.Context().Context,
+		Home:                k.Store.Home,
+		File:                k.Loaded.File,
+		HasContextNamespace: k.Client.HasNamespace(),
+		Invocation:          newInvocation(k.Loader, k.Loaded),
 	}
 	q.ContextNamespace, _ = k.Client.Namespace()
 	if !k.Loaded.File.IsBuiltIn {
@@ -48,10 +55,11 @@ func (k *Lookup) Find(ctx context.Context, q target.Request) (target.Target, *st
 	if err != nil {
 		return target.Target{}, nil, err
 	}
-	candidates, err := k.ListCandidates(ctx, q, rec)
+	candidates, err := k.listCandidates(ctx, q, rec)
 	if err != nil {
 		return target.Target{}, nil, err
 	}
+	q.HasAllRecords = rec == nil && k.canList(ctx, q.Home)
 	targets, err := target.Resolve(q, candidates)
 	if err != nil {
 		return target.Target{}, nil, &host.Error{Ending: host.Refused, Err: err}
@@ -69,6 +77,63 @@ func (k *Lookup) Find(ctx context.Context, q target.Request) (target.Target, *st
 	return t, rec, k.CheckGuards(ctx, rec.Address())
 }
 
+// FormerFinder returns the record that the files of a target continue in place of a new record, or nil.
+type FormerFinder func(t target.Target, missing *state.Record) (*state.Record, error)
+
+// FindWithRenames is Find for files whose manifest or environment may have a new name.
+func (k *Lookup) FindWithRenames(
+	ctx context.Context, q target.Request, findFormer FormerFinder,
+) (target.Target, *state.Record, error) {
+	t, rec, err := k.Find(ctx, q)
+	if err != nil {
+		return t, nil, err
+	}
+	if rec.Exists {
+		return t, rec, nil
+	}
+	former, err := findFormer(t, rec)
+	if err != nil {
+		return t, nil, err
+	}
+	if former == nil {
+		return t, rec, nil
+	}
+	q.Former = new(former.Header())
+	targets, err := target.Resolve(q, nil)
+	if err != nil {
+		return t, nil, err
+	}
+	return targets[0], former, nil
+}
+
+// FindAll returns the targets of a command that reads, and the headers of all records of the manifest.
+func (k *Lookup) FindAll(ctx context.Context, q target.Request) ([]target.Target, []state.Header, error) {
+	all, err := k.listCandidates(ctx, q, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	q.HasAllRecords = k.canList(ctx, q.Home)
+	targets, err := target.Resolve(q, all)
+	return targets, all, err
+}
+
+// FindRecorded returns the addresses of those targets of FindAll that have a record.
+func (k *Lookup) FindRecorded(ctx context.Context, q target.Request) ([]state.Address, error) {
+	targets, all, err := k.FindAll(ctx, q)
+	var found []state.Address
+	for _, t := range targets {
+		if slices.ContainsFunc(all, func(h state.Header) bool { return h.Address == t.Record }) {
+			found = append(found, t.Record)
+		}
+	}
+	return found, err
+}
+
+func (k *Lookup) canList(ctx context.Context, home state.Home) bool {
+	_, err := k.ReaderAt(home).List(ctx)
+	return err == nil
+}
+
 // findWithoutChoice returns the record of a request if other records don't matter, or else nil. It saves
 // an unchanged run the list of records.
 func (k *Lookup) findWithoutChoice(ctx context.Context, q target.Request) (*state.Record, error) {
@@ -82,15 +147,18 @@ func (k *Lookup) findWithoutChoice(ctx context.Context, q target.Request) (*stat
 	return nil, nil
 }
 
-// ListCandidates returns the records that a request may mean. only is the result of findWithoutChoice.
-func (k *Lookup) ListCandidates(ctx context.Context, q target.Request, only *state.Record) ([]state.Header, error) {
+// listCandidates returns the records that a request may mean. only is the result of findWithoutChoice.
+func (k *Lookup) listCandidates(ctx context.Context, q target.Request, only *state.Record) ([]state.Header, error) {
 	if only != nil {
 		return []state.Header{only.Header()}, nil
 	}
 	likely := cmp.Or(q.Namespace, q.ContextNamespace)
-	if q.Qualifier != nil {
+	switch {
+	case q.Environment != "":
+		likely = q.Environment
+	case q.Qualifier != nil:
 		likely = *q.Qualifier
-	} else if len(q.File.Declared) > 0 && k.Reader.FindFirst(ctx, q.Manifest) == nil {
+	case len(q.File.Declared) > 0 && k.Reader.FindFirst(ctx, q.Manifest) == nil:
 		likely = "" // only -e finds an environment
 	}
 	local, err := k.Reader.FindHeaders(ctx, q.Manifest, likely)
@@ -104,16 +172,21 @@ func (k *Lookup) ListCandidates(ctx context.Context, q target.Request, only *sta
 	return append(local, others...), err
 }
 
-// FindByName returns the record for the argument of a state command. MANIFEST/ENVIRONMENT overrides -e, and
+// ParseRequest returns the request for the argument of a state command. MANIFEST/ENVIRONMENT overrides -e, and
 // MANIFEST/ is the record without an environment.
-func (k *Lookup) FindByName(ctx context.Context, use target.Use, word string) (*state.Record, error) {
+func (k *Lookup) ParseRequest(use target.Use, word string) target.Request {
 	manifest, qualifier, hasQualifier := strings.Cut(word, "/")
 	q := k.NewRequest(use, manifest)
 	if hasQualifier && (qualifier == "" || qualifier != q.Environment) {
 		q.Environment = ""
 		q.Qualifier = &qualifier
 	}
-	_, rec, err := k.Find(ctx, q)
+	return q
+}
+
+// FindByName returns the one record for the argument of a state command.
+func (k *Lookup) FindByName(ctx context.Context, word string) (*state.Record, error) {
+	_, rec, err := k.Find(ctx, k.ParseRequest(target.Single, word))
 	return rec, err
 }
 

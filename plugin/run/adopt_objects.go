@@ -63,6 +63,9 @@ func addAdopted(ctx context.Context, ws *workspace, a Adoption) ([]releases.Take
 		return nil, err
 	}
 	namespace := q.ContextNamespace // the other tool knows nothing about the record
+	if t := ws.targets[a.Manifest]; t.IsInstallation && q.Qualifier != nil {
+		namespace = t.Namespace
+	}
 	objects, err := ws.objectsToAdopt(ctx, a, namespace)
 	if err != nil {
 		return nil, err

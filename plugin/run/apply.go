@@ -84,7 +84,7 @@ func (a *Apply) plan(ctx context.Context) (*Planned, error) {
 	if err := f.loaded.CheckMayPrune(f.records); err != nil && o.Plan.Prune {
 		return nil, err
 	}
-	if err := f.checkFrozen(); err != nil && !o.DryRun {
+	if err := f.checkFrozen(ctx); err != nil && !o.DryRun {
 		return nil, err
 	}
 	if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {

@@ -62,7 +62,7 @@ func suggestRollbacks(ctx context.Context, c *comparison, written map[string]*hi
 			past = c.readHistory(ctx, m.Record)
 		}
 		if rollback.Timeline(past.Revisions).CanUndoFailure(past.HasRun) {
-			commands = append(commands, c.rollbackCommand(m.Name, ""))
+			commands = append(commands, c.rollbackCommand(m.Name))
 		}
 	}
 	return commands

@@ -23,6 +23,9 @@ func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *
 		it.setCommit(findCommit())
 		it.setCharts(charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
 		it.record.PlanDigest = planDigest
+		if it.record.DefaultNamespace != "" {
+			it.record.NamespaceOrigin = p.targets[m.Name].NamespaceOrigin
+		}
 		it.record.Source = p.loaded.IdentifySource(m.Name)
 		it.record.DeleteHooks = charts.HooksToRecord(p.Plan, m.Name)
 		it.revision.FilesDigest = p.filesDigest(m.Name)

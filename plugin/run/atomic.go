@@ -219,6 +219,7 @@ func restoreRunInfo(applied intent, before *state.Record, result string) state.R
 		info.DefaultNamespace = before.DefaultNamespace
 		info.FieldManager = before.FieldManager
 		info.Source = before.Source
+		info.NamespaceOrigin = before.NamespaceOrigin
 	}
 	return info
 }

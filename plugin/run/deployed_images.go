@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // deployedImages are the images of --keep-images and --images-from.
@@ -84,7 +85,7 @@ func readSourceImages(ctx context.Context, ws *workspace, environment string) (m
 	source.Client.ReadKindsAhead(ctx)
 	source.ReadAhead(ctx, slices.Collect(maps.Keys(ws.records)))
 	return readDeployedOverrides(ctx, ws, source, func(name string) (*state.Record, error) {
-		rec, err := source.Reader.Find(ctx, name, environment)
+		_, rec, err := source.Find(ctx, source.NewRequest(target.Single, name))
 		if err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ func (d *Destroy) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := ws.checkFrozen(); err != nil && !d.options.DryRun {
+	if err := ws.checkFrozen(ctx); err != nil && !d.options.DryRun {
 		return err
 	}
 	if err := checkMayDestroy(d.loader, loaded); err != nil && !d.options.DryRun {

@@ -20,7 +20,7 @@ import (
 func recordsToDestroy(loader *input.Loader, s input.Source) ([]string, *input.Loaded, error) {
 	names, l, err := loader.FindRecorded(s)
 	if err == nil && len(names) == 0 && !l.File.DescribesProject {
-		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
+		err = errors.New("destroy needs a record: use \"destroy NAME\", or -f with a tazuna.yaml. \"state list\" shows the names")
 	}
 	return names, l, err
 }

@@ -33,10 +33,10 @@ func TestDestroySelectsRecords(t *testing.T) {
 		"a manifest that was removed from the file": {file: twoManifests, from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
 		"a file that can't be read":                 {file: "spec: {", from: input.Source{Manifests: []string{"old"}}, fails: "tazuna.yaml"},
 		"no file and a name":                        {from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
-		"no file and no name":                       {fails: "--manifest NAME"},
+		"no file and no name":                       {fails: "destroy NAME"},
 		"an invalid name":                           {from: input.Source{Manifests: []string{"a_b"}}, fails: "a_b"},
 		"plain objects, by their record":            {from: input.Source{Files: []string{"objects.yaml"}, Manifests: []string{"m"}}, want: []string{"m"}},
-		"plain objects that have no record":         {from: input.Source{Files: []string{"objects.yaml"}}, fails: "--manifest NAME"},
+		"plain objects that have no record":         {from: input.Source{Files: []string{"objects.yaml"}}, fails: "destroy NAME"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -94,7 +93,7 @@ func (p *Planned) describeOtherSources() (texts []string) {
 		source := p.loaded.IdentifySource(in.Manifest)
 		if source != "" && source != in.Record.Source {
 			texts = append(texts, fmt.Sprintf("manifest %s was applied from other files to namespace %s, and these files use namespace %s. "+
-				"Use another --manifest to keep both, or --change-namespace to move the objects",
+				"Use another manifest name to keep both, or --change-namespace to move the objects",
 				in.Record.Address(), wording.List(recorded, maxRefusals), wording.List(sets.List(built), maxRefusals)))
 		}
 	}
@@ -104,7 +103,7 @@ func (p *Planned) describeOtherSources() (texts []string) {
 // refuseMoves refuses a plan that would move objects to another namespace because of -n, and so
 // delete them from their recorded namespace. -n may be mistyped, or two namespaces may have a
 // manifest of the same name. Once the record lists the objects in the new namespace too, the old
-// ones can be deleted. It also refuses the results of describeOtherSources.
+// ones can be deleted. It also refuses the results of describeOtherSources and checkNamespaceChoice.
 func (p *Planned) refuseMoves() error {
 	if err := p.checkMoves(); err != nil {
 		return host.Refuse("%w\nnothing was written", err)
@@ -113,6 +112,9 @@ func (p *Planned) refuseMoves() error {
 }
 
 func (p *Planned) checkMoves() error {
+	if err := p.checkNamespaceChoice(); err != nil {
+		return err
+	}
 	if p.result.Planner.ChangeNamespace {
 		return nil
 	}
@@ -125,7 +127,7 @@ func (p *Planned) checkMoves() error {
 		moved := countMoved(slices.Concat(p.Plan.Objects, p.Plan.Omitted), m, from)
 		if moved > 0 {
 			texts = append(texts, fmt.Sprintf("manifest %s is recorded in namespace %s, and -n %s would move %s and delete the old ones. "+
-				"Use another --manifest for a copy in another namespace, or --change-namespace to move them",
+				"Use another manifest name for a copy in another namespace, or --change-namespace to move them",
 				m.Name, from, m.DefaultNamespace, wording.Count(moved, "object")))
 		}
 	}
@@ -168,23 +170,6 @@ func (c *comparison) namespaceToRecord(m plan.Manifest) string {
 		return ""
 	}
 	return m.DefaultNamespace
-}
-
-// warnAboutIgnoredNamespace returns a warning if -n applies to none of the namespaced objects.
-func warnAboutIgnoredNamespace(inputs []planner.Input, all targets) []string {
-	typed := ""
-	used := sets.New[string]()
-	for _, in := range inputs {
-		if !in.Unselected && all[in.Manifest].TypedNamespace != "" {
-			typed = all[in.Manifest].TypedNamespace
-			maps.Copy(used, collectNamespaces(in.Objects))
-		}
-	}
-	if len(used) == 0 || used.Has(typed) {
-		return nil
-	}
-	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s",
-		typed, wording.List(sets.List(used), maxRefusals))}
 }
 
 // renameMovedInstallations names each further installation after the namespace that it has moved to.

@@ -1,16 +1,9 @@
 package run
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"os"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -36,58 +29,22 @@ func (c *comparison) suggestInspection(outcome apply.Result) NextCommands {
 	return NextCommands{}
 }
 
-// inspectCommand returns a command for one object. It names the group and the namespace only if they are needed.
+// inspectCommand returns a command for one object. It names the group only if it is needed.
 func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
 	ref := o.Ref
 	kind := ref.Kind
-	needsNamespace := c.targets[o.Manifest].NeedsNamespace
 	for _, other := range c.Plan.Objects {
-		if other.Ref.Kind != ref.Kind || other.Ref.Name != ref.Name {
-			continue
-		}
-		if other.Ref.Group != ref.Group {
+		if other.Ref.Kind == ref.Kind && other.Ref.Name == ref.Name && other.Ref.Group != ref.Group {
 			kind = ref.GroupKind().String()
 		}
-		if other.Ref.Namespace != ref.Namespace {
-			needsNamespace = true
-		}
 	}
-	arguments := " " + host.QuoteArgument(strings.ToLower(kind)+"/"+ref.Name)
-	if needsNamespace && ref.Namespace != "" {
-		arguments += " -n " + ref.Namespace
-	}
-	return c.command(verb, o.Manifest, arguments)
+	return c.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
 }
 
-func (c *comparison) rollbackCommand(manifest, flags string) string {
+func (c *comparison) rollbackCommand(manifest string, flags ...string) string {
 	manager := c.result.Planner.FieldManager
 	if manager != plan.DefaultFieldManager {
-		flags += " --field-manager " + host.QuoteArgument(manager)
+		flags = append(flags, "--field-manager", manager)
 	}
-	return c.command("rollback", manifest, flags)
-}
-
-// command returns a command for a manifest of this run. It selects the same environment and
-// connection. Each of the arguments starts with a space.
-func (conn *connection) command(verb, manifest, arguments string) string {
-	t := conn.targets[manifest]
-	command := fmt.Sprintf("%s %s --manifest %s%s", conn.loader.Program, verb, cmp.Or(t.Name, manifest), arguments)
-	if t.Qualifier != "" && !t.IsInstallation {
-		command += " -e " + host.QuoteArgument(t.Qualifier)
-	}
-	if t.NeedsNamespace && verb != "logs" && verb != "status" { // their -n is that of the object
-		command += " -n " + t.TypedNamespace
-	}
-	// Without the flag, the command would obey the guards of a tazuna.yaml that this run didn't use.
-	_, err := os.Stat(input.DefaultFile)
-	if !errors.Is(err, os.ErrNotExist) {
-		for _, path := range conn.loaded.Source.Files {
-			info, err := os.Stat(path)
-			if err == nil && (info.IsDir() || info.Mode().IsRegular()) {
-				command += " --filename " + host.QuoteArgument(path)
-				break
-			}
-		}
-	}
-	return command + conn.store.ClusterFlags
+	return c.targets[manifest].Command("rollback", flags...).String()
 }

@@ -199,7 +199,7 @@ func (p *Planned) warnAboutMistakes(ctx context.Context) {
 	p.Plan.Warnings = append(p.Plan.Warnings, p.describeOtherSources()...)
 	hasConflict := slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
 	if hasConflict && len(p.records) == 0 {
-		p.remarks.AddNote("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
+		p.remarks.AddNote("without a name, drift may be shown as a conflict: name the manifest to compare with the record")
 	}
 }
 

@@ -79,7 +79,7 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 	if err := buildForTargets(ctx, f, o); err != nil {
 		return nil, err
 	}
-	if err := f.checkRecords(); err != nil {
+	if err := f.checkRecords(ctx); err != nil {
 		return nil, err
 	}
 	if err := f.images.check(f.loaded, f.results, &f.remarks); err != nil {
@@ -123,7 +123,7 @@ func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images
 		return f.images.parse()
 	}
 	if f.loaded.Source.UsesDeployedImages() && !f.loaded.IsRecorded {
-		return nil, errors.New("--keep-images and --images-from need a record: use --manifest NAME")
+		return nil, errors.New("--keep-images and --images-from need a record: name the manifest")
 	}
 	deployed, err := readDeployedImages(ctx, f.workspace)
 	if err != nil {
@@ -146,7 +146,7 @@ func (f *builtFiles) placeRecords(ctx context.Context) (err error) {
 }
 
 // checkRecords refuses the records of another project, and notes what the user should know about the others.
-func (f *builtFiles) checkRecords() error {
+func (f *builtFiles) checkRecords(ctx context.Context) error {
 	current, _ := f.client.Namespace()
 	for _, name := range slices.Sorted(maps.Keys(f.records)) {
 		rec := f.records[name]
@@ -157,7 +157,7 @@ func (f *builtFiles) checkRecords() error {
 			f.remarks.AddNote("manifest %s: %s", name, n)
 		}
 		f.warnAboutDamage(rec)
-		f.lookup.SuggestMigration(rec)
+		f.lookup.SuggestMigration(ctx, rec)
 		if f.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
 			announceNamespace(&f.remarks, f.targets[name], rec, current)
 		}

@@ -14,12 +14,12 @@ import (
 )
 
 // checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
-func (ws *workspace) checkFrozen() error {
+func (ws *workspace) checkFrozen(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
 		rec := ws.records[name]
 		if rec.Freeze != nil && !ws.findInput(name).Unselected {
-			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s state unlock %s%s",
-				describeFreeze(rec), ws.loader.Program, host.QuoteArgument(rec.Address().String()), ws.store.ClusterFlags)
+			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s",
+				describeFreeze(rec), ws.lookup.Describe(ctx, rec.Address()).Command("state unlock"))
 		}
 	}
 	return nil

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
@@ -90,40 +89,28 @@ func (f *builtFiles) announceRemovedManifests(ctx context.Context, current *plan
 		switch {
 		case len(renames) > 0 && m.inherited == 0: // advice to destroy it would hit the release that is meant to stay
 		case !m.isRenamed():
-			current.Warnings = append(current.Warnings, f.describeRemoved(m))
+			current.Warnings = append(current.Warnings, f.describeRemoved(ctx, m))
 		case i >= 0:
 			current.Manifests[i].Repair = "renamed from " + m.record.Manifest
 		}
 	}
 }
 
-func (f *builtFiles) describeRemoved(m removedManifest) string {
-	name := m.record.Manifest
-	program := f.loader.Program
-	cluster := f.store.ClusterFlags
+func (f *builtFiles) describeRemoved(ctx context.Context, m removedManifest) string {
+	t := f.lookup.Describe(ctx, m.record.Address())
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s",
-		name, f.loaded.File.Path, wording.Count(m.objects, "object"))
+		t.Manifest, f.loaded.File.Path, wording.Count(m.objects, "object"))
 	rec := f.records[m.heir]
 	if rec != nil && !rec.Exists {
-		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",
-			text, m.heir, m.inherited, program, m.record.Address(), cluster)
-	}
-	flags := ""
-	if m.record.IsInstallation {
-		name = m.record.Address().String()
-	} else if environment := m.record.Qualifier; environment != "" {
-		flags = " -e " + environment
-	}
-	if f.loaded.File.Path != input.DefaultFile {
-		flags += " -f " + f.loaded.File.Path
+		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s",
+			text, m.heir, m.inherited, t.Command("state rename", m.heir))
 	}
 	advice := "To delete them"
 	if m.inherited > 0 { // destroy only keeps the objects that another record already lists
 		advice = fmt.Sprintf("Manifest %s builds %d of them, so apply it first. To delete the others",
 			m.heir, m.inherited)
 	}
-	return fmt.Sprintf("%s. %s, run: %s=true %s destroy --manifest %s%s%s",
-		text, advice, DestroyVariable, program, name, flags, cluster)
+	return fmt.Sprintf("%s. %s, run: %s=true %s", text, advice, DestroyVariable, t.Command("destroy"))
 }
 
 // describeReleaseRenames warns if a new manifest would install a release in place of one that was named

@@ -139,7 +139,7 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 	if r.planned.needsAdvice(ctx, err) {
 		w.result.Next = r.planned.suggestInspection(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
-			w.result.Next.Rollbacks = []string{r.planned.rollbackCommand(r.manifest, r.findRetryFlags())}
+			w.result.Next.Rollbacks = []string{r.planned.rollbackCommand(r.manifest, r.findRetryFlags()...)}
 		}
 	}
 	return w.completeResult(ctx, r.planned, err), err

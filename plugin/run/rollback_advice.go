@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
-func (r *Rollback) findRetryFlags() string {
+func (r *Rollback) findRetryFlags() []string {
 	p := r.current
 	user := r.options.Plan
 	secrets := p.restoration.AdviseOnSecrets(p.Plan)
@@ -46,22 +46,24 @@ func (r *Rollback) findRetryFlags() string {
 		}
 		wanted = append(wanted, name)
 	}
-	text := fmt.Sprintf(" --to %d", p.to.Number)
+	arguments := []string{"--to", strconv.Itoa(p.to.Number)}
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		if flags[flag] {
-			text += " " + flag
+			arguments = append(arguments, flag)
 		}
 	}
 	switch {
 	case len(p.Plan.Omitted) > 0 && len(wanted) > 0: // the user's selection stays
-		text += formatFilter(`{"or":[{"newResource":{"kindNames":%[1]s}},{"existingResource":{"kindNames":%[1]s}}]}`, wanted)
+		filter := formatFilter(`{"or":[{"newResource":{"kindNames":%[1]s}},{"existingResource":{"kindNames":%[1]s}}]}`, wanted)
+		arguments = append(arguments, "--diff-filter", filter)
 	case len(impossible) > 0:
-		text += formatFilter(`{"not":{"newResource":{"kindNames":%s}}}`, impossible)
+		filter := formatFilter(`{"not":{"newResource":{"kindNames":%s}}}`, impossible)
+		arguments = append(arguments, "--diff-filter", filter)
 	}
-	return text
+	return arguments
 }
 
 func formatFilter(format string, names []string) string {
 	list, _ := json.Marshal(names) // strings always encode
-	return " --diff-filter " + host.QuoteArgument(fmt.Sprintf(format, list))
+	return fmt.Sprintf(format, list)
 }

@@ -85,7 +85,12 @@ func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record
 
 // suggestHistory ends an error with the command that lists the revisions.
 func (conn *connection) suggestHistory(manifest string, err error) error {
-	return fmt.Errorf("%w\nNext: %s", err, conn.command("history", manifest, ""))
+	t, hasTarget := conn.targets[manifest]
+	command := t.Command("history")
+	if !hasTarget {
+		command = conn.lookup.NewRequest(target.Show, manifest).Describe(state.Header{}).ManifestCommand("history")
+	}
+	return fmt.Errorf("%w\nNext: %s", err, command)
 }
 
 // chooseRevision plans the rollback to the given revision, or else to the newest candidate that isn't live.

@@ -6,12 +6,16 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -151,7 +155,36 @@ func (s *SavedPlan) check(ctx context.Context, p *Planned) error {
 	if len(changes) > 0 {
 		return s.outdatedError(changes)
 	}
-	return nil
+	return s.checkDeletions(ctx, p, current)
+}
+
+// checkDeletions refuses a plan that lacks a saved deletion, unless the object is already deleted.
+func (s *SavedPlan) checkDeletions(ctx context.Context, p *Planned, current *saved.File) error {
+	entries := saved.ListDroppedDeletions(s.File, current)
+	live, err := inventory.Live(ctx, p.client, entries)
+	if err != nil {
+		return fmt.Errorf("check the deletions of %s: %w", s.Path, err)
+	}
+	var changes []string
+	for _, e := range entries {
+		found := live[e.Key]
+		_, isUnserved := errors.AsType[*cluster.ErrNoKind](found.Err) // the plan has deleted its CRD too
+		if found.Err != nil && !isUnserved {
+			return fmt.Errorf("check the deletion of %s in %s: %w", e.Key.Ref(), s.Path, found.Err)
+		}
+		if found.Object != nil && found.Object.GetDeletionTimestamp() == nil {
+			changes = append(changes, e.Key.Ref().String()+": it was to be deleted and would now stay")
+		}
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	err = s.outdatedError(changes)
+	isNewInstallation := func(m plan.Manifest) bool { return p.targets[m.Name].HasOthers && !m.Record.Exists }
+	if slices.ContainsFunc(p.Plan.Manifests, isNewInstallation) {
+		return fmt.Errorf("%w\nif an older version saved this plan with --change-namespace, pass that flag again", err)
+	}
+	return err
 }
 
 func (s *SavedPlan) outdatedError(changes []string) error {

@@ -61,17 +61,21 @@ func (ws *workspace) findTarget(ctx context.Context, q target.Request) error {
 	if err != nil {
 		return err
 	}
+	return ws.setTarget(t, rec)
+}
+
+func (ws *workspace) setTarget(t target.Target, rec *state.Record) error {
 	if rec.BodiesErr != nil { // the guards need the uids and the applied values
 		return fmt.Errorf("read the record of manifest %s: %w", rec.Address(), rec.BodiesErr)
 	}
-	ws.targets[q.Manifest] = t
-	ws.records[q.Manifest] = rec
+	ws.targets[t.Manifest] = t
+	ws.records[t.Manifest] = rec
 	return nil
 }
 
 // buildForTargets finds the targets of all manifests, and builds them. A build needs its target, but only
 // the build shows whether -n applies to the files, and whether they continue a record of another name. So it
-// builds for the likely targets first, and again in the rare case that they were wrong.
+// builds for the likely targets first, and once more in the rare case that they were wrong.
 func buildForTargets(ctx context.Context, f *builtFiles, o Options) error {
 	build := func() error { return f.build(ctx) }
 	if err := findBuildTargets(ctx, f, o); err != nil {
@@ -84,19 +88,11 @@ func buildForTargets(ctx context.Context, f *builtFiles, o Options) error {
 	if err := findBuildTargets(ctx, f, o); err != nil {
 		return err
 	}
-	if !likely.hasSameRecords(f.targets) {
-		if err := f.loader.WithoutNotices(build); err != nil {
-			return err
-		}
+	isSame := func(a, b target.Target) bool { return a.Record == b.Record }
+	if maps.EqualFunc(likely, f.targets, isSame) {
+		return nil
 	}
-	continues, err := continueRecords(ctx, f.workspace, target.Build, f.results)
-	if err != nil {
-		return err
-	}
-	if useRenamedRecords(ctx, f) || continues {
-		return f.loader.WithoutNotices(build)
-	}
-	return nil
+	return f.loader.WithoutNotices(build)
 }
 
 // findBuildTargets sets the targets of all manifests in the file.
@@ -110,17 +106,23 @@ func findBuildTargets(ctx context.Context, f *builtFiles, o Options) error {
 		names = append(names, m.Name)
 	}
 	f.lookup.ReadAhead(ctx, names)
+	findFormer := func(t target.Target, missing *state.Record) (*state.Record, error) {
+		return f.findFormerRecord(ctx, t, missing)
+	}
 	for _, name := range names {
 		q := f.lookup.NewRequest(target.Build, name)
 		q.Moves = o.Plan.ChangeNamespace
 		q.Built = f.built[name]
-		err := f.findTarget(ctx, q)
+		t, rec, err := f.lookup.FindWithRenames(ctx, q, findFormer)
 		if host.IsRefused(ctx, err) && !f.loaded.Selected[name] { // the run doesn't write it, so any record serves
 			q.Qualifier = new("")
 			q.Built = nil
-			err = f.findTarget(ctx, q)
+			t, rec, err = f.lookup.FindWithRenames(ctx, q, findFormer)
 		}
 		if err != nil {
+			return err
+		}
+		if err := f.setTarget(t, rec); err != nil {
 			return err
 		}
 	}
@@ -145,70 +147,74 @@ func describeBuilt(r build.Result, namespace string, kinds build.Scoper) *target
 	return &target.Built{FollowsNamespace: follows, Namespaces: sets.List(named.Delete(""))}
 }
 
-// continueRecords gives an environment without a record the stray record whose objects its files build.
-// It reports whether there is one.
-func continueRecords(
-	ctx context.Context, ws *workspace, use target.Use, results []build.Result,
-) (found bool, err error) {
-	for _, r := range results {
-		rec := ws.records[r.Manifest]
-		if rec == nil || rec.Exists || ws.targets[r.Manifest].IsInstallation {
-			continue
-		}
-		next, err := ws.lookup.Continue(ctx, rec, r.Objects)
-		if err != nil {
-			return false, err
-		}
-		if next != nil {
-			ws.records[r.Manifest] = next
-			ws.targets[r.Manifest] = ws.lookup.NewRequest(use, r.Manifest).Describe(next.Header())
-			found = true
-		}
+// findFormerRecord implements records.FormerFinder. The run compares with that record and writes it, so a chart is
+// upgraded instead of installed.
+func (f *builtFiles) findFormerRecord(ctx context.Context, t target.Target, missing *state.Record) (*state.Record, error) {
+	if f.built[t.Manifest] == nil {
+		return nil, nil
 	}
-	return found, nil
-}
-
-// useRenamedRecords gives each manifest without a record the record of its former name. The run
-// compares with that record and writes it, so a chart is upgraded instead of installed. It reports
-// whether there is such a manifest.
-func useRenamedRecords(ctx context.Context, f *builtFiles) (found bool) {
-	isNew := func(name string) bool { return f.records[name] != nil && !f.records[name].Exists }
-	if slices.ContainsFunc(slices.Collect(maps.Keys(f.loaded.Selected)), isNew) {
+	stray, err := findContinuedStray(ctx, f.lookup, t, missing, f.results)
+	if err != nil {
+		return nil, err
+	}
+	if stray != nil {
+		return stray, nil
+	}
+	if f.loaded.Selected[t.Manifest] {
 		f.findRemovedManifests(ctx)
 	}
-	for _, m := range f.removed {
-		if m.isRenamed() && isNew(m.heir) && f.lookup.CheckGuards(ctx, m.record.Address()) == nil {
-			f.records[m.heir] = m.record
-			f.targets[m.heir] = f.lookup.NewRequest(target.Build, m.heir).Describe(m.record.Header())
-			found = true
+	for _, m := range slices.Backward(f.removed) {
+		if m.heir == t.Manifest && m.isRenamed() && f.lookup.CheckGuards(ctx, m.record.Address()) == nil {
+			return m.record, nil
 		}
 	}
-	return found
+	return nil, nil
+}
+
+// findContinuedStray returns the stray record whose objects the files of an environment build, or nil.
+func findContinuedStray(
+	ctx context.Context, k *records.Lookup, t target.Target, missing *state.Record, results []build.Result,
+) (*state.Record, error) {
+	i := slices.IndexFunc(results, func(r build.Result) bool { return r.Manifest == t.Manifest })
+	if i < 0 || t.IsInstallation {
+		return nil, nil
+	}
+	return k.Continue(ctx, missing, results[i].Objects)
 }
 
 // findTargetsToDestroy sets the targets of a destroy. It only builds the files if one may continue a stray record.
 func findTargetsToDestroy(ctx context.Context, ws *workspace, names []string) error {
 	ws.lookup.ReadAhead(ctx, names)
-	var withStrays *target.Target
+	var results []build.Result
+	findFormer := func(t target.Target, missing *state.Record) (former *state.Record, err error) {
+		if !ws.loaded.File.DescribesProject || len(ws.lookup.FindStrays(missing)) == 0 {
+			return nil, nil
+		}
+		if len(results) == 0 {
+			results, err = buildUnresolved(ctx, ws, t.Namespace)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("find the objects of environment %s: %w", t.Qualifier, err)
+		}
+		return findContinuedStray(ctx, ws.lookup, t, missing, results)
+	}
 	for _, name := range names {
-		if err := ws.findTarget(ctx, ws.lookup.NewRequest(target.Undo, name)); err != nil {
+		t, rec, err := ws.lookup.FindWithRenames(ctx, ws.lookup.NewRequest(target.Undo, name), findFormer)
+		if err != nil {
 			return err
 		}
-		rec := ws.records[name]
-		if !rec.Exists && len(ws.lookup.FindStrays(rec)) > 0 {
-			withStrays = new(ws.targets[name])
+		if err := ws.setTarget(t, rec); err != nil {
+			return err
 		}
 	}
-	if withStrays == nil || !ws.loaded.File.DescribesProject {
-		return nil
-	}
+	return nil
+}
+
+// buildUnresolved builds the files without their secret sources.
+func buildUnresolved(ctx context.Context, ws *workspace, namespace string) ([]build.Result, error) {
 	built, err := ws.loader.BuildEach(ctx, ws.loaded, input.BuildOptions{Client: ws.client, Unresolved: true})
-	if err == nil {
-		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: ws.client}, withStrays.Namespace)
-	}
 	if err != nil {
-		return fmt.Errorf("find the objects of environment %s: %w", withStrays.Qualifier, err)
+		return nil, err
 	}
-	_, err = continueRecords(ctx, ws, target.Undo, built.Results)
-	return err
+	return build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: ws.client}, namespace)
 }

@@ -86,17 +86,17 @@ func (s *Store) takeOver(
 func (s *Store) awaitHolder(
 	ctx context.Context, l *lease, u *unstructured.Unstructured, watched *watchedLease, isLate bool,
 ) error {
-	held := readLock(l.address, u)
+	held := s.describeLock(ctx, l.address, u)
 	hasOtherHolder := watched.asked != nil && watched.asked.holder != watched.session
 	if !watched.reported || hasOtherHolder { // consent only covers the run that was reported
 		watched.reported = true
 		watched.asked = nil
 		s.reportWait(ctx, held)
-		if s.MayInterrupt != nil && s.MayInterrupt() {
+		if !held.isOfNeighbour() && s.MayInterrupt != nil && s.MayInterrupt() {
 			watched.asked = &interruption{holder: watched.session}
 		}
 	}
-	locked := &LockedError{Lock: held, ClusterFlags: s.ClusterFlags}
+	locked := &LockedError{Lock: held}
 	asked := watched.asked
 	if asked != nil {
 		isPending, err := s.interrupt(ctx, l, u, watched, asked)

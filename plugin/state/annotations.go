@@ -34,6 +34,8 @@ const (
 	// AnnotationDefaultNamespace and AnnotationFieldManager have the options of the last apply.
 	AnnotationDefaultNamespace = "tazuna.pepabo.com/default-namespace"
 	AnnotationFieldManager     = "tazuna.pepabo.com/field-manager"
+	// AnnotationNamespaceOrigin has a NamespaceOrigin.
+	AnnotationNamespaceOrigin = "tazuna.pepabo.com/namespace-origin"
 	// AnnotationDeleteHooks has a list of ReleaseHooks as JSON.
 	AnnotationDeleteHooks = "tazuna.pepabo.com/delete-hooks"
 	// ProjectLabel is on the first object of a record. It has the name of the tazuna.yaml with the
@@ -48,6 +50,18 @@ const (
 	AnnotationPartSize = "tazuna.pepabo.com/part-size"
 	// AnnotationSession is the random name of the run that holds a Lease.
 	AnnotationSession = "tazuna.pepabo.com/session"
+)
+
+// NamespaceOrigin says what has chosen the namespace of a record's objects. It is empty in records of older versions.
+type NamespaceOrigin string
+
+const (
+	// FromFlag means that the last apply had -n, even if it had no effect.
+	FromFlag NamespaceOrigin = "flag"
+	// FromFiles means that the last apply had no -n, and that its files named all namespaces.
+	FromFiles NamespaceOrigin = "files"
+	// FromContext means that the files left the namespace open, and that an apply took it from the kubeconfig.
+	FromContext NamespaceOrigin = "context"
 )
 
 // ResultRunning is the Result of a run between its write-ahead and its end. It stays if the run is
@@ -107,9 +121,10 @@ type Origin struct {
 // is ResultDone after a final save, and ResultFailed otherwise.
 type RunInfo struct {
 	DefaultNamespace, FieldManager string
-	// Source replaces the recorded one, unless it is empty. So does IsInstallation, unless it is nil.
-	Source         string
-	IsInstallation *bool
+	// NamespaceOrigin and Source replace the recorded ones, unless they are empty. So does IsInstallation, unless it is nil.
+	NamespaceOrigin NamespaceOrigin
+	Source          string
+	IsInstallation  *bool
 	// DeleteHooks replaces the recorded hooks; nil doesn't change them.
 	DeleteHooks []ReleaseHooks
 	// CreatedNamespaces and ChartDefinitions replace the recorded ones; nil doesn't change them.

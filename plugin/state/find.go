@@ -51,12 +51,6 @@ func (r *Reader) Find(ctx context.Context, manifest, qualifier string) (*Record,
 	return r.newRecord(ctx, r.store.Home.newAddress(manifest, qualifier, ""), plain, listed), nil
 }
 
-// FindAll returns the addresses of all records of a manifest. Read reports those that can't be read.
-func (r *Reader) FindAll(ctx context.Context, manifest string) ([]Address, error) {
-	headers, err := r.FindHeaders(ctx, manifest, "")
-	return listAddresses(headers), err
-}
-
 // FindHeaders returns one header for each record of a manifest. A user who may not list ConfigMaps only gets
 // the records under the manifest's name, and that of the likely environment.
 func (r *Reader) FindHeaders(ctx context.Context, manifest, likely string) ([]Header, error) {

@@ -29,6 +29,7 @@ type facts struct {
 	Commit            string             `json:"commit,omitempty"`
 	SyncedAt          time.Time          `json:"syncedAt,omitzero"`
 	DefaultNamespace  string             `json:"defaultNamespace,omitempty"`
+	NamespaceOrigin   NamespaceOrigin    `json:"namespaceOrigin,omitempty"`
 	FieldManager      string             `json:"fieldManager,omitempty"`
 	DeleteHooks       []ReleaseHooks     `json:"deleteHooks,omitempty"`
 	IsUnclear         bool               `json:"unclear,omitempty"`
@@ -39,7 +40,20 @@ type facts struct {
 }
 
 func (r *Record) facts() facts {
-	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear, r.IsInstallation, r.Source, r.CreatedNamespaces, r.ChartDefinitions}
+	return facts{
+		LastRun:           r.LastRun,
+		Commit:            r.GitCommitHash,
+		SyncedAt:          r.LastSyncedAt,
+		DefaultNamespace:  r.DefaultNamespace,
+		NamespaceOrigin:   r.NamespaceOrigin,
+		FieldManager:      r.FieldManager,
+		DeleteHooks:       r.DeleteHooks,
+		IsUnclear:         r.IsUnclear,
+		IsInstallation:    r.IsInstallation,
+		Source:            r.Source,
+		CreatedNamespaces: r.CreatedNamespaces,
+		ChartDefinitions:  r.ChartDefinitions,
+	}
 }
 
 func (r *Record) setFacts(f facts) {
@@ -51,6 +65,7 @@ func (r *Record) setFacts(f facts) {
 	r.DeleteHooks = f.DeleteHooks
 	r.IsInstallation = f.IsInstallation
 	r.Source = f.Source
+	r.NamespaceOrigin = f.NamespaceOrigin
 	r.CreatedNamespaces = f.CreatedNamespaces
 	r.ChartDefinitions = f.ChartDefinitions
 }

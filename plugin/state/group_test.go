@@ -63,7 +63,7 @@ func saveEntries(t *testing.T, s *Store, rec *Record, entries ...Entry) {
 // describeRecords returns the names of the objects of each environment.
 func describeRecords(t *testing.T, s *Store) string {
 	t.Helper()
-	all, err := s.NewReader().FindAll(t.Context(), "m")
+	all, err := s.NewReader().FindHeaders(t.Context(), "m", "")
 	require.NoError(t, err)
 	var words []string
 	for _, at := range all {

@@ -24,6 +24,7 @@ type Header struct {
 	// The other fields are those of the Record.
 	IsInstallation, IsUnclear bool
 	DefaultNamespace          string
+	NamespaceOrigin           NamespaceOrigin
 	Namespaces                []string
 }
 
@@ -35,6 +36,7 @@ func (r *Record) Header() Header {
 		IsInstallation:   r.IsInstallation,
 		IsUnclear:        r.IsUnclear,
 		DefaultNamespace: r.DefaultNamespace,
+		NamespaceOrigin:  r.NamespaceOrigin,
 		Namespaces:       r.Namespaces(),
 	}
 }
@@ -98,6 +100,7 @@ func newHeader(at Address, first *unstructured.Unstructured) Header {
 		Created:          first.GetCreationTimestamp().Time,
 		IsInstallation:   annotations[AnnotationInstallation] == "true",
 		DefaultNamespace: annotations[AnnotationDefaultNamespace],
+		NamespaceOrigin:  NamespaceOrigin(annotations[AnnotationNamespaceOrigin]),
 	}
 	text := annotations[NamespacesAnnotation]
 	if text != "" {

@@ -50,7 +50,7 @@ func (s *Store) At(home Home) *Store {
 		Wait:         s.Wait,
 		LazyBodies:   s.LazyBodies,
 		OnWait:       s.OnWait,
-		ClusterFlags: s.ClusterFlags,
+		DescribeLock: s.DescribeLock,
 		Namespaces:   s.Namespaces,
 		IsPreview:    s.IsPreview,
 	}

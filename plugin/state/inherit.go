@@ -32,6 +32,7 @@ func (s *Session) Inherit(old *Record) {
 	s.mu.Unlock()
 	s.Describe(RunInfo{
 		DefaultNamespace:  from.DefaultNamespace,
+		NamespaceOrigin:   from.NamespaceOrigin,
 		FieldManager:      from.FieldManager,
 		Project:           from.Project,
 		DeleteHooks:       from.DeleteHooks,

@@ -75,6 +75,8 @@ func (l *lease) answerInterrupt(next *unstructured.Unstructured) {
 	case heir.Session == request.Session: // the write of the first answer has failed
 	case heir.Session != "":
 		request.Refusal = "it already stops for " + heir.Holder
+	case parseHolder(request.Holder) != l.address.Qualifier: // only an older version asks for this
+		request.Refusal = "it writes another installation"
 	case decide == nil:
 		request.Refusal = "only an apply that waits for its objects can be stopped"
 	default:

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"context"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -11,6 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // newRunStore returns the store of a further run. It needs synctest.
@@ -20,6 +23,10 @@ func newRunStore(f *fakeCluster, user string, interrupts bool) *Store {
 	s.Identity.User = user
 	s.Rand = rand.NewChaCha8([32]byte{user[0]})
 	s.MayInterrupt = func() bool { return interrupts }
+	s.DescribeLock = func(_ context.Context, l Lock) Lock {
+		l.UnlockCommand = shell.NewCommand("state unlock", l.Manifest)
+		return l
+	}
 	return s
 }
 
@@ -57,6 +64,25 @@ func TestInterruptedHolderHandsItsLockOver(t *testing.T) {
 		require.NoError(t, rollback.End(t.Context()))
 		background.Wait()
 	})
+}
+
+func TestOnlyARunOfTheSameInstallationIsInterrupted(t *testing.T) {
+	for _, holder := range []string{"", "prod", "staging"} {
+		for _, waiter := range []string{"", "staging"} {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFakeCluster(t).withNamespace()
+				session, err := newRunStore(f, "pipeline", false).Begin(t.Context(), Address{Manifest: "m", Qualifier: holder}, "state sync")
+				require.NoError(t, err)
+				session.OnInterrupt(func(string) string { return "it writes" })
+				_, err = newRunStore(f, "oncall", true).Begin(t.Context(), Address{Manifest: "m", Qualifier: waiter}, "rollback")
+				var locked *LockedError
+				require.ErrorAs(t, err, &locked)
+				assert.Equal(t, holder == waiter, locked.WasAsked, "%q waits for %q", waiter, holder)
+				assert.Equal(t, holder == waiter, locked.Refusal == "it writes")
+				require.NoError(t, session.End(t.Context()))
+			})
+		}
+	}
 }
 
 func TestRefusedInterruptIsRepeatedUntilTheLockTimeout(t *testing.T) {

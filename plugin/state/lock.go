@@ -1,10 +1,13 @@
 package state
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 const (
@@ -33,11 +36,22 @@ type Lock struct {
 	Holder   string
 	Acquired time.Time
 	Renewed  time.Time
+	// HolderQualifier names the record that the holder writes. Records in the same objects share one Lease.
+	HolderQualifier string
+	// Store.DescribeLock sets these. Neighbour names the holder's record if it is another one.
+	Neighbour     string
+	UnlockCommand shell.Command
 }
+
+// isOfNeighbour reports whether the holder writes another installation or environment.
+func (l Lock) isOfNeighbour() bool { return l.HolderQualifier != l.Qualifier }
 
 // String names the holder and the time.
 func (l Lock) String() string {
 	text := fmt.Sprintf("manifest %q is locked by %s", l.Address, l.Holder)
+	if l.Neighbour != "" {
+		text = fmt.Sprintf("manifest %q shares its lock with %s, which is locked by %s", l.Address, l.Neighbour, l.Holder)
+	}
 	if !l.Acquired.IsZero() {
 		text += " since " + l.Acquired.UTC().Format(time.RFC3339)
 	}
@@ -47,8 +61,6 @@ func (l Lock) String() string {
 // LockedError is returned by Begin if another run holds the lock.
 type LockedError struct {
 	Lock Lock
-	// ClusterFlags is Store.ClusterFlags.
-	ClusterFlags string
 	// WasAsked is set if the holder was asked to stop. Refusal is its answer, or "" if it gave none.
 	WasAsked bool
 	Refusal  string
@@ -57,8 +69,12 @@ type LockedError struct {
 // Error names the holder and what to do.
 func (e *LockedError) Error() string {
 	text := fmt.Sprint("another run is in progress: ", e.Lock)
-	unlock := fmt.Sprintf("kubectl tazuna state unlock %s%s", e.Lock.Address, e.ClusterFlags)
+	unlock := e.Lock.UnlockCommand
 	switch {
+	case len(unlock) == 0:
+		return text
+	case e.Lock.Neighbour != "":
+		return text + "\nthis command doesn't stop a run of another installation: wait for it with --lock-timeout"
 	case e.Refusal != "":
 		return fmt.Sprintf("%s\nthat run can't be stopped now, because %s. To keep trying, add --lock-timeout 10m",
 			text, e.Refusal)
@@ -103,13 +119,22 @@ func leaseHolder(u *unstructured.Unstructured) string {
 	return holder
 }
 
+// describeLock reads a Lease with the names for messages.
+func (s *Store) describeLock(ctx context.Context, at Address, u *unstructured.Unstructured) Lock {
+	if s.DescribeLock == nil {
+		return readLock(at, u)
+	}
+	return s.DescribeLock(ctx, readLock(at, u))
+}
+
 // readLock reads a Lease for messages.
 func readLock(at Address, u *unstructured.Unstructured) Lock {
 	return Lock{
-		Address:  at,
-		Holder:   leaseHolder(u),
-		Acquired: microTime(u, "acquireTime"),
-		Renewed:  microTime(u, "renewTime"),
+		Address:         at,
+		Holder:          leaseHolder(u),
+		Acquired:        microTime(u, "acquireTime"),
+		Renewed:         microTime(u, "renewTime"),
+		HolderQualifier: parseHolder(leaseHolder(u)),
 	}
 }
 

@@ -146,6 +146,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	rec.IsInstallation = first.annotation(AnnotationInstallation) == "true"
 	rec.Source = first.annotation(AnnotationSource)
 	rec.DefaultNamespace = first.annotation(AnnotationDefaultNamespace)
+	rec.NamespaceOrigin = NamespaceOrigin(first.annotation(AnnotationNamespaceOrigin))
 	rec.FieldManager = first.annotation(AnnotationFieldManager)
 	rec.markFound(first.annotation(AnnotationFoundByLabel))
 	rec.CreatedNamespaces = decodeCreatedNamespaces(first.annotation(AnnotationCreatedNamespaces))

@@ -37,6 +37,7 @@ type Record struct {
 	// DefaultNamespace is the namespace of objects whose manifest has none. FieldManager is the
 	// field manager of the last apply. Both are empty in records of the original tool.
 	DefaultNamespace, FieldManager string
+	NamespaceOrigin                NamespaceOrigin
 	// CreatedNamespaces and ChartDefinitions are the values of their annotations. Older versions store neither.
 	CreatedNamespaces []CreatedNamespace
 	ChartDefinitions  []string

@@ -264,6 +264,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 		DeleteHooks:      rec.DeleteHooks,
 		IsUnclear:        rec.IsUnclear,
 		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace),
+		NamespaceOrigin:  cmp.Or(s.info.NamespaceOrigin, rec.NamespaceOrigin),
 		FieldManager:     cmp.Or(s.info.FieldManager, rec.FieldManager),
 		Source:           cmp.Or(s.info.Source, rec.Source),
 		IsInstallation:   rec.Qualifier != "" && *cmp.Or(s.info.IsInstallation, &rec.IsInstallation),
@@ -298,6 +299,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 			values[AnnotationInstallation] = "true"
 		}
 		values[AnnotationDefaultNamespace] = own.DefaultNamespace
+		values[AnnotationNamespaceOrigin] = string(own.NamespaceOrigin)
 		values[AnnotationFieldManager] = own.FieldManager
 	}
 	for name, value := range values {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"io"
+	"regexp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -38,8 +39,8 @@ type Store struct {
 	// MayInterrupt, if set, is called after OnWait. If it returns true, Begin asks the other run to stop.
 	// If a third run then takes the lock, both functions are called again.
 	MayInterrupt func() bool
-	// ClusterFlags select the connection of Client in a suggested command. Each starts with a space.
-	ClusterFlags string
+	// DescribeLock, if set, adds the names for messages to the lock of another run.
+	DescribeLock func(context.Context, Lock) Lock
 
 	// Namespaces has the environments of the tazuna.yaml, each with its namespace or "". They assign the
 	// entries that older versions have stored without an environment.
@@ -58,7 +59,19 @@ type Identity struct {
 	JobURL string
 }
 
-// holder is the text in the Lease.
+// holderQualifier matches the qualifier in a result of holder.
+var holderQualifier = regexp.MustCompile(` pid \d+ [a-z ]+ -e (\S+)`)
+
+// parseHolder returns the qualifier of the record that the holder of a Lease writes.
+func parseHolder(holder string) string {
+	match := holderQualifier.FindStringSubmatch(holder)
+	if match == nil {
+		return ""
+	}
+	return match[1]
+}
+
+// holder is the text in the Lease. It is a stored format, since other versions write it too and parseHolder reads it.
 func (i Identity) holder(operation, qualifier string) string {
 	text := fmt.Sprintf("%s@%s pid %d %s", i.User, i.Host, i.PID, operation)
 	if qualifier != "" {

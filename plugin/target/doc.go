@@ -9,6 +9,8 @@
 // # Invariants
 //
 //   - A command that writes gets exactly one target for each manifest.
-//   - A namespace never selects an environment.
+//   - With the same name and -n, a command that reads gets the same installation, or none.
+//   - A namespace never selects an environment for a command that writes.
+//   - A target doesn't change. Every printed command for a record comes from Target.Command.
 //   - Only -n starts a further installation, and only if the files leave the namespace to it.
 package target

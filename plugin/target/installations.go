@@ -25,16 +25,6 @@ func (q Request) IsSettledBy(first state.Header) bool {
 	return (len(q.Built.Namespaces) == 0 && len(first.Namespaces) == 0) || q.sharesNamespace(first)
 }
 
-// selectToShow lets -n select among several installations. Environments stay.
-func (q Request) selectToShow(records, installations []state.Header) []state.Header {
-	if q.Namespace == "" || len(installations) < 2 {
-		return records
-	}
-	return filter(records, func(h state.Header) bool {
-		return !q.isInstallation(h) || findNamespace(h) == q.Namespace || slices.Contains(h.Namespaces, q.Namespace)
-	})
-}
-
 // chooseInstallation selects by the namespace of -n, of the files or of the context.
 func (q Request) chooseInstallation(records, installations []state.Header) (state.Header, error) {
 	first := installations[0]
@@ -91,7 +81,7 @@ func (q Request) sharesNamespace(h state.Header) bool {
 func (q Request) newInstallation(records []state.Header) (state.Header, error) {
 	environment := q.findEnvironmentInNamespace(records)
 	if environment != "" && q.Built != nil {
-		return state.Header{}, fmt.Errorf("-n %s would install manifest %s beside its environment %s: use -e %[3]s, or another --manifest",
+		return state.Header{}, fmt.Errorf("-n %s would install manifest %s beside its environment %s: use -e %[3]s, or another manifest name",
 			q.Namespace, q.Manifest, environment)
 	}
 	h, isTaken := q.findByEnvironment(records, q.Namespace)

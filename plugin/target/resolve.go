@@ -11,7 +11,7 @@ import (
 )
 
 // Resolve returns the targets of a request. records are those of the manifest, sorted by environment. Those
-// outside the request's Home are never a target, but they count as candidates.
+// outside the request's Home are never a target, but they count as candidates. Only Show may get no target or several.
 func Resolve(q Request, records []state.Header) ([]Target, error) {
 	if err := q.checkEmptyNames(records); err != nil {
 		return nil, err
@@ -22,12 +22,14 @@ func Resolve(q Request, records []state.Header) ([]Target, error) {
 	var chosen state.Header
 	var err error
 	switch {
+	case q.Former != nil:
+		return q.describeAll([]state.Header{*q.Former}, installations), nil
 	case q.Environment != "":
 		chosen, _ = q.findByEnvironment(local, q.Environment) // the first apply creates it
 	case q.Qualifier != nil:
 		chosen, err = q.chooseByQualifier(local, installations)
 	case q.Use == Show && len(local) > 0:
-		return q.describeAll(q.selectToShow(local, installations), installations), nil
+		return q.describeAll(q.selectToShow(local), installations), nil
 	case len(installations) > 0:
 		chosen, err = q.chooseInstallation(local, installations)
 	default:
@@ -36,7 +38,13 @@ func Resolve(q Request, records []state.Header) ([]Target, error) {
 	if err != nil {
 		return nil, err
 	}
+	if q.Use == Show {
+		return q.describeAll(q.selectToShow([]state.Header{chosen}), installations), nil
+	}
 	if err := q.checkNamespace(chosen, installations); err != nil {
+		return nil, err
+	}
+	if err := q.checkContext(chosen); err != nil && q.Use == Undo {
 		return nil, err
 	}
 	return q.describeAll([]state.Header{chosen}, installations), nil
@@ -45,11 +53,7 @@ func Resolve(q Request, records []state.Header) ([]Target, error) {
 func (q Request) describeAll(chosen, installations []state.Header) []Target {
 	var targets []Target
 	for _, h := range chosen {
-		t := q.Describe(h)
-		t.HasOthers = slices.ContainsFunc(installations, func(other state.Header) bool {
-			return other.Qualifier != h.Qualifier
-		})
-		targets = append(targets, t)
+		targets = append(targets, q.Describe(h, installations...))
 	}
 	return targets
 }
@@ -101,7 +105,7 @@ func (q Request) chooseByQualifier(records, installations []state.Header) (state
 		return q.newInstallation(records)
 	case q.Use == Build && acceptsEnvironment && len(installations) == 0:
 		return h, nil
-	case q.Use == Examine, q.Use == Edit, q.Use != Build && len(records) == 0: // the command reports the missing record
+	case q.Use == Single, q.Use != Build && len(records) == 0: // the command reports the missing record
 		return h, nil
 	}
 	return h, q.explainUnknownQualifier(records)
@@ -127,7 +131,7 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 	if q.Namespace == "" || len(h.Namespaces) == 0 || slices.Contains(h.Namespaces, q.Namespace) {
 		return nil
 	}
-	if q.Use == Undo || (q.Use == Edit && q.meansOtherInstallation(h)) {
+	if q.Use == Undo || (q.Use == Single && q.meansOtherInstallation(h)) {
 		return fmt.Errorf("manifest %s has no objects in namespace %s, only in %s: check -n, or select another manifest or environment",
 			h.Address, q.Namespace, wording.List(h.Namespaces, maxNames))
 	}
@@ -148,7 +152,7 @@ func (q Request) checkNamespace(h state.Header, installations []state.Header) er
 
 // meansOtherInstallation reports whether only -n names the installation, and h was applied with another one.
 func (q Request) meansOtherInstallation(h state.Header) bool {
-	return q.Qualifier == nil && q.Environment == "" && q.isInstallation(h) && h.DefaultNamespace != q.Namespace
+	return q.Qualifier == nil && q.Environment == "" && q.isInstallation(h) && !q.mayRepeatFlag(h)
 }
 
 func filter(all []state.Header, keeps func(state.Header) bool) []state.Header {

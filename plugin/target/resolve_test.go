@@ -98,10 +98,17 @@ func TestResolve(t *testing.T) {
 		"an empty -e, declared":        {q: Request{Use: Undo, IsEnvironmentEmpty: true, File: file}, records: one, fails: "-e is empty"},
 		"an empty -e, harmless":        {q: Request{Use: Undo, IsEnvironmentEmpty: true}, records: one, want: "first in prod"},
 		"an empty qualifier":           {q: Request{Use: Undo, Qualifier: new("")}, records: one, fails: "empty environment"},
-		"an edit with another -n":      {q: Request{Use: Edit, Namespace: "staging"}, records: one, fails: "no objects in namespace staging"},
-		"an edit with its name":        {q: Request{Use: Edit, Namespace: "staging", Qualifier: new("prod")}, records: one, want: "first in prod"},
-		"a look with another -n":       {q: Request{Use: Examine, Namespace: "staging"}, records: one, want: "first in prod"},
-		"an empty qualifier for state": {q: Request{Use: Edit, Qualifier: new("")}, records: two, want: "first in prod"},
+		"an edit with another -n":      {q: Request{Use: Single, Namespace: "staging"}, records: one, fails: "no objects in namespace staging"},
+		"an edit with its name":        {q: Request{Use: Single, Namespace: "staging", Qualifier: new("prod")}, records: one, want: "first in prod"},
+		"reading with another -n":      {q: Request{Namespace: "qa"}, records: one},
+		"reading with a second -n":     {q: Request{Namespace: "monitoring"}, records: one, want: "first in prod"},
+		"reading a name against -n":    {q: Request{Namespace: "prod", Qualifier: new("staging")}, records: two},
+		"reading -e against -n":        {q: Request{Namespace: "qa", Environment: "live"}, records: records{live}},
+		"reading cluster objects":      {q: Request{Namespace: "qa"}, records: records{newEnvironment("")}, want: "first in default"},
+		"reading prefers the home":     {q: Request{Namespace: "prod"}, records: records{first, newFurther("qa", "qa", "prod")}, want: "first in prod"},
+		"filtering with another -n":    {q: Request{Namespace: "qa", FiltersObjects: true}, records: one, want: "first in prod"},
+		"a former name":                {q: Request{Use: Build, Built: follows, Former: &second}, want: "staging in staging"},
+		"an empty qualifier for state": {q: Request{Use: Single, Qualifier: new("")}, records: two, want: "first in prod"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.q.Manifest = "api"

@@ -14,10 +14,8 @@ type Use int
 const (
 	// Show reads any number of records.
 	Show Use = iota
-	// Examine needs one record, whatever -n is. It reads the record or completes it.
-	Examine
-	// Edit needs one record, and changes no values of objects.
-	Edit
+	// Single needs one record, and changes no values of objects.
+	Single
 	// Build compares or applies files. Its record may be new.
 	Build
 	// Undo deletes objects, or rolls them back.
@@ -36,13 +34,22 @@ type Request struct {
 	// Namespace is the value of -n, and Moves that of --change-namespace.
 	Namespace string
 	Moves     bool
-	// Context and ContextNamespace are those of the kubeconfig.
+	// FiltersObjects is set for Show if -n selects objects. Otherwise it selects records with all their objects.
+	FiltersObjects bool
+	// Context and ContextNamespace are those of the kubeconfig. HasContextNamespace is false if it names no namespace.
 	Context, ContextNamespace string
+	HasContextNamespace       bool
 	// Home is the namespace in which the command keeps its records.
 	Home state.Home
 	File *config.File
 	// Built is nil unless the manifest was built.
 	Built *Built
+	// Former is a record of another name or environment whose objects the files build. It replaces a new record.
+	// It may be nil.
+	Former *state.Header
+	// HasAllRecords is set if Resolve gets every record of the manifest.
+	HasAllRecords bool
+	Invocation    Invocation
 }
 
 // Built has the facts about a manifest that only its build shows.
@@ -65,23 +72,32 @@ type Target struct {
 	// Namespace is the namespace for objects whose manifest has none. FormerNamespace is the recorded one, if
 	// the user has chosen another.
 	Namespace, FormerNamespace string
-	// TypedNamespace is the value of -n.
+	// NamespaceOrigin is that of the record after the command.
+	NamespaceOrigin state.NamespaceOrigin
+	// TypedNamespace is the value of -n. HasNewFlag is set if the last apply of the record didn't have it.
 	TypedNamespace string
+	HasNewFlag     bool
+	// ContextErr is the reason why an apply from this context must not change the target. It is usually nil.
+	ContextErr error
 	// IsInstallation is set if a namespace selects the record. HasOthers is set if the manifest is known to
 	// have other installations.
 	IsInstallation, HasOthers bool
 	// IsAssumed is set for the only environment of a manifest, if the user hasn't named it.
 	IsAssumed bool
-	// Name selects the target again as an argument. NeedsNamespace is set if -n must follow.
-	Name           string
-	NeedsNamespace bool
+	// Record is the address of the chosen record. For a new record, it lacks the place.
+	Record state.Address
+	// Name selects the target again as an argument. selector is the value of -n that must follow, or "".
+	Name       string
+	selector   string
+	invocation Invocation
 }
 
 // IsFurtherInstallation reports whether the record is that of an installation other than the first.
 func (t Target) IsFurtherInstallation() bool { return t.IsInstallation && t.Qualifier != "" }
 
-// Describe returns the target for a record that is already chosen. The record may not exist yet.
-func (q Request) Describe(h state.Header) Target {
+// Describe returns the target for a record that is already chosen. The record may not exist yet. records
+// are the known records of its manifest.
+func (q Request) Describe(h state.Header, records ...state.Header) Target {
 	t := Target{
 		Context:        q.Context,
 		Manifest:       q.Manifest,
@@ -89,17 +105,19 @@ func (q Request) Describe(h state.Header) Target {
 		Home:           q.Home,
 		TypedNamespace: q.Namespace,
 		IsInstallation: q.isInstallation(h),
-		Name:           q.Manifest,
+		HasNewFlag:     q.hasNewFlag(h),
+		ContextErr:     q.checkContext(h),
+		Record:         h.Address,
+		Name:           q.chooseName(h),
+		invocation:     q.chooseInvocation(h),
 	}
+	t.HasOthers = slices.ContainsFunc(records, func(other state.Header) bool {
+		return q.isInstallation(other) && other.Qualifier != h.Qualifier
+	})
 	t.IsAssumed = h.Qualifier != "" && !t.IsInstallation && q.Environment == "" && q.Qualifier == nil
 	t.Namespace, t.FormerNamespace = q.chooseNamespace(h.DefaultNamespace)
-	switch {
-	case t.IsFurtherInstallation(), t.IsInstallation && q.Qualifier != nil && !q.Moves:
-		h.Manifest = q.Manifest // the run renames the record of a former name
-		t.Name = FormatName(h)
-	case t.IsInstallation:
-		t.NeedsNamespace = q.Namespace != "" && q.mayFollowNamespace()
-	}
+	t.NamespaceOrigin = q.chooseOrigin(h, t.Namespace)
+	t.selector = q.chooseSelector(t, h)
 	return t
 }
 

@@ -23,8 +23,6 @@ type Overview struct {
 	*Status
 	// Context is the name of the kubeconfig context.
 	Context string
-	// Program starts a suggested command.
-	Program string
 	// All also lists the objects without a problem.
 	All bool
 	// Lost is the reason why a live screen is out of date, or empty.
@@ -140,7 +138,7 @@ func (v Overview) explain(p *printer) {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
 			if o.Status == statusReady && len(o.Warnings) == 0 && (o.Drift.Planned != nil || len(v.Added) > 0) {
-				o.Next = v.driftCommand(m)
+				o.Next = m.DriftCommand.String()
 			}
 			p.Part()
 			p.explainObject(formatManifest(m), p.Options.Names.Object(o.Ref()), withSummary(o))
@@ -334,7 +332,7 @@ func (v Overview) suggestCommand() string {
 	best := urgencyUnchecked
 	i := slices.IndexFunc(v.Manifests, func(m facts.ManifestStatus) bool { return len(m.Added) > 0 })
 	if i >= 0 {
-		next = v.driftCommand(v.Manifests[i])
+		next = v.Manifests[i].DriftCommand.String()
 	}
 	for _, m := range sortByUrgency(v.Manifests) {
 		if m.LastRun != nil && m.LastRun.Next != "" && rateManifest(m) <= best {
@@ -345,18 +343,13 @@ func (v Overview) suggestCommand() string {
 				continue
 			}
 			best = judgeUrgency(o)
-			next = v.driftCommand(m)
+			next = m.DriftCommand.String()
 			if best != urgencyDrifted {
-				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s",
-					v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), cmp.Or(m.Name, m.Manifest), m.Flags)
+				next = o.Command.String()
 			}
 		}
 	}
 	return next
-}
-
-func (v Overview) driftCommand(m facts.ManifestStatus) string {
-	return v.Program + " state drift --manifest " + cmp.Or(m.Name, m.Manifest) + m.Flags
 }
 
 // rateManifest returns the urgency of the most urgent object. A run that didn't succeed counts like drift.

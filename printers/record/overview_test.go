@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
@@ -40,17 +41,23 @@ func sampleObjects() map[string]facts.ObjectStatus {
 }
 
 func newManifest(name string, result history.Result, kinds ...string) facts.ManifestStatus {
-	m := facts.ManifestStatus{Manifest: name, LastRun: facts.NewLastRun("tazuna", "", name, history.Revision{
+	newCommand := func(verb string, arguments ...string) shell.Command {
+		return shell.NewCommand("tazuna "+verb+" "+name, arguments...)
+	}
+	m := facts.ManifestStatus{Manifest: name, DriftCommand: newCommand("state drift")}
+	m.LastRun = facts.NewLastRun(history.Revision{
 		Number: 14, Result: result, Time: overviewTime.Add(-12 * time.Minute), User: "system:serviceaccount:pipelines:deployer", Commit: "3f9a1c2ffff",
-	})}
+	}, newCommand)
 	for _, kind := range kinds {
-		m.Objects = append(m.Objects, sampleObjects()[kind])
+		o := sampleObjects()[kind]
+		o.Command = newCommand("status", "deployment/"+o.Name, "-n", o.Namespace)
+		m.Objects = append(m.Objects, o)
 	}
 	return m
 }
 
 func newOverview(manifests ...facts.ManifestStatus) Overview {
-	return Overview{Status: NewStatus(manifests), Context: "prod", Program: "tazuna"}
+	return Overview{Status: NewStatus(manifests), Context: "prod"}
 }
 
 func TestOverviewGolden(t *testing.T) {
@@ -68,7 +75,7 @@ func TestOverviewGolden(t *testing.T) {
 func TestOverviewShowsDriftAndTheNextCommand(t *testing.T) {
 	running := newManifest("shop", history.Running, "ready")
 	running.DriftUnknown = "a run is underway"
-	const status, drift, revision = "tazuna status deployment/", "tazuna state drift --manifest shop", "tazuna history --manifest shop --revision 14"
+	const status, drift, revision = "tazuna status shop deployment/", "tazuna state drift shop", "tazuna history shop --revision 14"
 	tests := map[string]struct {
 		manifest   facts.ManifestStatus
 		cell, next string
@@ -78,8 +85,8 @@ func TestOverviewShowsDriftAndTheNextCommand(t *testing.T) {
 		"none can be read":      {newManifest("shop", history.Done, "unreadable"), "not checked", ""},
 		"a run is underway":     {running, "not checked", revision},
 		"drift":                 {newManifest("shop", history.Done, "drifted", "unchecked"), "5 fields, 1 not checked", drift},
-		"deleted":               {newManifest("shop", history.Done, "drifted", "missing"), "5 fields, 1 missing", status + "gone -n shop --manifest shop"},
-		"a failure comes first": {newManifest("shop", history.Done, "waiting", "failed"), "-", status + "api -n shop --manifest shop"},
+		"deleted":               {newManifest("shop", history.Done, "drifted", "missing"), "5 fields, 1 missing", status + "gone -n shop"},
+		"a failure comes first": {newManifest("shop", history.Done, "waiting", "failed"), "-", status + "api -n shop"},
 		"a failed run":          {newManifest("shop", history.Failed, "failed"), "-", revision},
 	}
 	for name, tt := range tests {

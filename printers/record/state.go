@@ -54,6 +54,8 @@ type StateList struct {
 	APIVersion string          `json:"apiVersion"`
 	Kind       string          `json:"kind"`
 	Manifests  []StateManifest `json:"manifests"`
+	// LeftOut counts the recorded objects that -n has filtered out.
+	LeftOut int `json:"leftOut,omitempty"`
 }
 
 // NewStateList creates a result. It keeps the order of manifests and sorts their
@@ -135,6 +137,8 @@ type StateDrift struct {
 	Manifests  []facts.ManifestDrift `json:"manifests"`
 	// Added has the fields that people added to the objects.
 	Added []report.AddedField `json:"added,omitempty"`
+	// LeftOut counts the recorded objects that -n has filtered out.
+	LeftOut int `json:"leftOut,omitempty"`
 }
 
 // NewStateDrift creates a result from drifted objects.

@@ -48,6 +48,8 @@ type Status struct {
 	// Ready is the number of ready objects. Total is the number of all objects.
 	Ready int `json:"ready"`
 	Total int `json:"total"`
+	// LeftOut counts the recorded objects that -n has filtered out.
+	LeftOut int `json:"leftOut,omitempty"`
 }
 
 // NewStatus creates a result and counts the objects.

@@ -92,6 +92,7 @@ func cmdCpctl(ts *testscript.TestScript, neg bool, args []string) {
 // exec runs a program that must succeed, or fail if neg is set.
 func (run *script) exec(ts *testscript.TestScript, neg bool, program string, args ...string) {
 	run.checkExit(ts, neg, program, ts.Exec(program, args...))
+	ts.Check(checkNextSteps(ts.ReadFile("stdout") + "\n" + ts.ReadFile("stderr")))
 }
 
 // checkExit records the exit code in the result of a program. It must be zero unless neg is set.
@@ -215,6 +216,7 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 		err := ts.Exec(args[0], args[1:]...)
 		// With its last newline, every output would end in an empty line, which matches "^$".
 		if err == nil && match.MatchString(strings.TrimSuffix(ts.ReadFile("stdout"), "\n")) {
+			ts.Check(checkNextSteps(ts.ReadFile("stdout")))
 			return
 		}
 		if time.Now().After(deadline) {

@@ -75,8 +75,10 @@ func cmdOnTerminal(ts *testscript.TestScript, neg bool, args []string) {
 	tty, err := pty.Start(cmd)
 	ts.Check(err)
 	defer tty.Close()
-	_, _ = io.Copy(ts.Stdout(), tty) // Linux reports the end of the output as an error
+	var output strings.Builder
+	_, _ = io.Copy(io.MultiWriter(ts.Stdout(), &output), tty) // Linux reports the end of the output as an error
 	err = cmd.Wait()
 	ts.Check(ctx.Err())
 	run.checkExit(ts, neg, args[0], err)
+	ts.Check(checkNextSteps(output.String()))
 }

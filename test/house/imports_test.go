@@ -35,6 +35,7 @@ var mayImport = map[string][]string{
 	"plugin/text/linediff":    {},
 	"plugin/text/wording":     {},
 	"plugin/text/manual":      {},
+	"plugin/text/shell":       {},
 	"plugin/object/openapi":   {},
 	"plugin/git":              {},
 	"plugin/input/repository": {},
@@ -136,7 +137,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values and files.
-var shared = []string{"plugin/slice", "plugin/git", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
+var shared = []string{"plugin/slice", "plugin/git", "plugin/object/kinds", "plugin/object/links", "plugin/object/placement", "plugin/text/manual", "plugin/text/shell", "plugin/object", "plugin/object/openapi", "plugin/text/wording", "plugin/text/yamlio"}
 
 // separate lists packages that their folder only groups. The right to import the folder doesn't include them.
 var separate = []string{

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // flagsFor returns the connection flags with the defaults of an environment.
@@ -69,13 +70,13 @@ func (e *Env) HasCluster(t host.Defaults) (bool, error) {
 	return raw.CurrentContext != "", nil
 }
 
-// clusterFlags returns the flags that select the cluster of a target and the user, as a shell reads
-// them. A token is secret, so it becomes a variable.
-func (e *Env) clusterFlags(t host.Defaults) (text string) {
+// clusterFlags returns the flags that select the cluster of a target and the user. A token is secret, so it
+// becomes a variable.
+func (e *Env) clusterFlags(t host.Defaults) (arguments shell.Command) {
 	add := func(name string, values ...string) {
 		for _, value := range values {
 			if value != "" {
-				text += " --" + name + " " + host.QuoteArgument(value)
+				arguments = append(arguments, "--"+name, value)
 			}
 		}
 	}
@@ -87,17 +88,17 @@ func (e *Env) clusterFlags(t host.Defaults) (text string) {
 	add("tls-server-name", *flags.TLSServerName)
 	add("certificate-authority", *flags.CAFile)
 	if *flags.Insecure {
-		text += " --insecure-skip-tls-verify"
+		arguments = append(arguments, "--insecure-skip-tls-verify")
 	}
 	add("user", *flags.AuthInfoName)
 	add("client-certificate", *flags.CertFile)
 	add("client-key", *flags.KeyFile)
 	if *flags.BearerToken != "" {
-		text += ` --token "$TOKEN"`
+		add("token", shell.TokenVariable)
 	}
 	add("as", *flags.Impersonate)
 	add("as-group", *flags.ImpersonateGroup...)
 	add("as-uid", *flags.ImpersonateUID)
 	add("as-user-extra", *flags.ImpersonateUserExtra...)
-	return text
+	return arguments
 }

@@ -20,5 +20,5 @@ func TestSuggestedCommandsKeepTheConnection(t *testing.T) {
 		quoted = `"it's me"`
 	}
 	assert.Equal(t, ` --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as `+quoted+` --as-group a --as-group b`,
-		env.clusterFlags(host.Defaults{Context: "prod"}))
+		env.clusterFlags(host.Defaults{Context: "prod"}).Suffix())
 }

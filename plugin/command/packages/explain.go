@@ -33,7 +33,7 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			e := overview.Explain(o.collectOverview(cmd.Context(), env, apps, app), env.Name)
-			commands := cause.Commands{Plugin: env.Name, Flags: env.Host().ClusterFlags(host.Defaults{})}
+			commands := cause.Commands{Plugin: env.Name, Flags: env.Host().ClusterFlags(host.Defaults{}).Suffix()}
 			apps.AddCause(cmd.Context(), e, app, env.Masker(o.secrets), commands, env.Clock.Now())
 			return o.print(env, e, func(p printers.Options) error { return packageprinters.Explanation(e, p) })
 		},

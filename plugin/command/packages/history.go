@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
@@ -35,7 +36,7 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return err
 			}
-			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Defaults{}))
+			h := describeHistory(app, revisions, env.Host().ClusterFlags(host.Defaults{}).Suffix())
 			if apps.IsDev() { // there is no Application to patch
 				h.EarlierVersion = ""
 				h.Command = ""
@@ -75,6 +76,6 @@ func describeHistory(
 		spec += fmt.Sprintf(`,"update":{"mode":%q}`, api.UpdateManual)
 	}
 	h.Command = fmt.Sprintf("kubectl patch applications.%s %s -n %s%s --type merge -p %s",
-		api.Group, app.Name, app.Namespace, clusterFlags, host.QuoteArgument(`{"spec":{`+spec+`}}`))
+		api.Group, app.Name, app.Namespace, clusterFlags, shell.Quote(`{"spec":{`+spec+`}}`))
 	return h
 }

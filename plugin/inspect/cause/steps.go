@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // These are the steps of an object with Pods. Other objects only have the last one.
@@ -44,8 +45,8 @@ type Advice struct {
 type Commands struct {
 	// Plugin is the name of this program. Flags select the cluster, and start with a space.
 	Plugin, Flags string
-	// PluginFlags replace Flags in the commands that read records, unless they are empty.
-	PluginFlags string
+	// ForObject returns a command of this program for an object of a record. It is nil without a record.
+	ForObject func(verb, kind, namespace, name string, flags ...string) shell.Command
 }
 
 // Advise returns the advice for the object with this cause.
@@ -86,15 +87,18 @@ func (c Cause) spellLogs(with Commands, follows bool) string {
 	if kinds.IsApplication(object.RefOf(app.Object)) { // it may have no record
 		return with.Plugin + " packages logs " + app.GetNamespace() + "." + app.GetName() + " --workloads" + with.Flags
 	}
-	logs := Commands{Flags: cmp.Or(with.PluginFlags, with.Flags)}.spell(with.Plugin+" logs",
-		c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
+	pod := c.Trouble.Pod.Unstructured
+	flags := shell.Command{"-c", c.Trouble.Container}
 	if c.Trouble.Previous {
-		logs += " --previous"
+		flags = append(flags, "--previous")
 	}
 	if follows {
-		logs += " --follow"
+		flags = append(flags, "--follow")
 	}
-	return logs
+	if with.ForObject == nil {
+		return with.spell(with.Plugin+" logs", pod) + flags.Suffix()
+	}
+	return with.ForObject("logs", kinds.Pod.Kind, pod.GetNamespace(), pod.GetName(), flags...).String()
 }
 
 func (c Cause) adviseOnPod(with Commands) Advice {

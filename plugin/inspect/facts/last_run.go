@@ -1,10 +1,11 @@
 package facts
 
 import (
-	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // LastRun is the last run that wrote a record. The fields are those of a Revision.
@@ -21,9 +22,8 @@ type LastRun struct {
 	Next string `json:"-"`
 }
 
-// NewLastRun returns nil if the record names no run. program is the name of this program, and flags
-// select the cluster.
-func NewLastRun(program, flags, manifest string, r history.Revision) *LastRun {
+// NewLastRun returns nil if the record names no run. newCommand returns a command for the record.
+func NewLastRun(r history.Revision, newCommand func(verb string, arguments ...string) shell.Command) *LastRun {
 	if r.Time.IsZero() {
 		return nil
 	}
@@ -37,7 +37,7 @@ func NewLastRun(program, flags, manifest string, r history.Revision) *LastRun {
 		Uncommitted: r.Uncommitted,
 	}
 	if !r.IsGood() && r.Number > 0 {
-		run.Next = fmt.Sprintf("%s history --manifest %s --revision %d%s", program, manifest, r.Number, flags)
+		run.Next = newCommand("history", "--revision", strconv.Itoa(r.Number)).String()
 	}
 	return run
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // ManifestStatus has the status of all objects in a record, sorted by state key.
@@ -18,11 +19,10 @@ type ManifestStatus struct {
 	Environment string `json:"environment,omitempty"`
 	// RecordNamespace is only set for a record that -n or -A has found in a team's namespace.
 	RecordNamespace string `json:"recordNamespace,omitempty"`
-	// Name and Flags select the record and the cluster in a suggested command. Name defaults to Manifest.
-	Name    string         `json:"-"`
-	Flags   string         `json:"-"`
-	Orphan  bool           `json:"orphan,omitempty"`
-	Objects []ObjectStatus `json:"objects"`
+	// DriftCommand shows the drift of the record.
+	DriftCommand shell.Command  `json:"-"`
+	Orphan       bool           `json:"orphan,omitempty"`
+	Objects      []ObjectStatus `json:"objects"`
 	// Locked is the mark of "state lock".
 	Locked *state.Freeze `json:"locked,omitempty"`
 	Record *state.Record `json:"-"`
@@ -42,6 +42,8 @@ type ManifestStatus struct {
 type ObjectStatus struct {
 	Resource
 	Key state.Key `json:"-"`
+	// Command explains the object.
+	Command shell.Command `json:"-"`
 	// Live is the unmasked object, or nil. It is never printed.
 	Live *unstructured.Unstructured `json:"-"`
 	// Status is Ready, NotReady, Missing, or Error if the object can't be read.

@@ -22,6 +22,23 @@ func Changes(was, now *File) []string {
 	return reportChanges(was, now)
 }
 
+// ListDroppedDeletions returns the deletions of a saved plan that the new one lacks. Changes accepts them, so the
+// caller must check that the objects are missing. The entries only have keys, without a version.
+func ListDroppedDeletions(was, now *File) []state.Entry {
+	planned := map[object.Ref]bool{}
+	for _, o := range now.Objects {
+		planned[o.ref()] = o.Op == plan.OpDelete
+	}
+	var dropped []state.Entry
+	for _, o := range was.Objects {
+		if o.Op == plan.OpDelete && !planned[o.ref()] {
+			key := state.Key{Manifest: o.Manifest, Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
+			dropped = append(dropped, state.Entry{Key: key})
+		}
+	}
+	return dropped
+}
+
 func compareDigests(was, now *File) []string {
 	var out []string
 	text := was.Cluster.DescribeMismatch(now.Cluster)
@@ -86,7 +103,7 @@ func (o Object) describeChange(now Object, found bool) string {
 	}
 	switch {
 	case !found && o.Op == plan.OpDelete:
-		return "" // it is already deleted
+		return "" // see ListDroppedDeletions
 	case !found:
 		return "it was to be " + participle(o.Op) + " and is no longer part of the plan"
 	case o.HasGenerated && now.Op == plan.OpNone && o.Manifest == now.Manifest:

@@ -1,0 +1,2 @@
+// Package shell writes commands that a user can paste into a shell.
+package shell
