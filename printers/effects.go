@@ -37,10 +37,10 @@ func (l EffectLine) Sign() string {
 
 // FoldEffects returns the lines of the block. It keeps all warnings, and counts the other lines if
 // there are many.
-func FoldEffects(list []plan.Effect, names Names) []EffectLine {
+func FoldEffects(list []plan.Finding, names Names) []EffectLine {
 	var out []EffectLine
 	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
-		texts := foldEqualEffects(slice.Filter(list, func(e plan.Effect) bool { return e.Severity == severity }), names)
+		texts := foldEqualEffects(slice.Filter(list, func(e plan.Finding) bool { return e.Severity == severity }), names)
 		more := len(texts) - maxMinorEffects
 		if more > 1 && severity != plan.SeverityWarning {
 			texts = append(texts[:maxMinorEffects], fmt.Sprintf("… and %d more lines (-o json lists all effects)", more))
@@ -52,7 +52,7 @@ func FoldEffects(list []plan.Effect, names Names) []EffectLine {
 	return out
 }
 
-func foldEqualEffects(list []plan.Effect, names Names) []string {
+func foldEqualEffects(list []plan.Finding, names Names) []string {
 	var predicates []string
 	objects := map[string][]string{}
 	for _, e := range list {
@@ -77,7 +77,7 @@ func foldEqualEffects(list []plan.Effect, names Names) []string {
 }
 
 // EffectLines returns the block for a log, or nil.
-func EffectLines(list []plan.Effect) []string {
+func EffectLines(list []plan.Finding) []string {
 	if len(list) == 0 {
 		return nil
 	}

@@ -12,15 +12,15 @@ import (
 
 // NoteLines returns the escaped notes about hidden differences, records and left-over objects.
 // It spells objects as kapp does.
-func NoteLines(r *report.Plan, showIgnored bool) []string {
-	return listNotes(r, showIgnored, func(l plan.Leftover) string {
+func NoteLines(r *report.Plan, o Options) []string {
+	return listNotes(r, o, func(l plan.Leftover) string {
 		return Title(l.Kind, l.Name, l.APIVersion, l.Namespace) + addPrefix(" manifest: ", l.Manifest)
 	})
 }
 
 // NoteLines is the function NoteLines with the spelling of the changes view.
-func (n Names) NoteLines(r *report.Plan, showIgnored bool) []string {
-	return listNotes(r, showIgnored, func(l plan.Leftover) string {
+func (n Names) NoteLines(r *report.Plan, o Options) []string {
+	return listNotes(r, o, func(l plan.Leftover) string {
 		return n.Object(NewRef(l.APIVersion, l.Kind, l.Namespace, l.Name)) + addPrefix(" of manifest ", l.Manifest)
 	})
 }
@@ -32,14 +32,14 @@ func addPrefix(prefix, text string) string {
 	return prefix + CleanCell(text)
 }
 
-func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string) []string {
+func listNotes(r *report.Plan, o Options, name func(plan.Leftover) string) []string {
 	var lines []string
 	byRules := hiddenByRules(r.Objects)
 	for _, hidden := range []struct {
 		n   int
 		who string
 	}{{r.Summary.Hidden - byRules, "the server undoes"}, {byRules, "rules leave to the cluster"}} {
-		if hidden.n > 0 && !showIgnored {
+		if hidden.n > 0 && o.Explain && !o.ShowIgnored {
 			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)",
 				wording.Count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
 		}
@@ -52,7 +52,7 @@ func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string
 		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
 	}
 	for _, only := range r.RecordOnly {
-		if only.Reason == plan.RepairForMoves { // a warning names each object
+		if only.Reason == plan.RepairForMoves { // a remark names each object
 			continue
 		}
 		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s",

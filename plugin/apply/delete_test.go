@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 const oldConfigMap = `{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x}}`
@@ -97,10 +96,6 @@ func TestPruneIsBlocked(t *testing.T) {
 			h.cluster.put(h.t, aDeployment)
 			return append(o, h.cluster.over(h.t, plan.OpNone, aDeployment))
 		}, "nothing is deleted before everything else is done: Deployment.apps x/d is not ready", VerdictRefused},
-		"above the limit": {func(h *harness, o []*plan.Object) []*plan.Object {
-			h.exec.Policy.MaxPrune, _ = prune.ParseLimit("0")
-			return o
-		}, "1 objects would be deleted and --max-prune 0 allows 0", VerdictRefused},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -390,11 +385,6 @@ func TestDeletionThatCanNotBeConfirmedFails(t *testing.T) {
 		assert.Equal(t, "check whether it is deleted: connection refused", of(r, "old").Reason)
 		assert.Empty(t, h.session.removed)
 	})
-}
-
-func TestRecordedCountsAllRecords(t *testing.T) {
-	r := &run{records: map[string]*state.Record{"a": {Entries: make([]state.Entry, 3)}, "b": nil, "c": {Entries: make([]state.Entry, 2)}}}
-	assert.Equal(t, 5, r.countRecorded())
 }
 
 func TestUIDOf(t *testing.T) {

@@ -36,27 +36,7 @@ func (r *run) newCandidate(o *plan.Object) prune.Candidate {
 // buildGuards adds the guards that depend on this run to the policy's guards. incomplete is the reason to keep all objects, or "".
 func (r *run) buildGuards(incomplete string) *guards {
 	filters := append([]prune.Filter{prune.StillDesired{UIDs: maps.Clone(r.uids)}}, r.exec.Policy.Guards...)
-	deletions := plan.CountHeld(r.plan.Leftover) // a failed read must not bring the others under the limit
-	for _, o := range r.plan.Objects {
-		if o.Op == plan.OpDelete && prune.First(filters, r.newCandidate(o)) == nil {
-			deletions++
-		}
-	}
-	return &guards{filters: append(filters,
-		prune.Incomplete{Reason: incomplete},
-		r.exec.Policy.MaxPrune.Over(deletions, r.countRecorded()),
-	)}
-}
-
-// countRecorded counts the objects that the records list.
-func (r *run) countRecorded() int {
-	count := 0
-	for _, rec := range r.records {
-		if rec != nil {
-			count += len(rec.Entries)
-		}
-	}
-	return count
+	return &guards{filters: append(filters, prune.Incomplete{Reason: incomplete})}
 }
 
 // isIgnoredByDeletions reports whether deletions don't need this object ready.

@@ -38,8 +38,6 @@ type Policy struct {
 	Propagation metav1.DeletionPropagation
 	// Guards can prevent deletions; see DefaultPolicy for the usual ones.
 	Guards []prune.Filter
-	// MaxPrune refuses all deletions if their number exceeds the limit.
-	MaxPrune prune.Limit
 	// WaitRules are the user's conditions for readiness. The first rule that matches an object
 	// decides, before any built-in rule.
 	WaitRules []rules.WaitRule

@@ -71,6 +71,10 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		openapi.ResetOpenAPI()
 		defer openapi.ResetOpenAPI()
 	}
+	if len(read.deprecations) > 0 || fetched {
+		restore := hideDeprecationNotices()
+		defer restore()
+	}
 	built, err := runUntil(ctx, disk, m.Path)
 	if ctx.Err() != nil {
 		return content{}, ctx.Err()
@@ -82,7 +86,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		return content{}, markUnavailable(read.explain(err), fetched || IsUnavailable(disk.readErr))
 	}
 	set, err := read.loadOutput(built)
-	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted)
+	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted, read.deprecations)
 	return content{Set: set, emptyFiles: read.emptyFiles}, err
 }
 
@@ -142,8 +146,7 @@ func runUntil(ctx context.Context, disk *overlayFS, dir string) (resmap.ResMap, 
 
 // run runs kustomize with the restrictions of kubectl: it only reads files below the
 // kustomization's own directory, and it runs no plugins and no Helm. A panic becomes an
-// error, so that the other manifests are still reported. kustomize itself writes notes
-// about deprecated fields to standard error.
+// error, so that the other manifests are still reported.
 func run(disk *overlayFS, dir string) (built resmap.ResMap, err error) {
 	if !isRemote(dir) {
 		dir = canonicalPath(disk.tree, dir)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -26,6 +27,9 @@ type reading struct {
 
 	// emptyFiles are resource files without any content. kustomize accepts them.
 	emptyFiles []string
+
+	// deprecations name the deprecated fields.
+	deprecations []object.Warning
 
 	// fetched is set if kustomize may fetch remote files.
 	fetched bool
@@ -77,6 +81,7 @@ func (r *reading) readDirectory(dir string, plugins bool) string {
 	r.hasCharts = r.hasCharts || mentionsCharts(data)
 	for _, d := range r.parseDocuments(file, data) {
 		r.hasSchema = r.hasSchema || findValue(d.Root, "openapi") != nil
+		r.noteDeprecatedFields(file, d.Root)
 		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.readFields(d.Root)
 	}
 	return file

@@ -63,7 +63,7 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 		}
 	}
 	loader := env.Loader() // it keeps standard input for the second build
-	var remarks plan.Remarks
+	var remarks plan.Findings
 	manifests, err := run.Check(ctx, loader, o.source, &remarks)
 	printRemarks(env, remarks)
 	if err != nil {
@@ -76,7 +76,7 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		printRemarks(env, plan.Remarks{Warnings: planned.Plan.Warnings})
+		printRemarks(env, planned.Plan.Findings.Mistakes())
 		if err := errors.Join(planned.Plan.Failed()...); err != nil {
 			return err
 		}

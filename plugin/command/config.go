@@ -10,7 +10,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -86,7 +85,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if err != nil {
 		return err
 	}
-	printRemarks(env, plan.Remarks{Warnings: planned.Plan.Warnings})
+	printRemarks(env, planned.Plan.Findings.Mistakes())
 	result := planned.Plan
 	view := viewOptions{showSecrets: o.show}
 	list := text.NewExplanationList(nil)

@@ -170,11 +170,11 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 
 // verdict returns an error with the exit code. An object that couldn't be compared is
 // an error, not a difference. Secrets that the user may not read are ignored, with a
-// warning.
+// note.
 func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	r, unread := r.Compared()
 	if unread > 0 {
-		env.Warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
+		env.Note("note: Secrets that could not be read and were not compared: %d", unread)
 	}
 	n := len(r.Failed())
 	if n > 0 && o.view.showsReasons(env) {

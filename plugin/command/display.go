@@ -60,7 +60,7 @@ func (d *display) showPlan(ctx context.Context, p *plan.Plan) error {
 }
 
 func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
-	printMessages(d.env, report)
+	d.view.printMessages(d.env, report)
 	noteFindings(d.env, report)
 	w, err := d.progress.writer(d.env, d.view.output.Value)
 	if err != nil {
@@ -89,7 +89,7 @@ func (d *display) noteDeletions(p *plan.Plan) {
 		if !o.IsRemovedFromFiles() {
 			continue
 		}
-		for _, text := range o.Notes {
+		for _, text := range o.Findings.Messages() {
 			d.env.Note("note: %s: %s", o.Ref, text)
 		}
 	}

@@ -30,10 +30,12 @@ func (o *diffOptions) runEach(ctx context.Context, env *cli.Env, names []string)
 // printEach prints the plans of several environments. A change that is equal in several is shown
 // once. A plan is nil if its environment has failed.
 func (o *viewOptions) printEach(ctx context.Context, env *cli.Env, all []outcome, plans []*report.Plan) error {
+	shown := make([]*report.Plan, len(plans))
 	for i, r := range plans {
 		if r != nil {
 			all[i].report = r
-			printMessages(all[i].env, r)
+			o.printMessages(all[i].env, r)
+			shown[i] = o.selectDetails(r)
 		}
 	}
 	p, err := o.options(env)
@@ -53,7 +55,7 @@ func (o *viewOptions) printEach(ctx context.Context, env *cli.Env, all []outcome
 	}
 	return printers.IgnoreClosed(wait(cli.PrintUntilCancelled(ctx, out, func(w io.Writer) error {
 		p.Out = w
-		return printers.PrintSections(foldSections(all, plans, printer), markdown, p)
+		return printers.PrintSections(foldSections(all, shown, printer), markdown, p)
 	})))
 }
 

@@ -78,7 +78,7 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 	}
 	o.Out = out
 	o.Context = -1
-	return wait(text.Report(d.view.report(d.env, p), o))
+	return wait(text.Report(d.view.selectDetails(d.view.report(d.env, p)), o))
 }
 
 // choose lets the user switch objects on and off. It returns the objects that are off, or nil if

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // execute runs a confirmed run, and prints its result.
@@ -54,18 +55,16 @@ func formatNext(result *run.Result, showsCauses bool) (lines []string) {
 	return lines
 }
 
-func printRemarks(env *cli.Env, r plan.Remarks) {
-	for _, text := range r.Warnings {
-		env.Warn(text)
-	}
-	for _, text := range r.Notes {
-		env.Note("note: %s", text)
+// printRemarks prints each remark to stderr.
+func printRemarks(env *cli.Env, remarks plan.Findings) {
+	for _, line := range printers.RemarkLines(remarks, true) {
+		env.Remark(line)
 	}
 }
 
 func (d *display) printResult(r *run.Result) {
 	env := d.env
-	printRemarks(env, r.Remarks)
+	printRemarks(env, r.Findings)
 	for _, name := range r.Confirmed {
 		env.Note("The objects of manifest %s are ready now, so the run counts as a good revision.", name)
 	}
@@ -99,7 +98,11 @@ func (d *display) printResult(r *run.Result) {
 
 func (d *display) describeUnchanged(r *run.Result) string {
 	left := len(r.Plan.Leftover)
+	removed := r.Plan.Findings.Count(plan.TypeRemovedManifest)
 	switch {
+	case removed > 0:
+		return fmt.Sprintf("Nothing was written. The objects of %s remain: see above.",
+			wording.Count(removed, "removed manifest"))
 	case left > 0 && d.prunes:
 		return fmt.Sprintf("Nothing was written. %s left over and not pruned: see above.",
 			wording.Count(left, "object"))

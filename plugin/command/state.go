@@ -142,7 +142,7 @@ func stateDiff(ctx context.Context, env *cli.Env, s *input.Source, output cli.Ou
 		return false, err
 	}
 	var list []record.StateDiffManifest
-	printRemarks(env, diff.Remarks)
+	printRemarks(env, diff.Remarks.WithoutDetails())
 	for _, found := range diff.Manifests {
 		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {

@@ -76,7 +76,7 @@ func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 		"Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1")
 	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
 	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
-	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported")
+	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported, and print all notes")
 	f.BoolVar(&o.showIgnored, "show-ignored", false,
 		"Also show differences that the server would undo, or that rules leave to the cluster")
 	f.StringVar(&o.pager, "pager", "auto", "Paging: auto (use $TAZUNA_PAGER or $PAGER on a terminal), never")
@@ -111,9 +111,13 @@ func (o *viewOptions) print(ctx context.Context, env *cli.Env, r *report.Plan) e
 
 func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) error {
 	if len(o.heading) > 0 && (o.output.Format() != nil || o.usesExternalDiff(env)) {
-		r.Notes = append([]string{strings.Join(o.heading, "\n")}, r.Notes...)
+		heading := plan.Note(plan.TypeHistory, "%s", strings.Join(o.heading, "\n"))
+		r.SetRemarks(append(plan.Findings{heading}, r.Remarks...))
 	}
-	printMessages(env, r)
+	o.printMessages(env, r)
+	if o.isForPeople() {
+		r = o.selectDetails(r)
+	}
 	p, err := o.options(env)
 	if err != nil {
 		return err
@@ -152,9 +156,23 @@ func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {
 }
 
 // printMessages prints the warnings and notes of a plan to stderr.
-func printMessages(env *cli.Env, r *report.Plan) {
+func (o *viewOptions) printMessages(env *cli.Env, r *report.Plan) {
 	env.AddKinds(printers.ListRefs(r))
-	printRemarks(env, plan.Remarks{Warnings: r.Warnings, Notes: r.Notes})
+	for _, line := range printers.RemarkLines(o.selectDetails(r).Remarks, o.explain) {
+		env.Remark(line)
+	}
+}
+
+// selectDetails drops the findings that only explain, unless the user has asked for them.
+func (o *viewOptions) selectDetails(r *report.Plan) *report.Plan {
+	if o.explain {
+		return r
+	}
+	return r.WithoutDetails()
+}
+
+func (o *viewOptions) isForPeople() bool {
+	return o.output.Format() == nil || o.output.Value == outputMarkdown || o.output.Value == outputHTML
 }
 
 // noteFindings prints the fields added by hand and the effects to stderr, for an output that has no

@@ -100,7 +100,7 @@ func (o *writeOptions) complete() error {
 	r.Apply.FieldManager = r.Plan.FieldManager
 	r.Apply.Validation = strings.ToUpper(validate[:1]) + validate[1:]
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.PruneProtected), prune.TakenOver{Manager: r.Plan.FieldManager})
-	r.Apply.MaxPrune = limit
+	r.Plan.MaxPrune = limit
 	r.Apply.NoWait = !o.wait
 	r.ShowSecrets = o.view.showSecrets
 	if o.failFast {

@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -166,9 +167,10 @@ func describeUnknown(asked string, all []Environment) string {
 	return "-e names the unknown environment " + strconv.Quote(asked) + wording.DidYouMean(asked, Names(all))
 }
 
-// SuggestEnvironment adds a line to an error if a template of the file depends on -e and the flag is
-// missing.
-func (f *File) SuggestEnvironment(err error) error {
+// SuggestEnvironment joins errors. If a template of the file depends on -e and the flag is missing, the result
+// begins with that likely cause, and has only the first error.
+func (f *File) SuggestEnvironment(failures ...error) error {
+	err := errors.Join(failures...)
 	if err == nil || !f.lacksEnvironment {
 		return err
 	}
@@ -177,7 +179,11 @@ func (f *File) SuggestEnvironment(err error) error {
 	if len(names) > 0 {
 		advice = "-e with one of " + strings.Join(names, ", ")
 	}
-	return fmt.Errorf("%w\n%s depends on the environment: use %s", err, f.Path, advice)
+	err = fmt.Errorf("%s depends on the environment: use %s\nwithout -e: %w", f.Path, advice, failures[0])
+	if len(failures) > 1 {
+		return fmt.Errorf("%w\nand %s", err, wording.Count(len(failures)-1, "more error"))
+	}
+	return err
 }
 
 // CheckCluster refuses another cluster than that of the selected environment. uid is the UID of the

@@ -3,7 +3,6 @@ package input
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host/trace"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -82,7 +82,7 @@ func (loader *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Bu
 		rulesLoader := &rules.Loader{Lenient: l.Source.Lenient}
 		found, objects, err := rulesLoader.Extract(r.Objects)
 		for _, w := range rulesLoader.Warnings {
-			loader.Warn("%s", w)
+			loader.report(plan.Caution(plan.TypeInput, "%s", w))
 		}
 		if err != nil {
 			return nil, err
@@ -98,7 +98,7 @@ func (loader *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Bu
 
 func (loader *Loader) addRules(b *Built, rules rules.Config) {
 	for _, n := range rules.Notes() {
-		loader.Note("%s", n)
+		loader.report(plan.Note(plan.TypeInput, "%s", n))
 	}
 	b.Rules = b.Rules.With(rules)
 	b.OwnRules = b.OwnRules.With(rules)
@@ -118,6 +118,7 @@ func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) 
 	l.traceManifests(ctx)
 	out := &Built{}
 	var failed []error
+	var unselected plan.Findings
 	for _, m := range l.Manifests {
 		b := builder
 		b.Unresolved = b.Unresolved || !l.Selected[m.Name]
@@ -136,7 +137,8 @@ func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) 
 		switch {
 		case err != nil && !l.Selected[m.Name] && ctx.Err() == nil:
 			out.Failed = append(out.Failed, m.Name)
-			loader.Warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
+			unselected.Add(plan.Caution(plan.TypeInput,
+				"unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err).In(m.Name))
 		case err != nil:
 			failed = append(failed, err)
 		case last >= 0 && out.Results[last].Manifest == m.Name:
@@ -147,7 +149,13 @@ func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) 
 		}
 		out.EmptyFiles = append(out.EmptyFiles, loader.WarnEmptyFiles(r.EmptyFiles, l.Source.AllowEmptyFiles)...)
 	}
-	return out, l.File.SuggestEnvironment(errors.Join(failed...))
+	if len(failed) > 0 {
+		return out, l.File.SuggestEnvironment(failed...)
+	}
+	for _, f := range unselected {
+		loader.report(f)
+	}
+	return out, nil
 }
 
 // WarnEmptyFiles warns about files without content. It returns those that keep the run from
@@ -155,10 +163,11 @@ func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) 
 func (loader *Loader) WarnEmptyFiles(files []string, allowed bool) []string {
 	for _, file := range files {
 		if allowed {
-			loader.Warn("%s is empty", file)
+			loader.report(plan.Caution(plan.TypeEmptyFile, "%s is empty", file))
 			continue
 		}
-		loader.Warn("%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file)
+		loader.report(plan.Caution(plan.TypeEmptyFile,
+			"%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file))
 	}
 	if allowed {
 		return nil
@@ -172,7 +181,8 @@ func (loader *Loader) warnFailedLookups(r build.Result) bool {
 	found := false
 	for _, release := range r.Releases {
 		for _, text := range release.Unanswered {
-			loader.Warn("manifest %s: release %s: %s: nothing is deleted in this run", r.Manifest, release.Name, text)
+			loader.report(plan.Caution(plan.TypeInput, "manifest %s: release %s: %s: nothing is deleted in this run",
+				r.Manifest, release.Name, text).In(r.Manifest))
 			found = true
 		}
 	}
@@ -213,7 +223,7 @@ func (loader *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, erro
 	}
 	b.States = l.File.States
 	b.Providers = secretsource.NewProviders(l.File.Tazuna.Spec.Providers, secretsource.RunCommand)
-	b.Providers.Warn = func(text string) { loader.Warn("%s", text) }
+	b.Providers.Warn = func(text string) { loader.report(plan.Caution(plan.TypeSecret, "%s", text)) }
 	var err error
 	b.Registry, err = loader.Registries(l.Source.Offline, l.Source.NoCache)
 	if err != nil {

@@ -66,10 +66,11 @@ func (loader *Loader) Compare(
 	}
 	placeNamesakes(desired.objects, old.objects)
 	p := base.compare(desired, old)
+	p.PrependFindings(desiredHost.Findings)
 	if b.Environment != "" { // no run changes one environment into another
 		return p, nil
 	}
-	p.Effects = effects.Finder{ComparesFiles: true}.Find(ctx, report.SelectObjects(p, only))
+	p.Findings.Add(effects.Finder{ComparesFiles: true}.Find(ctx, report.SelectObjects(p, only))...)
 	return p, nil
 }
 
@@ -176,8 +177,10 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 	// If one side masks a value, the other side masks it too.
 	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
-	out.Notes = append(notes, note...)
-	out.Warnings = slices.Concat(b.warnings, desired.warnings, check.Names(desired.objects))
+	out.Findings.AddEach(plan.SeverityInfo, plan.TypeComparison, append(notes, note...))
+	out.Findings.AddEach(plan.SeverityCaution, plan.TypeComparison, b.warnings)
+	out.Findings.AddEach(plan.SeverityCaution, plan.TypeUnusedValue, desired.warnings)
+	out.Findings.AddEach(plan.SeverityCaution, plan.TypeInput, check.Names(desired.objects))
 	return out
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // chartCluster provides facts about the cluster to charts. It reads the served APIs when the first
@@ -38,7 +39,8 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 		return chart.Capabilities{}, err
 	}
 	if len(missing) > 0 {
-		c.loader.Warn("API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", "))
+		c.loader.report(plan.Caution(plan.TypeInput,
+			"API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", ")))
 	}
 	return chart.Capabilities{KubeVersion: version.GitVersion, APIVersions: served, Unread: missing}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -103,7 +104,7 @@ func (loader *Loader) FinishOffline(
 	}
 	for _, r := range results {
 		for _, w := range r.Warnings {
-			loader.Warn("%s", w)
+			loader.report(plan.NewInputFinding(w))
 		}
 	}
 	return results, nil

@@ -3,8 +3,10 @@ package input
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -60,10 +62,10 @@ func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
 	return nil
 }
 
-// FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
+// FailOn returns the values of --fail-on. The flag replaces those of the tazuna.yaml, unless it only accepts warnings.
 func (l *Loaded) FailOn(flag []string) []string {
-	if flag != nil {
+	if slices.ContainsFunc(flag, func(value string) bool { return !strings.HasPrefix(value, plan.AcceptPrefix) }) {
 		return flag
 	}
-	return l.File.Tazuna.Spec.FailOn
+	return slices.Concat(l.File.Tazuna.Spec.FailOn, flag)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
@@ -31,17 +32,31 @@ type Loader struct {
 	host.Host
 	// NewClaimsPreview connects plans with the packages controller of an environment. It may be nil.
 	NewClaimsPreview func(host.Defaults) deletion.PreviewClaims
+	// Findings are the remarks about the files, for the plan. The user has already seen them, except the details.
+	Findings plan.Findings
 	// streams has the content of files that can only be read once.
 	streams map[string][]byte
 	// repositories has the indexes of the chart repositories that the Loader has read.
 	repositories *chartsource.Repositories
 }
 
+// report prints a finding at once, because it may explain an error that prevents the plan.
+func (loader *Loader) report(f plan.Finding) {
+	loader.Findings.Add(f)
+	if !f.IsDetail() {
+		loader.Notify(host.Notice{Severity: host.Note, Text: f.Message})
+	}
+}
+
 // WithoutNotices repeats a step whose messages the user has already seen.
 func (loader *Loader) WithoutNotices(step func() error) error {
 	notify := loader.Notify
 	loader.Notify = func(host.Notice) {}
-	defer func() { loader.Notify = notify }()
+	findings := loader.Findings
+	defer func() {
+		loader.Notify = notify
+		loader.Findings = findings
+	}()
 	return step()
 }
 
@@ -224,7 +239,7 @@ func (loader *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 		return nil, suggestLenient(err)
 	}
 	for _, w := range file.Warnings {
-		loader.Warn("%s", w)
+		loader.report(plan.Caution(plan.TypeInput, "%s", w))
 	}
 	picked, err := file.Select(s.Manifests, s.Tags)
 	if err != nil {

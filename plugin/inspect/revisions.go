@@ -100,7 +100,8 @@ func compareEntries(before, after []state.Entry) *plan.Plan {
 			o.SetOp(plan.OpUpdate, "")
 		}
 		if o.Op != plan.OpNone && isUnknown(o.Ref) {
-			changes.Warnings = append(changes.Warnings, fmt.Sprintf("%s: its fields are not shown, because a revision has only its hash", o.Ref))
+			changes.Findings.Add(plan.Caution(plan.TypeHistory,
+				"%s: its fields are not shown, because a revision has only its hash", o.Ref).About(o.Ref))
 		}
 	}
 	return changes

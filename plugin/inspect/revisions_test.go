@@ -27,5 +27,5 @@ func TestObjectsWithoutBodiesAreComparedByHash(t *testing.T) {
 		assert.Empty(t, o.Differences, "the known side alone would look like added fields")
 	}
 	assert.Equal(t, map[string]plan.Op{"same": plan.OpNone, "changed": plan.OpUpdate, "deleted": plan.OpDelete}, ops)
-	assert.Len(t, changes.Warnings, 2)
+	assert.Len(t, changes.Findings.Mistakes().Messages(), 2)
 }

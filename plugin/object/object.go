@@ -88,6 +88,8 @@ type Warning struct {
 	Origin Origin
 	Ref    *Ref // nil if the object is unknown
 	Text   string
+	// IsDetail is set if the input works as intended. A plan then only shows the text with --explain.
+	IsDetail bool
 }
 
 // String returns position, object and text on one line.

@@ -45,7 +45,10 @@ type Object struct {
 	Remedy Remedy
 	// Unverified is the reason why no dry-run confirmed the operation.
 	Unverified string
-	Notes      []string
+	// AwaitsParent is set if that reason is only a new namespace or a new CustomResourceDefinition.
+	AwaitsParent bool
+	// Findings are the remarks that the views show with the object.
+	Findings Findings
 	// Untracked is set for a live object that no record lists yet. FormerManagers are the field managers
 	// whose fields the run takes over with it.
 	Untracked      bool

@@ -39,14 +39,11 @@ type Plan struct {
 	HookDeletions []*Object
 	SparedHooks   []object.Ref
 	Leftover      []Leftover
-	Warnings      []string
 	// OrderErr is set if the objects can't be ordered. It is an *order.CycleError or an error about
 	// an invalid annotation.
 	OrderErr error
-	// Notes describe other actions of the run, such as chart hooks.
-	Notes []string
-	// Effects are what the plan will do to the running cluster, see package effects.
-	Effects []Effect
+	// Findings has the effects and the remarks, except those that an Object has itself.
+	Findings Findings
 	// FailOn lists the types of findings that stop the run, see config.FailOnValues.
 	FailOn []string
 	// Rules are the rules used for planning. They may be nil.

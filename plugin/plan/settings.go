@@ -62,7 +62,8 @@ func (s *SettingsSchemas) AddMasking(ctx context.Context, objects []*Object) {
 		o.Masking.Recorded = slices.Concat(o.Masking.Recorded, desired, live)
 		o.Masking.KnowsSettings = knowsDesired && knowsLive
 		if !o.Masking.KnowsSettings && o.Op != OpNone {
-			o.Notes = append(o.Notes, "all strings of its settings are masked, because their schema can't be read")
+			o.AddFinding(Note(TypeSecret,
+				"all strings of its settings are masked, because their schema can't be read"))
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
@@ -79,7 +80,7 @@ func addAdopted(ctx context.Context, ws *workspace, a Adoption) ([]releases.Take
 	if a.Tool != Helm {
 		return nil, nil
 	}
-	ws.remarks.AddNote("Helm will no longer list release %s in namespace %s", a.Name, namespace)
+	ws.remarks.Add(plan.Note(plan.TypeHelmRelease, "Helm will no longer list release %s in namespace %s", a.Name, namespace))
 	return []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}, nil
 }
 
@@ -140,7 +141,7 @@ func (ws *workspace) objectsToAdopt(ctx context.Context, a Adoption, namespace s
 		case found.Err != nil:
 			return nil, fmt.Errorf("read %s: %w", k.Ref(), found.Err)
 		case found.Object == nil:
-			ws.remarks.AddWarning("%s is missing and won't be recorded", k.Ref())
+			ws.remarks.Add(plan.Caution(plan.TypeOwnership, "%s is missing and won't be recorded", k.Ref()).About(k.Ref()))
 			continue
 		}
 		body, err := adoptables.AppliedFields(ctx, found.Mapping, found.Object)

@@ -189,14 +189,14 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 		return &journal{}, err
 	}
 	p := a.current
-	describe := p.newDescriber(ctx, a.own.Saved.digest(), &w.result.Remarks)
+	describe := p.newDescriber(ctx, a.own.Saved.digest(), &w.result.Findings)
 	if !a.hasWork {
 		w.unlock(ctx)
 		return &journal{}, finishUnchangedApply(ctx, w, p, describe)
 	}
 
 	// Store the intent, and keep what a rollback needs.
-	if err := p.ensureHashKeyForFiles(ctx, &w.result.Remarks); err != nil {
+	if err := p.ensureHashKeyForFiles(ctx, &w.result.Findings); err != nil {
 		return &journal{}, err
 	}
 	if err := p.readInNewVersions(ctx); err != nil {

@@ -2,11 +2,9 @@ package run
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"k8s.io/klog/v2"
-
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -24,14 +22,17 @@ func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 		}
 		past, err := p.lookup.ReadHistory(ctx, m.Record)
 		if err != nil {
-			klog.V(2).InfoS("the history can't be read", "manifest", m.Name, "error", err)
+			f := plan.NotChecked(plan.TypeUndoneRollback,
+				"manifest %s: not checked: whether the files undo the last rollback: %v", m.Name, err)
+			f.HasFailed = cluster.IsFailedRead(err)
+			p.Plan.Findings.Add(f.In(m.Name))
 			continue
 		}
 		timeline := rollback.Timeline(past.ListStarted())
 		if undone, ok := timeline.FindRolledBack(p.filesDigest(m.Name)); ok {
-			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
+			p.Plan.Findings.Add(plan.Warning(plan.TypeUndoneRollback,
 				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
-				m.Name, undone.Number, timeline.Current().RollbackTo))
+				m.Name, undone.Number, timeline.Current().RollbackTo).In(m.Name))
 		}
 	}
 }

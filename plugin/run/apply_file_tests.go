@@ -25,7 +25,8 @@ type tester struct {
 func newTester(w *writer, c *comparison) tester {
 	skips := c.Plan.OmittedChanges() > 0
 	if skips && len(allTests(c.loaded)) > 0 {
-		w.result.AddNote("tests don't run, because they may need the objects that aren't selected")
+		w.result.Findings.Add(plan.Note(plan.TypeReadiness,
+			"tests don't run, because they may need the objects that aren't selected"))
 	}
 	return tester{planned: c, observer: w.observer, skips: skips}
 }

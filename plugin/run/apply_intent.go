@@ -15,7 +15,7 @@ import (
 
 // newDescriber describes an apply of the files. It asks git for their commit when it is first called.
 // planDigest identifies a saved plan.
-func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *plan.Remarks) describer {
+func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *plan.Findings) describer {
 	findCommit := sync.OnceValue(func() commit { return p.findCommit(ctx, p.files.results, remarks) })
 	return func(m plan.Manifest) intent {
 		charts := p.files.releases()

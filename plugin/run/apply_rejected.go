@@ -13,10 +13,10 @@ import (
 
 // StoreRejection is for a confirmed run with an Obstacle that the caller doesn't execute. If the server has rejected
 // the run, it stores the failed revisions that Execute would store.
-func (a *Apply) StoreRejection(ctx context.Context) plan.Remarks {
+func (a *Apply) StoreRejection(ctx context.Context) plan.Findings {
 	w := newWriter(a.options, nil)
 	a.storeRejection(ctx, w, nil)
-	return w.result.Remarks
+	return w.result.Findings
 }
 
 // storeRejection stores the failed revisions. The records in written have a revision of this run already.
@@ -24,14 +24,15 @@ func (a *Apply) storeRejection(ctx context.Context, w *writer, written locks) {
 	if a.isDryRun || a.refusalErr != nil || a.IsForbidden() {
 		return
 	}
-	describe := a.current.newDescriber(ctx, "", &w.result.Remarks)
+	describe := a.current.newDescriber(ctx, "", &w.result.Findings)
 	for _, m := range listRejectedManifests(a.Plan()) {
 		if written[m.Name] != nil || ctx.Err() != nil {
 			continue
 		}
 		if err := storeRejectedRevision(ctx, w, a.planned, m, describe(m).revision); err != nil {
-			w.result.AddWarning("manifest %s: the history lacks this failed run, so a rollback would undo the run before it: %v",
-				m.Name, err)
+			w.result.Findings.Add(plan.Warning(plan.TypeHistory,
+				"manifest %s: the history lacks this failed run, so a rollback would undo the run before it: %v",
+				m.Name, err).In(m.Name))
 		}
 	}
 }

@@ -165,7 +165,7 @@ func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, e
 	if err != nil {
 		return nil, err
 	}
-	u.journal.remarks.Notes = append(u.journal.remarks.Notes, p.remarks.Notes...)
+	u.journal.remarks.Add(p.remarks.Notes()...)
 	start.Review(p.restoration, p.Plan)
 	return p, nil
 }

@@ -34,8 +34,9 @@ func findInterrupted(ctx context.Context, j *journal) map[string]*rollback.Inter
 		}
 		found, err := j.planned.findUndeployed(ctx, m, j.histories[m.Name])
 		if err != nil && ctx.Err() == nil {
-			j.remarks.AddWarning("manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v",
-				m.Name, err)
+			j.remarks.Add(plan.Warning(plan.TypeRollback,
+				"manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v",
+				m.Name, err).In(m.Name))
 		}
 		if found != nil {
 			all[m.Name] = found

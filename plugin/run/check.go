@@ -21,7 +21,7 @@ import (
 
 // Check loads and builds all manifests without a cluster, compiles their tests, and checks
 // that their objects have an order. It returns the built manifests, and adds its warnings to remarks.
-func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *plan.Remarks) ([]build.Result, error) {
+func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *plan.Findings) ([]build.Result, error) {
 	s.FindUnusedValues = true
 	l, err := loader.Load(s)
 	if err != nil {
@@ -35,18 +35,17 @@ func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *p
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range input.ListUnusedValues(results) {
-		remarks.AddWarning("%s", text)
-	}
+	remarks.Add(loader.Findings...)
+	remarks.AddEach(plan.SeverityCaution, plan.TypeUnusedValue, input.ListUnusedValues(results))
 	for _, r := range results {
-		remarks.Warnings = append(remarks.Warnings, check.Names(r.Objects)...)
+		remarks.AddEach(plan.SeverityCaution, plan.TypeInput, check.Names(r.Objects))
 	}
 	return results, checkOrder(remarks, l, results, &built.Rules)
 }
 
 // checkOrder refuses objects that wait for each other in a cycle, as a first apply of the
 // selected manifests would. It warns about change rules without an effect.
-func checkOrder(remarks *plan.Remarks, l *input.Loaded, results []build.Result, changes *rules.Config) error {
+func checkOrder(remarks *plan.Findings, l *input.Loaded, results []build.Result, changes *rules.Config) error {
 	var objects []*order.Object
 	var hooked []releases.Hooked
 	for _, r := range results {
@@ -65,7 +64,7 @@ func checkOrder(remarks *plan.Remarks, l *input.Loaded, results []build.Result, 
 		return err
 	}
 	for _, w := range graph.Warnings {
-		remarks.AddWarning("%s", w)
+		remarks.Add(plan.Caution(plan.TypeInput, "%s", w))
 	}
 	_, err = graph.WithStages(orderStages(l, hooked))
 	return err
@@ -83,9 +82,9 @@ func bodyInAnyNamespace(o object.Object) map[string]any {
 
 // checkFile compiles all tests of a tazuna.yaml. It warns about patterns for contexts that match
 // more than they seem to.
-func checkFile(remarks *plan.Remarks, file *config.File) error {
+func checkFile(remarks *plan.Findings, file *config.File) error {
 	for _, f := range file.Unanchored() {
-		remarks.AddWarning("%s", f)
+		remarks.Add(plan.Caution(plan.TypeInput, "%s", f))
 	}
 	tests := slices.Clone(file.Tazuna.Spec.Tests)
 	for _, m := range file.Tazuna.Spec.Manifests {

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -71,7 +72,7 @@ func (ws *workspace) compare(
 // completePlan gives the plan the remarks and the secret values that the workspace has collected.
 func (c *comparison) completePlan() {
 	c.Plan.Hide(c.liveSecrets)
-	c.Plan.PrependRemarks(c.remarks)
+	c.Plan.PrependFindings(slices.Concat(c.loader.Findings, c.remarks))
 }
 
 // readInNewVersions must be called before the first write. It sends no request unless a definition gets a version.

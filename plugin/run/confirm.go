@@ -20,7 +20,8 @@ func (w *writer) confirmAwaited(ctx context.Context, c *comparison, written *jou
 			continue
 		}
 		if err := w.confirm(ctx, c, m, written.outcome.Objects, describe); err != nil {
-			w.result.AddWarning("manifest %s: the history doesn't know that its objects are ready now: %v", m.Name, err)
+			w.result.Findings.Add(plan.Warning(plan.TypeHistory,
+				"manifest %s: the history doesn't know that its objects are ready now: %v", m.Name, err).In(m.Name))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -37,7 +38,7 @@ func (w *writer) podsWithLogs(ctx context.Context, c *comparison) []readiness.Po
 			err = readErr
 		}
 		if err != nil && len(found) == 0 {
-			w.result.AddWarning("the logs of %s aren't shown: %v", o.Ref, err)
+			w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "the logs of %s aren't shown: %v", o.Ref, err).About(o.Ref))
 		}
 		all = append(all, found...)
 	}

@@ -122,7 +122,7 @@ func readDeployedOverrides(
 }
 
 // check refuses a build that lacks a deployed image. Otherwise it names each image and its origin.
-func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *plan.Remarks) error {
+func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *plan.Findings) error {
 	if !l.Source.UsesDeployedImages() {
 		return nil
 	}
@@ -132,7 +132,7 @@ func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *
 	}
 	for _, r := range results {
 		for _, text := range d.describe(r, l.Overrides.Images) {
-			remarks.AddNote("manifest %s: %s", r.Manifest, text)
+			remarks.Add(plan.Note(plan.TypeImage, "manifest %s: %s", r.Manifest, text).In(r.Manifest))
 		}
 	}
 	return nil

@@ -118,6 +118,7 @@ func planDeletions(ctx context.Context, ws *workspace, policy planner.Policy) (*
 func (d *Destroy) propose(c *comparison) {
 	const question = "Destroy these objects"
 	d.proposal = newProposal(c, d.options, question)
+	d.endErr = checkRemaining(c.Plan)
 	for _, m := range c.Plan.Manifests {
 		if removesRecord(c, m) {
 			d.addWork(m.Name)
@@ -162,7 +163,7 @@ func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// Store the intent, and delete the objects between their hooks.
-	j := w.begin(ctx, c, describeDestroy(c, d.charts, c.findCommit(ctx, d.charts, &w.result.Remarks)))
+	j := w.begin(ctx, c, describeDestroy(c, d.charts, c.findCommit(ctx, d.charts, &w.result.Findings)))
 	defer j.finish(ctx)
 	hooks := chartHooks{writer: w, journal: j, results: d.charts}
 	if err := w.writeObjects(ctx, j, scheduleDeletions(c, hooks)); err != nil {

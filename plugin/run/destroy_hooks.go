@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -197,7 +198,7 @@ func (h deletionHooks) checkUnchanged(c *comparison, manifest string) error {
 	given := c.loaded.Overrides.Items()
 	for _, revision := range h.installed[manifest] {
 		if len(listUnmatchedOverrides(revision.Overrides, given, c.hasher.Key)) == 0 {
-			c.Plan.Warnings = append(c.Plan.Warnings, text+". They run as the chart renders them now")
+			c.Plan.Findings.Add(plan.Caution(plan.TypeHook, "%s. They run as the chart renders them now", text))
 			return nil
 		}
 	}

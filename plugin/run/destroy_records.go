@@ -23,6 +23,22 @@ func removesRecord(c *comparison, m plan.Manifest) bool {
 	return isWhole(c.Plan, m) && !c.keepsPreview(m.Name, c.Plan.Leftover)
 }
 
+// checkRemaining predicts the refusal of deleteRecords for the objects that a plan leaves in their records.
+func checkRemaining(p *plan.Plan) error {
+	var left []string
+	for _, m := range p.Manifests {
+		remains := func(l plan.Leftover) bool { return l.Manifest == m.Name && !l.Outlives }
+		if isWhole(p, m) && slices.ContainsFunc(p.Leftover, remains) {
+			left = append(left, m.Name)
+		}
+	}
+	if len(left) == 0 {
+		return nil
+	}
+	return host.Refuse("some objects can't be deleted and would remain in the records of %s: see above",
+		strings.Join(left, ", "))
+}
+
 // deleteRecords deletes the empty records, and returns their names. It also returns an error if a record still has
 // objects, since these couldn't be deleted.
 func deleteRecords(ctx context.Context, j *journal, manifests []plan.Manifest) (removed []string, err error) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -63,7 +64,8 @@ func addRecordsToDestroy(
 			continue
 		}
 		if isSharedByInstallations(ws, name) {
-			ws.remarks.AddNote("manifest %s stays, because the other installations may need its cluster-scoped objects. To delete them, name it", name)
+			ws.remarks.Add(plan.Note(plan.TypeDeletion,
+				"manifest %s stays, because the other installations may need its cluster-scoped objects. To delete them, name it", name).In(name))
 			continue
 		}
 		in := planner.Input{Manifest: rec.Manifest, Record: rec}
@@ -92,7 +94,7 @@ func checkRecordToDestroy(ctx context.Context, ws *workspace, rec *state.Record)
 		return ws.loaded.CheckOwnsRecord(rec)
 	}
 	for _, text := range ws.lookup.DescribeStrays(rec) {
-		ws.remarks.AddWarning("%s", text)
+		ws.remarks.Add(plan.Caution(plan.TypeDeletion, "%s", text))
 	}
 	return nil
 }

@@ -20,8 +20,8 @@ func (c *comparison) newFinder() effects.Finder {
 
 // addEffects gives a plan the effects of its selected part.
 func addEffects(ctx context.Context, finder effects.Finder, whole, selected *plan.Plan) error {
-	whole.Effects = finder.Find(ctx, selected)
-	whole.Warnings = append(whole.Warnings, effects.CheckAnnotations(selected)...)
+	whole.Findings = append(whole.Findings.Remarks(), finder.Find(ctx, selected)...)
+	whole.Findings.Add(effects.CheckAnnotations(selected)...)
 	return ctx.Err()
 }
 

@@ -26,10 +26,10 @@ func (ws *workspace) announceStrays(current *plan.Plan, prunes bool) {
 		if continues {
 			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s",
 				rec.Qualifier, records.DescribeStray(former))
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", m.Name, current.Manifests[i].Repair))
+			current.Findings.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", m.Name, current.Manifests[i].Repair).In(m.Name))
 		}
 		if continues || prunes || !rec.Exists {
-			current.Warnings = append(current.Warnings, ws.lookup.DescribeStrays(rec)...)
+			current.Findings.AddEach(plan.SeverityCaution, plan.TypeRecord, ws.lookup.DescribeStrays(rec))
 		}
 	}
 }
@@ -65,8 +65,9 @@ func confinePreviewHooks(ctx context.Context, p *Planned) error {
 			return host.Refuse("the hook %s exists, and its namespace belongs to environment %s: add the preview's name to the hook's name, or %s",
 				ref, environment, planner.PreviewAdvice)
 		}
-		p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf("%s: the preview runs this hook in the namespace of environment %s",
-			ref, environment))
+		p.Plan.Findings.Add(plan.Caution(plan.TypeHook,
+			"%s: the preview runs this hook in the namespace of environment %s",
+			ref, environment).About(ref))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -30,7 +31,8 @@ func (w *writer) updateFormerOwners(ctx context.Context, c *comparison, outcome 
 	for _, at := range slices.SortedFunc(maps.Keys(taken), func(a, b state.Address) int { return cmp.Compare(a.String(), b.String()) }) {
 		list := wording.List(taken[at], len(taken[at]))
 		if err := w.removeEntries(ctx, c.lookup, at, taken[at]); err != nil {
-			w.result.AddWarning("%s: taken over, but the record of manifest %s still lists it: %v", list, at, err)
+			w.result.Findings.Add(plan.Warning(plan.TypeOwnership,
+				"%s: taken over, but the record of manifest %s still lists it: %v", list, at, err))
 			continue
 		}
 		w.result.TakenObjects = append(w.result.TakenObjects, TakenObjects{at, taken[at]})

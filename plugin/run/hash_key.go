@@ -59,7 +59,7 @@ func (c *comparison) createHashKey(ctx context.Context) error {
 }
 
 // ensureHashKeyForFiles also creates the key for the hashes of hooks and of --set. A run can do without these.
-func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Remarks) error {
+func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Findings) error {
 	if err := p.ensureHashKey(ctx); err != nil {
 		return err
 	}
@@ -73,9 +73,10 @@ func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Remar
 	case err == nil || ctx.Err() != nil:
 		return err
 	case hasHooks:
-		remarks.AddNote("the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err)
+		remarks.Add(plan.Note(plan.TypeSecret,
+			"the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err))
 	default:
-		remarks.AddNote("the revision gets no hashes of the values of --set: %v", err)
+		remarks.Add(plan.Note(plan.TypeSecret, "the revision gets no hashes of the values of --set: %v", err))
 	}
 	return nil
 }

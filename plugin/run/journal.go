@@ -46,7 +46,7 @@ func forEachHistory(names []string, do func(i int) error) []error {
 type journal struct {
 	planned *comparison
 	held    locks
-	remarks *plan.Remarks
+	remarks *plan.Findings
 	// histories lacks the manifests whose history can't be read.
 	histories map[string]*history.Writer
 	// keepers has the earlier secret values of each manifest. secretNamespaces says where they are.
@@ -65,7 +65,7 @@ func (w *writer) begin(ctx context.Context, c *comparison, describe describer) *
 	j := &journal{
 		planned:          c,
 		held:             w.held,
-		remarks:          &w.result.Remarks,
+		remarks:          &w.result.Findings,
 		histories:        map[string]*history.Writer{},
 		keepers:          c.newSecretKeepers(),
 		secretNamespaces: map[string]sets.Set[string]{},
@@ -105,17 +105,20 @@ func (j *journal) beginRevisions(ctx context.Context, intents map[string]*intent
 			forbidden = append(forbidden, name)
 			continue
 		case err != nil && ctx.Err() == nil:
-			j.remarks.AddWarning("manifest %s: this run may be missing in the history: %v", name, err)
+			j.remarks.Add(plan.Warning(plan.TypeHistory, "manifest %s: this run may be missing in the history: %v",
+				name, err).In(name))
 		case past != nil && past.WasDamaged:
-			j.remarks.AddWarning("manifest %s: %s was damaged, so the history starts again", name, j.nameHistory(name))
+			j.remarks.Add(plan.Warning(plan.TypeHistory, "manifest %s: %s was damaged, so the history starts again",
+				name, j.nameHistory(name)).In(name))
 		}
 		if past != nil {
 			j.histories[name] = past
 		}
 	}
 	if len(forbidden) > 0 {
-		j.remarks.AddNote("this run doesn't update the history of %s: the user needs get, create, update and delete for %s (%s)",
-			wording.List(forbidden, 3), j.nameHistory(forbidden[0]), manual.RBAC)
+		j.remarks.Add(plan.Note(plan.TypeHistory,
+			"this run doesn't update the history of %s: the user needs get, create, update and delete for %s (%s)",
+			wording.List(forbidden, 3), j.nameHistory(forbidden[0]), manual.RBAC))
 	}
 }
 
@@ -209,7 +212,8 @@ func (j *journal) finishRevisions(ctx context.Context) {
 	failed := forEachHistory(names, func(i int) error { return j.finishRevision(ctx, names[i]) })
 	for i, err := range failed {
 		if err != nil {
-			j.remarks.AddWarning("manifest %s: the end of this run is missing in the history: %v", names[i], err)
+			j.remarks.Add(plan.Warning(plan.TypeHistory,
+				"manifest %s: the end of this run is missing in the history: %v", names[i], err).In(names[i]))
 		}
 	}
 }
@@ -240,7 +244,8 @@ func (j *journal) deleteRecord(ctx context.Context, manifest string) (isDeleted 
 	}
 	err = session.Delete(ctx)
 	if errors.Is(err, state.ErrFrozen) {
-		j.remarks.AddNote("manifest %s keeps its empty record, because %v", manifest, err)
+		j.remarks.Add(plan.Note(plan.TypeHistory, "manifest %s keeps its empty record, because %v",
+			manifest, err).In(manifest))
 		return false, nil
 	}
 	return err == nil, err
@@ -252,7 +257,7 @@ func (j *journal) deleteHistory(ctx context.Context, manifest string) {
 		return
 	}
 	if err := past.Delete(ctx); err != nil {
-		j.remarks.AddWarning("manifest %s: %v", manifest, err)
+		j.remarks.Add(plan.Warning(plan.TypeHistory, "manifest %s: %v", manifest, err).In(manifest))
 	}
 	delete(j.histories, manifest)
 }

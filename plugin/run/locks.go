@@ -40,7 +40,7 @@ func (w *writer) lock(ctx context.Context, p *proposal, planAgain replanner) err
 
 // unlock releases all locks, even if ctx was cancelled. A second call does nothing.
 func (w *writer) unlock(ctx context.Context) {
-	w.held.release(ctx, &w.result.Remarks)
+	w.held.release(ctx, &w.result.Findings)
 	w.held = locks{}
 }
 
@@ -51,7 +51,7 @@ func (w *writer) finishKilledMoves(ctx context.Context, lookup *records.Lookup, 
 			continue
 		}
 		if err := edit.FinishMove(ctx, lookup, m.Record); err != nil {
-			w.result.AddWarning("%v", err)
+			w.result.Findings.Add(plan.Warning(plan.TypeLock, "%v", err))
 		}
 	}
 }
@@ -88,7 +88,7 @@ func (w *writer) lockRecord(ctx context.Context, store *state.Store, m plan.Mani
 			return nil
 		}
 		// Another run has moved the record, or has taken its name.
-		locks{m.Name: session}.release(ctx, &w.result.Remarks)
+		locks{m.Name: session}.release(ctx, &w.result.Findings)
 		delete(w.held, m.Name)
 	}
 	session, err := store.BeginRun(ctx, m.Record, w.options.Operation)
@@ -189,15 +189,15 @@ func (l locks) sessions() map[string]apply.Session {
 }
 
 // release unlocks the records, even if ctx was cancelled.
-func (l locks) release(ctx context.Context, remarks *plan.Remarks) {
+func (l locks) release(ctx context.Context, remarks *plan.Findings) {
 	ctx, cancel := host.NewCleanupContext(ctx)
 	defer cancel()
 	for name, session := range l {
 		for _, n := range session.Notes() {
-			remarks.AddNote("manifest %s: %s", name, n)
+			remarks.Add(plan.Note(plan.TypeLock, "manifest %s: %s", name, n).In(name))
 		}
 		if err := session.End(ctx); err != nil {
-			remarks.AddWarning("%s", err)
+			remarks.Add(plan.Warning(plan.TypeLock, "%s", err))
 		}
 	}
 }

@@ -21,17 +21,20 @@ import (
 
 // announceNamespace says where objects without a namespace go, if that may surprise the user. current is the
 // namespace of the connection.
-func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record, current string) {
+func announceNamespace(remarks *plan.Findings, t target.Target, rec *state.Record, current string) {
 	switch {
 	case t.IsInstallation && t.HasOthers && !rec.Exists:
-		remarks.AddNote("%s is a new installation of manifest %s, in namespace %s. The other installations stay. To move one, use --change-namespace",
-			t.Name, t.Manifest, t.Namespace)
+		remarks.Add(plan.Note(plan.TypeTarget,
+			"%s is a new installation of manifest %s, in namespace %s. The other installations stay. To move one, use --change-namespace",
+			t.Name, t.Manifest, t.Namespace))
 	case t.FormerNamespace != "":
-		remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s",
-			t.Manifest, t.FormerNamespace, t.Namespace)
+		remarks.Add(plan.Caution(plan.TypeTarget,
+			"manifest %s: its record has objects in namespace %s, but -n is %s",
+			t.Manifest, t.FormerNamespace, t.Namespace).In(t.Manifest))
 	case t.Namespace != current && t.Name == t.Manifest:
-		remarks.AddWarning("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
-			t.Manifest, t.Namespace, current)
+		remarks.Add(plan.Caution(plan.TypeTarget,
+			"manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
+			t.Manifest, t.Namespace, current).In(t.Manifest))
 	}
 }
 

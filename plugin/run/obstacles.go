@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -28,7 +29,7 @@ func (p *proposal) findObstacle() error {
 	case p.incompleteErr != nil:
 		return p.incompleteErr
 	case p.isDryRun:
-		return checkComplete(current)
+		return cmp.Or(checkComplete(current), unwritableErr, current.OrderErr, p.endErr)
 	case unwritableErr != nil:
 		return unwritableErr
 	case isUncheckable(current):

@@ -34,8 +34,8 @@ func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
 			known[deployed] = p.describeOlderHead(ctx, deployed)
 		}
 		if known[deployed] != "" {
-			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf("manifest %s: %s. Applying the files undoes the newer changes",
-				m.Name, known[deployed]))
+			p.Plan.Findings.Add(plan.Caution(plan.TypeOlderCommit, "manifest %s: %s. Applying the files undoes the newer changes",
+				m.Name, known[deployed]).In(m.Name))
 		}
 	}
 }

@@ -54,11 +54,12 @@ type commit struct {
 }
 
 // findCommit asks git for the commit of built manifests. Unknown facts stay empty.
-func (conn *connection) findCommit(ctx context.Context, results []build.Result, remarks *plan.Remarks) commit {
+func (conn *connection) findCommit(ctx context.Context, results []build.Result, remarks *plan.Findings) commit {
 	head, hasChanges, err := git.FindCommit(ctx, listInputs(conn.loaded.File, results))
 	if errors.Is(err, git.ErrRefused) {
 		head.Hash = findJobCommit(conn.loader.Getenv)
-		remarks.AddNote("%v. The revision has the commit of the CI's variables: %s", err, cmp.Or(head.Hash, "none"))
+		remarks.Add(plan.Note(plan.TypeHistory, "%v. The revision has the commit of the CI's variables: %s",
+			err, cmp.Or(head.Hash, "none")))
 	}
 	return commit{Commit: head, hasChanges: hasChanges}
 }

@@ -49,7 +49,7 @@ func (conn *connection) forgetOutliving(
 }
 
 // noteOutliving names the objects that stay after their releases have ended.
-func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Remarks) {
+func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Findings) {
 	for _, m := range c.Plan.Manifests {
 		refs := listOutliving(leftover, m.Name)
 		if len(refs) == 0 {
@@ -59,7 +59,7 @@ func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Remar
 		if c.keepsPreview(m.Name, leftover) {
 			advice = "The record stays for the Namespace, until you run destroy with --prune-protected"
 		}
-		remarks.AddNote("manifest %s leaves these objects in the cluster: %s. %s",
-			m.Name, wording.List(refs, maxRefusals), advice)
+		remarks.Add(plan.Note(plan.TypeDeletion, "manifest %s leaves these objects in the cluster: %s. %s",
+			m.Name, wording.List(refs, maxRefusals), advice).In(m.Name))
 	}
 }

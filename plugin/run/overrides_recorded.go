@@ -71,7 +71,7 @@ func (p *Planned) warnAboutMissingOverrides() {
 			missing = slices.DeleteFunc(missing, isImageOverride)
 		}
 		if len(missing) > 0 {
-			p.Plan.Warnings = append(p.Plan.Warnings, describeMissingOverrides(m.Name, missing))
+			p.Plan.Findings.Add(plan.Warning(plan.TypeDroppedOverride, "%s", describeMissingOverrides(m.Name, missing)).In(m.Name))
 		}
 	}
 }

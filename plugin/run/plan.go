@@ -38,7 +38,7 @@ func Plan(ctx context.Context, loader *input.Loader, s input.Source, policy plan
 		return nil, err
 	}
 	if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
-		f.remarks.AddWarning("%v", err)
+		f.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
 	}
 	return f.plan(ctx, policy)
 }
@@ -191,15 +191,16 @@ func (p *Planned) planHooks(ctx context.Context) error {
 // warnAboutMistakes warns about files and flags that the user probably doesn't mean.
 func (p *Planned) warnAboutMistakes(ctx context.Context) {
 	p.files.releases().WarnAboutOthers(p.Plan)
-	p.Plan.Warnings = append(p.Plan.Warnings, input.ListUnusedValues(p.files.results)...)
+	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeUnusedValue, input.ListUnusedValues(p.files.results))
 	p.warnAboutRolledBackFiles(ctx)
 	p.warnAboutOlderCommit(ctx)
 	p.warnAboutMissingOverrides()
-	p.Plan.Warnings = append(p.Plan.Warnings, warnAboutIgnoredNamespace(p.inputs, p.targets)...)
-	p.Plan.Warnings = append(p.Plan.Warnings, p.describeOtherSources()...)
+	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, warnAboutIgnoredNamespace(p.inputs, p.targets))
+	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, p.describeOtherSources())
 	hasConflict := slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
 	if hasConflict && len(p.records) == 0 {
-		p.remarks.AddNote("without a name, drift may be shown as a conflict: name the manifest to compare with the record")
+		p.remarks.Add(plan.Note(plan.TypeComparison,
+			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
 	}
 }
 

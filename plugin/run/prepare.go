@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
@@ -154,7 +155,7 @@ func (f *builtFiles) checkRecords(ctx context.Context) error {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
-			f.remarks.AddNote("manifest %s: %s", name, n)
+			f.remarks.Add(plan.Note(plan.TypeRecord, "manifest %s: %s", name, n).In(name))
 		}
 		f.warnAboutDamage(rec)
 		f.lookup.SuggestMigration(ctx, rec)

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
@@ -22,11 +23,11 @@ import (
 func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 	f.warnAboutRules()
 	if err := f.readHashKey(ctx); err != nil {
-		f.remarks.AddNote("Secrets are compared without their record: %v", err)
+		f.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
 	}
 	for _, r := range f.results {
 		for _, w := range r.Warnings {
-			f.remarks.AddWarning("%s", w)
+			f.remarks.Add(plan.NewInputFinding(w).In(r.Manifest))
 		}
 		f.addInput(planner.Input{
 			Manifest:         r.Manifest,
@@ -65,7 +66,7 @@ func (f *builtFiles) dropUndeclared(ctx context.Context) {
 	}
 	for _, text := range planner.DropUndeclared(ctx, f.client, f.inputs, all) {
 		if level == "warn" {
-			f.remarks.AddWarning("%s", text)
+			f.remarks.Add(plan.Caution(plan.TypeInput, "%s", text))
 		}
 	}
 }
@@ -153,6 +154,6 @@ func (f *builtFiles) warnAboutRules() {
 		all = append(all, r.Objects...)
 	}
 	for _, text := range rules.Warnings(f.rules, all) {
-		f.remarks.AddWarning("%s", text)
+		f.remarks.Add(plan.Caution(plan.TypeInput, "%s", text))
 	}
 }

@@ -32,6 +32,8 @@ type proposal struct {
 	refusalErr error
 	// incompleteErr is set if the plan lacks objects that the run can't leave to the next one.
 	incompleteErr error
+	// endErr is a refusal with which the run will end after its writes. A dry run reports it too.
+	endErr error
 	// forbiddenErr lists the rights that the user lacks.
 	forbiddenErr error
 	// obstacleErr is the first reason not to write, apart from rights. findEffects sets it.

@@ -20,7 +20,7 @@ type RecordChanges struct {
 type RecordDiff struct {
 	Manifests []RecordChanges
 	Orphans   []state.Address
-	Remarks   plan.Remarks
+	Remarks   plan.Findings
 }
 
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't

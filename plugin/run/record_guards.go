@@ -29,7 +29,7 @@ func (ws *workspace) checkFrozen(ctx context.Context) error {
 func warnAboutFreezes(current *plan.Plan) {
 	for _, m := range current.Manifests {
 		if m.Record != nil && m.Record.Freeze != nil {
-			current.Warnings = append(current.Warnings, describeFreeze(m.Record))
+			current.Findings.Add(plan.Caution(plan.TypeLock, "%s", describeFreeze(m.Record)).In(m.Name))
 		}
 	}
 }

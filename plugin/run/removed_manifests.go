@@ -73,27 +73,36 @@ func findHeir(rec *state.Record, results []build.Result) removedManifest {
 	return m
 }
 
-// announceRemovedManifests adds renames and warnings to a plan. An unchanged run only looks for removed
-// manifests if it prunes.
+// announceRemovedManifests adds renames and cautions to a plan.
 func (f *builtFiles) announceRemovedManifests(ctx context.Context, current *plan.Plan, prunes bool) {
-	if prunes || hasWrites(current) {
-		f.findRemovedManifests(ctx)
-	}
+	f.findRemovedManifests(ctx)
 	if f.searchErr != nil && prunes {
-		current.Notes = append(current.Notes, fmt.Sprintf("removed manifests are not checked: %v", f.searchErr))
+		current.Findings.Add(plan.NotChecked(plan.TypeRecord, "removed manifests are not checked: %v", f.searchErr))
 	}
 	for _, m := range f.removed {
 		renames := f.describeReleaseRenames(m)
-		current.Warnings = append(current.Warnings, renames...)
+		current.Findings.AddEach(plan.SeverityCaution, plan.TypeHelmRelease, renames)
 		i := slices.IndexFunc(current.Manifests, func(planned plan.Manifest) bool { return planned.Name == m.heir })
 		switch {
 		case len(renames) > 0 && m.inherited == 0: // advice to destroy it would hit the release that is meant to stay
 		case !m.isRenamed():
-			current.Warnings = append(current.Warnings, f.describeRemoved(ctx, m))
+			current.Findings.Add(f.newRemovedFinding(ctx, m, prunes))
 		case i >= 0:
 			current.Manifests[i].Repair = "renamed from " + m.record.Manifest
 		}
 	}
+}
+
+// newRemovedFinding counts the remaining objects as a difference if a run prunes the whole project.
+func (f *builtFiles) newRemovedFinding(ctx context.Context, m removedManifest, prunes bool) plan.Finding {
+	finding := plan.Caution(plan.TypeRemovedManifest, "%s", f.describeRemoved(ctx, m)).In(m.record.Manifest)
+	if m.objects == 0 { // only the record remains
+		finding.Type = plan.TypeRecord
+		return finding
+	}
+	source := f.loaded.Source
+	finding.IsDifference = prunes && len(source.Manifests) == 0 && len(source.Tags) == 0
+	return finding
 }
 
 func (f *builtFiles) describeRemoved(ctx context.Context, m removedManifest) string {

@@ -42,7 +42,8 @@ type LogLine struct{ Source, Text string }
 
 // Result has the facts about a run that has ended, also with an error.
 type Result struct {
-	plan.Remarks
+	// Findings are about the execution, so --fail-on doesn't apply to them.
+	Findings plan.Findings
 	// Plan is the last plan of the run.
 	Plan *plan.Plan
 	// IsUnchanged is set if the run found nothing to write, and no object has failed.

@@ -26,7 +26,7 @@ func askForRights(ctx context.Context, c *comparison, toLock []plan.Manifest) fu
 func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]cluster.Right, error), isDryRun bool) error {
 	missing, err := awaitRights()
 	if err != nil && ctx.Err() == nil {
-		c.Plan.Notes = append(c.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
+		c.Plan.Findings.Add(plan.NotChecked(plan.TypePermission, "the rights for this run can't be checked: %s", err))
 		return nil
 	}
 	if err != nil {
@@ -43,7 +43,7 @@ func checkRights(ctx context.Context, c *comparison, awaitRights func() ([]clust
 		text += "\n" + state.HomeAdvice
 	}
 	if isDryRun || mayGrantRights(ctx, c) {
-		c.Plan.Warnings = append(c.Plan.Warnings, text)
+		c.Plan.Findings.Add(plan.Caution(plan.TypePermission, "%s", text))
 		return nil
 	}
 	return fmt.Errorf("%s\nnothing was written", text)

@@ -36,7 +36,7 @@ func (r *Rollback) findRetryFlags() []string {
 		}
 		switch {
 		case o.IsRemovedFromFiles():
-			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
+			flags["--prune"] = flags["--prune"] && !o.Op.IsRefusal() && r.options.Plan.MaxPrune == prune.Limit{}
 		case o.Remedy == plan.ForceConflicts, o.Remedy == plan.Recreate, o.Remedy == plan.Adopt, o.Remedy == plan.Prune: // the other remedies lose data
 			flags[string(o.Remedy)] = true
 		case slices.Contains(secrets.Restorable, o.Ref):

@@ -56,8 +56,9 @@ func readRecordToRollBack(
 	ws.loaded = file.Source.WithoutFiles()
 	ws.warnAboutDamage(rec)
 	if rec.FieldManager != "" && rec.FieldManager != o.Plan.FieldManager {
-		ws.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
-			rec.Manifest, rec.FieldManager)
+		ws.remarks.Add(plan.Caution(plan.TypeRollback,
+			"the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
+			rec.Manifest, rec.FieldManager))
 	}
 	key, err := ws.awaitHashKey(ctx)
 	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
@@ -140,7 +141,8 @@ func chooseRevision(
 			return p, nil
 		}
 		newestLive = cmp.Or(newestLive, p)
-		ws.remarks.AddWarning("revision %d is skipped, because the live objects already match it", number)
+		ws.remarks.Add(plan.Caution(plan.TypeRollback,
+			"revision %d is skipped, because the live objects already match it", number))
 	}
 	if newestLive == nil {
 		err := host.Refuse("its record has two installations, and no such revision was applied to namespace %s",
@@ -159,7 +161,7 @@ func planRevision(
 	policy planner.Policy,
 ) (*revisionPlan, error) {
 	rec := destination.Record
-	var remarks plan.Remarks
+	var remarks plan.Findings
 	config := ws.rules.With(parseRules(destination.Revision, &remarks))
 	config = config.With(rules.Config{MaskRules: parseRules(from, &remarks).MaskRules}) // masked values stay masked
 	policy.RecreateRuns = destination.Settings.RecreateRuns
@@ -179,20 +181,21 @@ func planRevision(
 	if p.readErr != nil {
 		return nil, p.readErr
 	}
-	p.Plan.PrependRemarks(remarks)
-	p.Plan.PrependRemarks(ws.remarks)
+	p.Plan.PrependFindings(remarks)
+	p.Plan.PrependFindings(ws.remarks)
 	p.restoration.Announce(p.Plan, from)
 	return &revisionPlan{restorePlan: p, from: from, to: destination.Revision}, nil
 }
 
 // parseRules returns the rules that the files of a revision had.
-func parseRules(r history.Revision, remarks *plan.Remarks) rules.Config {
+func parseRules(r history.Revision, remarks *plan.Findings) rules.Config {
 	if r.Settings.Rules == "" {
 		return rules.Config{}
 	}
 	own, err := rules.Parse([]byte(r.Settings.Rules), fmt.Sprintf("the rules of revision %d", r.Number))
 	if err != nil {
-		remarks.AddWarning("these rules are ignored, so check the diff for fields that belong to the cluster: %v", err)
+		remarks.Add(plan.Caution(plan.TypeRollback,
+			"these rules are ignored, so check the diff for fields that belong to the cluster: %v", err))
 		return rules.Config{}
 	}
 	return own

@@ -56,8 +56,9 @@ func (j *journal) keepSecrets(ctx context.Context, intents map[string]*intent) {
 		}
 		err := j.keepers[name].Keep(ctx, past, j.planned.listReplacements(ctx, name))
 		if err != nil && ctx.Err() == nil {
-			j.remarks.AddNote("manifest %s: a rollback can't restore the secret values that this run replaces: %v",
-				name, err)
+			j.remarks.Add(plan.Note(plan.TypeSecret,
+				"manifest %s: a rollback can't restore the secret values that this run replaces: %v",
+				name, err).In(name))
 		}
 	}
 }
@@ -99,7 +100,8 @@ func (j *journal) trimSecrets(ctx context.Context) {
 			}
 		}
 		if err := j.keepers[name].StoreWaiting(ctx, past); err != nil {
-			j.remarks.AddNote("manifest %s: a rollback can't restore all earlier secret values: %v", name, err)
+			j.remarks.Add(plan.Note(plan.TypeSecret,
+				"manifest %s: a rollback can't restore all earlier secret values: %v", name, err).In(name))
 		}
 	}
 }
@@ -119,9 +121,10 @@ func (j *journal) deleteSecrets(ctx context.Context, manifest string) {
 	}
 }
 
-func noteLeftSecrets(remarks *plan.Remarks, manifest string, err error) {
+func noteLeftSecrets(remarks *plan.Findings, manifest string, err error) {
 	if err != nil {
-		remarks.AddNote("manifest %s: earlier secret values may be left in %v", manifest, err)
+		remarks.Add(plan.Note(plan.TypeSecret, "manifest %s: earlier secret values may be left in %v",
+			manifest, err).In(manifest))
 	}
 }
 
@@ -136,7 +139,7 @@ func (w *writer) dropUnchangedSecrets(ctx context.Context, c *comparison, writte
 		}
 		namespaces := secrethistory.ListNamespaces(m.Record, c.readHistory(ctx, m.Record))
 		err := c.openSecretHistory(m.Name).Delete(ctx, namespaces)
-		noteLeftSecrets(&w.result.Remarks, m.Name, err)
+		noteLeftSecrets(&w.result.Findings, m.Name, err)
 	}
 }
 
@@ -146,12 +149,12 @@ func readEarlierValues(
 	keeper *secrethistory.Keeper,
 	namespaces sets.Set[string],
 	found map[string]mask.Originals,
-	remarks *plan.Remarks,
+	remarks *plan.Findings,
 ) {
 	for _, namespace := range sets.List(namespaces) {
 		values, err := keeper.Read(ctx, namespace)
 		if err != nil {
-			remarks.AddNote("earlier secret values can't be read: %v", err)
+			remarks.Add(plan.Note(plan.TypeSecret, "earlier secret values can't be read: %v", err))
 			continue
 		}
 		maps.Copy(values, found[namespace])

@@ -32,7 +32,8 @@ func (w *writer) warnAboutUnready(ctx context.Context, c *comparison, outcome ap
 		}
 		verdict := o.Readiness(now, c.Plan.Rules)
 		if verdict.State != readiness.Ready && !verdict.IsPaused {
-			w.result.AddWarning("still not ready: %s", plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())})
+			w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "still not ready: %s",
+				plan.Unready{Ref: o.Ref, Reason: scrub(o, verdict.Describe())}).About(o.Ref))
 		}
 	}
 }

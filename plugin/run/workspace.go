@@ -49,7 +49,7 @@ type workspace struct {
 	// liveSecrets are masked in the plan. Unlike those of hasher, they don't change what a record stores.
 	liveSecrets *mask.Secrets
 	// remarks become warnings and notes of the plan.
-	remarks plan.Remarks
+	remarks plan.Findings
 }
 
 // openWorkspace connects to the cluster. The result has the built-in rules, and no records yet.
@@ -106,7 +106,8 @@ func (ws *workspace) findInput(manifest string) *planner.Input {
 
 func (ws *workspace) warnAboutDamage(rec *state.Record) {
 	for _, d := range rec.Damaged {
-		ws.remarks.AddWarning("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
+		ws.remarks.Add(plan.Caution(plan.TypeRecord,
+			"record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d).In(rec.Manifest))
 	}
 }
 

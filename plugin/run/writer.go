@@ -111,7 +111,7 @@ func (w *writer) runExecutor(
 	p := c.Plan
 	reloads, err := c.newFinder().FindReloads(ctx, p)
 	if err != nil {
-		w.result.AddWarning("not checked: the workloads that a reloader restarts: %v", err)
+		w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "not checked: the workloads that a reloader restarts: %v", err))
 	}
 	executor.Reloads = reloads
 	receive, end, err := w.observer.Begin(executor.IsUndo)
@@ -142,7 +142,7 @@ func (w *writer) judgeUnchanged(p *plan.Plan) error {
 			failed = append(failed, fmt.Errorf("not ready: %s", u))
 			continue
 		}
-		w.result.AddWarning("not ready: %s", u)
+		w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "not ready: %s", u))
 	}
 	if len(failed) > 0 {
 		failed = append(failed, errors.New("nothing to apply, but objects applied earlier have failed"))

@@ -15,7 +15,7 @@ const (
 )
 
 // effectLines returns one line for each folded effect.
-func (o layout) effectLines(list []plan.Effect) []styled {
+func (o layout) effectLines(list []plan.Finding) []styled {
 	styles := map[plan.Severity]style{plan.SeverityWarning: styleBad, plan.SeverityNotChecked: styleNote}
 	var out []styled
 	for _, l := range printers.FoldEffects(list, o.Names) {
@@ -24,7 +24,7 @@ func (o layout) effectLines(list []plan.Effect) []styled {
 	return out
 }
 
-func (o layout) printEffects(p *printers.Printer, list []plan.Effect) {
+func (o layout) printEffects(p *printers.Printer, list []plan.Finding) {
 	if len(list) == 0 {
 		return
 	}
@@ -36,7 +36,7 @@ func (o layout) printEffects(p *printers.Printer, list []plan.Effect) {
 }
 
 // markdownEffects returns the block of a comment. It is never folded.
-func (o layout) markdownEffects(list []plan.Effect) string {
+func (o layout) markdownEffects(list []plan.Finding) string {
 	if len(list) == 0 {
 		return ""
 	}

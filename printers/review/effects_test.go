@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newEffect(severity plan.Severity, name, predicate string) plan.Effect {
+func newEffect(severity plan.Severity, name, predicate string) plan.Finding {
 	o := plan.EffectObject{Kind: "Deployment", Namespace: "shop", Name: name}
-	return plan.Effect{Type: "restart", Object: o, Severity: severity, Message: o.String() + " " + predicate}
+	return plan.Finding{Type: "restart", Object: o, Severity: severity, Message: o.String() + " " + predicate}
 }
 
 func TestEffectsAreFoldedAndWarningsAreKept(t *testing.T) {
-	var list []plan.Effect
+	var list []plan.Finding
 	for i := range 20 {
 		name := fmt.Sprint(i)
 		list = append(list, newEffect(plan.SeverityNotChecked, name, "is equal"), newEffect(plan.SeverityInfo, name, name), newEffect(plan.SeverityWarning, name, name))
@@ -33,7 +33,7 @@ func TestEffectsAreFoldedAndWarningsAreKept(t *testing.T) {
 }
 
 func TestEveryViewShowsEscapedEffects(t *testing.T) {
-	r := &report.Plan{Effects: []plan.Effect{newEffect(plan.SeverityWarning, "web", "stops <b>\x1b[2J ```")}}
+	r := &report.Plan{Effects: []plan.Finding{newEffect(plan.SeverityWarning, "web", "stops <b>\x1b[2J ```")}}
 	for want, view := range map[string]func(*report.Plan, printers.Options) error{
 		"Effects\n  ! Deployment shop/web stops <b>":               Review,
 		"\n\nNo object changes, 1 warning.":                        ReviewSummary,

@@ -28,13 +28,13 @@ type layout struct {
 	// column is where facts and values start. See alignedFor.
 	column int
 	// restarts has the effects that the line of their object shows, and effects the others.
-	restarts map[object.Ref]plan.Effect
-	effects  []plan.Effect
+	restarts map[object.Ref]plan.Finding
+	effects  []plan.Finding
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {
 	o.Names = o.Names.With(printers.ListRefs(r)...)
-	l := layout{Options: o, restarts: map[object.Ref]plan.Effect{}}
+	l := layout{Options: o, restarts: map[object.Ref]plan.Finding{}}
 	hasLine := map[object.Ref]bool{}
 	for _, shown := range r.Objects {
 		if shown.Op == plan.OpUpdate && len(r.Effects) > 0 {

@@ -49,7 +49,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	var folds []fold
 	notes := o.documentNotes(r)
 	if len(notes) > 0 {
-		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes, open: len(r.Warnings) > 0})
+		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes, open: len(r.Remarks.Mistakes()) > 0})
 	}
 	for _, s := range printers.GroupAdded(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan), o.Names) {
 		f := fold{summary: "<b>" + s.Title + "</b>"}

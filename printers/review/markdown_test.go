@@ -34,7 +34,7 @@ func TestMarkdownGolden(t *testing.T) {
 
 func TestUserTextStaysTextInMarkdown(t *testing.T) {
 	var source, page bytes.Buffer
-	r := &report.Plan{Context: markup, Warnings: []string{markup}, Objects: []report.Object{withMarkup()}}
+	r := &report.Plan{Context: markup, Remarks: plan.Findings{plan.Caution(plan.TypeInput, "%s", markup)}, Objects: []report.Object{withMarkup()}}
 	require.NoError(t, Markdown(r, printertest.Options(&source)))
 	require.NoError(t, goldmark.New(goldmark.WithRendererOptions(html.WithUnsafe())).Convert(source.Bytes(), &page))
 	assert.NotRegexp(t, `<(img|script|h1|a)\b`, page.String())

@@ -22,7 +22,7 @@ func Review(r *report.Plan, options printers.Options) error {
 		groups[i].entries = foldAdoptions(o.share(groups[i].entries))
 	}
 	// The entries already name the objects that the server didn't verify.
-	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.ShowIgnored), func(line string) bool {
+	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.Options), func(line string) bool {
 		return line == printers.UnverifiedLine(r)
 	})
 	return o.printReview(r, groups, notes)
@@ -35,7 +35,7 @@ func ReviewSummary(r *report.Plan, options printers.Options) error {
 	for i := range entries {
 		entries[i].items = nil
 	}
-	return o.printReview(r, groupByManifest(r, entries), append(printers.RefusalLines(r), o.Names.NoteLines(r, o.ShowIgnored)...))
+	return o.printReview(r, groupByManifest(r, entries), append(printers.RefusalLines(r), o.Names.NoteLines(r, o.Options)...))
 }
 
 // group has the entries of one manifest. Without a name, it has no heading.
@@ -193,6 +193,9 @@ func closing(r *report.Plan) styled {
 		out = styled{{}, {Text: "No object changes"}}
 	}
 	add(s.Leftover, "left over", "")
+	if n := r.Remarks.Count(plan.TypeRemovedManifest); n > 0 {
+		out = append(out, piece{Text: ", " + wording.Count(n, "removed manifest") + " left over"})
+	}
 	if n := len(r.Added); n > 0 {
 		out = append(out, piece{Text: ", "}, piece{wording.Count(n, "field") + " added by hand", styleDrift})
 	}
@@ -211,13 +214,10 @@ func urgentFirst(entries []entry) []entry {
 // documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
 func (o layout) documentNotes(r *report.Plan) []string {
 	var out []string
-	for _, w := range r.Warnings {
-		out = append(out, "warning: "+printers.CleanParagraph(o.Names.Shorten(w), "    "))
+	for _, line := range printers.RemarkLines(r.Remarks, o.Explain) {
+		out = append(out, printers.CleanParagraph(o.Names.Shorten(line), "    "))
 	}
-	for _, n := range r.Notes {
-		out = append(out, "note: "+printers.CleanParagraph(o.Names.Shorten(n), "    "))
-	}
-	return append(out, o.Names.NoteLines(r, o.ShowIgnored)...)
+	return append(out, o.Names.NoteLines(r, o.Options)...)
 }
 
 // maxListedAdoptions is the number of unchanged adopted objects that get a line each.

@@ -112,9 +112,9 @@ func waitCounts(s report.Summary) string {
 // notes prints information that is neither in the blocks nor in the table: hidden
 // differences, changes that only affect records, and leftover objects.
 func (p *printer) notes(r *report.Plan) {
-	lines := append(printers.AddedLines(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan)), printers.NoteLines(r, p.Options.ShowIgnored)...)
+	lines := append(printers.AddedLines(r.Added, cmp.Or(r.AddedRemedy, printers.RemoveAddedInPlan)), printers.NoteLines(r, p.Options)...)
 	lines = append(lines, printers.EffectLines(r.Effects)...)
-	if len(lines) == 0 && p.Options.Concludes && !r.Differs() {
+	if len(lines) == 0 && p.Options.Concludes && !r.Differs() && r.Remarks.Count(plan.TypeRemovedManifest) == 0 {
 		lines = []string{"No differences."}
 	}
 	if len(lines) == 0 {

@@ -3,6 +3,7 @@ package chaos
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 // someNames returns a random part of the names.
@@ -49,29 +52,55 @@ func (e *episode) source(s applyStep) []string {
 
 func (e *episode) prepareApply(s applyStep) *started {
 	e.log("apply %+v", s)
-	return e.prepare(e.t, append([]string{"apply", "--summary", fmt.Sprint("--prune=", s.prune), fmt.Sprint("--force-conflicts=", s.force)}, e.source(s)...)...)
+	return e.prepare(e.t, e.applyArgs(s)...)
 }
 
-// finish performs a run. Its exit code must be that of the model.
-func (e *episode) finish(s applyStep, run *started) {
+func (e *episode) applyArgs(s applyStep) []string {
+	args := []string{"apply", "--summary", fmt.Sprint("--prune=", s.prune), fmt.Sprint("--force-conflicts=", s.force)}
+	return append(args, e.source(s)...)
+}
+
+// listRefused returns the objects that a stream of events announces or reports as refused.
+func (e *episode) listRefused(output string) []string {
+	var names []string
+	for line := range strings.Lines(output) {
+		if !strings.HasPrefix(line, "{") {
+			continue
+		}
+		var event progress.Event
+		require.NoError(e.t, json.Unmarshal([]byte(line), &event))
+		if event.Object != nil && (event.Op.IsRefusal() || event.Type == progress.EventRefused) {
+			names = append(names, event.Object.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// finish performs a run. Its exit code must be that of the model, and its dry run must have the same refusals.
+func (e *episode) finish(s applyStep, args []string) {
+	e.log("%s %+v", args[0], s)
+	args = append(args, "--output=events")
+	dry := e.prepare(e.t, append(args, "--dry-run=client")...).run(e.t)
 	next, refused := e.model.apply(s)
-	o := run.run(e.t)
+	o := e.prepare(e.t, args...).run(e.t)
 	e.log("%s", o.text)
 	require.Equal(e.t, map[bool]int{true: 3}[refused], o.code, "exit code")
+	require.Equal(e.t, o.code, dry.code, "exit code of the dry run: %s", dry.text)
+	require.Equal(e.t, refused, len(e.listRefused(dry.text)) > 0, "the dry run names a refusal")
+	require.Equal(e.t, e.listRefused(o.text), e.listRefused(dry.text), "refusals of the dry run")
 	e.model = next
 }
 
 func (e *episode) applyOnce() {
 	s := e.anyApply(pick(e.random, e.files))
 	s.force = e.random.IntN(3) == 0
-	e.finish(s, e.prepareApply(s))
+	e.finish(s, e.applyArgs(s))
 }
 
 func (e *episode) destroy() {
 	s := applyStep{manifests: pick(e.random, e.files), prune: true}
-	e.log("destroy %v", s.manifests)
-	run := e.prepare(e.t, append([]string{"destroy"}, e.source(s)...)...)
-	e.finish(s, run)
+	e.finish(s, append([]string{"destroy"}, e.source(s)...))
 }
 
 // applyKilled kills a run at one of its writes, and repeats it.
@@ -83,7 +112,7 @@ func (e *episode) applyKilled() {
 	for _, manifest := range s.manifests {
 		e.must(e.t, "state", "unlock", "--yes", "--force", manifest)
 	}
-	e.finish(s, e.prepareApply(s))
+	e.finish(s, e.applyArgs(s))
 }
 
 // agreeingApply returns a run that prunes, and that no other manifest conflicts with.

@@ -93,6 +93,9 @@ func cmdCpctl(ts *testscript.TestScript, neg bool, args []string) {
 func (run *script) exec(ts *testscript.TestScript, neg bool, program string, args ...string) {
 	run.checkExit(ts, neg, program, ts.Exec(program, args...))
 	ts.Check(checkNextSteps(ts.ReadFile("stdout") + "\n" + ts.ReadFile("stderr")))
+	if program == "kubectl-tazuna" || slices.Index(args, "tazuna") == 0 {
+		ts.Check(checkRemarks(args, run.code, ts.ReadFile("stdout"), ts.ReadFile("stderr")))
+	}
 }
 
 // checkExit records the exit code in the result of a program. It must be zero unless neg is set.

@@ -59,6 +59,8 @@ type Env struct {
 	secrets atomic.Pointer[mask.Secrets]
 	// names knows the kinds of the run. It is nil before AddKinds.
 	names atomic.Pointer[printers.Names]
+	// remarks has the lines that Remark has printed.
+	remarks sync.Map
 	// unconfigured is set if no kubeconfig or flag names a server.
 	unconfigured atomic.Bool
 	// EventsErr is the first error from writing events to stdout.
@@ -152,7 +154,7 @@ func (e *Env) connectTo(t host.Defaults, requests int) (*cluster.Client, error) 
 		UserAgent:    e.UserAgent(),
 		FieldManager: "tazuna",
 		CacheDir:     cacheDir(),
-		Warn:         e.Warn,
+		Warn:         func(text string) { e.Remark("note: the API server says: " + text) },
 		Clock:        e.Clock,
 		MaxRequests:  requests,
 		Scrub:        e.scrubAnswer,
@@ -215,7 +217,7 @@ func (e *Env) registries(offline, noCache bool) (registry.Options, error) {
 	r, err := registry.FromEnvironment(e.Getenv, home, cache)
 	r.UserAgent = e.UserAgent()
 	r.Offline = offline
-	r.Warn = e.Warn
+	r.Warn = func(text string) { e.Remark("note: " + text) }
 	return r, err
 }
 
@@ -244,13 +246,20 @@ func (e *Env) identity() state.Identity {
 // Warn prints a warning to stderr, because stdout is for data.
 func (e *Env) Warn(text string) { e.Note("Warning: %s", text) }
 
+// Remark is like Note, but prints each line only once.
+func (e *Env) Remark(line string) {
+	if _, isPrinted := e.remarks.LoadOrStore(e.Scrub(line), true); !isPrinted {
+		e.Note("%s", line)
+	}
+}
+
 // notify prints a message of a run.
 func (e *Env) notify(n host.Notice) {
 	switch n.Severity {
 	case host.Warning:
 		e.Warn(n.Text)
 	case host.Note:
-		e.Note("note: %s", n.Text)
+		e.Remark("note: " + n.Text)
 	case host.Message:
 		e.Note("%s", n.Text)
 	case host.Quote:

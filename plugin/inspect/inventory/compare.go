@@ -128,7 +128,7 @@ func (c Comparison) compareBodies(
 	if err != nil {
 		return err
 	}
-	out.Notes = current.Notes
+	out.Notes = current.Findings.Notes().Messages()
 	for i, shown := range report.New(current.Plan, current.Plan.Masker()).Objects {
 		o := current.Objects[i]
 		added := c.maskAdded(o)

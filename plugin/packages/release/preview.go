@@ -56,10 +56,10 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	merged := &plan.Plan{
 		Actor:    plan.Controller,
 		Context:  u.Cluster.Context(),
-		Warnings: slices.Clone(u.outcome.Warnings),
 		OrderErr: planErr,
 	}
-	merged.Notes = append(merged.Notes, u.whyPreview(due))
+	merged.Findings.AddEach(plan.SeverityCaution, plan.TypeApplication, u.outcome.Warnings)
+	merged.Findings.Add(plan.Note(plan.TypeApplication, "%s", u.whyPreview(due)))
 	for _, st := range stages {
 		u.merge(merged, st, due)
 	}
@@ -70,8 +70,9 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 			hooks[p.object.Ref()] = p.object.Body
 		}
 	}
-	merged.Effects = effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}.Find(ctx, merged)
-	merged.Warnings = append(merged.Warnings, effects.CheckAnnotations(merged)...)
+	finder := effects.Finder{Cluster: u.Cluster, Pods: pods.NewReader(u.Cluster), Hooks: hooks}
+	merged.Findings.Add(finder.Find(ctx, merged)...)
+	merged.Findings.Add(effects.CheckAnnotations(merged)...)
 	return merged, ctx.Err()
 }
 
@@ -106,7 +107,7 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 			ref := p.object.Ref()
 			hooks[ref] = true
 			if due {
-				into.Notes = append(into.Notes, fmt.Sprintf("hook %s-%s: %s", st.name, u.action(), ref.Brief()))
+				into.Findings.Add(plan.Note(plan.TypeApplication, "hook %s-%s: %s", st.name, u.action(), ref.Brief()))
 			}
 		}
 	}
@@ -120,8 +121,8 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 		into.Objects = append(into.Objects, o)
 	}
 	into.Leftover = append(into.Leftover, st.plan.Leftover...)
-	into.Notes = append(into.Notes, st.plan.Notes...)
-	into.Warnings = append(append(into.Warnings, st.plan.Warnings...), st.order.warnings...)
+	into.Findings.Add(st.plan.Findings...)
+	into.Findings.AddEach(plan.SeverityCaution, plan.TypeOrder, st.order.warnings)
 }
 
 // compare plans all stages as far as possible. planErr has the reasons, other than faults of

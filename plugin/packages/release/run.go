@@ -55,7 +55,7 @@ func (r *runner) runStages(ctx context.Context, stages []*stage) error {
 // runStage runs one stage.
 func (r *runner) runStage(ctx context.Context, index int, st *stage) error {
 	r.warnings = append(r.warnings, st.order.warnings...)
-	r.warnings = append(r.warnings, st.plan.Warnings...)
+	r.warnings = append(r.warnings, st.plan.Findings.Mistakes().Messages()...)
 	running, stop := context.WithCancelCause(ctx)
 	var written sync.Map
 	var watching sync.WaitGroup

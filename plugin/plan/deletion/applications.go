@@ -54,7 +54,8 @@ func (c *check) checkApplication(ctx context.Context, o *plan.Object, desired ma
 			refuseOrNote(o, "this change deletes "+describeClaims(lost), !needsFlag, plan.PruneProtected)
 		}
 	case errors.Is(err, ErrNoPreview):
-		c.noteOnce("not checked: whether changed Applications lose claims, because " + err.Error())
+		c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion,
+			"not checked: whether changed Applications lose claims, because %v", err))
 		if c.Policy.Restores && kinds.IsDowngrade(o.Live, desired) {
 			c.judgeDowngrade(o, claims, listErr)
 		}

@@ -53,7 +53,7 @@ func describeCascades(ctx context.Context, c *check) {
 		o.Owned = found.owned
 		text := c.describeContents(o, found)
 		if text != "" {
-			o.Notes = append(o.Notes, text)
+			o.AddFinding(plan.Note(plan.TypeDeletion, "%s", text))
 		}
 	}
 }

@@ -126,7 +126,7 @@ func findCascading(p *plan.Plan) map[types.UID]*plan.Object {
 // already, the text becomes a note.
 func refuseOrNote(o *plan.Object, text string, allowed bool, flag plan.Remedy) {
 	if allowed || !o.Op.Writes() {
-		o.Notes = append(o.Notes, text)
+		o.AddFinding(plan.Note(plan.TypeDeletion, "%s", text))
 		return
 	}
 	o.RefuseUnless(flag, text+"; allow it with "+string(flag))

@@ -130,7 +130,7 @@ func TestClaimsThatGoWithTheirOwner(t *testing.T) {
 			w.check(test.policy, p)
 			assert.Equal(t, test.reason, o.Reason)
 			assert.Equal(t, test.reason != "", o.Op == plan.OpRefuse)
-			assert.Equal(t, test.note, strings.Join(append(o.Notes, p.Notes...), "\n"))
+			assert.Equal(t, test.note, strings.Join(append(o.Findings.Notes().Messages(), p.Findings.Notes().Messages()...), "\n"))
 		})
 	}
 }
@@ -182,7 +182,7 @@ func TestUnlistedPodsAreReportedAndKeepNothing(t *testing.T) {
 	p := &plan.Plan{Objects: []*plan.Object{w.add("ConfigMap/old", "")}}
 	w.check(Policy{KeepUsed: true}, p)
 	assert.Len(t, p.Objects, 1)
-	assert.Equal(t, []string{"not checked: whether Pods in namespace x use the deleted objects, because you may not list them"}, p.Notes)
+	assert.Equal(t, []string{"not checked: whether Pods in namespace x use the deleted objects, because you may not list them"}, p.Findings.Notes().Messages())
 }
 
 func TestAPlanWithoutDeletionsSendsNoRequest(t *testing.T) {
@@ -249,6 +249,6 @@ func TestObjectsOfTheClusterAreNotUntracked(t *testing.T) {
 	w.add("ConfigMap/made", "", "Database/a")
 	o := w.add("Namespace/x", "")
 	w.check(Policy{}, &plan.Plan{Objects: []*plan.Object{o}})
-	assert.Equal(t, []string{"deleting it also deletes at least 1 untracked object"}, o.Notes)
+	assert.Equal(t, []string{"deleting it also deletes at least 1 untracked object"}, o.Findings.Notes().Messages())
 	assert.Len(t, o.Dependents, 1)
 }

@@ -3,7 +3,6 @@ package deletion
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -42,13 +41,13 @@ func (g Gate) CheckHook(ctx context.Context, run *plan.Plan, o *plan.Object) (re
 	g.Created = nil
 	g.Policy.KeepUsed = false // its Secrets and ConfigMaps are made again
 	g.Policy.PruneDependents = false
-	c := newCheck(ctx, g, &plan.Plan{Manifests: run.Manifests, Objects: []*plan.Object{&alone}, Notes: run.Notes})
+	c := newCheck(ctx, g, &plan.Plan{Manifests: run.Manifests, Objects: []*plan.Object{&alone}})
 	walk(ctx, c)
 	describeCascades(ctx, c)
 	checkClaims(ctx, c)
 	protected := c.censuses[&alone].describeProtected(false)
 	used := findUsage(ctx, c)[&alone].describe()
-	run.Notes = c.plan.Notes
+	run.Findings.Add(c.plan.Findings...)
 	o.Dependents = alone.Dependents
 	return cmp.Or(alone.Reason, protected, used, c.explainUsedNamespace(&alone)), c.failures[&alone]
 }
@@ -77,9 +76,10 @@ func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan
 	}
 	users, err := newAncestry(g.Pods, &plan.Plan{}, nil).findUsingPods(ctx, o.Ref)
 	if len(users) > 0 {
-		run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: a hook regenerates %s with other values, and %s",
-			o.Manifest, o.Ref, describeUsers(users)))
+		run.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: a hook regenerates %s with other values, and %s",
+			o.Manifest, o.Ref, describeUsers(users)).In(o.Manifest).About(o.Ref))
 	} else if err != nil {
-		run.Notes = append(run.Notes, fmt.Sprintf("not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref))
+		run.Findings.Add(plan.NotChecked(plan.TypeHook,
+			"not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref).About(o.Ref))
 	}
 }

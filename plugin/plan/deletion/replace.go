@@ -3,7 +3,6 @@ package deletion
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,7 +27,8 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 		}
 		if canAdoptPods(o) {
 			o.Strategy.Propagation = metav1.DeletePropagationOrphan
-			o.Notes = append(o.Notes, "its Pods and claims stay, and the new StatefulSet adopts them")
+			o.AddFinding(plan.Note(plan.TypeDeletion,
+				"its Pods and claims stay, and the new StatefulSet adopts them"))
 			continue
 		}
 		pods, err := c.Pods.List(ctx, o.Ref.Namespace, "")
@@ -43,7 +43,8 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 			}
 		}
 		o.Strategy.Propagation = metav1.DeletePropagationOrphan
-		o.Notes = append(o.Notes, fmt.Sprintf("its claims stay. Its Pods (%d) are deleted after it, because the selector or serviceName changes",
+		o.AddFinding(plan.Note(plan.TypeDeletion,
+			"its claims stay. Its Pods (%d) are deleted after it, because the selector or serviceName changes",
 			len(o.Dependents)))
 	}
 }
@@ -67,7 +68,7 @@ func noteLostFields(_ context.Context, c *check) {
 			}
 			lost := findLostFields(entry, o.Send)
 			if len(lost) > 0 {
-				o.Notes = append(o.Notes, fmt.Sprintf("the new object loses the fields of manager %s: %s",
+				o.AddFinding(plan.Note(plan.TypeDeletion, "the new object loses the fields of manager %s: %s",
 					entry.Manager, wording.List(lost, maxNames)))
 			}
 		}

@@ -21,17 +21,12 @@ func (c *check) reportUnknown(o *plan.Object, question string, unread ...error) 
 		case cluster.ReadAnswered:
 		case cluster.ReadDenied:
 			if question != "" {
-				c.noteOnce("not checked: " + question + ", because " + c.plan.Actor.DescribeDenial("list them"))
+				denial := c.plan.Actor.DescribeDenial("list them")
+				c.plan.Findings.Add(plan.NotChecked(plan.TypeDeletion, "not checked: %s, because %s", question, denial))
 			}
 		case cluster.ReadFailed:
 			c.hold(o, err)
 		}
-	}
-}
-
-func (c *check) noteOnce(text string) {
-	if !slices.Contains(c.plan.Notes, text) {
-		c.plan.Notes = append(c.plan.Notes, text)
 	}
 }
 

@@ -1,7 +1,7 @@
 // Package effects predicts what a plan will do to the running cluster (docs/concepts/effects.md). Each type
 // of effect is one line in effects.go, with files of its own.
 //
-//	plan.Plan ─ newWorld ─→ the cluster before and after the plan ─ each check ─→ []plan.Effect
+//	plan.Plan ─ newWorld ─→ the cluster before and after the plan ─ each check ─→ []plan.Finding
 //
 // # Invariants
 //

@@ -87,7 +87,7 @@ type Finder struct {
 }
 
 // Find returns the effects of a plan, warnings first. The result is incomplete if ctx has ended.
-func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
+func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Finding {
 	if !slices.ContainsFunc(p.Objects, isChange) && len(p.HookDeletions) == 0 {
 		return nil
 	}
@@ -99,7 +99,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 		running.Go(func() { results[i] = runCheck(ctx, w, c) })
 	}
 	running.Wait()
-	var out []plan.Effect
+	var out []plan.Finding
 	seen := map[[2]string]bool{}
 	stopped := map[object.Ref]bool{}
 	for i, c := range checks {
@@ -117,7 +117,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 		}
 	}
 	order := []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked}
-	slices.SortStableFunc(out, func(a, b plan.Effect) int {
+	slices.SortStableFunc(out, func(a, b plan.Finding) int {
 		return cmp.Compare(slices.Index(order, a.Severity), slices.Index(order, b.Severity))
 	})
 	return out
@@ -135,12 +135,13 @@ type finding struct {
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
 	stopsPods, mayRepeat bool
-	// isPlainRestart and restartedPods are those of plan.Effect.
+	// isPlainRestart and restartedPods are those of plan.Finding.
 	isPlainRestart bool
 	restartedPods  int
-	// errs are the reasons for SeverityNotChecked, and hasFailed is that of plan.Effect.
-	errs      []error
-	hasFailed bool
+	// errs are the reasons for SeverityNotChecked, and hasFailed and isOptional are those of plan.Finding.
+	errs       []error
+	hasFailed  bool
+	isOptional bool
 }
 
 func warn(ref object.Ref, format string, args ...any) finding {
@@ -205,9 +206,11 @@ func (f finding) causedBy(causes ...*change) finding {
 }
 
 // newEffect applies the annotations of the object and of the causes.
-func (w *world) newEffect(name string, f finding) plan.Effect {
-	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
+func (w *world) newEffect(name string, f finding) plan.Finding {
+	e := plan.Finding{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity, HasFailed: f.hasFailed}
 	e.Message = e.Object.String() + " " + f.text
+	e.IsEffect = true
+	e.IsOptional = f.isOptional
 	e.Accepted = len(f.causes) > 0
 	e.IsPlainRestart = f.isPlainRestart
 	e.RestartedPods = f.restartedPods
@@ -244,14 +247,14 @@ func splitList(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-// CheckAnnotations returns a warning for each accepted type that doesn't exist.
-func CheckAnnotations(p *plan.Plan) []string {
-	var out []string
+// CheckAnnotations returns a caution for each accepted type that doesn't exist.
+func CheckAnnotations(p *plan.Plan) plan.Findings {
+	var out plan.Findings
 	for _, o := range p.Objects {
 		for _, name := range readAccepted(o) {
 			if !slices.Contains(Types(), name) {
-				out = append(out, fmt.Sprintf("%s: the annotation %s names an unknown type of effect%s",
-					o.Ref, plan.AcceptAnnotation, wording.Near(name, Types())))
+				out.Add(plan.Caution(plan.TypeInput, "%s: the annotation %s names an unknown type of effect%s",
+					o.Ref, plan.AcceptAnnotation, wording.Near(name, Types())).About(o.Ref))
 			}
 		}
 	}

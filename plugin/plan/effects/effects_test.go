@@ -14,7 +14,11 @@ import (
 )
 
 func TestFailOnKnowsEveryType(t *testing.T) {
-	assert.ElementsMatch(t, append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning), config.FailOnValues())
+	values := append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning)
+	for _, name := range plan.ListWarningTypes() {
+		values = append(values, name, plan.AcceptPrefix+name)
+	}
+	assert.ElementsMatch(t, values, config.FailOnValues())
 }
 
 func TestHarmlessChangesSendNoRequest(t *testing.T) {
@@ -30,7 +34,7 @@ func TestMessagesAreMasked(t *testing.T) {
 	const sensitive = "meta: {annotations: {werf.io/sensitive: 'true'}},"
 	for _, c := range []struct{ value, meta, source string }{{"hunter22", "", "hunter22"}, {"x7", "", "x7"}, {"'71'", sensitive, ""}, {"hunter22", sensitive, ""}} {
 		found, _ := scenario{files: "Service web " + c.meta + " spec: {selector: {app: web}}", edits: texts("app: web", "app: "+c.value), others: webPod("", "")}.find(t)
-		p := &plan.Plan{Effects: found, Secrets: mask.NewSecrets(c.source)}
+		p := &plan.Plan{Findings: found, Secrets: mask.NewSecrets(c.source)}
 		masked := report.New(p, mask.Default()).Effects
 		require.Len(t, masked, 1)
 		assert.Equal(t, "Service n/web loses its only ready Pod: no Pod has app="+mask.Hidden, masked[0].Message)

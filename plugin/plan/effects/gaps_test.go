@@ -140,5 +140,5 @@ func TestPolicyThatFollowsAPortGetsNoWarning(t *testing.T) {
 	named := "ports: [{name: http, containerPort: 8080}]"
 	files := web("Deployment", named, "") + strings.Replace(webService, "8080", "http", 1) + policy
 	found, _ := scenario{files: files, edits: texts("8080", "9090"), others: webPod(named, ""), handsOver: true}.find(t)
-	assert.Empty(t, slices.DeleteFunc(found, func(e plan.Effect) bool { return e.Severity != plan.SeverityWarning }))
+	assert.Empty(t, slices.DeleteFunc(found, func(e plan.Finding) bool { return e.Severity != plan.SeverityWarning }))
 }

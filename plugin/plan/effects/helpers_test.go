@@ -128,7 +128,7 @@ func parse(t *testing.T, text string) []object.Object {
 	return out
 }
 
-func (s scenario) find(t *testing.T) ([]plan.Effect, []string) {
+func (s scenario) find(t *testing.T) ([]plan.Finding, []string) {
 	t.Helper()
 	for i := 0; i < len(s.edits); i += 2 {
 		assert.Contains(t, s.files, s.edits[i])

@@ -55,7 +55,10 @@ func (w *world) checkLevel(ctx context.Context, namespace *change) (out []findin
 	if err != nil {
 		return []finding{cannotJudge(namespace.Ref, refusedPods, err)}
 	}
-	residents, _ := w.listResidents(ctx, namespace.Ref.Name)
+	residents, err := w.listResidents(ctx, namespace.Ref.Name)
+	if err != nil {
+		out = append(out, partlyChecked(namespace.Ref, refusedPods, err))
+	}
 	level := readLevel(namespace.after)
 	for _, ref := range sortRefs(residents) {
 		judge := func(level podsecurity.LevelVersion, body map[string]any) policy.AggregateCheckResult {
@@ -74,12 +77,15 @@ func (w *world) checkLevel(ctx context.Context, namespace *change) (out []findin
 
 // checkNewQuota finds the limits that are below the use, and the resources that containers must now declare.
 func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
-	residents, _ := w.listResidents(ctx, c.Ref.Namespace)
+	residents, err := w.listResidents(ctx, c.Ref.Namespace)
+	if err != nil {
+		out = append(out, partlyChecked(c.Ref, refusedPods, err))
+	}
 	if len(residents) == 0 {
-		return nil
+		return out
 	}
 	defaults, readErr := w.listDefaults(ctx, c.Ref.Namespace)
-	pods, _ := w.listPods(ctx, c.Ref.Namespace)
+	pods, _ := w.listPods(ctx, c.Ref.Namespace) // listResidents has the same error
 	before := decode[corev1.ResourceQuota](c.before).Spec.Hard
 	quota := decode[corev1.ResourceQuota](c.after)
 	for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {

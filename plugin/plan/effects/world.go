@@ -112,8 +112,8 @@ type world struct {
 	changesPolicy  bool
 	creators       *creators
 	*caches
-	// failure is the first failed list of one check.
-	failure *atomic.Pointer[error]
+	// failure is the first failed list of one check, and denial is the first forbidden one.
+	failure, denial *atomic.Pointer[error]
 }
 
 // caches are shared by all checks.
@@ -147,6 +147,7 @@ func newWorld(f Finder, p *plan.Plan) *world {
 		reservedClaims: map[object.Ref]bool{},
 		unselected:     f.Unselected,
 		caches:         &caches{},
+		denial:         &atomic.Pointer[error]{},
 		failure:        &atomic.Pointer[error]{},
 	}
 	for _, o := range slices.Concat(p.HookDeletions, p.Omitted, p.Objects) {

@@ -88,7 +88,7 @@ func (s *search) tolerate(question string, err error) error {
 		return fmt.Errorf("check whether %s: %w", question, err)
 	}
 	if err != nil {
-		s.plan.Warnings = append(s.plan.Warnings, fmt.Sprintf("not checked: whether %s: %v", question, err))
+		s.plan.Findings.Add(plan.Caution(plan.TypeOrder, "not checked: whether %s: %v", question, err))
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 func Check(p *plan.Plan) {
 	if p.Writes() {
 		graph, err := ForPlan(p.Objects, p.Rules)
-		p.Warnings = append(p.Warnings, graph.Warnings...)
+		p.Findings.AddEach(plan.SeverityCaution, plan.TypeOrder, graph.Warnings)
 		reportOrder(p, graph, err)
 	}
 }
@@ -55,7 +55,7 @@ func CheckStages(p *plan.Plan, stages []Stage) {
 func reportOrder(p *plan.Plan, graph Graph, err error) {
 	p.OrderErr = err
 	if err != nil {
-		p.Warnings = append(p.Warnings, "the plan can't be applied: "+err.Error())
+		p.Findings.Add(plan.Caution(plan.TypeOrder, "the plan can't be applied: %s", err))
 		return
 	}
 	for i, o := range p.Objects {

@@ -21,7 +21,7 @@ func respectClaim(s *subject, claim Claim) {
 	switch {
 	case claim.Manifest == "" || s.isOtherEnvironment(claim):
 	case s.Op == plan.OpNone || onlyLabel || s.planner.Policy.ForceConflicts:
-		s.note("it is also in the record of manifest " + claim.String())
+		s.AddFinding(plan.Note(plan.TypeOwnership, "it is also in the record of manifest %s", claim))
 		if (s.Op == plan.OpUpdate && !onlyLabel) || s.Op == plan.OpReplace {
 			s.TakenFrom = []state.Address{claim.Address}
 		}

@@ -30,10 +30,12 @@ func skipOlderDefinition(ctx context.Context, s *subject) error {
 	case cluster.IsFailedRead(err):
 		return fmt.Errorf("check its stored objects: %w", err)
 	case err != nil:
-		s.note("not checked: whether stored objects use fields that this definition drops, because they can't be listed")
+		s.AddFinding(plan.NotChecked(plan.TypeComparison,
+			"not checked: whether stored objects use fields that this definition drops, because they can't be listed"))
 	case loss != "":
 		s.SetOp(plan.OpSkip, "")
-		s.note("it is left alone, because it would drop " + loss + ". --force-conflicts overwrites it")
+		s.AddFinding(plan.Note(plan.TypeComparison,
+			"it is left alone, because it would drop %s. --force-conflicts overwrites it", loss))
 	}
 	return ctx.Err()
 }

@@ -33,10 +33,10 @@ func blockRejected(ctx context.Context, s *subject) error {
 	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, s, err):
 		s.SetOp(plan.OpBlocked, describeRefusal(s, err))
 		if !markImmutable(s.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
-			s.note(updateRefusedNote)
+			s.AddFinding(plan.Note(plan.TypeComparison, "%s", updateRefusedNote))
 		}
 		if slices.ContainsFunc(s.Differences, func(d plan.Difference) bool { return d.Under("spec.volumeClaimTemplates") }) {
-			s.note(claimTemplateNote)
+			s.AddFinding(plan.Note(plan.TypeComparison, "%s", claimTemplateNote))
 		}
 	default:
 		s.Fail(newUpdateError(s, err))

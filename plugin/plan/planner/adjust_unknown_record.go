@@ -22,7 +22,7 @@ func checkUnknownRecord(_ context.Context, s *subject) error {
 			s.record.Address(), s.record.Home)
 		s.RefuseUnless(plan.Adopt, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
 	default:
-		s.warn(text + ", so another team may still deploy it")
+		s.caution(plan.TypeOwnership, text+", so another team may still deploy it")
 	}
 	return nil
 }

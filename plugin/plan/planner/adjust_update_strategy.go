@@ -13,7 +13,7 @@ func applyUpdateStrategy(ctx context.Context, s *subject) error {
 	switch {
 	case s.Strategy.Update == rules.UpdateSkip && differs:
 		s.SetOp(plan.OpSkip, s.Reason)
-		s.note("it is never updated: kapp.k14s.io/update-strategy is skip")
+		s.AddFinding(plan.Note(plan.TypeComparison, "it is never updated: kapp.k14s.io/update-strategy is skip"))
 	case s.Strategy.Update == rules.AlwaysReplace && s.Op == plan.OpUpdate:
 		refusal := tryReplace(ctx, s)
 		if refusal != "" {

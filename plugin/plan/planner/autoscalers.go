@@ -27,8 +27,8 @@ func checkAutoscalerRead(s *subject, err error) error {
 		return fmt.Errorf("find its autoscaler: %w", err)
 	}
 	if err != nil {
-		s.unchecked = "not checked: which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " +
-			s.planner.Actor.DescribeDenial("list them")
+		s.noteUnchecked("which workloads in namespace " + s.Ref.Namespace + " have an autoscaler, because " +
+			s.planner.Actor.DescribeDenial("list them"))
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 //   - planDeletions: a guard of package prune needs the user's permission.
 //   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
 //   - holdBack: a change would break a link, because the other end is refused.
+//   - limitDeletions: there are more deletions than --max-prune allows.
 //   - planHandovers: a workload would run beside a departing one that has its claim or host port.
 func complete(ctx context.Context, d *draft) error {
 	guards := newGuards(ctx, d) // they must know the omitted objects too
@@ -43,11 +44,13 @@ func complete(ctx context.Context, d *draft) error {
 	if err := holdBack(ctx, d); err != nil {
 		return err
 	}
+	limitDeletions(d)
 	describeLeftovers(d)
 	planRepairs(d)
 	if err := planHandovers(ctx, d); err != nil {
 		return err
 	}
+	noteBlockedDeletions(d)
 	warnAboutMistypedManifests(d)
 	order.Check(d.plan)
 	if d.planner.WriteUnchanged {

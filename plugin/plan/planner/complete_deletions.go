@@ -3,7 +3,6 @@ package planner
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -76,7 +75,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 		case kept.Forget:
 			e.whyForgotten = kept.Reason
 			m.NoteKept(e.ref, kept.Reason)
-			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(e.ref))
+			d.plan.Findings.Add(plan.Caution(plan.TypeDeletion, "%s", kept.Describe(e.ref)).About(e.ref))
 			m.Gone = append(m.Gone, e.entry.Key)
 			if e.movedTo != "" {
 				m.Moved++
@@ -99,7 +98,7 @@ func planDeletions(d *draft, guards []prune.Filter) {
 func (d *draft) dropMovesNote(ref object.Ref) {
 	for _, s := range d.subjects {
 		if s.Ref == ref {
-			s.Notes = slices.DeleteFunc(s.Notes, func(note string) bool { return note == movesNote })
+			s.Findings = slice.Reject(s.Findings, func(f plan.Finding) bool { return f.Message == movesNote })
 		}
 	}
 }

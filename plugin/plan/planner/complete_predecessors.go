@@ -2,7 +2,6 @@ package planner
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,7 +37,7 @@ func pairPredecessors(ctx context.Context, d *draft) {
 			var err error
 			live, err = getOne(ctx, d.planner.Cluster, s.Mapping, ref)
 			if err != nil {
-				s.note(fmt.Sprintf("not compared with %s: %s", ref.Name, s.Scrub(err.Error())))
+				s.AddFinding(plan.NotChecked(plan.TypeComparison, "not compared with %s: %s", ref.Name, s.Scrub(err.Error())))
 			}
 		}
 		if live != nil {

@@ -47,10 +47,10 @@ func confinePreview(d *draft) {
 		case !hasOwn:
 			s.SetOp(plan.OpRefuse, place+", and the preview has no object in its own: "+PreviewAdvice)
 		case s.Op == plan.OpCreate:
-			s.warn(place + ", but the preview creates this object there")
+			s.caution(plan.TypeOwnership, place+", but the preview creates this object there")
 		case s.Op == plan.OpNone || s.changesOnlyLabel():
 			s.SetOp(plan.OpSkip, "")
-			s.note(place + ", so the preview uses this object without adopting it")
+			s.AddFinding(plan.Note(plan.TypeOwnership, "%s, so the preview uses this object without adopting it", place))
 		default:
 			s.SetOp(plan.OpRefuse, place+", so a preview doesn't change this object: give it another name in previews, or leave it out")
 		}

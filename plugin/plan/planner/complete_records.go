@@ -42,7 +42,7 @@ func dropForeignEntries(d *draft) {
 			kept := prune.Forget(fmt.Sprintf("has another owner according to its annotation %s: it is dropped from the record",
 				rules.KappExists))
 			m.NoteKept(s.Ref, kept.Reason)
-			d.plan.Warnings = append(d.plan.Warnings, kept.Describe(s.Ref))
+			d.plan.Findings.Add(plan.Caution(plan.TypeOwnership, "%s", kept.Describe(s.Ref)).About(s.Ref))
 		}
 	}
 }
@@ -153,8 +153,6 @@ func warnAboutMistypedManifests(d *draft) {
 		}
 		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?",
 			s.Manifest, s.claim.Manifest)
-		if !slices.Contains(d.plan.Warnings, text) {
-			d.plan.Warnings = append(d.plan.Warnings, text)
-		}
+		d.plan.Findings.Add(plan.Caution(plan.TypeTarget, "%s", text).In(s.Manifest))
 	}
 }

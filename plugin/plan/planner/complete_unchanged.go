@@ -18,6 +18,6 @@ func writeUnchanged(d *draft) {
 		}
 		s.SetOp(plan.OpUpdate, "")
 		s.Force = true
-		s.note("it is unchanged, but written again (--always-write)")
+		s.AddFinding(plan.Note(plan.TypeComparison, "it is unchanged, but written again (--always-write)"))
 	}
 }

@@ -53,6 +53,7 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 		return nil
 	case noDryRun != "" && s.planner.DryRunCreates:
 		s.Unverified = noDryRun
+		s.AwaitsParent = true
 		return nil
 	case noDryRun != "" || (!s.planner.DryRunCreates && len(faults) == 0):
 		return nil

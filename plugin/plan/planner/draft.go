@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -69,11 +68,10 @@ type subject struct {
 	schemaUnknown bool
 	// previous is the version that the diff of a new versioned object is based on.
 	previous previousVersion
-	// repeats were dropped from the desired object. warnings and unchecked are for the plan, see
+	// repeats were dropped from the desired object. planFindings are for the plan, see
 	// collectRemarks.
-	repeats   []repeat
-	warnings  []string
-	unchecked string
+	repeats      []repeat
+	planFindings plan.Findings
 	// comparison is set while an existing object is planned.
 	comparison *comparison
 }
@@ -227,10 +225,8 @@ func (s *subject) failAtOrigin(err error) { s.Fail(fmt.Errorf("%s: %w", s.Desire
 func (s *subject) markNotServedYet() {
 	s.Mapping = cluster.Mapping{}
 	s.MappingKnown = false
-	s.note("its CustomResourceDefinition is created by the same run")
+	s.AddFinding(plan.Detail(plan.TypeComparison, "its CustomResourceDefinition is created by the same run"))
 }
-
-func (s *subject) note(text string) { s.Notes = append(slices.Clip(s.Notes), text) }
 
 // hasRecordedContent reports whether the desired object has the hash of its entry.
 func (s *subject) hasRecordedContent() bool {

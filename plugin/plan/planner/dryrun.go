@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -31,7 +32,7 @@ func dryRunUpdate(ctx context.Context, s *subject) error {
 	}
 	if s.Mapping.SupportsOnlyPut() {
 		s.Send = newUpdate(s).Merge()
-		s.note("its kind does not support patches: the whole object is sent")
+		s.AddFinding(plan.Detail(plan.TypeComparison, "its kind does not support patches: the whole object is sent"))
 		c.result, c.dryRunErr = dryRunPut(ctx, s)
 	} else {
 		if err := moveUnservedOwners(ctx, s); err != nil {

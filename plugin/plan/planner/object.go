@@ -80,7 +80,8 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 		}
 	case live == nil && hasFinished(s):
 		s.Finished = true
-		s.note("the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again")
+		s.AddFinding(plan.Note(plan.TypeComparison,
+			"the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again"))
 	case live == nil:
 		return runSteps(ctx, s, []step{planNew, respectEnvironments})
 	case live.GetDeletionTimestamp() != nil:

@@ -84,6 +84,8 @@ type Policy struct {
 	// Only selects the objects of the plan, and Except omits some of them.
 	Only   report.Selection
 	Except map[object.Ref]bool
+	// MaxPrune refuses all deletions if their number exceeds the limit.
+	MaxPrune prune.Limit
 	// FailOn is that of the plan.
 	FailOn []string
 	// WhyUnpruned is the reason for left-over objects that no guard keeps, if Prune was turned off.

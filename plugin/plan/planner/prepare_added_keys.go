@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -31,7 +32,8 @@ func keepAddedKeys(ctx context.Context, s *subject) error {
 		}
 		c.accepted.Add(m.path, true)
 		if isDead {
-			s.note("its selector loses the labels that a controller has added, since no Pod will have them")
+			s.AddFinding(plan.Note(plan.TypeComparison,
+				"its selector loses the labels that a controller has added, since no Pod will have them"))
 			s.edit(nil, edits)
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -28,10 +29,10 @@ func leaveExpandedSize(_ context.Context, s *subject) error {
 	if isExpanded && object.IsLargerQuantity(live.V, desired.V) {
 		c.leave(p, "the claim was expanded in the cluster, and can't shrink")
 		if c.policy.Restores {
-			s.warn(fmt.Sprintf("the claim can't shrink to %v, so it keeps %v", desired.V, live.V))
+			s.caution(plan.TypeInput, fmt.Sprintf("the claim can't shrink to %v, so it keeps %v", desired.V, live.V))
 			return nil
 		}
-		s.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files",
+		s.caution(plan.TypeInput, fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files",
 			live.V, desired.V))
 	}
 	return nil

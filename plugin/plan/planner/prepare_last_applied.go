@@ -49,7 +49,7 @@ func appliedByOtherTool(ctx context.Context, s *subject) (map[string]any, plan.B
 	}
 	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)
 	if err != nil {
-		s.note(err.Error())
+		s.AddFinding(plan.Note(plan.TypeComparison, "%s", err))
 	}
 	if body == nil {
 		return nil, plan.BasisFields

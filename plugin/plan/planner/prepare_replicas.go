@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -37,7 +38,7 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 	case !s.scaled && !isOwnedByAutoscaler(c.ownership):
 		return leaveUnownedReplicas(ctx, s)
 	case s.scaled || object.Equal(desired.V, live.V):
-		s.note(leftToAutoscaler)
+		s.AddFinding(plan.Note(plan.TypeComparison, "%s", leftToAutoscaler))
 		c.left = append(c.left, p)
 	default:
 		exists, listErr := s.run.pods.HasAutoscaler(ctx, s.Ref)
@@ -46,7 +47,7 @@ func leaveReplicas(ctx context.Context, s *subject) error {
 		}
 		c.autoscalerDeparted = listErr == nil && !exists
 		if !c.autoscalerDeparted {
-			s.note(leftToAutoscaler)
+			s.AddFinding(plan.Note(plan.TypeComparison, "%s", leftToAutoscaler))
 			c.leave(p, "left to the autoscaler")
 		}
 	}
@@ -70,7 +71,7 @@ func leaveUnownedReplicas(ctx context.Context, s *subject) error {
 	}
 	isAutoscaled, err := s.run.pods.IsAutoscaledTo(ctx, s.Ref, count)
 	if isAutoscaled {
-		s.note(leftToAutoscaler)
+		s.AddFinding(plan.Note(plan.TypeComparison, "%s", leftToAutoscaler))
 		c.leave(p, "left to the autoscaler")
 	}
 	return checkAutoscalerRead(s, err)
@@ -92,7 +93,7 @@ func mustKeepCount(ctx context.Context, s *subject, live any) (keeps bool, err e
 		exists, err = s.run.pods.HasAutoscaler(ctx, s.Ref)
 	}
 	if exists {
-		s.note(leftToAutoscaler)
+		s.AddFinding(plan.Note(plan.TypeComparison, "%s", leftToAutoscaler))
 	}
 	return exists, checkAutoscalerRead(s, err)
 }

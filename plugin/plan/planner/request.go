@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -24,7 +25,7 @@ func buildRequest(s *subject) (desired, status map[string]any) {
 		why := compare.WhyStatusIsIgnored(s.Desired.Body)
 		if why != "" {
 			desired = compare.WithoutStatus(desired)
-			s.note("the status in the file is ignored: " + why)
+			s.AddFinding(plan.Detail(plan.TypeComparison, "the status in the file is ignored: %s", why))
 		}
 	}
 	s.Send = fields.Copy(desired)

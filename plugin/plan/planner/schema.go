@@ -27,7 +27,7 @@ func readSchema(ctx context.Context, s *subject, exists bool) {
 		if !exists {
 			effect = "its fields aren't checked"
 		}
-		s.note(effect + ": the schema of the kind can't be read: " + err.Error())
+		s.AddFinding(plan.Note(plan.TypeComparison, "%s: the schema of the kind can't be read: %s", effect, err))
 	}
 }
 

@@ -31,7 +31,7 @@ func planTakeover(ctx context.Context, s *subject) (err error) {
 		switch {
 		case s.claim.Manifest != "" || !s.tracked:
 		case s.hasLabelOfSibling():
-			s.note(movesNote)
+			s.AddFinding(plan.Note(plan.TypeOwnership, "%s", movesNote))
 		default:
 			s.Untracked = true
 			s.FormerManagers = findAdoptedManagers(c.ownership)
@@ -106,7 +106,8 @@ func moveUnservedOwners(ctx context.Context, s *subject) error {
 		return fmt.Errorf("%s: %w", s.Ref, err)
 	}
 	c.takesOver = true
-	s.note(fmt.Sprintf("its managedFields name %s, which is no longer served; they are moved to %s",
+	s.AddFinding(plan.Detail(plan.TypeOwnership,
+		"its managedFields name %s, which is no longer served; they are moved to %s",
 		strings.Join(unserved, ", "), to))
 	return nil
 }

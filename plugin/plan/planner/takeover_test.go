@@ -64,7 +64,7 @@ func TestPlanMovesOwnersOfAnUnservedVersion(t *testing.T) {
 	o := got.Objects[0]
 	require.Equal(t, plan.OpUpdate, o.Op, "%v", o.Err)
 	require.Zero(t, reader.attempts, "the server refuses every server-side apply")
-	require.Contains(t, o.Notes, "its managedFields name demo.example/v1beta1, which is no longer served; they are moved to demo.example/v1")
+	require.Contains(t, o.Findings.Notes().Messages(), "its managedFields name demo.example/v1beta1, which is no longer served; they are moved to demo.example/v1")
 
 	require.JSONEq(t, `[
 		{"op": "add", "path": "/spec", "value": {"size": 2, "other": 1, "theirs": 1}},

@@ -6,7 +6,7 @@
 //
 //   - Planning runs EntryFilters, then DefaultFilters. They decide whether an object is deleted,
 //     left over or only dropped from the record.
-//   - Deleting runs DefaultFilters and TakenOver again, with Wanted, Incomplete and OverLimit. They
+//   - Deleting runs DefaultFilters and TakenOver again, with StillDesired and Incomplete. They
 //     run once more if an object has changed meanwhile. OtherRecord runs right before each request.
 //
 // The order matters. Filters for objects that the record may still own come before filters that find

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Limit is the maximum number of objects that one run may delete. The zero value is unlimited.
@@ -39,29 +41,14 @@ func (l Limit) String() string {
 	}
 }
 
-// Over returns the filter for a run that would delete n of total recorded objects.
-func (l Limit) Over(n, total int) OverLimit {
+// DescribeExcess returns why a run must not delete n of total recorded objects, or "".
+func (l Limit) DescribeExcess(n, total int) string {
 	allowed := l.max
 	if l.percent {
 		allowed = total * l.max / 100
 	}
 	if !l.set || n <= allowed {
-		return OverLimit{}
+		return ""
 	}
-	return OverLimit{reason: fmt.Sprintf("%d objects would be deleted and --max-prune %s allows %d", n, l, allowed)}
-}
-
-// OverLimit keeps everything when there would be more deletions than allowed: a
-// mistake that removes most of the files should not remove most of the cluster.
-type OverLimit struct{ reason string }
-
-// Name is "max-prune".
-func (OverLimit) Name() string { return "max-prune" }
-
-// Keep keeps all or nothing.
-func (f OverLimit) Keep(Candidate) *Kept {
-	if f.reason == "" {
-		return nil
-	}
-	return &Kept{Reason: f.reason, Refused: true}
+	return fmt.Sprintf("%s would be deleted and --max-prune %s allows %d", wording.Count(n, "object"), l, allowed)
 }

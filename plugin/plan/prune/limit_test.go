@@ -40,11 +40,10 @@ func TestLimitOver(t *testing.T) {
 	} {
 		limit, err := ParseLimit(c.limit)
 		require.NoError(t, err)
-		got := limit.Over(c.n, c.total).Keep(Candidate{})
-		assert.Equal(t, c.kept, got != nil, c)
-		if got != nil {
-			assert.True(t, got.Refused)
-			assert.Contains(t, got.Reason, "--max-prune "+c.limit)
+		got := limit.DescribeExcess(c.n, c.total)
+		assert.Equal(t, c.kept, got != "", c)
+		if got != "" {
+			assert.Contains(t, got, "--max-prune "+c.limit)
 		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 // maxAdoptedNames limits the names in the note about an adoption.
 const maxAdoptedNames = 5
 
-// noteAdoptions adds one note for each manifest that adopts several objects. A single object, and an
+// noteAdoptions returns one note for each manifest that adopts several objects. A single object, and an
 // object that the plan refuses, gets its own note.
-func (r *Plan) noteAdoptions(planned []*plan.Object) {
+func (r *Plan) noteAdoptions(planned []*plan.Object) (notes plan.Findings) {
 	var manifests []string
 	adopted := map[string][]*plan.Object{}
 	isAdopted := func(o *plan.Object) bool { return o.Untracked && (o.Op.Writes() || o.Op == plan.OpNone) }
@@ -30,14 +30,15 @@ func (r *Plan) noteAdoptions(planned []*plan.Object) {
 	}
 	for i, o := range planned {
 		if o.Untracked && (!isAdopted(o) || len(adopted[o.Manifest]) == 1) {
-			note := fmt.Sprintf("the object exists and is not tracked yet: manifest %s will track it%s",
+			note := plan.Note(plan.TypeOwnership, "the object exists and is not tracked yet: manifest %s will track it%s",
 				o.Manifest, describeManagers(o))
-			r.Objects[i].Notes = append([]string{note}, o.Notes...)
+			r.Objects[i].setFindings(append(plan.Findings{note.About(o.Ref)}, r.Objects[i].findings...))
 		}
 	}
 	for _, manifest := range manifests {
-		r.Notes = append(slices.Clip(r.Notes), describeAdoption(manifest, adopted[manifest]))
+		notes.Add(plan.Note(plan.TypeOwnership, "%s", describeAdoption(manifest, adopted[manifest])).In(manifest))
 	}
+	return notes
 }
 
 func describeAdoption(manifest string, objects []*plan.Object) string {

@@ -62,16 +62,15 @@ func (b builder) build(p *plan.Plan) *Plan {
 		Server:     p.Context.Server,
 		Objects:    b.objects(p.Objects),
 		Leftover:   p.Leftover,
-		Warnings:   p.Warnings,
-		Notes:      p.Notes,
 		FailOn:     p.FailOn,
 	}
+	findings := slices.Clone(p.Findings)
 	for _, o := range p.Objects {
 		if len(o.Added) > 0 {
 			r.Added = append(r.Added, NewAdded(o, b.maskerFor(o))...)
 		}
 		if o.Op.Writes() && o.Desired.Generated != nil {
-			r.Notes = append(slices.Clip(r.Notes), describeGenerated(o))
+			findings.Add(plan.Note(plan.TypeComparison, "%s", describeGenerated(o)).In(o.Manifest))
 		}
 	}
 	for _, o := range p.Hooks {
@@ -82,9 +81,9 @@ func (b builder) build(p *plan.Plan) *Plan {
 			r.RecordOnly = append(r.RecordOnly, RecordOnly{Manifest: m.Name, Reason: m.Repair})
 		}
 	}
-	r.noteAdoptions(p.Objects)
+	findings.Add(r.noteAdoptions(p.Objects)...)
 	r.Summary = summarise(r)
-	r.Effects = b.effects(p.Effects)
+	b.addFindings(r, findings)
 	r.Summary.Omitted = p.OmittedChanges()
 	return r
 }
@@ -119,11 +118,12 @@ func (b builder) object(o *plan.Object) Object {
 		Untracked:  o.Untracked,
 		Unverified: o.Unverified,
 		Reason:     o.Reason,
-		Notes:      o.Notes,
 		Dependents: o.Dependents,
 		LostClaims: o.NameLostClaims(),
 		orphans:    o.Strategy.Propagation == metav1.DeletePropagationOrphan,
 	}
+	out.setFindings(o.Findings.Remarks())
+	out.awaitsParent = o.AwaitsParent
 	for _, w := range o.Handover.Waits {
 		wait := (Wait{plan.EffectObject(w.For), w.Until})
 		if !slices.Contains(out.WaitsFor, wait) {

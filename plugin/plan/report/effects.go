@@ -7,11 +7,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // effects masks the messages with the rules and the secret values of their sources.
-func (b builder) effects(list []plan.Effect) []plan.Effect {
+func (b builder) effects(list []plan.Finding) []plan.Finding {
 	out := slices.Clone(list)
 	hides := map[*plan.Object]bool{} // many effects may have the same large source
 	hidesValues := func(o *plan.Object) bool {
@@ -64,9 +63,4 @@ func hideShortWords(text string, masker mask.Masker) string {
 		}
 		return strings.TrimSuffix(match, word) + mask.Hidden
 	})
-}
-
-// CountWarnings returns the number of effects that are warnings.
-func (r *Plan) CountWarnings() int {
-	return len(slice.Filter(r.Effects, func(e plan.Effect) bool { return e.Severity == plan.SeverityWarning }))
 }

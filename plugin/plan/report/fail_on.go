@@ -16,5 +16,5 @@ func (r *Plan) CheckFailOn() error {
 			drifted = append(drifted, object.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name})
 		}
 	}
-	return plan.CheckFindings(r.FailOn, kept, drifted, r.Effects)
+	return plan.CheckFindings(r.FailOn, kept, drifted, r.listFindings())
 }

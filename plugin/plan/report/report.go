@@ -24,9 +24,11 @@ type Plan struct {
 	Server   string          `json:"server,omitempty"`
 	Objects  []Object        `json:"objects"`
 	Leftover []plan.Leftover `json:"leftover,omitempty"`
-	Warnings []string        `json:"warnings,omitempty"`
-	// Notes describe other actions of the run, such as chart hooks.
-	Notes []string `json:"notes,omitempty"`
+	// Remarks are the findings that aren't effects.
+	Remarks plan.Findings `json:"remarks,omitempty"`
+	// Warnings has the messages of the remarks about likely mistakes, and Notes has the others. Views don't use them.
+	Warnings []string `json:"warnings,omitempty"`
+	Notes    []string `json:"notes,omitempty"`
 	// Hooks are the chart hooks that have changed. The summary doesn't count them.
 	Hooks []Object `json:"hooks,omitempty"`
 	// RecordOnly lists the manifests where only the record would be written, with the reason.
@@ -34,14 +36,16 @@ type Plan struct {
 	// Added has the fields that people added to the objects.
 	Added []AddedField `json:"added,omitempty"`
 	// Effects are what the plan will do to the running cluster.
-	Effects []plan.Effect `json:"effects,omitempty"`
-	Summary Summary       `json:"summary"`
+	Effects []plan.Finding `json:"effects,omitempty"`
+	Summary Summary        `json:"summary"`
 	// IsPast is set for changes that a run has already made.
 	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.
 	FailOn []string `json:"-"`
 	// AddedRemedy names what removes the fields that were added by hand, if --remove-added doesn't.
 	AddedRemedy string `json:"-"`
+	// hasOtherDifference is set if a finding counts as a difference.
+	hasOtherDifference bool
 }
 
 // Object is the masked form of one planned object.
@@ -87,6 +91,9 @@ type Object struct {
 	After  map[string]any `json:"after,omitempty"`
 	// Predecessor is set for a generated or versioned object that takes the place of another one.
 	Predecessor *Predecessor `json:"predecessor,omitempty"`
+	// findings are the source of Notes, and awaitsParent is that of plan.Object. A report from JSON has neither.
+	findings     plan.Findings
+	awaitsParent bool
 	// orphans is set if the deletion of the object leaves its Pods behind. Notes say what becomes of them.
 	orphans bool
 	// allLabels includes the masked labels, which selections need. It is nil in a report from a file.
@@ -128,7 +135,7 @@ func (r *Plan) Differs() bool {
 			return true
 		}
 	}
-	return len(r.RecordOnly) > 0
+	return len(r.RecordOnly) > 0 || r.hasOtherDifference
 }
 
 // Failed reports the objects that could not be planned.

@@ -15,6 +15,10 @@ import (
 
 // Restore completes a report that was decoded from JSON, which has its paths only as text.
 func (r *Plan) Restore() {
+	r.restoreRemarks()
+	for i := range r.Effects {
+		r.Effects[i].IsEffect = true
+	}
 	for i, f := range r.Added {
 		r.Added[i].At = parsePath(&fields.Finder{}, f.Path, nil, nil)
 	}

@@ -43,6 +43,7 @@ func (r *Plan) Select(s Selection) *Plan {
 	out.Hooks = nil
 	out.Leftover = nil
 	out.RecordOnly = nil
+	out.hasOtherDifference = false
 	out.Added = selectAdded(r.Added, out.Objects)
 	out.Summary = summarise(&out)
 	return &out

@@ -51,6 +51,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		Format:        formatWithGenerated,
 		leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
+	dropNewerFields(f.Report)
 	var err error
 	f.Hooks, err = digestHooks(about.Hooks, d)
 	if err != nil {
@@ -212,4 +213,12 @@ func withKind(body map[string]any, o *plan.Object) map[string]any {
 		out["apiVersion"] = o.Ref.Group + "/" + o.Key.Version
 	}
 	return out
+}
+
+// dropNewerFields keeps the format of the file, since older versions refuse an unknown field.
+func dropNewerFields(r *report.Plan) {
+	r.Remarks = nil
+	for i := range r.Effects {
+		r.Effects[i].IsOptional = false
+	}
 }

@@ -37,7 +37,7 @@ func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook) 
 	}
 	o.Manifest = r.Manifest
 	o.Masking.Secrets = r.Hasher.Secrets
-	o.Notes = []string{"a hook of release " + release}
+	o.AddFinding(plan.Note(plan.TypeHook, "a hook of release %s", release))
 	return o
 }
 

@@ -79,8 +79,9 @@ func (h *hook) judgeDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 	}
 	losesData := deletion.LosesData(o)
 	if losesData {
-		run.Warnings = append(run.Warnings, fmt.Sprintf("manifest %s: the delete policy of the hook %s deletes the existing object with its data",
-			h.Manifest, o.Ref))
+		run.Findings.Add(plan.Caution(plan.TypeHook,
+			"manifest %s: the delete policy of the hook %s deletes the existing object with its data",
+			h.Manifest, o.Ref).In(h.Manifest).About(o.Ref))
 	}
 	isCertain := h.Deletes(helm.BeforeCreation) || h.Deletes(helm.OnSuccess)
 	if losesData || (isCertain && kinds.IsWorkload(o.Ref)) {
@@ -91,6 +92,7 @@ func (h *hook) judgeDeletion(ctx context.Context, gate deletion.Gate, run *plan.
 
 func (h *hook) spare(run *plan.Plan, reason string) {
 	run.SparedHooks = append(run.SparedHooks, h.Object.Ref())
-	run.Notes = append(run.Notes, fmt.Sprintf("manifest %s: the hook %s is updated in place and not deleted: %s",
-		h.Manifest, h.ref(), reason))
+	run.Findings.Add(plan.Note(plan.TypeHook,
+		"manifest %s: the hook %s is updated in place and not deleted: %s",
+		h.Manifest, h.ref(), reason).In(h.Manifest).About(h.ref()))
 }

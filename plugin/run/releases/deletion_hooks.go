@@ -83,8 +83,8 @@ func (s Set) UpdateDeletionHooks(current *plan.Plan) {
 			continue
 		}
 		for _, lost := range state.Missing(m.Record.DeleteHooks, hooks) {
-			current.Warnings = append(current.Warnings, fmt.Sprintf(
-				"manifest %s: the chart of release %s was removed from the file, so its deletion hooks don't run: %s", m.Name, lost.Release, strings.Join(lost.Hooks, ", ")))
+			current.Findings.Add(plan.Caution(plan.TypeHook,
+				"manifest %s: the chart of release %s was removed from the file, so its deletion hooks don't run: %s", m.Name, lost.Release, strings.Join(lost.Hooks, ", ")).In(m.Name))
 		}
 	}
 }
@@ -133,13 +133,14 @@ func belongsToRelease(ref object.Ref, release build.Release, all []build.Release
 func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
 	for _, built := range s.Results {
 		if current.Partial(built.Manifest) && len(s.releasesWithDeletionHooks(built.Manifest)) > 0 {
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only some objects are selected",
-				built.Manifest))
+			current.Findings.Add(plan.Note(plan.TypeHook,
+				"manifest %s: its deletion hooks don't run, because only some objects are selected",
+				built.Manifest).In(built.Manifest))
 		}
 		for _, r := range s.ToDestroy(current, built.Manifest) {
 			for _, text := range r.describeHooks("destroy runs the %s hook %s") {
-				current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s of release %s",
-					r.manifest, text, r.Name))
+				current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: %s of release %s",
+					r.manifest, text, r.Name).In(r.manifest))
 			}
 		}
 	}
@@ -157,7 +158,7 @@ func (s Set) CheckLostHooks(name string, noHooks bool) error {
 		text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)",
 			name, lost.Release, strings.Join(lost.Hooks, ", "))
 		if noHooks {
-			s.Remarks.AddNote("%s: they don't run", text)
+			s.Remarks.Add(plan.Note(plan.TypeHook, "%s: they don't run", text))
 			continue
 		}
 		return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart or --chart, or --no-hooks to delete without them; nothing was deleted", text)

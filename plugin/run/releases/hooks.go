@@ -124,7 +124,7 @@ func (s Set) AnnounceHooks(current *plan.Plan) {
 	for _, r := range s.toDeploy(current) {
 		changes := s.describeChangedHooks(r)
 		for _, text := range slices.Concat(changes, r.describeHooks("apply runs the %s hook %s of release "+r.Name)) {
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", r.manifest, text))
+			current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
 		}
 		switch {
 		case len(changes) > 0:

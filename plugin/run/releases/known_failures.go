@@ -53,7 +53,7 @@ func (s Set) AnnounceHolds(current *plan.Plan) {
 	for _, hold := range s.FindHolds(current) {
 		reasons.Insert(hold.Reason)
 	}
-	current.Warnings = append(current.Warnings, sets.List(reasons)...)
+	current.Findings.AddEach(plan.SeverityCaution, plan.TypeOrder, sets.List(reasons))
 }
 
 // ApplyHolds refuses the objects of FindHolds. Their records are only written for other objects.

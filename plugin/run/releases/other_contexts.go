@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -22,8 +23,9 @@ func (s Set) WarnAboutOtherContexts() (found bool) {
 				return has(other) && !slices.ContainsFunc(result.Releases, has)
 			}
 			if slices.ContainsFunc(rec.Entries, isOnlyInOther) {
-				s.Remarks.AddWarning("manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
-					"To delete its objects, disable the release for one run", result.Manifest, other.Name)
+				s.Remarks.Add(plan.Caution(plan.TypeTarget,
+					"manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
+						"To delete its objects, disable the release for one run", result.Manifest, other.Name).In(result.Manifest))
 				found = true
 			}
 		}

@@ -32,7 +32,7 @@ type Set struct {
 	// HashKey is the cluster's key for hashes. It is empty if it is missing or can't be read.
 	HashKey []byte
 	// Remarks collects the messages for the plan.
-	Remarks *plan.Remarks
+	Remarks *plan.Findings
 	// Hide receives secret values that only live objects have.
 	Hide func(*mask.Secrets)
 }

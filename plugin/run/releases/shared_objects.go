@@ -1,8 +1,6 @@
 package releases
 
 import (
-	"fmt"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -32,8 +30,9 @@ func markSharedObjects(current *plan.Plan, r Hooked) {
 	for _, event := range []helm.Event{r.before, r.after} {
 		for _, o := range (EventHooks{r.Name, r.Hooks, event}).FindSharedObjects(current, r.manifest) {
 			o.FollowsHook = o.FollowsHook || event == r.before
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s is also a %s hook, so apply writes it again after the hook",
-				r.manifest, o.Ref, event))
+			current.Findings.Add(plan.Note(plan.TypeHook,
+				"manifest %s: %s is also a %s hook, so apply writes it again after the hook",
+				r.manifest, o.Ref, event).In(r.manifest).About(o.Ref))
 		}
 	}
 }

@@ -96,8 +96,9 @@ func (s Set) noteUnknownReleases(manifest string) {
 	for _, r := range built.Releases {
 		key := newKey(r)
 		if s.Listed[key] == 0 && s.Selected[manifest] {
-			s.Remarks.AddNote("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace",
-				manifest, key.Name, key.Namespace)
+			s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
+				"manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace",
+				manifest, key.Name, key.Namespace).In(manifest))
 		}
 	}
 }
@@ -113,8 +114,9 @@ func (s takeoverPlanner) planTakeover(
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		s.Remarks.AddWarning("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",
-			found, err)
+		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
+			"%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",
+			found, err))
 		return &Takeover{
 			Key:           key,
 			Manifest:      manifest,
@@ -123,15 +125,17 @@ func (s takeoverPlanner) planTakeover(
 	}
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {
-		s.Remarks.AddNote("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
+		s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
+			"%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found))
 		return nil, nil
 	}
 	command := "An apply"
 	if stored.ServerSide {
 		command = "With --adopt, apply"
 	}
-	s.Remarks.AddNote("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release",
-		found, command)
+	s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
+		"%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release",
+		found, command))
 	t := &Takeover{Key: key, Manifest: manifest, stored: stored}
 	return t, s.findFormerObjects(ctx, t)
 }
@@ -158,8 +162,9 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 	for _, e := range entries {
 		found := live[e.Key]
 		if found.Err != nil {
-			s.Remarks.AddWarning("%s was removed from the chart of release %s and can't be read: %v",
-				e.Key.Ref(), t.Name, found.Err)
+			s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
+				"%s was removed from the chart of release %s and can't be read: %v",
+				e.Key.Ref(), t.Name, found.Err).About(e.Key.Ref()))
 			t.incompleteErr = fmt.Errorf("%s can't be read", e.Key.Ref())
 		}
 		if found.Object == nil || helm.FindRelease(found.Object.Object) != t.Key {
@@ -170,8 +175,9 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 			return err
 		}
 		if owner.Manifest != "" {
-			s.Remarks.AddNote("%s was removed from the chart of release %s and stays with manifest %s",
-				e.Key.Ref(), t.Name, owner.Manifest)
+			s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
+				"%s was removed from the chart of release %s and stays with manifest %s",
+				e.Key.Ref(), t.Name, owner.Manifest).About(e.Key.Ref()))
 			continue
 		}
 		e.UID = string(found.Object.GetUID())
@@ -288,9 +294,10 @@ func (s Set) WarnAboutOthers(current *plan.Plan) {
 		built, _ := s.findResult(o.Manifest)
 		if len(built.Releases) > 0 {
 			seen[key] = true
-			current.Warnings = append(current.Warnings, fmt.Sprintf("manifest %s: it applies objects of Helm release %s in namespace %s, "+
-				"which stays with Helm and can still delete them. To take the release over, use its name and namespace for the chart",
-				o.Manifest, key.Name, key.Namespace))
+			current.Findings.Add(plan.Caution(plan.TypeHelmRelease,
+				"manifest %s: it applies objects of Helm release %s in namespace %s, "+
+					"which stays with Helm and can still delete them. To take the release over, use its name and namespace for the chart",
+				o.Manifest, key.Name, key.Namespace).In(o.Manifest))
 		}
 	}
 }

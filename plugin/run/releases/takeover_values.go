@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -26,9 +27,10 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 		missing := listMissingKeys(stored.Values, r.Values)
 		if len(missing) > 0 {
 			// With a revision, Helm reads its Secret by name. That still works after the takeover.
-			s.Remarks.AddWarning("manifest %s: Helm's release %s has values that this run lacks: %s. "+
-				"To keep them, add the output of: helm get values %[2]s -n %[4]s --revision %d -o yaml",
-				manifest, key.Name, wording.List(missing, maxNamedValues), key.Namespace, stored.Revision)
+			s.Remarks.Add(plan.Warning(plan.TypeHelmValues,
+				"manifest %s: Helm's release %s has values that this run lacks: %s. "+
+					"To keep them, add the output of: helm get values %[2]s -n %[4]s --revision %d -o yaml",
+				manifest, key.Name, wording.List(missing, maxNamedValues), key.Namespace, stored.Revision).In(manifest))
 		}
 	}
 }

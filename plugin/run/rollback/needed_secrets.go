@@ -43,16 +43,17 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 			case cluster.IsFailedRead(known[ref].Err):
 				return "", fmt.Errorf("check the Secrets of %s: %w", o.Ref, known[ref].Err)
 			case known[ref].Err != nil:
-				p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists",
-					ref, o.Ref))
+				p.Findings.Add(plan.NotChecked(plan.TypeSecret, "not checked: whether %s, which %s needs, exists",
+					ref, o.Ref).About(ref))
 			case lack == "":
 			case r.destination.WasRecorded(ref):
 				r.Refused[o.Ref] = "its Pods need " + lack
 				r.restorable[o.Ref] = r.restorable[ref]
 				return r.Refused[o.Ref], nil
 			case use.Use != links.AsPullSecret: // Pods often name one that they don't need
-				p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s. No revision has that Secret, so a controller or a hook must create it",
-					o.Ref, lack))
+				p.Findings.Add(plan.Caution(plan.TypeSecret,
+					"%s needs %s. No revision has that Secret, so a controller or a hook must create it",
+					o.Ref, lack).About(o.Ref))
 			}
 		}
 		return "", nil

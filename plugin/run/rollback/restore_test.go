@@ -96,7 +96,7 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 			}
 			p := &plan.Plan{}
 			r.Announce(p, history.Revision{})
-			assert.Contains(t, strings.Join(p.Warnings, "\n"), c.differs)
+			assert.Contains(t, strings.Join(p.Findings.Mistakes().Messages(), "\n"), c.differs)
 			assert.Equal(t, c.differs != "", r.Check(p, false) != nil, "needs --keep-current-secrets")
 			assert.NoError(t, r.Check(p, true))
 		})
@@ -192,6 +192,6 @@ func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 	r.Announce(p, history.Revision{})
 	require.Len(t, r.Objects, 1)
 	assert.Equal(t, "plain", r.Objects[0].Name())
-	assert.Len(t, p.Warnings, 3)
+	assert.Len(t, p.Findings.Mistakes().Messages(), 3)
 	assert.NoError(t, r.Check(p, false))
 }

@@ -24,21 +24,21 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 	notes := []string{fmt.Sprintf("manifest %s returns from revision %d (%s) to revision %d (%s)",
 		t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision))}
 	if !t.IsGood() {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("revision %d didn't succeed: its result is %s", t.Number, t.Result))
+		p.Findings.Add(plan.Caution(plan.TypeRollback, "revision %d didn't succeed: its result is %s", t.Number, t.Result))
 	}
 	for _, s := range r.findChangedSecrets(p) {
-		p.Warnings = append(p.Warnings, s.String())
+		p.Findings.Add(plan.Caution(plan.TypeRollback, "%s", s))
 	}
 	for _, l := range r.left {
-		p.Warnings = append(p.Warnings, "not rolled back: "+l.String())
+		p.Findings.Add(plan.Caution(plan.TypeRollback, "not rolled back: %s", l))
 	}
 	for _, o := range p.Objects {
 		if o.Op == plan.OpBlocked && o.Ref.GroupKind() == kinds.StatefulSet {
-			o.Notes = append(o.Notes, blockedSetNote)
+			o.AddFinding(plan.Note(plan.TypeRollback, "%s", blockedSetNote))
 		}
 		text := describeRecreation(o)
 		if text != "" {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s", o.Ref, text))
+			p.Findings.Add(plan.Caution(plan.TypeRollback, "%s %s", o.Ref, text).About(o.Ref))
 		}
 	}
 	if len(r.restored) > 0 {
@@ -49,12 +49,15 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 		notes = append(notes, describeKeptDefinitions(r.definitions))
 	}
 	if len(r.unknown) > 0 {
-		notes = append(notes, "not checked, because the history doesn't have their content: "+wording.List(r.unknown, maxNames))
+		p.Findings.Add(plan.NotChecked(plan.TypeRollback,
+			"not checked, because the history doesn't have their content: %s", wording.List(r.unknown, maxNames)))
 	}
 	if p.Writes() {
 		notes = slices.Concat(notes, describeHooks(slices.Concat(t.Charts, current.Charts)), []string{"a rollback doesn't undo hooks and migrations"})
 	}
-	p.Notes = append(notes, p.Notes...)
+	var first plan.Findings
+	first.AddEach(plan.SeverityInfo, plan.TypeRollback, notes)
+	p.PrependFindings(first)
 	for i := range p.Leftover {
 		p.Leftover[i].Revision = t.Number
 	}

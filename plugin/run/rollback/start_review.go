@@ -87,7 +87,7 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 		}
 	}
 	p.Leftover = nil
-	p.Notes = nil
+	p.Findings = p.Findings.Mistakes()
 	p.Objects = slice.Filter(p.Objects, func(o *plan.Object) bool { return s.writable.Has(o.Ref) })
 	for _, o := range p.Objects {
 		if slices.Contains(s.unready, o.Ref) {
@@ -109,27 +109,30 @@ func (s *Start) Review(r *Restoration, p *plan.Plan) {
 func (s *Start) KeepsChanges() bool { return len(s.LeftAlone)+len(s.definitions) > 0 }
 
 // Report says where the rollback has done more or less than usual.
-func (s *Start) Report(remarks *plan.Remarks) {
+func (s *Start) Report(remarks *plan.Findings) {
 	for _, name := range slices.Sorted(maps.Keys(s.run.Interrupted)) {
 		number := s.run.Interrupted[name].Revision.Number
-		remarks.AddNote("manifest %s: the rollback also undoes revision %d, which was interrupted", name, number)
+		remarks.Add(plan.Note(plan.TypeRollback,
+			"manifest %s: the rollback also undoes revision %d, which was interrupted", name, number).In(name))
 	}
 	for _, ref := range s.unready {
-		remarks.AddNote("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
+		remarks.Add(plan.Note(plan.TypeRollback,
+			"%s was not ready before the run either, so the rollback doesn't wait for it", ref).About(ref))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.LeftAlone)) {
 		for _, e := range s.LeftAlone[name] {
-			remarks.AddNote("%s stays as the other user has left it", e.Key.Ref())
+			remarks.Add(plan.Note(plan.TypeRollback, "%s stays as the other user has left it", e.Key.Ref()).About(e.Key.Ref()))
 		}
 	}
 	if len(s.takenOver) > 0 {
-		remarks.AddNote("the run has taken over these objects, and they stay in the record: %s",
-			wording.List(s.takenOver, maxNames))
+		remarks.Add(plan.Note(plan.TypeRollback,
+			"the run has taken over these objects, and they stay in the record: %s",
+			wording.List(s.takenOver, maxNames)))
 	}
 	if len(s.definitions) > 0 {
-		remarks.AddNote("%s", describeKeptDefinitions(s.definitions))
+		remarks.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(s.definitions)))
 	}
 	for _, l := range s.Lost {
-		remarks.AddWarning("not rolled back: %s", l)
+		remarks.Add(plan.Warning(plan.TypeRollback, "not rolled back: %s", l))
 	}
 }

@@ -82,7 +82,7 @@ func (s shop) Render(context.Context, string) (*render.Result, error) {
 
 func (s shop) Diff(_ context.Context, _ string, w Wanted) (Comparison, error) {
 	c := Comparison{
-		Plan:    &plan.Plan{Notes: []string{"version " + w.Version, "a note with " + secret}, OrderErr: errors.New("no order, because of other-secret")},
+		Plan:    &plan.Plan{Findings: plan.Findings{{Message: "version " + w.Version}, {Message: "a note with " + secret}}, OrderErr: errors.New("no order, because of other-secret")},
 		Secrets: []map[string]any{mask.AsSecret(w.Settings), mask.AsSecret("other-secret")},
 	}
 	return c, s.renderErr

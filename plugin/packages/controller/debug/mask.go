@@ -104,7 +104,7 @@ func (m masking) maskInstance(i report.Instance) report.Instance {
 // objects.
 func (m masking) report(p *plan.Plan, full bool) (any, error) {
 	if p.OrderErr != nil {
-		p.Warnings = append(p.Warnings, "these changes can't be applied: "+p.OrderErr.Error())
+		p.Findings.Add(plan.Caution(plan.TypeOrder, "these changes can't be applied: %v", p.OrderErr))
 	}
 	if m.masker.Show {
 		return newReport(p, m.masker, full), nil

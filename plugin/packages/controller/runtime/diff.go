@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // Diff returns what an apply would change in the objects of an application, optionally with
@@ -68,14 +69,15 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 	}
 	p := c.Plan
 	for _, warning := range seen.Result.Warnings {
-		p.Warnings = append(p.Warnings, warning.String())
+		p.Findings.Add(plan.NewInputFinding(warning))
 	}
 	d := r.Requirements(name, seen.Definition.Requirements)
 	if !d.Enabled() {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s",
+		p.Findings.Add(plan.Caution(plan.TypeApplication,
+			"the requirements of %s are not met, so these changes won't be applied: %s",
 			w.Version, d.Message))
 	}
-	p.Notes = append(p.Notes, hookNotes(seen, v, w)...)
+	p.Findings.AddEach(plan.SeverityInfo, plan.TypeHook, hookNotes(seen, v, w))
 	return c, nil
 }
 

@@ -1,0 +1,137 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
+)
+
+// The values of --fail-on besides the types of effects.
+const (
+	FailOnAdded   = "added"
+	FailOnWarning = "warning"
+)
+
+// maxNamedFindings limits the objects in an error of --fail-on.
+const maxNamedFindings = 3
+
+// CheckFailOn returns an error if the plan has a finding of a type in FailOn.
+func (p *Plan) CheckFailOn() error {
+	kept := 0
+	var drifted []object.Ref
+	for _, o := range p.Objects {
+		if OverwritesDrift(o.Op, o.Missing, o.Differences) {
+			drifted = append(drifted, o.Ref)
+		}
+		for _, f := range o.Added {
+			if !f.Overwritten && !o.Removes(f) {
+				kept++
+			}
+		}
+	}
+	return CheckFindings(p.FailOn, kept, drifted, p.Findings)
+}
+
+// CheckFindings returns an error for the findings that failOn names. added is the number of fields
+// that were added by hand and stay. The error quotes no values.
+func CheckFindings(failOn []string, added int, drifted []object.Ref, findings Findings) error {
+	findings = findings.Accept(failOn)
+	var all []error
+	if added > 0 && slices.Contains(failOn, FailOnAdded) {
+		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it",
+			wording.Count(added, "field")))
+	}
+	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
+		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none",
+			wording.List(drifted, maxNamedFindings)))
+	}
+	i := slices.IndexFunc(findings, func(f Finding) bool { return f.HasFailed && f.isRefusedBy(failOn) })
+	if i >= 0 {
+		all = append(all, fmt.Errorf("--fail-on %s needs the check %s, which a failed request prevented: see the plan, and run the command again",
+			strings.Join(failOn, ","), findings[i].Type))
+	}
+	all = append(all, checkEffects(failOn, findings.Effects()), checkRemarks(failOn, findings.Remarks()))
+	return errors.Join(all...)
+}
+
+func checkEffects(failOn []string, effects Findings) error {
+	var found []string
+	seen := map[string]bool{}
+	for _, e := range effects {
+		name := fmt.Sprintf("%s (%s)", e.Object, e.Type)
+		if e.Severity == SeverityNotChecked {
+			name = fmt.Sprintf("%s (%s, not checked)", e.Object, e.Type)
+		}
+		if e.isRefusedBy(failOn) && !e.HasFailed && !seen[name] {
+			found = append(found, name)
+			seen[name] = true
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	return fmt.Errorf("--fail-on %s refuses the effects on %s: change the files, or accept an effect with the annotation %s: TYPE",
+		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), AcceptAnnotation)
+}
+
+func checkRemarks(failOn []string, remarks Findings) error {
+	var found []string
+	accepting := slices.Clone(failOn)
+	for _, f := range remarks {
+		if !f.isRefusedBy(failOn) || f.HasFailed {
+			continue
+		}
+		found = append(found, fmt.Sprintf("manifest %s (%s)", f.Manifest, f.Type))
+		if !slices.Contains(accepting, AcceptPrefix+f.Type) {
+			accepting = append(accepting, AcceptPrefix+f.Type)
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	return fmt.Errorf("--fail-on %s refuses the plan for %s: if you intend the change, use --fail-on %s",
+		strings.Join(failOn, ","), wording.List(found, maxNamedFindings), strings.Join(accepting, ","))
+}
+
+// isRefusedBy reports whether --fail-on names a finding. A failed check may hide a warning.
+func (f Finding) isRefusedBy(failOn []string) bool {
+	if f.Accepted || f.IsOptional {
+		return false
+	}
+	mayWarn := f.Severity == SeverityWarning ||
+		(f.HasFailed && f.Type != StaleConfigEffect && f.Type != NewObjectEffect)
+	return slices.Contains(failOn, f.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning))
+}
+
+// AcceptPrefix begins a value of --fail-on that accepts one of ListWarningTypes.
+const AcceptPrefix = "-"
+
+// Accept returns the findings with the exceptions of --fail-on applied. An accepted warning becomes a caution.
+func (list Findings) Accept(failOn []string) Findings {
+	out := slices.Clone(list)
+	for i, f := range out {
+		if !slices.Contains(failOn, AcceptPrefix+f.Type) {
+			continue
+		}
+		out[i].Accepted = true
+		if f.Severity == SeverityWarning {
+			out[i].Severity = SeverityCaution
+		}
+	}
+	return out
+}
+
+// AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
+const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"
+
+// FailOnDrift is the value of --fail-on for a change in the cluster that the run would overwrite.
+const FailOnDrift = "drift"
+
+// OverwritesDrift reports whether an operation undoes a change in the cluster, which may be a deletion.
+func OverwritesDrift(op Op, isMissing bool, differences []Difference) bool {
+	return op.Writes() && (isMissing || slices.ContainsFunc(differences, Difference.IsForeign))
+}

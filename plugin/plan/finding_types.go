@@ -1,0 +1,47 @@
+package plan
+
+// RestartEffect is the type of the effects that restart or stop Pods. Package effects lists all types of effects.
+const RestartEffect = "restart"
+
+// The types whose effects are never warnings.
+const (
+	StaleConfigEffect = "stale-config"
+	NewObjectEffect   = "new-object"
+)
+
+// The types of the remarks that are warnings.
+const (
+	TypeUndoneRollback  = "undone-rollback"
+	TypeDroppedOverride = "dropped-override"
+	TypeHelmValues      = "helm-values"
+)
+
+// ListWarningTypes returns the types of the remarks that --fail-on can name.
+func ListWarningTypes() []string {
+	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues}
+}
+
+// The types of the remarks that stop no run.
+const (
+	TypeApplication     = "application"
+	TypeComparison      = "comparison"
+	TypeDeletion        = "deletion"
+	TypeEmptyFile       = "empty-file"
+	TypeHelmRelease     = "helm-release"
+	TypeHistory         = "history"
+	TypeHook            = "hook"
+	TypeImage           = "image"
+	TypeInput           = "input"
+	TypeLock            = "lock"
+	TypeOlderCommit     = "older-commit"
+	TypeOrder           = "order"
+	TypeOwnership       = "ownership"
+	TypePermission      = "permission"
+	TypeReadiness       = "readiness"
+	TypeRecord          = "record"
+	TypeRemovedManifest = "removed-manifest"
+	TypeRollback        = "rollback"
+	TypeSecret          = "secret"
+	TypeTarget          = "target"
+	TypeUnusedValue     = "unused-value"
+)

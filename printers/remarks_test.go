@@ -1,0 +1,26 @@
+package printers
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+func TestRemarksAreGroupedAndPrintedOnce(t *testing.T) {
+	var remarks plan.Findings
+	for _, name := range []string{"a", "a", "b", "c", "d", "e"} {
+		ref := object.Ref{Kind: "Namespace", Name: name}
+		remarks.Add(plan.Note(plan.TypeDeletion, "%s is kept", ref).About(ref))
+	}
+	remarks.Add(plan.Warning(plan.TypeHelmValues, "values are missing"))
+	remarks.Add(plan.Warning(plan.TypeDroppedOverride, "an image is missing"))
+	assert.Equal(t, []string{
+		"Warning: values are missing",
+		"note: an image is missing (accepted)",
+		"note: each of Namespace a, Namespace b, Namespace c and 2 more is kept (--explain lists them)",
+	}, RemarkLines(remarks.Accept([]string{"-dropped-override"}), false))
+	assert.Len(t, RemarkLines(remarks, true), 7)
+}
