@@ -115,7 +115,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		if !slices.Contains(known, name) {
 			return nil, fmt.Errorf("%s: flag %s isn't allowed in a saved plan", path, name)
 		}
-		if _, set := given[name]; set {
+		if isReplaced(name, given) {
 			continue
 		}
 		if slices.ContainsFunc(value, mask.IsMaskedURL) {
@@ -127,6 +127,16 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		}
 	}
 	return &run.SavedPlan{File: f, Path: path}, nil
+}
+
+// isReplaced reports whether the command line replaces a flag of a saved plan. A --fail-on that only accepts
+// warnings adds to the saved values.
+func isReplaced(name string, given map[string][]string) bool {
+	values, isGiven := given[name]
+	if isGiven && name == failOnFlag {
+		return !input.IsOnlyAccepting(strings.Split(values[0], ","))
+	}
+	return isGiven
 }
 
 // explainPlanMistake replaces the error of an apply that has a saved plan without its files, or a

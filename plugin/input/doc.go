@@ -6,7 +6,7 @@
 //
 // Load turns -f, -k and --chart into a tazuna.yaml in memory (flags.go). config.Traits has the differences.
 //
-// No step changes its Source or writes to a cluster. Warnings about files go to Host.Notify at once,
+// No step changes its Source or writes to a cluster. Findings about files also go to Host.Notify at once,
 // since a later error may end the build.
 //
 // # Packages below

@@ -64,8 +64,13 @@ func (l *Loaded) CheckMayPrune(records map[string]*state.Record) error {
 
 // FailOn returns the values of --fail-on. The flag replaces those of the tazuna.yaml, unless it only accepts warnings.
 func (l *Loaded) FailOn(flag []string) []string {
-	if slices.ContainsFunc(flag, func(value string) bool { return !strings.HasPrefix(value, plan.AcceptPrefix) }) {
+	if !IsOnlyAccepting(flag) {
 		return flag
 	}
 	return slices.Concat(l.File.Tazuna.Spec.FailOn, flag)
+}
+
+// IsOnlyAccepting reports whether the values of --fail-on name no finding to stop on.
+func IsOnlyAccepting(failOn []string) bool {
+	return !slices.ContainsFunc(failOn, func(value string) bool { return !strings.HasPrefix(value, plan.AcceptPrefix) })
 }

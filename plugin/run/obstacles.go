@@ -29,7 +29,10 @@ func (p *proposal) findObstacle() error {
 	case p.incompleteErr != nil:
 		return p.incompleteErr
 	case p.isDryRun:
-		return cmp.Or(checkComplete(current), unwritableErr, current.OrderErr, p.endErr)
+		if err := checkComplete(current); err != nil {
+			return err
+		}
+		return cmp.Or(unwritableErr, current.OrderErr, p.endErr)
 	case unwritableErr != nil:
 		return unwritableErr
 	case isUncheckable(current):

@@ -76,7 +76,7 @@ func findHeir(rec *state.Record, results []build.Result) removedManifest {
 // announceRemovedManifests adds renames and cautions to a plan.
 func (f *builtFiles) announceRemovedManifests(ctx context.Context, current *plan.Plan, prunes bool) {
 	f.findRemovedManifests(ctx)
-	if f.searchErr != nil && prunes {
+	if f.searchErr != nil {
 		current.Findings.Add(plan.NotChecked(plan.TypeRecord, "removed manifests are not checked: %v", f.searchErr))
 	}
 	for _, m := range f.removed {

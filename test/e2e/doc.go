@@ -29,6 +29,7 @@
 // from stdin. If the last apply must write again, the script gives the reason with writes-again.
 //
 // If tazuna, kubectl, waitfor or on-terminal prints a command of the plugin, the real command line must accept it.
+// A run must print no remark twice. If it passes --fail-on warning, its plan must have no warning.
 //
 // The condition [kubernetes:1.30] holds on that version of the server and on later ones. [ready-made]
 // holds unless the control plane was compiled from the sources of Kubernetes.

@@ -10,7 +10,7 @@
 // # Invariants
 //
 //   - A plan in which no traffic moves, and no two templates name one claim or host port, causes no request.
-//   - A missing right gives a warning and no handover. Any other failed read is an error: of the plan for
+//   - A missing right gives a note and no handover. Any other failed read is an error: of the plan for
 //     rivals, and in plan.Handover.Unread for traffic.
 //   - A new workload is refused if its rival isn't deleted first.
 //   - The package only reads.

@@ -44,7 +44,11 @@ func (r *Plan) CountWarnings() int {
 // WithoutDetails returns the report for a reader who hasn't asked for explanations.
 func (r *Plan) WithoutDetails() *Plan {
 	out := *r
-	out.SetRemarks(r.Remarks.WithoutDetails())
+	remarks := r.Remarks.WithoutDetails()
+	if !r.Differs() { // the origin of an image only matters for a change
+		remarks = slice.Reject(remarks, func(f plan.Finding) bool { return f.Type == plan.TypeImage })
+	}
+	out.SetRemarks(remarks)
 	out.Objects = slices.Clone(r.Objects)
 	for i, o := range out.Objects {
 		if len(o.findings) > 0 {

@@ -123,7 +123,10 @@ const maxNamedHooks = 3
 func (s Set) AnnounceHooks(current *plan.Plan) {
 	for _, r := range s.toDeploy(current) {
 		changes := s.describeChangedHooks(r)
-		for _, text := range slices.Concat(changes, r.describeHooks("apply runs the %s hook %s of release "+r.Name)) {
+		for _, text := range changes {
+			current.Findings.Add(plan.Detail(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
+		}
+		for _, text := range r.describeHooks("apply runs the %s hook %s of release " + r.Name) {
 			current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
 		}
 		switch {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -116,7 +117,12 @@ func (s takeoverPlanner) planTakeover(
 	case err != nil:
 		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
 			"%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",
-			found, err))
+			found, err).In(manifest))
+		unknown := plan.NotChecked(plan.TypeHelmValues,
+			"manifest %s: not checked: whether this run has the values of Helm's release %s", manifest, key.Name)
+		_, isRequest := errors.AsType[*cluster.Error](err)
+		unknown.HasFailed = isRequest && cluster.IsFailedRead(err)
+		s.Remarks.Add(unknown.In(manifest))
 		return &Takeover{
 			Key:           key,
 			Manifest:      manifest,
