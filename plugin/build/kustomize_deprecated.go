@@ -21,7 +21,7 @@ func (r *reading) noteDeprecatedFields(file string, root *yamlio.Node) {
 		{"patchesStrategicMerge", "patches"},
 		{"vars", "replacements"},
 	} {
-		if findValue(root, field.name) != nil {
+		if findValue(root, foldKey(field.name)) != nil {
 			r.deprecations = append(r.deprecations, object.Warning{
 				Origin:   object.Origin{File: file},
 				Text:     fmt.Sprintf("kustomize has deprecated %s: use %s", field.name, field.successor),
