@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -54,6 +55,11 @@ func bothMaps(b, w fields.Value) (before, after sideMap, ok bool) {
 	wm, wok := w.V.(map[string]any)
 	ok = (bok || !b.OK) && (wok || !w.OK) && (bok || wok)
 	return sideMap{b.OK, bm}, sideMap{w.OK, wm}, ok
+}
+
+// WithoutDefaults reduces a value of the server to the fields that the files have.
+func WithoutDefaults(stored, desired any) any {
+	return keepDesiredFields(nil, fields.Some(stored), fields.Some(desired)).V
 }
 
 // keepDesiredFields reduces a new value to the fields in the files. The others are defaults of the server,
@@ -192,19 +198,44 @@ func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any,
 	}
 	bo := []any{}
 	wo := []any{}
+	var removed []any
 	for _, item := range ix[0].Items {
 		v, _ := cut(item.ID)
 		if v.OK {
 			bo = append(bo, v.V)
 		}
+		if v.OK && !ix[1].Get(item.ID).OK {
+			removed = append(removed, v.V)
+		}
 	}
 	for _, item := range ix[1].Items {
 		_, v := cut(item.ID)
+		isNew := !ix[0].Get(item.ID).OK
+		if r.verified && isNew && len(removed) > 0 {
+			v.V = addDefaults(v.V, ix[1].Get(item.ID).V, removed)
+		}
 		if v.OK {
 			wo = append(wo, v.V)
 		}
 	}
 	return bo, wo, true
+}
+
+// addDefaults completes a new element that may replace a removed one, such as a port with a new number. The removed
+// element is shown with its defaults, which would otherwise look as if they were lost.
+func addDefaults(shown, stored any, removed []any) any {
+	const picked = "nodePort" // a dry-run picks another free one than the write
+	element, isMap := stored.(map[string]any)
+	if !isMap || element[picked] == nil {
+		return stored
+	}
+	hasSamePort := func(other any) bool { return object.Equal(object.Field(other, picked), element[picked]) }
+	if hasSamePort(shown) || slices.ContainsFunc(removed, hasSamePort) {
+		return stored
+	}
+	element = maps.Clone(element)
+	delete(element, picked)
+	return element
 }
 
 // sortLike sorts the elements of a set like another set. Their order doesn't matter, but would

@@ -79,3 +79,14 @@ func TestNewValuesShowOnlyFieldsInTheFiles(t *testing.T) {
 	require.Equal(t, live, before)
 	require.Equal(t, fixture.Thing(t, "spec: {tasks: {new: {run: x, list: [{a: 1}]}, added: {by: webhook}}}"), after)
 }
+
+func TestChangedPortKeepsItsDefaults(t *testing.T) {
+	live := fixture.Thing(t, "spec: {ports: [{name: http, port: 80, protocol: TCP, targetPort: 80, nodePort: 30080}]}")
+	applied := fixture.Thing(t, "spec: {ports: [{name: http, port: 80}]}")
+	desired := fixture.Thing(t, "spec: {ports: [{name: http, port: 90}, {name: new, port: 1}]}")
+	const stored = "{name: http, port: 90, protocol: TCP, targetPort: 90, nodePort: 30080}"
+	result := fixture.Thing(t, "spec: {ports: ["+stored+", {name: new, port: 1, protocol: TCP, targetPort: 1, nodePort: 30000}]}")
+	before, after := Sides(live, result, desired, applied, fixture.Schema(t), true)
+	require.Equal(t, live, before)
+	require.Equal(t, fixture.Thing(t, "spec: {ports: ["+stored+", {name: new, port: 1, protocol: TCP, targetPort: 1}]}"), after)
+}

@@ -44,6 +44,8 @@ type File struct {
 
 	// leftToCluster has the fields of each object whose values don't count. Only Make sets it.
 	leftToCluster map[object.Ref][]fieldpath.Path
+	// desired has the objects of the files. It isn't stored.
+	desired map[object.Ref]map[string]any
 }
 
 // formatWithGenerated is the first Format that supports generated values.

@@ -50,6 +50,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		Report:        report.New(withoutDryRuns(p), masker),
 		Format:        formatWithGenerated,
 		leftToCluster: map[object.Ref][]fieldpath.Path{},
+		desired:       map[object.Ref]map[string]any{},
 	}
 	var err error
 	f.Hooks, err = digestHooks(about.Hooks, d)
@@ -72,6 +73,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		}
 		f.Objects = append(f.Objects, bound)
 		f.leftToCluster[bound.ref()] = o.Diff.LeftToCluster
+		f.desired[bound.ref()] = o.Desired.Body
 	}
 	return f, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
@@ -34,7 +35,7 @@ func reportChanges(was, now *File) []string {
 		case !found || o.Op == plan.OpNone:
 		case was.Format > 0 && added != nil:
 			out = append(out, fmt.Sprintf("%s: deleting it now also deletes %s", o.ref(), added.Ref()))
-		case !samePaths(old, current) || (was.Format > 0 && !sameValues(old, current, now.leftToCluster[o.ref()])):
+		case !samePaths(old, current) || (was.Format > 0 && !now.hasShownValues(o.ref(), old, current)):
 			out = append(out, fmt.Sprintf("%s: the report of the file shows another change", o.ref()))
 		}
 	}
@@ -63,6 +64,31 @@ func samePaths(a, b report.Object) bool {
 	return slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
 		return x.Path == y.Path && x.Verdict == y.Verdict
 	})
+}
+
+// hasShownValues also accepts the report of an older version, which never had the defaults of new list elements.
+func (f *File) hasShownValues(ref object.Ref, shown, current report.Object) bool {
+	left := f.leftToCluster[ref]
+	return sameValues(shown, current, left) || sameValues(shown, withoutDefaults(current, f.desired[ref]), left)
+}
+
+// withoutDefaults reduces the new list elements of a report to the fields that the files have.
+func withoutDefaults(o report.Object, desired map[string]any) report.Object {
+	o.After = object.Copy(o.After)
+	o.Differences = slices.Clone(o.Differences)
+	for i, d := range o.Differences {
+		if !compare.IsItem(d.At) || d.HasLive {
+			continue
+		}
+		last := len(d.At) - 1
+		list, _ := fields.Lookup(o.After, d.At[:last]).V.([]any)
+		at := fields.IndexOf(list, d.At[last])
+		if at >= 0 {
+			list[at] = compare.WithoutDefaults(list[at], fields.Lookup(desired, d.At).V)
+			o.Differences[i].Desired = list[at]
+		}
+	}
+	return o
 }
 
 // sameValues compares the values of the differences, and the written object without the fields that

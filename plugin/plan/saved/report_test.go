@@ -1,0 +1,29 @@
+package saved
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+func TestOlderPlanMayLackTheDefaultsOfANewPort(t *testing.T) {
+	written := map[string]any{"name": "http", "port": int64(90)}
+	showing := func(port map[string]any) report.Object {
+		at := fieldpath.MakePathOrDie("ports", fieldpath.KeyByFields("port", 90, "protocol", "TCP"))
+		return report.Object{
+			After:       map[string]any{"ports": []any{port}},
+			Differences: []plan.Difference{{At: at, HasDesired: true, Desired: port}},
+		}
+	}
+	current := showing(map[string]any{"name": "http", "port": int64(90), "protocol": "TCP", "targetPort": int64(90)})
+	now := &File{desired: map[object.Ref]map[string]any{{}: showing(written).After}}
+	assert.True(t, now.hasShownValues(object.Ref{}, current, current))
+	assert.True(t, now.hasShownValues(object.Ref{}, showing(written), current))
+	assert.False(t, now.hasShownValues(object.Ref{}, showing(map[string]any{"port": int64(90)}), current))
+	assert.False(t, now.hasShownValues(object.Ref{}, showing(map[string]any{"name": "http", "port": int64(90), "targetPort": int64(80)}), current))
+}
