@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 )
 
@@ -141,11 +142,28 @@ func below(dir, path string) string {
 func encodeStream(objects []object.Object) ([]byte, error) {
 	all := []byte{}
 	for _, o := range objects {
-		text, err := yamlio.Encode(o.Body)
+		text, err := yamlio.Encode(fillEmptyAnnotations(o.Body))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", o.Ref(), err)
 		}
 		all = append(append(all, "---\n"...), text...)
 	}
 	return all, nil
+}
+
+// fillEmptyAnnotations gives an empty text to annotations without a value. kustomize would take null for their text.
+func fillEmptyAnnotations(body map[string]any) map[string]any {
+	isNull := func(value any) bool { return value == nil }
+	annotations := fields.MapAt(body, "metadata", "annotations")
+	if len(annotations) == 0 || !object.HasScalar(annotations, isNull) {
+		return body
+	}
+	body = object.Copy(body)
+	annotations = fields.MapAt(body, "metadata", "annotations")
+	for key, value := range annotations {
+		if isNull(value) {
+			annotations[key] = ""
+		}
+	}
+	return body
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 func TestNewNamespaceKeepsTexts(t *testing.T) {
@@ -18,4 +19,14 @@ func TestNewNamespaceKeepsTexts(t *testing.T) {
 		require.NoError(t, err, "%q", text)
 		assert.Equal(t, text, object.Field(r.Objects[0].Body, "data", "key"))
 	}
+}
+
+func TestAnnotationWithoutAValueStaysEmptyInAnotherNamespace(t *testing.T) {
+	dir := files(t, "-- a.yaml --\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  annotations:\n    owner:\n  labels:\n    team:\n")
+	m := yamlAt(dir)
+	m.Namespace = "shop"
+	objects := build(t, m).Objects
+	require.Len(t, objects, 1)
+	assert.Equal(t, map[string]any{"owner": ""}, fields.MapAt(objects[0].Body, "metadata", "annotations"))
+	assert.Empty(t, fields.TextAt(objects[0].Body, "metadata", "labels", "team"))
 }
