@@ -117,7 +117,7 @@ func (p *chartPatches) patch(ctx context.Context, objects []object.Object) (map[
 func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]object.Object, error) {
 	dir := canonicalPath(p.tree, filepath.Dir(p.file))
 	disk := newOverlay(p.tree)
-	read := &reading{tree: p.tree, file: p.file, texts: map[string]bool{}}
+	read := &reading{tree: p.tree, file: p.file, isExcerpt: true, texts: map[string]bool{}}
 	for _, o := range objects {
 		read.recordSecret(o.Body)
 	}

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -29,9 +30,13 @@ func (r *reading) keepSecrets(root *yamlio.Node) {
 	}
 }
 
-// patchSecrets records the Secrets in an inline patch. It refuses a patch that is too large
+// patchSecrets records an inline patch and its Secrets. It refuses a patch that is too large
 // for kustomize.
 func (k kustomization) patchSecrets(patch *yamlio.Node) {
+	if k.inlinePatches == nil {
+		k.inlinePatches = map[string]string{}
+	}
+	k.inlinePatches[strings.TrimSpace(patch.Value)] = k.describePatch(patch)
 	documents, large := parseWithinLimits(k.file, []byte(patch.Value))
 	for _, f := range large {
 		k.refuse(patch, f.Text)
@@ -39,6 +44,13 @@ func (k kustomization) patchSecrets(patch *yamlio.Node) {
 	for _, d := range documents {
 		k.keepSecrets(d.Root)
 	}
+}
+
+func (k kustomization) describePatch(patch *yamlio.Node) string {
+	if k.isExcerpt {
+		return fmt.Sprintf("[inline patch %d in %s]", len(k.inlinePatches)+1, k.file)
+	}
+	return fmt.Sprintf("[the patch at %s:%d]", k.file, patch.Line)
 }
 
 // readSecretGenerator records the values of a secretGenerator.

@@ -23,6 +23,10 @@ type reading struct {
 	// secrets are the bodies of all Secrets in the input. Their values must not appear
 	// in messages.
 	secrets []map[string]any
+	// inlinePatches has the position of each inline patch by its text.
+	inlinePatches map[string]string
+	// isExcerpt is set if the kustomization is a block of file, so that its line numbers differ.
+	isExcerpt bool
 
 	// emptyFiles are resource files without any content. kustomize accepts them.
 	emptyFiles []string
