@@ -1,6 +1,7 @@
 package images
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -93,7 +94,7 @@ func (c Choice) checkManifest(r build.Result) error {
 	var failed []error
 	for _, name := range ListFromFiles(r) {
 		if err := c.checkName(r, name); err != nil {
-			failed = append(failed, suggestImageFlag(err, name))
+			failed = append(failed, suggestImageFlag(err, name, c.findLiveImage(r.Manifest, name)))
 		}
 	}
 	return errors.Join(failed...)
@@ -143,6 +144,19 @@ func isOverridden(image string, overrides []override.Item) bool {
 	})
 }
 
-func suggestImageFlag(err error, name string) error {
-	return fmt.Errorf("%w\nto choose the image, use --image %s:TAG", err, name)
+// findLiveImage returns a placeholder if neither environment tells the image.
+func (c Choice) findLiveImage(manifest, name string) string {
+	own := c.Own[manifest].ByName[name]
+	source := c.Source[manifest].ByName[name]
+	return cmp.Or(own.liveName, own.Image, source.liveName, source.Image, "IMAGE")
+}
+
+// suggestImageFlag keeps the registry of the live image, since the name in the files may lack it.
+func suggestImageFlag(err error, name, live string) error {
+	switch liveName := override.ParseImageName(live); liveName {
+	case name, "", "*": // an override without a name only sets the tag
+		return fmt.Errorf("%w\nto choose the image, use --image %s:TAG", err, name)
+	default:
+		return fmt.Errorf("%w\nto choose the image, use --image %s=%s:TAG", err, name, liveName)
+	}
 }

@@ -90,3 +90,22 @@ func TestUnreadSourceMayHaveTheOverrideOfANewManifest(t *testing.T) {
 	c.Source["old"] = Overrides{ReadErr: errors.New("timeout")}
 	require.Error(t, c.checkManifest(shop))
 }
+
+func TestAdvisedImageKeepsTheLiveRegistry(t *testing.T) {
+	tests := map[string]struct {
+		deployed Deployed
+		want     string
+	}{
+		"another registry": {describeUnmatched(map[place]string{{}: "r.example:5000/web:fix"}), "web=r.example:5000/web:TAG"},
+		"the same name":    {describeUnmatched(map[place]string{{}: "web:fix"}), "web:TAG"},
+		"two registries":   {describeUnmatched(map[place]string{{}: "a/web:1", {field: "b"}: "b/web:1"}), "web=IMAGE:TAG"},
+		"a known override": {Deployed{Image: "r.example/web:1"}, "web=r.example/web:TAG"},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			c := Choice{Own: map[string]Overrides{"shop": {ByName: map[string]Deployed{"web": tt.deployed}}}}
+			err := suggestImageFlag(assert.AnError, "web", c.findLiveImage("shop", "web"))
+			assert.ErrorContains(t, err, "--image "+tt.want)
+		})
+	}
+}

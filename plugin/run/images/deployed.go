@@ -24,6 +24,8 @@ type Deployed struct {
 	Revision int
 	// ReadErr is the reason why the image can't be determined, or nil.
 	ReadErr error
+	// liveName is set with ReadErr if all live containers have images of one name.
+	liveName string
 }
 
 // place is a container or a volume. field is a key of override.ListImages.
@@ -114,12 +116,22 @@ func (all timeline) findConfirmed(name string, live map[place]string) Deployed {
 			return Deployed{Revision: all[i].Number}
 		}
 	}
+	return describeUnmatched(live)
+}
+
+func describeUnmatched(live map[place]string) Deployed {
 	texts := sets.New[string]()
+	names := sets.New[string]()
 	for at, image := range live {
 		texts.Insert(at.ref.Brief() + " has " + image)
+		names.Insert(override.ParseImageName(image))
 	}
-	return Deployed{ReadErr: fmt.Errorf("no revision matches the live images (%s)",
-		wording.List(sets.List(texts), maxNamedContainers))}
+	list := wording.List(sets.List(texts), maxNamedContainers)
+	found := Deployed{ReadErr: fmt.Errorf("no revision matches the live images (%s)", list)}
+	if len(names) == 1 {
+		found.liveName = sets.List(names)[0]
+	}
+	return found
 }
 
 // findLastComplete decides about a name that no live container has.

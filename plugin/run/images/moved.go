@@ -21,7 +21,8 @@ func CheckMoved(live, desired map[string]any, overrides []override.Item) error {
 			current = findByName(running, name)
 		}
 		if current != "" && current != image && !isOverridden(image, overrides) {
-			return suggestImageFlag(fmt.Errorf("it comes from another manifest, and its image %s may be an override", current), name)
+			err := fmt.Errorf("it comes from another manifest, and its image %s may be an override", current)
+			return suggestImageFlag(err, name, current)
 		}
 	}
 	return nil
