@@ -64,21 +64,25 @@ func explainUndoFailure(p *plan.Plan, outcome apply.Result) error {
 	}
 	unready := listOnlyUnready(outcome)
 	if len(unready) > 0 {
-		return &unreadyError{refs: unready}
+		return &unreadyError{objects: unready}
 	}
 	return judgeOutcome(outcome)
 }
 
 // unreadyError lists objects that were rolled back, but aren't ready again.
-type unreadyError struct{ refs []string }
+type unreadyError struct{ objects []apply.ObjectResult }
 
-// Error names the objects.
+// Error names the objects and their causes.
 func (e *unreadyError) Error() string {
-	return "no longer ready: " + strings.Join(e.refs, ", ")
+	var names []string
+	for _, o := range e.objects {
+		names = append(names, o.Ref.String())
+	}
+	return "no longer ready: " + strings.Join(names, ", ") + listCauses(e.objects)
 }
 
 // listOnlyUnready returns the objects that didn't become ready, if a run has failed for no other reason.
-func listOnlyUnready(outcome apply.Result) (refs []string) {
+func listOnlyUnready(outcome apply.Result) (unready []apply.ObjectResult) {
 	if outcome.Verdict != apply.VerdictFailed {
 		return nil
 	}
@@ -86,10 +90,10 @@ func listOnlyUnready(outcome apply.Result) (refs []string) {
 	for _, o := range outcome.Objects {
 		switch {
 		case o.Unready:
-			refs = append(refs, o.Ref.String())
+			unready = append(unready, o)
 		case !slices.Contains(succeeded, o.Outcome):
 			return nil
 		}
 	}
-	return refs
+	return unready
 }

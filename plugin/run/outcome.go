@@ -3,6 +3,7 @@ package run
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -51,21 +53,41 @@ func judgeOutcome(result apply.Result) error {
 	return errors.Join(all...)
 }
 
-// listObjects names the objects with the first outcome that any object has.
+// listObjects names the objects with the first outcome that any object has, and their causes.
 func listObjects(result apply.Result, outcomes ...apply.Outcome) string {
 	for _, outcome := range outcomes {
+		found := slice.Filter(result.Objects, func(o apply.ObjectResult) bool { return o.Outcome == outcome })
+		if len(found) == 0 {
+			continue
+		}
 		var refs []object.Ref
-		for _, o := range result.Objects {
-			if o.Outcome == outcome {
-				refs = append(refs, o.Ref)
-			}
+		for _, o := range found {
+			refs = append(refs, o.Ref)
 		}
-		if len(refs) > 0 {
-			return fmt.Sprintf("%d of %s %s: %s%s",
-				len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals), describeSkippedDeletions(result))
-		}
+		summary := fmt.Sprintf("%d of %s %s: %s",
+			len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals))
+		return summary + describeSkippedDeletions(result) + listCauses(found)
 	}
 	return "the run has reached its time limit"
+}
+
+// listCauses returns an indented line for each of the first objects. Objects with one common cause share a line.
+func listCauses(objects []apply.ObjectResult) string {
+	const indent = "\n  "
+	hasOtherCause := func(o apply.ObjectResult) bool { return o.Reason != objects[0].Reason }
+	isCommon := !slices.ContainsFunc(objects, hasOtherCause)
+	var text strings.Builder
+	for _, o := range objects[:min(len(objects), maxRefusals)] {
+		cause := strings.ReplaceAll(o.Reason, "\n", indent+"  ")
+		switch {
+		case cause == "":
+		case isCommon:
+			return indent + cause
+		default:
+			text.WriteString(indent + o.Ref.String() + ": " + cause)
+		}
+	}
+	return text.String()
 }
 
 // describeSkippedDeletions returns a sentence if the plan had deletions, and none of them was started.
