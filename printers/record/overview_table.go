@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -108,13 +109,23 @@ func (p *printer) runCells(m facts.ManifestStatus) []printers.Cell {
 	}
 }
 
-// fitTable shortens and removes columns until the table fits, the least important first.
+// minCutWidth is the least that remains of a name.
+const minCutWidth = 8
+
+// fitTable removes facts until the table fits, the least important first. It only cuts names if that isn't enough.
 func fitTable(t *printers.Table, columns int) {
 	steps := []struct {
 		title string
-		// minWidth is 0 for a column that is removed.
-		minWidth int
-	}{{"APPLIED", 24}, {"COMMIT", 0}, {"MANIFEST", 20}, {"APPLIED", 0}, {"REVISION", 0}, {"MANIFEST", 8}, {"DRIFT", 8}}
+		// shorten is nil for a column that is removed.
+		shorten func(text string, room int) string
+	}{
+		{"COMMIT", nil},
+		{"APPLIED", dropLongUser},
+		{"APPLIED", nil},
+		{"REVISION", nil},
+		{"MANIFEST", printers.MiddleCut},
+		{"DRIFT", printers.MiddleCut},
+	}
 	for _, step := range steps {
 		widths := measureColumns(t)
 		excess := -printers.Gap - columns
@@ -125,9 +136,9 @@ func fitTable(t *printers.Table, columns int) {
 			return
 		}
 		i := slices.Index(t.Header, step.title)
-		if step.minWidth > 0 {
+		if step.shorten != nil {
 			for _, row := range t.Rows {
-				row[i].Text = printers.MiddleCut(row[i].Text, max(widths[i]-excess, step.minWidth))
+				row[i].Text = step.shorten(row[i].Text, max(widths[i]-excess, minCutWidth))
 			}
 			continue
 		}
@@ -136,6 +147,16 @@ func fitTable(t *printers.Table, columns int) {
 			t.Rows[n] = slices.Delete(row, i, i+1)
 		}
 	}
+}
+
+// dropLongUser shortens "5m ago by USER". A service account first loses the prefix that all of them have.
+func dropLongUser(text string, room int) string {
+	text = strings.Replace(text, "system:serviceaccount:", "", 1)
+	if ansi.StringWidth(text) <= room {
+		return text
+	}
+	age, _, _ := strings.Cut(text, " by ")
+	return age
 }
 
 func measureColumns(t *printers.Table) []int {
