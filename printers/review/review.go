@@ -205,7 +205,8 @@ func closing(r *report.Plan) styled {
 // urgentFirst sorts the entries of a document, which is read from the top.
 func urgentFirst(entries []entry) []entry {
 	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(b.attention, a.attention) })
-	return entries
+	relabelled := slice.Filter(entries, entry.changesOnlyVersionLabels)
+	return append(slice.Reject(entries, entry.changesOnlyVersionLabels), relabelled...)
 }
 
 // documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
