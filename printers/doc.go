@@ -23,10 +23,10 @@
 //
 // # Invariants
 //
-//   - Text from files or a cluster is escaped by [Clean] before it is printed. Plain
-//     output contains no bytes below 0x20 except newline and tab. Coloured output also
-//     contains this package's colour sequences. Text from a manifest always follows a
-//     gutter, so it can't imitate a line of the output.
+//   - All text for people passes [EscapeOutput] where it is written. So it has no commands of CI systems, and no
+//     control characters except newline, tab and this package's colours.
+//   - A layout calls [Clean] where it measures a text, or keeps it on one line. Text from a manifest always
+//     follows a gutter, so it can't imitate a line of the output.
 //   - Values are printed as they are in the report, which is already masked. Printers
 //     never read unmasked values.
 //   - Of a very long line, only the part around the change is printed. Time and memory

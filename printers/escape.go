@@ -43,8 +43,8 @@ func isPlain(s string) bool {
 // command matches a line that GitHub Actions and similar systems run as a command, even indented.
 var command = regexp.MustCompile(`^[\s\x{3000}]*::[\w-]+(\s.*)?::`)
 
-// inlineCommands escapes GitHub's older form and that of Azure Pipelines. Both work anywhere in a line.
-var inlineCommands = strings.NewReplacer("##[", `#\x23[`, "##vso[", `#\x23vso[`)
+// inlineCommand matches GitHub's older form, and those of Azure Pipelines and TeamCity. They work anywhere in a line.
+var inlineCommand = regexp.MustCompile(`(?i)##((?:vso|teamcity)?\[)`)
 
 func isCommand(s string) bool { return strings.Contains(s, "::") && command.MatchString(s) }
 
@@ -63,7 +63,7 @@ func escape(s string, keepTabs bool) string {
 		}
 		i += size
 	}
-	text := inlineCommands.Replace(b.String())
+	text := inlineCommand.ReplaceAllString(b.String(), `#\x23$1`)
 	if isCommand(text) {
 		return strings.Replace(text, ":", escapeRune(':'), 1)
 	}
@@ -99,6 +99,26 @@ func Message(text string) string {
 		lines[i] = Clean(strings.TrimSuffix(line, "\r"))
 	}
 	return strings.Join(lines, "\n")
+}
+
+// paletteSequence matches the sequences of a Palette: bold, reverse, six colours, and their ends. None hides text.
+var paletteSequence = regexp.MustCompile(`\x1b\[(?:(?:[017]|2[27]|3[1-6]);)*(?:[017]|2[27]|3[1-6])?m`)
+
+// EscapeOutput is the last step before text for people is written. It escapes each line like Clean, and leaves
+// escaped text as it is. With hasColors, the sequences of a Palette stay.
+func EscapeOutput(text string, hasColors bool) string {
+	if isPlain(text) || !hasColors {
+		return Message(text)
+	}
+	var b strings.Builder
+	start := 0
+	for _, at := range paletteSequence.FindAllStringIndex(text, -1) {
+		b.WriteString(Message(text[start:at[0]]))
+		b.WriteString(text[at[0]:at[1]])
+		start = at[1]
+	}
+	b.WriteString(Message(text[start:]))
+	return b.String()
 }
 
 // CleanParagraph escapes a text with several lines, such as a server's error. It

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -70,4 +71,31 @@ func TestNoLineStartsWithACommandForCI(t *testing.T) {
 		require.Equal(t, want, Message(text))
 	}
 	require.Equal(t, `\x3a:stop-commands::x`, CleanCell("::stop-commands::x"))
+}
+
+func TestPrinterEscapesWhatItsCallerForgot(t *testing.T) {
+	tests := map[string]struct {
+		parts     []string
+		hasColors bool
+		want      string
+	}{
+		"Azure":             {[]string{`"echo ##vso[task]"`}, false, `"echo #\x23vso[task]"`},
+		"TeamCity":          {[]string{"##teamcity[x]"}, false, `#\x23teamcity[x]`},
+		"joined parts":      {[]string{"#", "#[group]"}, false, `#\x23[group]`},
+		"a wrapped line":    {[]string{"a\n  ::error::b"}, false, "a\n  \\x3a:error::b"},
+		"escaped before":    {[]string{Clean("##[x]\a")}, false, `#\x23[x]\x07`},
+		"colours are off":   {[]string{"\x1b[31ma"}, false, `\x1b[31ma`},
+		"our colours":       {[]string{"\x1b[31;1m##[a\x1b[0;22m"}, true, "\x1b[31;1m#\\x23[a\x1b[0;22m"},
+		"concealed text":    {[]string{"\x1b[8ma"}, true, `\x1b[8ma`},
+		"an erased display": {[]string{"\x1b[2J\ra"}, true, `\x1b[2J\ra`},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			var out strings.Builder
+			p := NewPrinter(Options{Out: &out, Color: tt.hasColors})
+			p.Line(tt.parts...)
+			require.NoError(t, p.Flush())
+			assert.Equal(t, tt.want+"\n", out.String())
+		})
+	}
 }

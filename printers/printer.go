@@ -11,7 +11,7 @@ import (
 type Printer struct {
 	Options Options
 	Paint   Palette
-	Out     *bufio.Writer
+	out     *bufio.Writer
 	// wrote is set if there is any output. The next part is then separated by an empty
 	// line.
 	wrote bool
@@ -23,23 +23,21 @@ func NewPrinter(o Options) *Printer {
 	if out == nil {
 		out = io.Discard
 	}
-	return &Printer{Options: o, Paint: NewPalette(o.Color), Out: bufio.NewWriter(out)}
+	return &Printer{Options: o, Paint: NewPalette(o.Color), out: bufio.NewWriter(out)}
 }
 
 // Flush writes the remaining output and returns the first write error.
 func (p *Printer) Flush() error {
-	if err := p.Out.Flush(); err != nil {
+	if err := p.out.Flush(); err != nil {
 		return fmt.Errorf("write output: %w", err)
 	}
 	return nil
 }
 
-// Line prints escaped texts and a line break.
+// Line prints texts and a line break.
 func (p *Printer) Line(parts ...string) {
-	for _, part := range parts {
-		p.Write(part)
-	}
-	p.Write("\n")
+	p.Write(strings.Join(parts, ""))
+	_ = p.out.WriteByte('\n') // see Write
 	p.wrote = true
 }
 
@@ -59,8 +57,8 @@ func (p *Printer) Part() {
 	}
 }
 
-// Write ignores errors. bufio.Writer keeps the first one, and flush returns it.
-func (p *Printer) Write(text string) { _, _ = p.Out.WriteString(text) }
+// Write prints a text after EscapeOutput. It ignores errors: bufio.Writer keeps the first one, and Flush returns it.
+func (p *Printer) Write(text string) { _, _ = p.out.WriteString(EscapeOutput(text, p.Options.Color)) }
 
 // Note prints a line below a block. It begins with two blanks and "#". Encoded YAML
 // never contains such a line.

@@ -20,7 +20,7 @@ func (r *Redrawn) Draw(lines []string, columns int) error {
 	if slices.Equal(lines, r.lines) {
 		return nil
 	}
-	text := strings.Join(append(slices.Clip(lines), ""), "\n")
+	text := EscapeOutput(strings.Join(append(slices.Clip(lines), ""), "\n"), true)
 	rows := 0
 	for _, line := range r.lines {
 		rows += 1 + max(ansi.StringWidth(line)-1, 0)/max(columns, 1)

@@ -85,7 +85,7 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 	for _, m := range manifests {
 		objects += len(m.Objects)
 	}
-	fmt.Fprintf(env.Out, "%s, %s: built without errors\n",
+	fmt.Fprintf(env.Text(), "%s, %s: built without errors\n",
 		wording.Count(len(manifests), "manifest"), wording.Count(objects, "object"))
 	return nil
 }
@@ -121,7 +121,7 @@ func (o *checkOptions) fixNames(env *cli.Env) error {
 		for _, name := range f.Names {
 			env.Note("%s: added the manifest name %s", f.Path, name)
 		}
-		fmt.Fprintf(env.Out, "fixed: %s\n", f.Path)
+		fmt.Fprintf(env.Text(), "fixed: %s\n", f.Path)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -52,7 +53,7 @@ For kubectl itself, see "kubectl completion --help".`,
 			if o.install {
 				return o.run(env)
 			}
-			_, err := fmt.Fprint(env.Out, completionScript)
+			_, err := io.WriteString(env.Out, completionScript)
 			return err
 		},
 	}
@@ -83,7 +84,7 @@ func (o *completionOptions) run(env *cli.Env) error {
 	if err := os.Chmod(file, 0o755); err != nil { //nolint:gosec // one that was there keeps its mode otherwise
 		return err
 	}
-	_, err = fmt.Fprintf(env.Out, "installed: %s\n", file)
+	_, err = fmt.Fprintf(env.Text(), "installed: %s\n", file)
 	return err
 }
 

@@ -132,7 +132,7 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 		env.Warn(fmt.Sprintf("the manifests are only comments: %s\nChoose those that you need. For environments, see %s",
 			doubt, manual.Environments))
 	}
-	fmt.Fprintf(env.Out, "created: %s\n", o.file)
+	fmt.Fprintf(env.Text(), "created: %s\n", o.file)
 	return nil
 }
 

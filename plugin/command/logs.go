@@ -160,12 +160,13 @@ func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *inspec
 // printer prints lines with their source, which keeps its colour.
 func (o *logsOptions) printer(env *cli.Env, p printers.Palette) func(logs.Line) error {
 	colors := []*color.Color{p.Comment, p.Good, p.Other, p.Warn}
+	out := env.Text()
 	return func(line logs.Line) error {
 		prefix := printers.Paint(colors[crc32.ChecksumIEEE([]byte(line.Source))%uint32(len(colors))], printers.Clean(line.Source)+":")
 		if o.timestamps {
 			prefix = line.Time.UTC().Format(logTimeFormat) + " " + prefix
 		}
-		_, err := fmt.Fprintln(env.Out, prefix, printers.Clean(line.Text))
+		_, err := fmt.Fprintln(out, prefix, printers.Clean(line.Text))
 		return err
 	}
 }

@@ -62,6 +62,6 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Qualifier)
 		}
 	}
-	_, err = fmt.Fprintln(env.Out, printers.Message(strings.Join(slices.Compact(manifests), "\n")))
+	_, err = fmt.Fprintln(env.Text(), printers.Message(strings.Join(slices.Compact(manifests), "\n")))
 	return printers.IgnoreClosed(err)
 }

@@ -39,9 +39,9 @@ func listTags(env *cli.Env, s *input.Source) error {
 		if len(s.Tags) > 0 && !slices.Contains(s.Tags, tag.Name) {
 			continue
 		}
-		fmt.Fprintf(env.Out, "%s:\n", tag.Name)
+		fmt.Fprintf(env.Text(), "%s:\n", tag.Name)
 		for _, name := range tag.Manifests {
-			fmt.Fprintf(env.Out, "- %s\n", name)
+			fmt.Fprintf(env.Text(), "- %s\n", name)
 		}
 	}
 	return nil

@@ -140,7 +140,8 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		return err
 	}
 	if len(o.heading) > 0 {
-		if _, err := io.WriteString(out, p.Fit(strings.Join(o.heading, "\n"), printers.Gap)+"\n\n"); err != nil {
+		heading := p.Fit(strings.Join(o.heading, "\n"), printers.Gap)
+		if _, err := io.WriteString(out, printers.EscapeOutput(heading, p.Color)+"\n\n"); err != nil {
 			return wait(err)
 		}
 	}

@@ -95,6 +95,7 @@ func (l *Live) Press(key Key) { l.program.Send(key) }
 // Println prints a text permanently above the table. Other code must not write to the
 // terminal while the table is displayed.
 func (l *Live) Println(text string) {
+	text = printers.EscapeOutput(text, l.lines.hasColors)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	select {

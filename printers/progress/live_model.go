@@ -111,7 +111,7 @@ func (m *liveModel) printDetails(r *row) tea.Cmd {
 		if inspect != nil {
 			found = inspect()
 		}
-		return tea.Println(FormatDetails(shown, found, paint, width))()
+		return tea.Println(printers.EscapeOutput(FormatDetails(shown, found, paint, width), true))()
 	}
 }
 
@@ -156,7 +156,7 @@ func (m *liveModel) View() tea.View {
 		return v
 	}
 	if !m.keepsFrame {
-		m.frame = strings.Join(m.lines(), "\n")
+		m.frame = printers.EscapeOutput(strings.Join(m.lines(), "\n"), true)
 	}
 	v.Content = m.frame
 	return v

@@ -19,15 +19,16 @@ import (
 // It skips an event that only repeats the previous one for the same object. It also
 // skips the start of steps and unchanged objects. It is safe for concurrent use.
 type Progress struct {
-	paint printers.Palette
-	mu    sync.Mutex
-	out   io.Writer
-	last  map[string]string // object → its last printed text
+	paint     printers.Palette
+	hasColors bool
+	mu        sync.Mutex
+	out       io.Writer
+	last      map[string]string // object → its last printed text
 }
 
 // NewProgress returns a printer that writes to out, which is usually stderr.
 func NewProgress(out io.Writer, colors bool) *Progress {
-	return &Progress{paint: printers.NewPalette(colors), out: out, last: map[string]string{}}
+	return &Progress{paint: printers.NewPalette(colors), hasColors: colors, out: out, last: map[string]string{}}
 }
 
 // Print writes an event, with the time in the event's own time zone. Callers should
@@ -40,7 +41,7 @@ func (p *Progress) Print(e Event) error {
 		return nil
 	}
 	p.last[e.ref()] = said
-	_, err := io.WriteString(p.out, eventLine(p.paint, e)+"\n")
+	_, err := io.WriteString(p.out, printers.EscapeOutput(eventLine(p.paint, e), p.hasColors)+"\n")
 	return err
 }
 

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"bufio"
 	"cmp"
 	"crypto/sha256"
 	_ "embed"
@@ -74,11 +75,11 @@ func HTML(r *report.Plan, options printers.Options) error {
 	data.Ops = distinct(data.Entries, func(e pageEntry) string { return e.Op })
 	data.Kinds = distinct(data.Entries, func(e pageEntry) string { return e.Kind })
 	data.Namespaces = distinct(data.Entries, func(e pageEntry) string { return e.Namespace })
-	p := printers.NewPrinter(options)
-	if err := t.Execute(p.Out, data); err != nil {
+	out := bufio.NewWriter(options.Out) // the page is a file, and its script must keep its hash
+	if err := t.Execute(out, data); err != nil {
 		return fmt.Errorf("write output: %w", err)
 	}
-	return p.Flush()
+	return out.Flush()
 }
 
 // pageEntries unfolds the objects that have changes of their own.

@@ -113,7 +113,7 @@ func (e *Env) Loader() *input.Loader {
 func (e *Env) Host() *host.Host {
 	return &host.Host{
 		In:              e.In,
-		Out:             e.Out,
+		Out:             e.Text(),
 		Notify:          e.notify,
 		Hide:            e.hide,
 		Masker:          e.Masker,

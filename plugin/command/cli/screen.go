@@ -84,7 +84,7 @@ func (s *Screen) press(key progress.Key) {
 	text := s.layout.Press(key, options)
 	if text != "" {
 		s.draw(nil)
-		fmt.Fprintln(s.env.Out, text+"\n")
+		fmt.Fprintln(s.env.Text(), text+"\n")
 	}
 	s.draw(s.layout)
 }

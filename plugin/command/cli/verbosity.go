@@ -7,6 +7,8 @@ import (
 	"strconv"
 
 	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 const (
@@ -36,6 +38,6 @@ func (w logWriter) Write(entry []byte) (int, error) {
 	if w.env.Verbosity == 0 && bytes.Contains(entry, []byte(failedBodyRead)) {
 		return len(entry), nil
 	}
-	_, err := io.WriteString(w.env.ErrOut, w.env.Scrub(string(entry)))
+	_, err := io.WriteString(w.env.ErrOut, printers.Message(w.env.Scrub(string(entry))))
 	return len(entry), err
 }

@@ -73,12 +73,12 @@ func (s *devSession) printValues(ctx context.Context, to printers.Options) error
 	return packageprinters.PrintValues(report.ValuesOf(instance), to)
 }
 
-func (s *devSession) printObjects(ctx context.Context, to printers.Options) error {
+func (s *devSession) printObjects(ctx context.Context, _ printers.Options) error {
 	stream, err := s.runtime.Render(ctx, s.save.Instance)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprint(to.Out, stream)
+	_, err = fmt.Fprint(s.env.Text(), stream)
 	return err
 }
 

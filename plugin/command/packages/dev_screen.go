@@ -63,7 +63,7 @@ func (d *devScreen) handleKey(ctx context.Context, key progress.Key) error {
 	case d.session.observer == nil && len(d.session.copies) > 0:
 		env.Note("note: the instance still runs an earlier save")
 	}
-	fmt.Fprintln(env.Out)
+	fmt.Fprintln(env.Text())
 	return nil
 }
 

@@ -148,7 +148,7 @@ func (o *initOptions) write(env *cli.Env, files []skeleton.File) error {
 		return err
 	}
 	for _, file := range written {
-		fmt.Fprintln(env.Out, filepath.Join(o.dir, filepath.FromSlash(file)))
+		fmt.Fprintln(env.Text(), filepath.Join(o.dir, filepath.FromSlash(file)))
 	}
 	env.Note(`
 Next:

@@ -122,7 +122,7 @@ func (o *moduleOptions) run(
 			return err
 		}
 	}
-	fmt.Fprintf(env.Out, "module.deckhouse.io/%s %s\n", name, result)
+	fmt.Fprintf(env.Text(), "module.deckhouse.io/%s %s\n", name, result)
 	return nil
 }
 

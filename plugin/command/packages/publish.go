@@ -212,7 +212,7 @@ func (o *publishOptions) print(env *cli.Env, images *pack.Images, published []pa
 		if image.Unchanged {
 			suffix = "  (unchanged)"
 		}
-		fmt.Fprintf(env.Out, "%s@%s%s\n", image.Reference, image.Digest, suffix)
+		fmt.Fprintf(env.Text(), "%s@%s%s\n", image.Reference, image.Digest, suffix)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 	}
 	awaitsRetry := func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }
 	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, awaitsRetry) {
-		_, err := fmt.Fprintf(env.Out, "No task of %s is waiting for a retry.\n", name)
+		_, err := fmt.Fprintf(env.Text(), "No task of %s is waiting for a retry.\n", name)
 		return err
 	}
 	apps, err := findApplications(ctx, env)
@@ -64,7 +64,7 @@ func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error
 		err = apps.Retry(ctx, v.Namespace, v.Name, env.Clock.Now())
 	}
 	if err == nil {
-		_, err = fmt.Fprintf(env.Out, "Retry requested. Watch it with \"%s packages follow %s\".\n", env.Name, name)
+		_, err = fmt.Fprintf(env.Text(), "Retry requested. Watch it with \"%s packages follow %s\".\n", env.Name, name)
 	}
 	return err
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 func newScan(env *cli.Env) *cobra.Command {
@@ -58,8 +57,7 @@ func scan(ctx context.Context, env *cli.Env, repository string) error {
 		if p.FoundVersions == 1 {
 			noun = "version"
 		}
-		fmt.Fprintln(env.Out, printers.Message(fmt.Sprintf("%s: %d %s, %d new",
-			p.Name, p.FoundVersions, noun, p.NewVersions)))
+		fmt.Fprintf(env.Text(), "%s: %d %s, %d new\n", p.Name, p.FoundVersions, noun, p.NewVersions)
 	}
 	var failures []error
 	for _, c := range o.Status.Conditions {
@@ -73,7 +71,7 @@ func scan(ctx context.Context, env *cli.Env, repository string) error {
 		}
 	}
 	if len(found.Processed)+len(failures) == 0 {
-		fmt.Fprintln(env.Out, "No packages.")
+		fmt.Fprintln(env.Text(), "No packages.")
 	}
 	return errors.Join(failures...)
 }

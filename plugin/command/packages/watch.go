@@ -88,9 +88,9 @@ func (w *watchOptions) run(
 func separate(env *cli.Env, format string) {
 	switch format {
 	case "", "text":
-		fmt.Fprintf(env.Out, "\n--- %s\n", env.Clock.Now().UTC().Format(time.RFC3339))
+		fmt.Fprintf(env.Text(), "\n--- %s\n", env.Clock.Now().UTC().Format(time.RFC3339))
 	case "yaml", "kyaml":
-		fmt.Fprintln(env.Out, "---")
+		fmt.Fprintln(env.Text(), "---")
 	}
 }
 
