@@ -81,6 +81,7 @@ func listCauses(objects []apply.ObjectResult) string {
 		cause := strings.ReplaceAll(o.Reason, "\n", indent+"  ")
 		switch {
 		case cause == "":
+		case o.Op == plan.OpRefuse, o.Op == plan.OpBlocked: // the plan has shown its fields
 		case isCommon:
 			return indent + cause
 		default:
