@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -35,7 +34,7 @@ func (loader *Loader) Print(ctx context.Context, s Source, o PrintOptions) ([]ma
 	}
 	built, err := loader.Build(ctx, l, BuildOptions{Client: client, Unresolved: !o.ShowSecrets})
 	if err != nil {
-		return nil, chart.ShowRenderedLines(err, o.ShowSecrets)
+		return nil, err
 	}
 	namespace := ""
 	if l.Defaults().Namespace != "" {

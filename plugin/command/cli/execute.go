@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -36,7 +37,10 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 		e.Exit(ExitInterrupted)
 	})
 	root.SetArgs(joinDryRun(addSecondDash(args)))
-	err := root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
+	if flag := cmd.Flag("show-secrets"); flag != nil {
+		err = chart.ShowRenderedLines(err, flag.Value.String() == "true")
+	}
 	if finishErr := e.profile.finish(); finishErr != nil {
 		e.Warn(finishErr.Error())
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
@@ -147,7 +146,7 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	result, err := prepared.Render(ctx, request)
 	if err != nil {
-		return chart.ShowRenderedLines(err, o.in.showSecrets)
+		return err
 	}
 	for _, w := range result.Warnings {
 		env.Warn(w.String())
