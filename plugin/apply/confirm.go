@@ -224,8 +224,8 @@ func (c *confirmation) setDoubt(s *subject, next doubt) {
 	last := s.doubt
 	s.doubt = next
 	switch {
-	case next.isShown() && next.reason != last.reason:
-		e := r.newEvent(s.node, EventWaiting, explanation{reason: r.scrub(s.node.planned, next.reason)})
+	case next.isShown() && next.describe() != last.describe():
+		e := r.newEvent(s.node, EventWaiting, explanation{reason: r.scrub(s.node.planned, next.describe())})
 		e.Ready = false
 		r.send(e)
 	case last.isShown() && !next.isShown():

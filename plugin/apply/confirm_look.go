@@ -17,6 +17,8 @@ type look struct {
 	live      *unstructured.Unstructured
 	isMissing bool
 	pods      podReport
+	// isEarly is set if another look must follow in any case. Only that one reads the Pods.
+	isEarly bool
 	// err is the failed read of the object, or else of its Pods.
 	err error
 }
@@ -26,6 +28,7 @@ type lookRequest struct {
 	planned *plan.Object
 	scope   scopeKey
 	pods    podQuery
+	isEarly bool
 }
 
 // lookReader reads subjects at one moment. Subjects that shared a watch share one list.
@@ -45,6 +48,10 @@ func (r *run) prepareLooks(subjects []*subject) func() []look {
 		n := s.node
 		nodes[i] = n
 		requests[i] = lookRequest{planned: n.planned, scope: r.tracker.findScopeKey(n), pods: r.newPodQuery(n)}
+		if r.isEarly(s) {
+			requests[i].isEarly = true
+			requests[i].pods.isSkipped = true
+		}
 		reader.counts[requests[i].scope]++
 	}
 	reader.pods = r.newPodReader(nodes)
@@ -61,8 +68,10 @@ func (r *run) prepareLooks(subjects []*subject) func() []look {
 
 func (l *lookReader) read(request lookRequest) look {
 	r := l.run
-	go r.lookAtPods(l.pods, request.pods) // fills the reader's cache, which saves a round trip
+	var ahead sync.WaitGroup
+	ahead.Go(func() { r.lookAtPods(l.pods, request.pods) }) // fills the reader's cache, which saves a round trip
 	live, err := l.readObject(request)
+	ahead.Wait()
 	if r.isMissing(r.work, request.planned, err) {
 		return look{isMissing: true}
 	}
@@ -73,7 +82,7 @@ func (l *lookReader) read(request lookRequest) look {
 		return look{isMissing: true}
 	}
 	request.pods.live = live
-	found := look{live: live, pods: r.lookAtPods(l.pods, request.pods)}
+	found := look{live: live, isEarly: request.isEarly, pods: r.lookAtPods(l.pods, request.pods)}
 	if pods.IsListFailure(found.pods.err) || request.pods.isOperated {
 		found.err = found.pods.err
 	}

@@ -75,16 +75,15 @@ func (w *containerWatch) findStartLimit() time.Duration {
 // describe returns the doubt about a container that hasn't settled.
 func (w *containerWatch) describe(pod string, now time.Time) doubt {
 	life := w.last
-	name := "container " + life.Container + " of Pod " + pod
 	d := doubt{failedAttempt: w.failedAttempt}
-	if !life.IsRunning || !w.failedAttempt.IsZero() {
+	if !life.IsRunning || !w.failedAttempt.IsZero() || life.Restarts >= readiness.MinRestarts {
 		d.fault = "its new Pods " + cmp.Or(life.Fault.Text, "keep crashing")
 	}
 	if life.IsRunning {
-		d.reason = name + " has restarted, and may crash again"
+		d.reason = "container " + life.Container + " of Pod " + pod + " has restarted, and may crash again"
 		return d
 	}
-	d.reason = name + " waits for its next start"
+	d.reason = "a container waits for its next start"
 	if now.Sub(w.since) >= w.findStartLimit() {
 		d.failedAttempt = now
 	}

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -56,6 +57,8 @@ type doubt struct {
 func (d doubt) exists() bool { return d.reason != "" }
 
 func (d doubt) isShown() bool { return d.exists() && !d.isRoutine }
+
+func (d doubt) describe() string { return strings.TrimSuffix(d.reason+"; "+d.cause, "; ") }
 
 // isHopeless reports whether an attempt has failed although the rest of the run was healthy.
 func (d doubt) isHopeless(lastRecovery time.Time) bool {
@@ -169,8 +172,10 @@ func (c *confirmation) examineHealth(s *subject, found look) {
 		r.reopen(n)
 		r.waitAtMost(n, found.live, verdict.Reason, max(c.findTimeLeft(s), lookInterval))
 		r.observe(n, found.live)
+	case found.isEarly:
+		c.setDoubt(s, s.doubtEarlySuccess())
 	default:
-		c.setDoubt(s, r.doubtEarlySuccess(s))
+		c.setDoubt(s, doubt{})
 	}
 }
 
@@ -179,11 +184,12 @@ func isScaled(before, now *unstructured.Unstructured) bool {
 	return !object.Equal(object.Field(before.Object, "spec", "replicas"), object.Field(now.Object, "spec", "replicas"))
 }
 
-// doubtEarlySuccess holds a custom resource until it has been ready for minReadyTime.
-func (r *run) doubtEarlySuccess(s *subject) doubt {
-	if !s.node.ready || !s.node.operator.hasNewSpec || r.clock.Since(s.readyAt) >= minReadyTime {
-		return doubt{}
-	}
+// isEarly reports whether a custom resource hasn't been ready for minReadyTime yet.
+func (r *run) isEarly(s *subject) bool {
+	return s.node.ready && s.node.operator.hasNewSpec && r.clock.Since(s.readyAt) < minReadyTime
+}
+
+func (s *subject) doubtEarlySuccess() doubt {
 	early := doubt{reason: "it has only just become ready", isRoutine: true}
 	if s.relapses > 1 {
 		early.fault = "it doesn't stay ready: " + s.node.waitReason

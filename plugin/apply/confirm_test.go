@@ -76,9 +76,14 @@ func TestRestartedContainerIsWatchedThroughItsNextLife(t *testing.T) {
 		"no wait":                {crashing(func(f *fakeRelease) { f.exec.Policy.NoWait = true }), "done 0s"},
 		"end of the run":         {crashing(func(f *fakeRelease) { f.exec.Policy.Timeout = 25 * time.Second }), "failed 25s"},
 		"its own timeout":        {crashing(func(f *fakeRelease) { f.objects[1].Strategy.WaitTimeout = 4 * time.Second }), "failed 24s"},
-		"one failed read":        {crashing(func(f *fakeRelease) { f.refusePods(500, 0, 21*time.Second) }), "failed 36s"},
-		"reads fail later":       {crashing(func(f *fakeRelease) { f.refusePods(500, 22*time.Second, time.Hour) }), "failed 2m20s"},
-		"no right to list Pods":  {crashing(func(f *fakeRelease) { f.refusePods(403, 0, time.Hour) }), "done 27s, not checked"},
+		"up at the end of the run": {func(f *fakeRelease) {
+			f.addWorker(time.Hour, false).restarts = 3
+			f.exec.Policy.Timeout = 25 * time.Second
+		}, "failed 25s"},
+		"at most a minute":      {func(f *fakeRelease) { f.addWorker(time.Hour, false).restarts = 3 }, "done 1m20s"},
+		"one failed read":       {crashing(func(f *fakeRelease) { f.refusePods(500, 0, 21*time.Second) }), "failed 36s"},
+		"reads fail later":      {crashing(func(f *fakeRelease) { f.refusePods(500, 22*time.Second, time.Hour) }), "failed 2m20s"},
+		"no right to list Pods": {crashing(func(f *fakeRelease) { f.refusePods(403, 0, time.Hour) }), "done 27s, not checked"},
 	})
 }
 
@@ -159,31 +164,49 @@ func TestOwnedPodsOnlyFailARunByFailing(t *testing.T) {
 		}
 	}
 	checkReleases(t, map[string]releaseCase{
-		"no image":      {owns("a", "Always", noImage), "failed 15s"},
-		"crashing":      {owns("a", "Always", crashLoop), "failed 1m50s"},
+		"no image":      {owns("a", "Always", noImage), "failed 18s"},
+		"crashing":      {owns("a", "Always", crashLoop), "failed 1m53s"},
 		"slow":          {owns("a", "Always", "{name: c, state: {running: {}}}"), "done 30s"},
 		"another owner": {owns("b", "Always", noImage), "done 3s"},
 		"a Job's Pod":   {owns("a", "OnFailure", crashLoop), "done 3s"},
 		"slow, and the owner relapses": {func(f *fakeRelease) {
 			owns("a", "Always", "")(f)
 			f.exec.Policy.ObjectTimeout = 10 * time.Second
-			f.at(time.Second, func() {
+			f.at(5*time.Second, func() {
 				f.cluster.change("Widget x/a", func(u *unstructured.Unstructured) { setCondition(u, "Ready", "False", "", "") })
 			})
 		}, "failed 10s"},
 	})
 }
 
+func TestDigestOfAPersonIsAnotherImage(t *testing.T) {
+	setBy := func(manager string) func(*fakeRelease) {
+		return func(f *fakeRelease) {
+			web := f.update("web", &fakeWorkload{startup: 5 * time.Second})
+			f.at(time.Second, func() {
+				f.cluster.put(t, `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web, namespace: x,
+  managedFields: [{manager: `+manager+`, operation: Update, fieldsV1: {"f:image": {}}}]}}`)
+				f.setImage(web, "app@sha256:abc")
+			})
+		}
+	}
+	checkReleases(t, map[string]releaseCase{
+		"person":     {setBy("kubectl-set"), "failed 1s"},
+		"controller": {setBy("pinner"), "done 6s"},
+	})
+}
+
 func TestChangeSurvivesAdditionsAndPinnedImages(t *testing.T) {
 	// Each case has the earlier value, ours and the live one.
 	for values, want := range map[string]bool{
-		`"web:1", "web:2", "web:3"`:                         false,
-		`"web:1", "web:2", "web:2@sha256:b"`:                true,
-		`"web:1", "web:2", "web:3@sha256:b"`:                false,
-		`"web:1", "web:2", "r.example:5000/a/web@sha256:b"`: true,
-		`"web:1", "web:2", "cobweb@sha256:b"`:               false,
-		`"web@sha256:a", "web:2", "web@sha256:a"`:           false,
-		`"web:1", "web@sha256:a", "web@sha256:b"`:           false,
+		`"web:1", "web:2", "web:3"`:                          false,
+		`"web:1", "web:2", "web:2@sha256:b"`:                 true,
+		`"web:1", "web:2", "web:3@sha256:b"`:                 false,
+		`"web:1", "web:2", "r.example/web:2@sha256:b"`:       false,
+		`"web:1", "web:2", "docker.io/library/web@sha256:b"`: true,
+		`"web:1", "web:2", "cobweb@sha256:b"`:                false,
+		`"web@sha256:a", "web:2", "web@sha256:a"`:            false,
+		`"web:1", "web@sha256:a", "web@sha256:b"`:            false,
 		`a, a, b`:                                            true,
 		`a, null, b`:                                         false,
 		`null, {a: b}, {a: b, c: d}`:                         true,
@@ -195,6 +218,6 @@ func TestChangeSurvivesAdditionsAndPinnedImages(t *testing.T) {
 		`[a], [b], [b, c]`:                                   false,
 	} {
 		list, _ := fixture.Body(t, "{"+widgetType+", metadata: {name: a}, spec: ["+values+"]}")["spec"].([]any)
-		assert.Equal(t, want, keepsChange(list[0], list[1], list[2]), values)
+		assert.Equal(t, want, valueMatcher{mayDropTag: true}.keepsChange(list[0], list[1], list[2]), values)
 	}
 }

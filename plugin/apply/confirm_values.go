@@ -23,10 +23,11 @@ func (r *run) isOverwritten(n *node, now *unstructured.Unstructured) bool {
 	if written == nil || !rollsOut || now.GetGeneration() == written.GetGeneration() {
 		return false
 	}
+	m := valueMatcher{mayDropTag: !r.hasImageByHand(now)}
 	if !o.RestartsPods() {
 		// No difference tells the run's fields from those that a controller resets, so only the images count.
 		hasOwnTemplate := o.Awaited || o.Op == plan.OpCreate
-		return hasOwnTemplate && hasOtherImage(o.Ref, written.Object, now.Object)
+		return hasOwnTemplate && m.hasOtherImage(o.Ref, written.Object, now.Object)
 	}
 	var finder fields.Finder
 	return slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
@@ -35,7 +36,7 @@ func (r *run) isOverwritten(n *node, now *unstructured.Unstructured) bool {
 		}
 		earlier := finder.Lookup(o.Live, d.At).V
 		ours := finder.Lookup(written.Object, d.At).V
-		return !keepsChange(earlier, ours, finder.Lookup(now.Object, d.At).V)
+		return !m.keepsChange(earlier, ours, finder.Lookup(now.Object, d.At).V)
 	})
 }
 
@@ -45,17 +46,34 @@ func (r *run) isSetByController(d plan.Difference) bool {
 	return d.Verdict == plan.VerdictServer || (d.IsForeign() && slices.ContainsFunc(d.Authors, isProgram))
 }
 
+// hasImageByHand reports whether a person's tool owns an image of a workload.
+func (r *run) hasImageByHand(live *unstructured.Unstructured) bool {
+	for _, e := range live.GetManagedFields() {
+		ownsImage := e.FieldsV1 != nil && strings.Contains(e.FieldsV1.String(), `"f:image"`)
+		if ownsImage && r.plan.Rules.IsByHand(e.Manager, string(e.Operation)) {
+			return true
+		}
+	}
+	return false
+}
+
+// valueMatcher compares live values with those of the run.
+type valueMatcher struct {
+	// mayDropTag accepts a digest in place of our tag. From a person, that is another image.
+	mayDropTag bool
+}
+
 // keepsChange reports whether a field still has the change from earlier to ours. nil is a missing field.
-func keepsChange(earlier, ours, live any) bool {
+func (m valueMatcher) keepsChange(earlier, ours, live any) bool {
 	switch {
 	case object.Equal(earlier, ours), object.Equal(live, ours):
 		return true
 	case object.Equal(live, earlier):
 		return false
 	case ours == nil:
-		return isExtensible(earlier) && !containsValue(live, earlier)
+		return isExtensible(earlier) && !m.containsValue(live, earlier)
 	default:
-		return containsValue(live, ours)
+		return m.containsValue(live, ours)
 	}
 }
 
@@ -69,12 +87,12 @@ func isExtensible(value any) bool {
 }
 
 // containsValue reports whether live equals part, apart from additions and pinned images.
-func containsValue(live, part any) bool {
+func (m valueMatcher) containsValue(live, part any) bool {
 	switch part := part.(type) {
 	case map[string]any:
 		mapping, _ := live.(map[string]any)
 		for key, value := range part {
-			if !containsValue(mapping[key], value) {
+			if !m.containsValue(mapping[key], value) {
 				return false
 			}
 		}
@@ -82,44 +100,47 @@ func containsValue(live, part any) bool {
 	case []any:
 		if isExtensible(part) {
 			items, _ := live.([]any)
-			return containsItems(items, part)
+			return m.containsItems(items, part)
 		}
 	case string:
 		text, _ := live.(string)
-		return text == part || isPinnedImage(text, part)
+		return text == part || m.isPinnedImage(text, part)
 	}
 	return object.Equal(live, part)
 }
 
-func containsItems(live, part []any) bool {
+func (m valueMatcher) containsItems(live, part []any) bool {
 	for _, wanted := range part {
-		if !slices.ContainsFunc(live, func(item any) bool { return containsValue(item, wanted) }) {
+		if !slices.ContainsFunc(live, func(item any) bool { return m.containsValue(item, wanted) }) {
 			return false
 		}
 	}
 	return true
 }
 
-var imageTag = regexp.MustCompile(`:[^:/]+$`)
+var (
+	imageTag        = regexp.MustCompile(`:[^:/]+$`)
+	defaultRegistry = regexp.MustCompile(`^((index\.)?docker\.io/)?(library/)?`)
+)
 
 // isPinnedImage reports whether live is an image with its digest. A controller may drop the tag, and add the default
 // registry.
-func isPinnedImage(live, image string) bool {
+func (m valueMatcher) isPinnedImage(live, image string) bool {
 	name, _, hasDigest := strings.Cut(live, "@sha256:")
-	if !imageTag.MatchString(name) {
+	if m.mayDropTag && !imageTag.MatchString(name) {
 		image = imageTag.ReplaceAllString(image, "")
 	}
-	return hasDigest && (name == image || strings.HasSuffix(name, "/"+image))
+	return hasDigest && defaultRegistry.ReplaceAllString(name, "") == defaultRegistry.ReplaceAllString(image, "")
 }
 
-func hasOtherImage(ref object.Ref, before, now map[string]any) bool {
+func (m valueMatcher) hasOtherImage(ref object.Ref, before, now map[string]any) bool {
 	images := map[string]string{}
 	for _, container := range kinds.Containers(kinds.PodSpec(ref, before)) {
 		images[fields.TextAt(container, "name")] = fields.TextAt(container, "image")
 	}
 	return slices.ContainsFunc(kinds.Containers(kinds.PodSpec(ref, now)), func(container map[string]any) bool {
 		image, wasThere := images[fields.TextAt(container, "name")]
-		return wasThere && !containsValue(container["image"], image)
+		return wasThere && !m.containsValue(container["image"], image)
 	})
 }
 

@@ -40,7 +40,7 @@ func (r *run) listPending() []PendingObject {
 			out = append(out, PendingObject{Ref: e.Ref(), Reason: e.Reason, Elapsed: r.clock.Since(e.Time) + e.Elapsed})
 		}
 		if n.subject != nil && n.subject.doubt.exists() {
-			reason := r.scrub(n.planned, n.subject.doubt.reason)
+			reason := r.scrub(n.planned, n.subject.doubt.describe())
 			out = append(out, PendingObject{Ref: n.planned.Ref, Reason: reason, Elapsed: r.clock.Since(n.startTime())})
 		}
 		if n.planned == nil || !n.isBusy() {

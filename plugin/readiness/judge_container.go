@@ -22,9 +22,9 @@ type Fault struct {
 }
 
 const (
-	// minRestarts takes a kubelet about half a minute. Many programs crash once or twice until
+	// MinRestarts takes a kubelet about half a minute. Many programs crash once or twice until
 	// another workload has started.
-	minRestarts = 3
+	MinRestarts = 3
 	// pullGrace covers the kubelet's second attempt, which follows after 10 seconds.
 	pullGrace = 15 * time.Second
 	// createGrace lets a controller create a Secret that the container needs.
@@ -133,7 +133,7 @@ func (c container) judge(events []Event) Trouble {
 	default:
 		c.addRunning(&t, events)
 	}
-	if c.isDown() && t.Restarts >= minRestarts {
+	if c.isDown() && t.Restarts >= MinRestarts {
 		t.Fault = crashLoop
 	}
 	if t.Fault != (Fault{}) {
