@@ -99,6 +99,7 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Finding {
 		running.Go(func() { results[i] = runCheck(ctx, w, c) })
 	}
 	running.Wait()
+	dropRepeatedDenials(results, p.Actor)
 	var out []plan.Finding
 	seen := map[[2]string]bool{}
 	stopped := map[object.Ref]bool{}
@@ -142,6 +143,8 @@ type finding struct {
 	errs       []error
 	hasFailed  bool
 	isOptional bool
+	// isGap is set if the finding is about a whole check.
+	isGap bool
 }
 
 func warn(ref object.Ref, format string, args ...any) finding {

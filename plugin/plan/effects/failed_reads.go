@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // runCheck gives a check its own view of the world, which notes the first failed list and the first forbidden one.
@@ -30,7 +31,26 @@ func runCheck(ctx context.Context, shared *world, check effectType) []finding {
 // reportGap returns a finding about the whole plan, so the annotation of one object must not accept it.
 func (w *world) reportGap(name string, readErr error) finding {
 	i := slices.IndexFunc(w.changes, func(c *change) bool { return !slices.Contains(readAccepted(c.Object), name) })
-	return partlyChecked(w.changes[max(i, 0)].Ref, "all effects of type "+name, readErr)
+	f := partlyChecked(w.changes[max(i, 0)].Ref, "all effects of type "+name, readErr)
+	f.isGap = true
+	return f
+}
+
+// dropRepeatedDenials leaves out a result of reportGap if another finding names the same missing right.
+func dropRepeatedDenials(results [][]finding, actor plan.Actor) {
+	isNamed := map[string]bool{}
+	for _, f := range slices.Concat(results...) {
+		for _, err := range f.errs {
+			if err != nil && !f.isGap {
+				isNamed[describeErrors(actor, []error{err})] = true
+			}
+		}
+	}
+	for i := range results {
+		results[i] = slices.DeleteFunc(results[i], func(f finding) bool {
+			return f.isGap && f.isOptional && isNamed[describeErrors(actor, f.errs)]
+		})
+	}
 }
 
 // partlyChecked is like notChecked for a check that has judged the readable objects. A missing right stops no run.

@@ -32,7 +32,7 @@ func dryRunUpdate(ctx context.Context, s *subject) error {
 	}
 	if s.Mapping.SupportsOnlyPut() {
 		s.Send = newUpdate(s).Merge()
-		s.AddFinding(plan.Detail(plan.TypeComparison, "its kind does not support patches: the whole object is sent"))
+		s.AddFinding(plan.Note(plan.TypeComparison, "its kind does not support patches: the whole object is sent"))
 		c.result, c.dryRunErr = dryRunPut(ctx, s)
 	} else {
 		if err := moveUnservedOwners(ctx, s); err != nil {
