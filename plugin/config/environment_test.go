@@ -61,10 +61,10 @@ func TestAnEnvironmentNamesItsCluster(t *testing.T) {
 
 func TestMistakesWithEnvironments(t *testing.T) {
 	t.Parallel()
-	const useFlag = "\ntazuna.yaml depends on the environment: use -e with one of staging, prod"
+	const useFlag = "tazuna.yaml depends on the environment: use -e with one of staging, prod\nwithout -e: "
 	for _, test := range []struct{ name, environment, text, want string }{
 		{"a missing variable", "prod", twoEnvironments + "  - {{ .Vars.tga }}", `tazuna.yaml:11: environment prod has no variable tga; did you mean`},
-		{"a variable without -e", "", twoEnvironments + "  - {{ .Vars.tag }}", "tazuna.yaml:11: the variable tag is not set" + useFlag},
+		{"a variable without -e", "", twoEnvironments + "  - {{ .Vars.tag }}", useFlag + "tazuna.yaml:11: the variable tag is not set"},
 		{"a name without -e", "", twoEnvironments + "  - {name: a-{{ .Environment }}, type: yaml, path: a}", useFlag},
 		{"a mistyped -e", "prdo", twoEnvironments + "  - {{ .Vars.tag }}", `-e names the unknown environment "prdo"; did you mean`},
 		{"a name that no template can use", "a", "spec: {environments: {a: {vars: {a-b: c}}}}", `wanted a name of letters, digits and _, found "a-b"`},
