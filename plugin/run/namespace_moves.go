@@ -22,6 +22,7 @@ import (
 // announceNamespace says where objects without a namespace go, if that may surprise the user. current is the
 // namespace of the connection.
 func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record, current string) {
+	namesNamespace := t.IsInstallation && t.Name != t.Manifest
 	switch {
 	case t.IsInstallation && t.HasOthers && !rec.Exists:
 		remarks.AddNote("%s is a new installation of manifest %s, in namespace %s. The other installations stay. To move one, use --change-namespace",
@@ -29,7 +30,7 @@ func announceNamespace(remarks *plan.Remarks, t target.Target, rec *state.Record
 	case t.FormerNamespace != "":
 		remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s",
 			t.Manifest, t.FormerNamespace, t.Namespace)
-	case t.Namespace != current && t.Name == t.Manifest:
+	case t.Namespace != current && !namesNamespace:
 		remarks.AddWarning("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 			t.Manifest, t.Namespace, current)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
@@ -37,4 +38,11 @@ func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
 			assert.Equal(t, c.refused, p.refuseMoves() != nil)
 		})
 	}
+}
+
+func TestEnvironmentWarnsAboutAnotherContextNamespace(t *testing.T) {
+	var remarks plan.Remarks
+	environment := target.Target{Manifest: "web", Qualifier: "live", Name: "web/live", Namespace: "shop"}
+	announceNamespace(&remarks, environment, &state.Record{Exists: true}, "other")
+	assert.NotEqual(t, plan.Remarks{}, remarks)
 }
