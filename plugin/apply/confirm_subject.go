@@ -73,7 +73,12 @@ func (r *run) isSetInMotion(n *node) bool {
 	if !hasPassed || n.first == nil || isTurnedOff {
 		return false
 	}
-	return n.operator.hasNewSpec || n.hasNewPods()
+	return n.operator.hasNewSpec || n.hasNewPods() || n.reload.isExpected
+}
+
+// isSpared reports whether a subject only expects a reload, and that hasn't begun.
+func (n *node) isSpared(live *unstructured.Unstructured) bool {
+	return !n.operator.hasNewSpec && !n.hasNewPods() && live.GetGeneration() == n.reload.generation
 }
 
 // hasNewPods reports whether the run has started Pods of a workload that must keep running.
@@ -118,6 +123,8 @@ func (c *confirmation) examine(s *subject, found look) {
 		r.handleMissing(n)
 	case found.live == nil:
 		c.endWatch(s)
+	case n.isSpared(found.live):
+		c.setDoubt(s, doubt{})
 	case r.isOverwritten(n, found.live):
 		r.reopen(n)
 		r.failOverwritten(n)

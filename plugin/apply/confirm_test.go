@@ -118,8 +118,12 @@ func TestReloadedWorkloadIsAwaited(t *testing.T) {
 			}
 		}
 		checkReleases(t, map[string]releaseCase{
-			"healthy":    {reloaded(0, time.Second), "done 11s"},
-			"crashing":   {reloaded(time.Second, time.Second), "failed 2m0s"},
+			"healthy":  {reloaded(0, time.Second), "done 11s"},
+			"crashing": {reloaded(time.Second, time.Second), "failed 2m0s"},
+			"late, but during the run": {func(f *fakeRelease) {
+				reloaded(0, 15*time.Second)(f)
+				f.addWorker(0, false)
+			}, "done 25s"},
 			"no rollout": {reloaded(0, time.Hour), "done 5s"},
 			"no wait": {func(f *fakeRelease) {
 				reloaded(time.Second, 0)(f)
