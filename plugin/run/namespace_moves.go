@@ -22,6 +22,7 @@ import (
 // announceNamespace says where objects without a namespace go, if that may surprise the user. current is the
 // namespace of the connection.
 func announceNamespace(remarks *plan.Findings, t target.Target, rec *state.Record, current string) {
+	namesNamespace := t.IsInstallation && t.Name != t.Manifest
 	switch {
 	case t.IsInstallation && t.HasOthers && !rec.Exists:
 		remarks.Add(plan.Note(plan.TypeTarget,
@@ -31,7 +32,7 @@ func announceNamespace(remarks *plan.Findings, t target.Target, rec *state.Recor
 		remarks.Add(plan.Caution(plan.TypeTarget,
 			"manifest %s: its record has objects in namespace %s, but -n is %s",
 			t.Manifest, t.FormerNamespace, t.Namespace).In(t.Manifest))
-	case t.Namespace != current && t.Name == t.Manifest:
+	case t.Namespace != current && !namesNamespace:
 		remarks.Add(plan.Caution(plan.TypeTarget,
 			"manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 			t.Manifest, t.Namespace, current).In(t.Manifest))
