@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -111,18 +110,14 @@ func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes b
 	if err != nil {
 		return err
 	}
-	manifest, environment, _ := strings.Cut(name, "/")
-	old, err := k.FindElsewhere(ctx, state.Address{
-		Manifest:  manifest,
-		Qualifier: cmp.Or(environment, o.source.Environment),
-	}, "")
+	old, err := k.FindElsewhere(ctx, name)
 	if old == nil {
 		if err != nil {
 			return err
 		}
 		return notFoundErr
 	}
-	next, err := k.FindDestination(ctx, manifest, old.Qualifier)
+	next, err := k.FindDestination(ctx, old.Manifest, old.Qualifier)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -12,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // chooseHome returns the namespace of the records: that of the flag, of the environment or of the file.
@@ -26,9 +28,9 @@ func chooseHome(loader *input.Loader, l *input.Loaded) (state.Home, error) {
 	return state.NewHome(cmp.Or(name, l.File.Environment.RecordNamespace, l.File.Tazuna.Spec.RecordNamespace)), nil
 }
 
-// FindElsewhere looks for a record in the other place: the default namespace of records, or else the
-// namespace of its objects. If that is "", it uses the context's. It returns nil if the user may not look.
-func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace string) (*state.Record, error) {
+// listElsewhere returns the records that an address may mean in the other place: the default namespace of records, or
+// else the namespace of its objects. If that is "", it uses the context's. It returns none if the user may not look.
+func (k *Lookup) listElsewhere(ctx context.Context, at state.Address, namespace string) ([]*state.Record, error) {
 	var home state.Home
 	current, _ := k.Client.Namespace()
 	if k.Store.Home == "" {
@@ -37,6 +39,7 @@ func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace 
 	if home == k.Store.Home {
 		return nil, nil
 	}
+	var found []*state.Record
 	headers, err := k.ReaderAt(home).List(ctx)
 	for _, h := range headers {
 		if h.Manifest != at.Manifest || (h.Qualifier != at.Qualifier && h.Qualifier != "" && at.Qualifier != "") {
@@ -45,27 +48,53 @@ func (k *Lookup) FindElsewhere(ctx context.Context, at state.Address, namespace 
 		rec, readErr := k.ReaderAt(home).Read(ctx, h.Address)
 		// Another team may use the same name for objects in its own namespace.
 		if readErr == nil && rec.Exists && (home != "" || slices.Contains(rec.Namespaces(), k.Store.Home.String())) {
-			return rec, nil
+			found = append(found, rec)
 		}
 		if err == nil {
 			err = readErr
 		}
 	}
-	if apierrors.IsForbidden(err) {
-		return nil, nil
+	if len(found) > 0 || apierrors.IsForbidden(err) {
+		return found, nil
 	}
 	return nil, err
 }
 
-// RefuseIfElsewhere refuses a missing record that FindElsewhere finds.
+// FindElsewhere is FindByName for a record in the other place. It returns nil if there is none.
+func (k *Lookup) FindElsewhere(ctx context.Context, word string) (*state.Record, error) {
+	q := k.ParseRequest(target.Single, word)
+	_, qualifier, _ := strings.Cut(word, "/")
+	found, err := k.listElsewhere(ctx, state.Address{Manifest: q.Manifest, Qualifier: cmp.Or(qualifier, q.Environment)}, "")
+	if len(found) == 0 {
+		return nil, err
+	}
+	if len(found) == 1 { // -e may also mean a record from before the file had environments
+		return found[0], nil
+	}
+	var headers []state.Header
+	byQualifier := map[string]*state.Record{}
+	for _, rec := range found {
+		headers = append(headers, rec.Header())
+		byQualifier[rec.Qualifier] = rec
+	}
+	q.Home = found[0].Home
+	targets, err := target.Resolve(q, headers)
+	if err != nil {
+		return nil, &host.Error{Ending: host.Refused, Err: err}
+	}
+	return byQualifier[targets[0].Record.Qualifier], nil
+}
+
+// RefuseIfElsewhere refuses a missing record that may be in the other place.
 func (k *Lookup) RefuseIfElsewhere(ctx context.Context, rec *state.Record, namespace string) error {
 	if rec.Exists {
 		return nil
 	}
-	other, err := k.FindElsewhere(ctx, rec.Address(), namespace)
-	if other == nil {
+	found, err := k.listElsewhere(ctx, rec.Address(), namespace)
+	if len(found) == 0 {
 		return err
 	}
+	other := found[0]
 	return host.Refuse("the record of manifest %s is in namespace %s: use --record-namespace %[2]s\nto move it to namespace %s, run: %s",
 		other.Address(), other.Home, k.Store.Home, k.Describe(ctx, other.Address()).MoveCommand(k.Store.Home))
 }
