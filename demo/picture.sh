@@ -115,26 +115,26 @@ draw_bad_release() {
 	quiet kubectl -n shop patch backup/orders --type=merge -p '{"spec":{"keep":3}}'
 	draw status -- kubectl tazuna status
 	draw status-all -- kubectl tazuna status --all
-	draw status-tree -- kubectl tazuna status --tree --manifest shop
+	draw status-tree -- kubectl tazuna status --tree shop
 	draw status-object -- kubectl tazuna status deploy/web
 	draw status-follow -rows 20 -during 'q quits' -type q -- kubectl tazuna status --follow
-	draw logs -- kubectl tazuna logs --manifest shop
+	draw logs -- kubectl tazuna logs shop
 	draw history -- kubectl tazuna history
-	draw revision -- kubectl tazuna history --manifest shop --revision 3
-	draw rollback -during '\[y/N\]' -type 'y\n' -- kubectl tazuna rollback --manifest shop
+	draw revision -- kubectl tazuna history shop --revision 3
+	draw rollback -during '\[y/N\]' -type 'y\n' -- kubectl tazuna rollback shop
 }
 
 draw_adoption() {
 	cd gallery
 	quiet kubectl config set-context --current --namespace=shop
 	quiet kubectl apply -f old.yaml
-	draw adoption -during '\[y/N\]' -type 'y\n' -- kubectl tazuna apply -f old.yaml --manifest store
+	draw adoption -during '\[y/N\]' -type 'y\n' -- kubectl tazuna apply store -f old.yaml
 	quiet kubectl scale deployment/checkout --replicas=4
 	quiet kubectl patch configmap/limits --field-manager=tuner -p '{"data":{"burst":"50"}}'
 	quiet kubectl rollout status deployment/checkout
-	draw upgrade -code 1 -- kubectl tazuna diff -f new.yaml --manifest store --prune --recreate
-	draw apply-refused -code 3 -- kubectl tazuna apply --yes -f new.yaml --manifest store
-	draw destroy -- env TAZUNA_DESTROY_EXECUTABLE=true kubectl tazuna destroy --yes --manifest store
+	draw upgrade -code 1 -- kubectl tazuna diff store -f new.yaml --prune --recreate
+	draw apply-refused -code 3 -- kubectl tazuna apply store --yes -f new.yaml
+	draw destroy -- env TAZUNA_DESTROY_EXECUTABLE=true kubectl tazuna destroy store --yes
 	cd ..
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/logs"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -117,6 +118,11 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		set.Filter.Namespace == ""
 	if len(set.Records) > 1 && selectsNothing {
 		return fmt.Errorf("the cluster has several manifests: name one. `%s status` lists them", env.Name)
+	}
+	leftOut := set.CountLeftOut(ctx)
+	if leftOut > 0 {
+		env.Note("note: -n %s leaves out %s. Name a manifest for all its Pods",
+			set.Filter.Namespace, wording.Count(leftOut, "recorded object"))
 	}
 	o.selection.Namespace = set.Filter.Namespace
 	set.Filter.Namespace = "" // the reader selects the Pods, and masks with the Secrets of all namespaces

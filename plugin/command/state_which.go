@@ -59,9 +59,9 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	for _, at := range found {
 		manifests = append(manifests, at.Manifest)
 		if at.Qualifier != o.source.Environment {
-			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Qualifier)
+			env.Note("Its record is %s.", at)
 		}
 	}
-	_, err = fmt.Fprintln(env.Text(), printers.Message(strings.Join(slices.Compact(manifests), "\n")))
+	_, err = fmt.Fprintln(env.Text(), strings.Join(slices.Compact(manifests), "\n"))
 	return printers.IgnoreClosed(err)
 }
