@@ -46,10 +46,12 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 }
 
 func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
-	objects, err := env.Loader().Print(ctx, o.source, o.print)
+	loader := env.Loader()
+	objects, err := loader.Print(ctx, o.source, o.print)
 	if err != nil {
 		return err
 	}
+	printRemarks(env, loader.Findings)
 	var out bytes.Buffer
 	for _, body := range objects {
 		text, err := yamlio.Encode(body)

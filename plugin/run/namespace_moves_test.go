@@ -41,8 +41,8 @@ func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
 }
 
 func TestEnvironmentWarnsAboutAnotherContextNamespace(t *testing.T) {
-	var remarks plan.Remarks
+	var remarks plan.Findings
 	environment := target.Target{Manifest: "web", Qualifier: "live", Name: "web/live", Namespace: "shop"}
 	announceNamespace(&remarks, environment, &state.Record{Exists: true}, "other")
-	assert.NotEqual(t, plan.Remarks{}, remarks)
+	assert.NotEqual(t, plan.Findings{}, remarks)
 }

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -28,7 +29,10 @@ func (p *proposal) findObstacle() error {
 	case p.incompleteErr != nil:
 		return p.incompleteErr
 	case p.isDryRun:
-		return checkComplete(current)
+		if err := checkComplete(current); err != nil {
+			return err
+		}
+		return cmp.Or(unwritableErr, current.OrderErr, p.endErr)
 	case unwritableErr != nil:
 		return unwritableErr
 	case isUncheckable(current):

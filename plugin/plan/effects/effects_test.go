@@ -14,7 +14,11 @@ import (
 )
 
 func TestFailOnKnowsEveryType(t *testing.T) {
-	assert.ElementsMatch(t, append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning), config.FailOnValues())
+	values := append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning)
+	for _, name := range plan.ListWarningTypes() {
+		values = append(values, name, plan.AcceptPrefix+name)
+	}
+	assert.ElementsMatch(t, values, config.FailOnValues())
 }
 
 func TestHarmlessChangesSendNoRequest(t *testing.T) {
@@ -30,7 +34,7 @@ func TestMessagesAreMasked(t *testing.T) {
 	const sensitive = "meta: {annotations: {werf.io/sensitive: 'true'}},"
 	for _, c := range []struct{ value, meta, source string }{{"hunter22", "", "hunter22"}, {"x7", "", "x7"}, {"'71'", sensitive, ""}, {"hunter22", sensitive, ""}} {
 		found, _ := scenario{files: "Service web " + c.meta + " spec: {selector: {app: web}}", edits: texts("app: web", "app: "+c.value), others: webPod("", "")}.find(t)
-		p := &plan.Plan{Effects: found, Secrets: mask.NewSecrets(c.source)}
+		p := &plan.Plan{Findings: found, Secrets: mask.NewSecrets(c.source)}
 		masked := report.New(p, mask.Default()).Effects
 		require.Len(t, masked, 1)
 		assert.Equal(t, "Service n/web loses its only ready Pod: no Pod has app="+mask.Hidden, masked[0].Message)
@@ -250,7 +254,8 @@ func TestPodsRefused(t *testing.T) {
 		"relaxed level":     {files: deployment + level("restricted"), edits: append(image, "restricted", "baseline"), refusal: "violates PodSecurity", want: unchecked("the plan also changes the Pod Security level of its namespace")},
 		"stricter level":    {files: web("Deployment", "", "hostNetwork: true") + level("privileged"), edits: texts("privileged", "baseline"), want: refused("they violate the new Pod Security level baseline (host namespaces)")},
 		"Pods of others":    {files: level("privileged"), edits: texts("privileged", "baseline"), others: webPod("", "hostPID: true"), want: refused("they violate the new Pod Security level baseline (host namespaces)")},
-		"level is met":      {files: deployment + level("privileged"), edits: texts("privileged", "baseline"), forbidden: "Pod"},
+		"level is met":      {files: deployment + level("privileged"), edits: texts("privileged", "baseline")},
+		"unread Pods":       {files: deployment + level("privileged"), edits: texts("privileged", "baseline"), forbidden: "Pod", want: texts("not-checked Namespace n is not checked for refused Pods: you may not list Pods")},
 		"unknown class":     {files: deployment, edits: image, refusal: "no PriorityClass with name x", want: refused("no PriorityClass with name x")},
 		"first quota":       {files: web("Deployment", "", ""), added: quota("3", ""), want: refused("ResourceQuota q requires requests.cpu in each container")},
 		"quota is met":      {files: deployment, added: quota("3", "")},

@@ -52,6 +52,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		leftToCluster: map[object.Ref][]fieldpath.Path{},
 		desired:       map[object.Ref]map[string]any{},
 	}
+	dropNewerFields(f.Report)
 	var err error
 	f.Hooks, err = digestHooks(about.Hooks, d)
 	if err != nil {
@@ -214,4 +215,12 @@ func withKind(body map[string]any, o *plan.Object) map[string]any {
 		out["apiVersion"] = o.Ref.Group + "/" + o.Key.Version
 	}
 	return out
+}
+
+// dropNewerFields keeps the format of the file, since older versions refuse an unknown field.
+func dropNewerFields(r *report.Plan) {
+	r.Remarks = nil
+	for i := range r.Effects {
+		r.Effects[i].IsOptional = false
+	}
 }
