@@ -32,8 +32,8 @@ func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 	cmd.Flags().Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
-		"drift (a change in the cluster that the run would overwrite), warning (every warning), the effects "+strings.Join(effects.Types(), ", ")+
-		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (a leading - accepts such a warning), or none"+defaultText)
+		"drift (overwritten live changes), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
+		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (-NAME accepts one), or none"+defaultText)
 }
 
 // addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
