@@ -25,7 +25,11 @@ func judgeOutcome(result apply.Result) error {
 	case apply.VerdictDone:
 		return nil
 	case apply.VerdictRefused:
-		return host.Refuse("%s", listObjects(result, apply.OutcomeRefused, apply.OutcomeSkipped))
+		summary, refused := listObjects(result, apply.OutcomeRefused, apply.OutcomeSkipped)
+		return host.Refuse("%w", &host.RepeatError{
+			Err:   errors.New(summary + listCauses(refused)),
+			Brief: summary + listCauses(referToPlan(refused)),
+		})
 	case apply.VerdictInterrupted:
 		if len(result.Left) == 0 {
 			return &host.Error{
@@ -48,13 +52,26 @@ func judgeOutcome(result apply.Result) error {
 		}
 	}
 	if result.Counts.Failed > 0 || len(all) == 0 {
-		all = append(all, errors.New(listObjects(result, apply.OutcomeFailed, apply.OutcomeSkipped)))
+		summary, failed := listObjects(result, apply.OutcomeFailed, apply.OutcomeSkipped)
+		text := summary + listCauses(failed)
+		all = append(all, &host.RepeatError{Err: errors.New(text), Cause: text, Brief: summary})
 	}
 	return errors.Join(all...)
 }
 
-// listObjects names the objects with the first outcome that any object has, and their causes.
-func listObjects(result apply.Result, outcomes ...apply.Outcome) string {
+// referToPlan replaces the reasons that the plan has shown.
+func referToPlan(objects []apply.ObjectResult) []apply.ObjectResult {
+	objects = slices.Clone(objects)
+	for i, o := range objects {
+		if o.Op.IsRefusal() {
+			objects[i].Reason = SeeAbove
+		}
+	}
+	return objects
+}
+
+// listObjects returns the objects with the first outcome that any object has, and a line that names them.
+func listObjects(result apply.Result, outcomes ...apply.Outcome) (string, []apply.ObjectResult) {
 	for _, outcome := range outcomes {
 		found := slice.Filter(result.Objects, func(o apply.ObjectResult) bool { return o.Outcome == outcome })
 		if len(found) == 0 {
@@ -66,9 +83,9 @@ func listObjects(result apply.Result, outcomes ...apply.Outcome) string {
 		}
 		summary := fmt.Sprintf("%d of %s %s: %s",
 			len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals))
-		return summary + describeSkippedDeletions(result) + listCauses(found)
+		return summary + describeSkippedDeletions(result), found
 	}
-	return "the run has reached its time limit"
+	return "the run has reached its time limit", nil
 }
 
 // listCauses returns an indented line for each of the first objects. Objects with one common cause share a line.
@@ -81,7 +98,6 @@ func listCauses(objects []apply.ObjectResult) string {
 		cause := strings.ReplaceAll(o.Reason, "\n", indent+"  ")
 		switch {
 		case cause == "":
-		case o.Op == plan.OpRefuse, o.Op == plan.OpBlocked: // the plan has shown its fields
 		case isCommon:
 			return indent + cause
 		default:
