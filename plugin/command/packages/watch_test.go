@@ -24,6 +24,7 @@ func watched(t *testing.T, on bool, format string, answers ...any) (out, errOut 
 	var stdout, stderr bytes.Buffer
 	env := &cli.Env{Clock: clocktesting.NewFakeClock(time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC))}
 	env.Out, env.ErrOut = &stdout, &stderr
+	env.Getenv = func(string) string { return "" }
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	w := watchOptions{on: on, interval: time.Nanosecond}
