@@ -90,7 +90,7 @@ func (c Cause) spellLogs(with Commands, follows bool) string {
 	pod := c.Trouble.Pod.Unstructured
 	flags := shell.Command{"-c", c.Trouble.Container}
 	if c.Trouble.Previous {
-		flags = append(flags, "--previous")
+		flags = append(flags, "-p")
 	}
 	if follows {
 		flags = append(flags, "--follow")
