@@ -192,7 +192,7 @@ patches:
           standin.tazuna.dev/log: "panic: no such table: carts"
 EOF
 run 1 'kubectl tazuna apply --yes --fail-fast --timeout 3m --message "release 1.5.0"'
-shown 'crashing' 'rollback --manifest shop'
+shown 'crashing' 'rollback shop'
 
 chapter "6. History"
 say "A colleague has no files. The cluster knows what is broken, and who applied it."
