@@ -28,7 +28,8 @@ func judgeOutcome(result apply.Result) error {
 		summary, refused := listObjects(result, apply.OutcomeRefused, apply.OutcomeSkipped)
 		return host.Refuse("%w", &host.RepeatError{
 			Err:   errors.New(summary + listCauses(refused)),
-			Brief: summary + listCauses(referToPlan(refused)),
+			Cause: summary + listCauses(withoutPlannedReasons(refused)),
+			Brief: summary,
 		})
 	case apply.VerdictInterrupted:
 		if len(result.Left) == 0 {
@@ -59,12 +60,12 @@ func judgeOutcome(result apply.Result) error {
 	return errors.Join(all...)
 }
 
-// referToPlan replaces the reasons that the plan has shown.
-func referToPlan(objects []apply.ObjectResult) []apply.ObjectResult {
+// withoutPlannedReasons drops the reasons that a log has twice already: in the plan, and in the progress.
+func withoutPlannedReasons(objects []apply.ObjectResult) []apply.ObjectResult {
 	objects = slices.Clone(objects)
 	for i, o := range objects {
 		if o.Op.IsRefusal() {
-			objects[i].Reason = SeeAbove
+			objects[i].Reason = ""
 		}
 	}
 	return objects
