@@ -60,7 +60,7 @@ func (k *Lookup) listElsewhere(ctx context.Context, at state.Address, namespace 
 	return nil, err
 }
 
-// FindElsewhere is FindByName for a record in the other place. It returns nil if there is none.
+// FindElsewhere is FindByName for a record in the other place. It returns nil if the record is missing.
 func (k *Lookup) FindElsewhere(ctx context.Context, word string) (*state.Record, error) {
 	q := k.ParseRequest(target.Single, word)
 	_, qualifier, _ := strings.Cut(word, "/")

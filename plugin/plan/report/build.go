@@ -124,12 +124,7 @@ func (b builder) object(o *plan.Object) Object {
 	}
 	out.setFindings(o.Findings.Remarks())
 	out.awaitsParent = o.AwaitsParent
-	for _, w := range o.Handover.Waits {
-		wait := (Wait{plan.EffectObject(w.For), w.Until})
-		if !slices.Contains(out.WaitsFor, wait) {
-			out.WaitsFor = append(out.WaitsFor, wait)
-		}
-	}
+	out.WaitsFor = listWaits(o)
 	labelled := o.Live
 	if o.Desired.Body != nil {
 		out.Origin = o.Desired.Origin.String()
@@ -169,6 +164,17 @@ func (b builder) object(o *plan.Object) Object {
 	out.Predecessor = b.predecessor(o)
 	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
 	return out
+}
+
+// listWaits returns each wait of a handover once.
+func listWaits(o *plan.Object) (waits []Wait) {
+	for _, w := range o.Handover.Waits {
+		wait := Wait{plan.EffectObject(w.For), w.Until}
+		if !slices.Contains(waits, wait) {
+			waits = append(waits, wait)
+		}
+	}
+	return waits
 }
 
 // describeGenerated names the generated fields of an object, for the views that show no values.
