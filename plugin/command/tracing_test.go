@@ -5,8 +5,10 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
@@ -50,6 +52,15 @@ func TestTracing(t *testing.T) {
 	_, message, _ = run("check", "-f", "db://ci:hunter22@host/a.yaml", "--otlp-endpoint="+endpoint)
 	require.Contains(t, string(sent), message)
 	require.NotContains(t, string(sent), "hunter22")
+	chart := t.TempDir()
+	require.NoError(t, os.CopyFS(chart, fstest.MapFS{
+		"Chart.yaml":       {Data: []byte("{apiVersion: v2, name: web, version: 1.0.0}")},
+		"templates/a.yaml": {Data: []byte("kind: Secret\nstringData:\n  word: hunter33: a\n")},
+	}))
+	_, message, _ = run("build", "web", "--chart", chart, "--show-secrets", "--otlp-endpoint="+endpoint)
+	require.Contains(t, message, "hunter33")
+	require.Contains(t, string(sent), "tazuna.Build")
+	require.NotContains(t, string(sent), "hunter33", "--show-secrets is only for the screen")
 	code, _, warned = run("config", "defaults", "--otlp-endpoint", "127.0.0.1:1")
 	require.Zero(t, code)
 	require.Contains(t, warned, "Warning: send the trace to 127.0.0.1:1: ")

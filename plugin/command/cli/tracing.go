@@ -33,7 +33,12 @@ func (t *tracing) start(env *Env, cmd *cobra.Command) {
 	if t.endpoint == "" {
 		return
 	}
-	t.recorder = trace.NewRecorder(env.Clock.Now, env.Scrub)
+	scrub := env.Scrub
+	flag := cmd.Flag("show-secrets")
+	if flag != nil && flag.Value.String() == "true" { // errors then quote values that the masker doesn't know
+		scrub = func(string) string { return "the message is hidden because of --show-secrets" }
+	}
+	t.recorder = trace.NewRecorder(env.Clock.Now, scrub)
 	ctx, span := trace.Start(trace.With(cmd.Context(), t.recorder), spanName(cmd), runFacts(cmd)...)
 	t.run = span
 	cmd.SetContext(ctx)
