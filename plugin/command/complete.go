@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
@@ -148,14 +147,14 @@ func (c completer) arguments(
 func (c completer) manifestArguments(cmd *cobra.Command, word string) []cobra.Completion {
 	manifest, _, hasSlash := strings.Cut(word, "/")
 	if !hasSlash && cmd.Flag("filename") == nil {
-		return c.records(cmd.Context())
+		return c.records(cmd)
 	}
 	if !hasSlash {
 		names, _ := c.manifests(cmd, nil, word)
 		return names
 	}
 	var names []string
-	for _, h := range c.listHeaders(cmd.Context()) {
+	for _, h := range c.listHeaders(cmd) {
 		if h.Manifest == manifest {
 			names = append(names, target.FormatName(h))
 		}
@@ -204,7 +203,7 @@ func (c completer) namespaces(cmd *cobra.Command, _ []string, _ string) ([]cobra
 func (c completer) manifests(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	file := c.file(cmd)
 	if file == nil {
-		return c.records(cmd.Context()), cobra.ShellCompDirectiveNoFileComp
+		return c.records(cmd), cobra.ShellCompDirectiveNoFileComp
 	}
 	var names []cobra.Completion
 	for _, m := range file.Tazuna.Spec.Manifests {
@@ -264,23 +263,4 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 		return nil
 	}
 	return file
-}
-
-// records returns the names of all records in the cluster.
-func (c completer) records(ctx context.Context) []cobra.Completion {
-	var names []string
-	for _, h := range c.listHeaders(ctx) {
-		names = append(names, h.Manifest)
-	}
-	return toCompletions(names)
-}
-
-func (c completer) listHeaders(ctx context.Context) []state.Header {
-	client, err := c.env.Connect()
-	if err != nil {
-		return nil
-	}
-	store := &state.Store{Client: client, Home: state.NewHome(c.env.Host().RecordNamespace)}
-	headers, _ := store.NewReader().List(ctx) // empty after an error
-	return headers
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -33,6 +34,26 @@ func (c completer) source(cmd *cobra.Command, args []string) input.Source {
 	}
 	s.Environment, _ = f.GetString("environment")
 	return s
+}
+
+// records returns the names of all manifests that have a record.
+func (c completer) records(cmd *cobra.Command) []cobra.Completion {
+	var names []string
+	for _, h := range c.listHeaders(cmd) {
+		names = append(names, h.Manifest)
+	}
+	return toCompletions(names)
+}
+
+// listHeaders lists the records in the cluster and the record namespace that the command would use.
+func (c completer) listHeaders(cmd *cobra.Command) []state.Header {
+	o := stateOptions{source: input.Source{Environment: c.source(cmd, nil).Environment}}
+	lookup, err := o.connect(cmd.Context(), c.env, "")
+	if err != nil {
+		return nil
+	}
+	headers, _ := lookup.Reader.List(cmd.Context()) // empty after an error
+	return headers
 }
 
 // listRecorded returns the recorded objects that the command line selects. The set is nil after an error.

@@ -21,20 +21,6 @@ func (l *Loaded) HasManifest(manifest string) bool {
 	return found
 }
 
-// CheckProject refuses the record of another project. Otherwise the run would delete its objects,
-// since they aren't in this file.
-func (l *Loaded) CheckProject(rec *state.Record) error {
-	if !l.File.DescribesProject || rec.Project == "" || rec.Project == l.Project() {
-		return nil
-	}
-	if l.Project() == "" {
-		return host.Refuse("%s: the record of manifest %s belongs to project %s, but this file has no spec.project: rename the manifest, or add spec.project: %s if the file belongs to that project",
-			l.File.Path, rec.Manifest, rec.Project, rec.Project)
-	}
-	return host.Refuse("%s: the record of manifest %s belongs to project %s, but this file belongs to project %s: rename the manifest, or if the project was renamed, run state migrate --project %s %s",
-		l.File.Path, rec.Manifest, rec.Project, l.Project(), l.Project(), rec.Manifest)
-}
-
 // CheckOwnsRecord refuses to destroy a record that may belong to another file. The file must have
 // the manifest, or the record must have the same project.
 func (l *Loaded) CheckOwnsRecord(rec *state.Record) error {

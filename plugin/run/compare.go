@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // comparison is a plan with the workspace that it was made from.
@@ -39,10 +40,17 @@ func (ws *workspace) preparePlanner(policy planner.Policy) planner.Planner {
 		Settings:     ws.settings,
 		FindHeldBack: ws.findHeldBack,
 	}
+	settings.NewMoveCommand = ws.newMoveCommand
 	if ws.loader.NewClaimsPreview != nil {
 		settings.PreviewClaims = ws.loader.NewClaimsPreview(ws.loaded.Defaults())
 	}
 	return settings
+}
+
+func (ws *workspace) newMoveCommand(manifest string) shell.Command {
+	inDefaultHome := ws.targets[manifest]
+	inDefaultHome.Home = ""
+	return inDefaultHome.MoveCommand(ws.store.Home)
 }
 
 func (ws *workspace) findHeldBack(

@@ -89,7 +89,7 @@ func readSourceImages(ctx context.Context, ws *workspace, environment string) (m
 		if err != nil {
 			return nil, err
 		}
-		return rec, errors.Join(rec.BodiesErr, ws.loaded.CheckProject(rec))
+		return rec, errors.Join(rec.BodiesErr, source.CheckProject(ctx, rec))
 	})
 }
 

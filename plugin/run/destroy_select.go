@@ -83,7 +83,7 @@ func addRecordsToDestroy(
 
 // checkRecordToDestroy refuses a record that doesn't belong to the files. It warns about a damaged or a stray one.
 func checkRecordToDestroy(ctx context.Context, ws *workspace, rec *state.Record) error {
-	if err := ws.loaded.CheckProject(rec); err != nil {
+	if err := ws.lookup.CheckProject(ctx, rec); err != nil {
 		return err
 	}
 	if err := ws.lookup.RefuseIfElsewhere(ctx, rec, ""); err != nil {

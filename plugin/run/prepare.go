@@ -151,7 +151,7 @@ func (f *builtFiles) checkRecords(ctx context.Context) error {
 	current, _ := f.client.Namespace()
 	for _, name := range slices.Sorted(maps.Keys(f.records)) {
 		rec := f.records[name]
-		if err := f.loaded.CheckProject(rec); err != nil {
+		if err := f.lookup.CheckProject(ctx, rec); err != nil {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {

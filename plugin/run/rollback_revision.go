@@ -74,7 +74,7 @@ func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record
 		return err
 	}
 	if rec.Exists {
-		return ws.loaded.CheckProject(rec)
+		return ws.lookup.CheckProject(ctx, rec)
 	}
 	if len(rec.Siblings) > 0 {
 		lines := append([]string{records.DescribeMissing(rec)}, ws.lookup.DescribeStrays(rec)...)

@@ -18,9 +18,11 @@ func checkUnknownRecord(_ context.Context, s *subject) error {
 	switch {
 	case !writesUnrecorded || !hasLabels || s.planner.OnlyAdopts || slices.Contains(s.record.ListApplySetIDs(), label):
 	case s.record.Home != "" && !s.planner.AdoptApplied:
-		advice := fmt.Sprintf(`first move that record with "state rename %s %[1]s --record-namespace %s"`,
-			s.record.Address(), s.record.Home)
-		s.RefuseUnless(plan.Adopt, text+": "+advice+", or use --adopt to take the object over in spite of that record and its lock")
+		advice := ": use --adopt to take the object over in spite of that record and its lock"
+		if s.planner.NewMoveCommand != nil {
+			advice += fmt.Sprintf(", or first move that record with `%s`", s.planner.NewMoveCommand(s.Manifest))
+		}
+		s.RefuseUnless(plan.Adopt, text+advice)
 	default:
 		s.caution(plan.TypeOwnership, text+", so another team may still deploy it")
 	}

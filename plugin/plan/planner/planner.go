@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 // Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
@@ -60,6 +61,8 @@ type Planner struct {
 	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) (map[*plan.Object]plan.Hold, error)
 	// PreviewClaims is that of deletion.Gate.
 	PreviewClaims deletion.PreviewClaims
+	// NewMoveCommand returns the command that moves a manifest's record from the default namespace. It may be nil.
+	NewMoveCommand func(manifest string) shell.Command
 }
 
 // Plan compares the inputs with their records and the cluster.
