@@ -42,6 +42,8 @@ type Plan struct {
 	// OrderErr is set if the objects can't be ordered. It is an *order.CycleError or an error about
 	// an invalid annotation.
 	OrderErr error
+	// DeletionExcess says why --max-prune refuses all deletions. It is usually empty.
+	DeletionExcess string
 	// Findings has the effects and the remarks, except those that an Object has itself.
 	Findings Findings
 	// FailOn lists the types of findings that stop the run, see config.FailOnValues.

@@ -144,6 +144,9 @@ func (s *SavedPlan) check(ctx context.Context, p *Planned) error {
 	if other != "" {
 		return s.outdatedError([]string{other})
 	}
+	if p.Plan.DeletionExcess != "" { // a new plan wouldn't help
+		return host.Refuse("nothing of the plan in %s was written, because %s", s.Path, p.Plan.DeletionExcess)
+	}
 	current, err := p.makePlanFile(ctx, s.File.Flags, &s.File.KeyedBy)
 	if err != nil {
 		return err

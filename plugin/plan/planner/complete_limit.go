@@ -22,6 +22,7 @@ func limitDeletions(d *draft) {
 	if reason == "" {
 		return
 	}
+	d.plan.DeletionExcess = reason
 	for _, o := range deletions {
 		o.SetOp(plan.OpRefuse, reason)
 	}
