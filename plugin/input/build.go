@@ -189,14 +189,16 @@ func (loader *Loader) warnFailedLookups(r build.Result) bool {
 	return found
 }
 
-// ListUnusedValues returns the warnings about keys of values that have no effect.
-func ListUnusedValues(results []build.Result) (warnings []string) {
+// ListUnusedValues returns the remarks about keys of values that have no effect.
+func ListUnusedValues(results []build.Result) (remarks plan.Findings) {
 	for _, r := range results {
 		for _, release := range r.Releases {
-			warnings = append(warnings, release.UnusedValues...)
+			for _, text := range release.UnusedValues {
+				remarks.Add(plan.Caution(plan.TypeUnusedValue, "%s", text).In(r.Manifest))
+			}
 		}
 	}
-	return warnings
+	return remarks
 }
 
 // unnamedContext stands for a cluster that has no context, such as that of a Pod.

@@ -83,7 +83,7 @@ type side struct {
 	secretFiles []build.SecretFile
 	rules       rules.Config
 	secrets     *mask.Secrets
-	warnings    []string
+	remarks     plan.Findings
 	// isTazunaFile is false for plain objects.
 	isTazunaFile bool
 	hasCharts    bool
@@ -112,7 +112,7 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 		isTazunaFile: l.File.DescribesProject,
 	}
 	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
-	out.warnings = ListUnusedValues(results)
+	out.remarks = ListUnusedValues(results)
 	out.lacksUnselected = len(built.Failed) > 0
 	out.environments = l.File.Declared
 	for _, r := range results {
@@ -179,8 +179,8 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
 	out.Findings.AddEach(plan.SeverityInfo, plan.TypeComparison, append(notes, note...))
 	out.Findings.AddEach(plan.SeverityCaution, plan.TypeComparison, b.warnings)
-	out.Findings.AddEach(plan.SeverityCaution, plan.TypeUnusedValue, desired.warnings)
-	out.Findings.AddEach(plan.SeverityCaution, plan.TypeInput, check.Names(desired.objects))
+	out.Findings.Add(desired.remarks...)
+	out.Findings.AddCautions(plan.TypeInput, check.Names(desired.objects))
 	return out
 }
 

@@ -33,7 +33,9 @@ type Finding struct {
 	// Manifest and Object name the subject. A remark about the whole run has neither.
 	Manifest string       `json:"manifest,omitempty"`
 	Object   EffectObject `json:"object,omitzero"`
-	Severity Severity     `json:"severity"`
+	// OtherObjects has the rest of the objects, if a remark is about several.
+	OtherObjects []EffectObject `json:"otherObjects,omitempty"`
+	Severity     Severity       `json:"severity"`
 	// Message is only masked in a report. The message of an effect begins with Object.String and a blank.
 	Message string `json:"message"`
 	// Accepted is set if the user accepts the finding. It is then no warning, and stops no run.
@@ -108,9 +110,16 @@ func (f Finding) In(manifest string) Finding {
 	return f
 }
 
-// About returns the finding with an object as its subject.
-func (f Finding) About(ref object.Ref) Finding {
-	f.Object = EffectObject(ref)
+// About returns the finding with objects as its subject.
+func (f Finding) About(refs ...object.Ref) Finding {
+	if len(refs) == 0 {
+		return f
+	}
+	f.Object = EffectObject(refs[0])
+	f.OtherObjects = nil
+	for _, ref := range refs[1:] {
+		f.OtherObjects = append(f.OtherObjects, EffectObject(ref))
+	}
 	return f
 }
 
@@ -131,10 +140,17 @@ type Findings []Finding
 // Add appends findings.
 func (list *Findings) Add(findings ...Finding) { *list = append(*list, findings...) }
 
-// AddEach appends a remark for each message of a check that doesn't know plans.
+// AddEach appends a remark for each message that is about no single object.
 func (list *Findings) AddEach(severity Severity, findingType string, messages []string) {
 	for _, message := range messages {
 		list.Add(Finding{Type: findingType, Severity: severity, Message: message})
+	}
+}
+
+// AddCautions appends a caution for each mistake.
+func (list *Findings) AddCautions(findingType string, mistakes []object.Mistake) {
+	for _, m := range mistakes {
+		list.Add(Caution(findingType, "%s", m.Text).About(m.Objects...))
 	}
 }
 

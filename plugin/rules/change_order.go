@@ -39,18 +39,18 @@ type ChangeOrder struct {
 	// Members has the indexes of the objects in each group, in order and without duplicates.
 	Members   map[ChangeGroup][]int
 	Relations []Relation
-	// Warnings has a line for each rule that has no effect in this run.
-	Warnings []string
+	// Warnings has a mistake for each rule that has no effect in this run.
+	Warnings []object.Mistake
 }
 
 // ChangeOrderOf applies the groups and rules of all objects of a run. They are in annotations and
 // in the bindings of the configuration. The error lists every invalid rule of every object.
 func ChangeOrderOf(c *Config, changes []Change) (ChangeOrder, error) {
 	r := changeReader{
-		config: c,
-		order:  ChangeOrder{Members: map[ChangeGroup][]int{}},
-		names:  map[string]bool{},
-		warned: map[string]bool{},
+		config:         c,
+		order:          ChangeOrder{Members: map[ChangeGroup][]int{}},
+		names:          map[string]bool{},
+		warningIndexes: map[string]int{},
 	}
 	if c == nil {
 		r.config = &Config{}
@@ -94,9 +94,9 @@ type changeReader struct {
 	config *Config
 	order  ChangeOrder
 	// names has the names of all groups that have members.
-	names  map[string]bool
-	warned map[string]bool
-	faults []string
+	names          map[string]bool
+	warningIndexes map[string]int
+	faults         []string
 }
 
 func (r *changeReader) fault(o changing, place string, err error) {
@@ -193,7 +193,7 @@ func (r *changeReader) rules(o changing) {
 // warning. If it is empty, relate doesn't warn.
 func (r *changeReader) relate(o changing, rule ChangeRule, rel Relation, place string) {
 	if !r.names[rule.Group] {
-		r.warn(place, rule, "no object is in that group")
+		r.warn(o.Ref, place, rule, "no object is in that group")
 		return
 	}
 	if rule.Deleting != o.Deleting {
@@ -201,7 +201,7 @@ func (r *changeReader) relate(o changing, rule ChangeRule, rel Relation, place s
 	}
 	if rule.Deleting != rule.GroupDeleting {
 		if rule.Deleting == rule.Before {
-			r.warn(place, rule, "the rule has no effect: deletions come last")
+			r.warn(o.Ref, place, rule, "the rule has no effect: deletions come last")
 		}
 		return // a run always deletes last
 	}
@@ -214,15 +214,18 @@ func (r *changeReader) relate(o changing, rule ChangeRule, rel Relation, place s
 }
 
 // warn adds a warning, once for each rule.
-func (r *changeReader) warn(place string, rule ChangeRule, text string) {
+func (r *changeReader) warn(ref object.Ref, place string, rule ChangeRule, text string) {
 	if place == "" {
 		return
 	}
 	line := fmt.Sprintf("%s: %q: %s", place, rule, text)
-	if !r.warned[line] {
-		r.warned[line] = true
-		r.order.Warnings = append(r.order.Warnings, line)
+	i, isKnown := r.warningIndexes[line]
+	if !isKnown {
+		i = len(r.order.Warnings)
+		r.warningIndexes[line] = i
+		r.order.Warnings = append(r.order.Warnings, object.Mistake{Text: line})
 	}
+	r.order.Warnings[i].Objects = append(r.order.Warnings[i].Objects, ref)
 }
 
 // numbered is an annotation with its key, which may have a suffix: KEY, KEY.a or KEY.b.

@@ -20,7 +20,7 @@ var ignoredAnnotation = regexp.MustCompile(`^(helm\.sh/hook|argocd\.argoproj\.io
 const maxIgnoredNames = 3
 
 // describeIgnored returns one warning for all hook and order annotations that the plugin doesn't obey, or none.
-func describeIgnored(objects []object.Object) []string {
+func describeIgnored(objects []object.Object) []object.Mistake {
 	keys := sets.New[string]()
 	var refs []object.Ref
 	for _, o := range objects {
@@ -38,7 +38,8 @@ func describeIgnored(objects []object.Object) []string {
 	if len(refs) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("these hook and order annotations are ignored: %s. The plugin applies %s like any other object. "+
+	text := fmt.Sprintf("these hook and order annotations are ignored: %s. The plugin applies %s like any other object. "+
 		"For an order, use dependsOn or kapp's change rules. For a hook, use a chart",
-		wording.List(sets.List(keys), maxIgnoredNames), wording.List(refs, maxIgnoredNames))}
+		wording.List(sets.List(keys), maxIgnoredNames), wording.List(refs, maxIgnoredNames))
+	return []object.Mistake{{Text: text, Objects: refs}}
 }

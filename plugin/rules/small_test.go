@@ -38,17 +38,24 @@ waitRules:
 	assert.Equal(t, []string{
 		"rules.yaml:4: rebaseRules[0]: the rule matches no object",
 		"rules.yaml:7: waitRules[0]: the rule matches no object",
-	}, unusedRules(&c, objects))
+	}, listTexts(unusedRules(&c, objects)))
 	assert.Empty(t, unusedRules(nil, objects))
 	assert.Equal(t, []string{
 		`test.yaml: document 1, line 1: ConfigMap a: unknown annotation kapp.k14s.io/udpate-strategy; did you mean "kapp.k14s.io/update-strategy"?`,
-	}, misspelt(objects))
+	}, listTexts(misspelt(objects)))
 
 	order, err := ChangeOrderOf(&c, []Change{{Ref: objects[0].Ref(), Body: objects[0].Body}})
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		`ConfigMap a: annotation kapp.k14s.io/change-rule: "upsert after upserting databses": no object is in that group`,
-	}, order.Warnings)
+	}, listTexts(order.Warnings))
+}
+
+func listTexts(mistakes []object.Mistake) (texts []string) {
+	for _, m := range mistakes {
+		texts = append(texts, m.Text)
+	}
+	return texts
 }
 
 func TestWithInjected(t *testing.T) {

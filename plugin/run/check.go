@@ -36,9 +36,9 @@ func Check(ctx context.Context, loader *input.Loader, s input.Source, remarks *p
 		return nil, err
 	}
 	remarks.Add(loader.Findings...)
-	remarks.AddEach(plan.SeverityCaution, plan.TypeUnusedValue, input.ListUnusedValues(results))
+	remarks.Add(input.ListUnusedValues(results)...)
 	for _, r := range results {
-		remarks.AddEach(plan.SeverityCaution, plan.TypeInput, check.Names(r.Objects))
+		remarks.AddCautions(plan.TypeInput, check.Names(r.Objects))
 	}
 	return results, checkOrder(remarks, l, results, &built.Rules)
 }
@@ -63,9 +63,7 @@ func checkOrder(remarks *plan.Findings, l *input.Loaded, results []build.Result,
 	if err != nil {
 		return err
 	}
-	for _, w := range graph.Warnings {
-		remarks.Add(plan.Caution(plan.TypeInput, "%s", w))
-	}
+	remarks.AddCautions(plan.TypeOrder, graph.Warnings)
 	_, err = graph.WithStages(orderStages(l, hooked))
 	return err
 }

@@ -60,6 +60,6 @@ func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Findi
 			advice = "The record stays for the Namespace, until you run destroy with --prune-protected"
 		}
 		remarks.Add(plan.Note(plan.TypeDeletion, "manifest %s leaves these objects in the cluster: %s. %s",
-			m.Name, wording.List(refs, maxRefusals), advice).In(m.Name))
+			m.Name, wording.List(refs, maxRefusals), advice).In(m.Name).About(refs...))
 	}
 }

@@ -191,7 +191,7 @@ func (p *Planned) planHooks(ctx context.Context) error {
 // warnAboutMistakes warns about files and flags that the user probably doesn't mean.
 func (p *Planned) warnAboutMistakes(ctx context.Context) {
 	p.files.releases().WarnAboutOthers(p.Plan)
-	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeUnusedValue, input.ListUnusedValues(p.files.results))
+	p.Plan.Findings.Add(input.ListUnusedValues(p.files.results)...)
 	p.warnAboutRolledBackFiles(ctx)
 	p.warnAboutOlderCommit(ctx)
 	p.warnAboutMissingOverrides()

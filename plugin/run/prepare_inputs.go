@@ -64,10 +64,9 @@ func (f *builtFiles) dropUndeclared(ctx context.Context) {
 			}
 		}
 	}
-	for _, text := range planner.DropUndeclared(ctx, f.client, f.inputs, all) {
-		if level == "warn" {
-			f.remarks.Add(plan.Caution(plan.TypeInput, "%s", text))
-		}
+	dropped := planner.DropUndeclared(ctx, f.client, f.inputs, all)
+	if level == "warn" {
+		f.remarks.AddCautions(plan.TypeInput, dropped)
 	}
 }
 
@@ -153,7 +152,5 @@ func (f *builtFiles) warnAboutRules() {
 	for _, r := range f.results {
 		all = append(all, r.Objects...)
 	}
-	for _, text := range rules.Warnings(f.rules, all) {
-		f.remarks.Add(plan.Caution(plan.TypeInput, "%s", text))
-	}
+	f.remarks.AddCautions(plan.TypeInput, rules.Warnings(f.rules, all))
 }

@@ -107,7 +107,7 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 			ref := p.object.Ref()
 			hooks[ref] = true
 			if due {
-				into.Findings.Add(plan.Note(plan.TypeApplication, "hook %s-%s: %s", st.name, u.action(), ref.Brief()))
+				into.Findings.Add(plan.Note(plan.TypeApplication, "hook %s-%s: %s", st.name, u.action(), ref.Brief()).About(ref))
 			}
 		}
 	}

@@ -48,15 +48,15 @@ func findNameRule(ref object.Ref) (nameRule, bool) {
 		!strings.HasSuffix(ref.Group, ".openshift.io")
 }
 
-// Names returns a warning for each name that Kubernetes forbids: of an object, its namespace, and the
+// Names returns a mistake for each name that Kubernetes forbids: of an object, its namespace, and the
 // containers, ports and volumes of its Pods. It needs no schema.
-func Names(objects []object.Object) (warnings []string) {
+func Names(objects []object.Object) (mistakes []object.Mistake) {
 	for _, o := range objects {
 		ref := o.Ref()
 		judge := func(what, name string, rule nameRule) {
 			if name != "" && (len(name) > rule.maxLength || len(rule.validate(name)) > 0) {
-				warnings = append(warnings, fmt.Sprintf("%s: %s: Kubernetes forbids %s: use at most %d %s",
-					o.Origin, ref, what, rule.maxLength, rule.characters))
+				text := fmt.Sprintf("Kubernetes forbids %s: use at most %d %s", what, rule.maxLength, rule.characters)
+				mistakes = append(mistakes, object.NewMistake(o.Origin.String(), ref, text))
 			}
 		}
 		if rule, isLimited := findNameRule(ref); isLimited {
@@ -77,5 +77,5 @@ func Names(objects []object.Object) (warnings []string) {
 			}
 		}
 	}
-	return slices.Compact(warnings)
+	return slices.CompactFunc(mistakes, func(a, b object.Mistake) bool { return a.Text == b.Text })
 }

@@ -23,7 +23,7 @@ func TestForbiddenNames(t *testing.T) {
 		if want == "" {
 			assert.Empty(t, got)
 		} else if assert.Len(t, got, 1, text) {
-			assert.Contains(t, got[0], "Kubernetes forbids "+want)
+			assert.Contains(t, got[0].Text, "Kubernetes forbids "+want)
 		}
 	}
 }

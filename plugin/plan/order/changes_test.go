@@ -139,7 +139,11 @@ func TestChangeOrderWarnings(t *testing.T) {
 	warnings := func(c *rules.Config, docs ...string) []string {
 		order, err := rules.ChangeOrderOf(c, listChanges(changes(t, docs...)))
 		require.NoError(t, err)
-		return order.Warnings
+		var texts []string
+		for _, w := range order.Warnings {
+			texts = append(texts, w.Text)
+		}
+		return texts
 	}
 	db := cmap("db", "kapp.k14s.io/change-group: db")
 	assert.Equal(t, []string{`ConfigMap ns/app: annotation kapp.k14s.io/change-rule: "upsert after deleting db": the rule has no effect: deletions come last`},

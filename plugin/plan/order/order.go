@@ -77,7 +77,7 @@ type Graph struct {
 	// objects keep the order of the input.
 	Sequence []int
 	// Warnings are about change rules without an effect.
-	Warnings []string
+	Warnings []object.Mistake
 	// objects is the input.
 	objects []*Object
 }

@@ -33,7 +33,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 func Check(p *plan.Plan) {
 	if p.Writes() {
 		graph, err := ForPlan(p.Objects, p.Rules)
-		p.Findings.AddEach(plan.SeverityCaution, plan.TypeOrder, graph.Warnings)
+		p.Findings.AddCautions(plan.TypeOrder, graph.Warnings)
 		reportOrder(p, graph, err)
 	}
 }

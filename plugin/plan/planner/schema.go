@@ -101,7 +101,7 @@ func findDefinedKinds(inputs []Input) map[schema.GroupKind]*definedKind {
 // DropUndeclared removes the fields that their kind doesn't declare from the objects, and
 // describes them. Server-side apply refuses such fields at every level of validation. inputs
 // provide the CustomResourceDefinitions of the run.
-func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*object.Object) (dropped []string) {
+func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*object.Object) (dropped []object.Mistake) {
 	defined := findDefinedKinds(inputs)
 	for _, o := range objects {
 		var s *openapi.Schema
@@ -122,8 +122,8 @@ func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*ob
 			o.Body = o.DeepCopy().Body
 		}
 		for _, f := range faults {
-			dropped = append(dropped, fmt.Sprintf("%s: %s: dropped %s: %s",
-				o.Position(f.Path), o.Ref(), f.Path.Describe(o.Body), f.Text))
+			text := fmt.Sprintf("dropped %s: %s", f.Path.Describe(o.Body), f.Text)
+			dropped = append(dropped, object.NewMistake(o.Position(f.Path), o.Ref(), text))
 			parent, _ := f.Path[:len(f.Path)-1].In(o.Body).(map[string]any)
 			delete(parent, f.Path[len(f.Path)-1])
 		}

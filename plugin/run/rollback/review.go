@@ -21,16 +21,17 @@ const blockedSetNote = "a rollback reads no files, so it can't get the annotatio
 // Announce adds to a plan what the rollback from the current revision doesn't restore.
 func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 	t := r.destination
-	notes := []string{fmt.Sprintf("manifest %s returns from revision %d (%s) to revision %d (%s)",
-		t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision))}
+	var notes plan.Findings
+	notes.Add(plan.Note(plan.TypeRollback, "manifest %s returns from revision %d (%s) to revision %d (%s)",
+		t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision)).In(t.Record.Manifest))
 	if !t.IsGood() {
 		p.Findings.Add(plan.Caution(plan.TypeRollback, "revision %d didn't succeed: its result is %s", t.Number, t.Result))
 	}
 	for _, s := range r.findChangedSecrets(p) {
-		p.Findings.Add(plan.Caution(plan.TypeRollback, "%s", s))
+		p.Findings.Add(plan.Caution(plan.TypeRollback, "%s", s).About(s.Ref))
 	}
 	for _, l := range r.left {
-		p.Findings.Add(plan.Caution(plan.TypeRollback, "not rolled back: %s", l))
+		p.Findings.Add(plan.Caution(plan.TypeRollback, "not rolled back: %s", l).About(l.Ref))
 	}
 	for _, o := range p.Objects {
 		if o.Op == plan.OpBlocked && o.Ref.GroupKind() == kinds.StatefulSet {
@@ -42,22 +43,21 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 		}
 	}
 	if len(r.restored) > 0 {
-		notes = append(notes, fmt.Sprintf("the secret values of revision %d are restored in %s",
-			t.Number, wording.List(r.restored, maxNames)))
+		notes.Add(plan.Note(plan.TypeRollback, "the secret values of revision %d are restored in %s",
+			t.Number, wording.List(r.restored, maxNames)).About(r.restored...))
 	}
 	if len(r.definitions) > 0 {
-		notes = append(notes, describeKeptDefinitions(r.definitions))
+		notes.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(r.definitions)).About(r.definitions...))
 	}
 	if len(r.unknown) > 0 {
 		p.Findings.Add(plan.NotChecked(plan.TypeRollback,
-			"not checked, because the history doesn't have their content: %s", wording.List(r.unknown, maxNames)))
+			"not checked, because the history doesn't have their content: %s", wording.List(r.unknown, maxNames)).About(r.unknown...))
 	}
 	if p.Writes() {
-		notes = slices.Concat(notes, describeHooks(slices.Concat(t.Charts, current.Charts)), []string{"a rollback doesn't undo hooks and migrations"})
+		notes.AddEach(plan.SeverityInfo, plan.TypeRollback, describeHooks(slices.Concat(t.Charts, current.Charts)))
+		notes.Add(plan.Note(plan.TypeRollback, "a rollback doesn't undo hooks and migrations"))
 	}
-	var first plan.Findings
-	first.AddEach(plan.SeverityInfo, plan.TypeRollback, notes)
-	p.PrependFindings(first)
+	p.PrependFindings(notes)
 	for i := range p.Leftover {
 		p.Leftover[i].Revision = t.Number
 	}

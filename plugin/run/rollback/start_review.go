@@ -127,12 +127,12 @@ func (s *Start) Report(remarks *plan.Findings) {
 	if len(s.takenOver) > 0 {
 		remarks.Add(plan.Note(plan.TypeRollback,
 			"the run has taken over these objects, and they stay in the record: %s",
-			wording.List(s.takenOver, maxNames)))
+			wording.List(s.takenOver, maxNames)).About(s.takenOver...))
 	}
 	if len(s.definitions) > 0 {
-		remarks.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(s.definitions)))
+		remarks.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(s.definitions)).About(s.definitions...))
 	}
 	for _, l := range s.Lost {
-		remarks.Add(plan.Warning(plan.TypeRollback, "not rolled back: %s", l))
+		remarks.Add(plan.Warning(plan.TypeRollback, "not rolled back: %s", l).About(l.Ref))
 	}
 }
