@@ -109,7 +109,7 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 		defer env.Note("It is still %s. To allow deployments, run the command again.", rec.Freeze)
 	}
 	if !held {
-		env.Note("Manifest %s isn't locked: nothing to do.", manifest)
+		env.Note("Manifest %s isn't locked: nothing to do.", at)
 		return nil
 	}
 	lock = k.DescribeLock(ctx, lock)

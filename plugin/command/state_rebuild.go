@@ -60,7 +60,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 		env.Note("%s", d)
 	}
 	if len(added) == 0 && len(lost) == 0 {
-		env.Note("The record of manifest %s lists every object that has its label: nothing to do.", manifest)
+		env.Note("The record of manifest %s lists every object that has its label: nothing to do.", rec.Address())
 		return nil
 	}
 	question := fmt.Sprintf("Add %s to the record of manifest %s", wording.Count(len(added), "object"), manifest)

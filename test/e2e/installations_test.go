@@ -24,7 +24,8 @@ type installedManifest struct {
 }
 
 // installManifest gives each installation two revisions, whose message is the namespace.
-func (s site) installManifest(t *testing.T, namespaces ...string) installedManifest {
+// With asEnvironments, each is an environment with the name of its namespace.
+func (s site) installManifest(t *testing.T, asEnvironments bool, namespaces ...string) installedManifest {
 	t.Helper()
 	m := installedManifest{site: s, name: newID("web"), file: filepath.Join(t.TempDir(), "settings.yaml"), namespaces: namespaces}
 	write := func(value string) {
@@ -34,8 +35,11 @@ func (s site) installManifest(t *testing.T, namespaces ...string) installedManif
 	for _, value := range []string{"one", "two"} {
 		write(value)
 		for _, namespace := range namespaces {
-			applied := s.run(t, nil, "kubectl-tazuna", "apply", m.name, "-f", m.file, "-n", namespace,
-				"--message", namespace, "--yes", "--kubeconfig", s.kubeconfig)
+			words := []string{"apply", m.name, "-f", m.file, "-n", namespace, "--message", namespace, "--yes"}
+			if asEnvironments {
+				words = append(words, "-e", namespace)
+			}
+			applied := s.run(t, []string{"KUBECONFIG=" + s.kubeconfig}, "kubectl-tazuna", words...)
 			require.Zero(t, applied.code, applied.stderr)
 		}
 	}
@@ -130,10 +134,15 @@ func TestAllCommandsMeanTheSameInstallation(t *testing.T) {
 	for _, naming := range []string{"NAME -n " + empty, "NAME/" + empty} {
 		ways = append(ways, way{naming, "default", "", both}, way{naming, "default", "", both[:1]})
 	}
+	ways = append(ways,
+		way{"NAME -e " + second, "default", second, both},
+		way{"NAME/" + second + " -e " + second, "default", second, both},
+		way{"--manifest NAME -e " + empty, "default", "", both})
 	all := listManifestCommands(newCommandTree())
 	require.Greater(t, len(all), 15)
 	for _, w := range ways {
-		m := s.installManifest(t, w.installed...)
+		asEnvironments := strings.Contains(w.naming, " -e ")
+		m := s.installManifest(t, asEnvironments, w.installed...)
 		for _, cmd := range all {
 			words := m.completeLine(cmd, w.naming)
 			v := m.visit(t, w.context, words)
@@ -143,7 +152,9 @@ func TestAllCommandsMeanTheSameInstallation(t *testing.T) {
 				assert.Zero(t, v.code, "it has failed before it looked for a record: %s", about)
 			case w.want == "":
 				assert.Empty(t, v.reached, about)
-				assert.True(t, v.code != 0 || strings.Contains(v.stdout+v.stderr, empty), "it ignores the namespace: %s", about)
+				beginsEnvironment := asEnvironments && slices.Contains(words, "-f")
+				isNamed := strings.Contains(v.stdout+v.stderr, empty)
+				assert.True(t, v.code != 0 || isNamed || beginsEnvironment, "it ignores the selection: %s", about)
 			case w.want == first: // the name of its record has no namespace
 				assert.NotContains(t, v.reached, second, about)
 				assert.NotContains(t, v.stderr, "has no record", about)
@@ -153,7 +164,7 @@ func TestAllCommandsMeanTheSameInstallation(t *testing.T) {
 				assert.Equal(t, []string{second}, v.reached, about)
 			}
 			if v.hasWritten {
-				m = s.installManifest(t, w.installed...)
+				m = s.installManifest(t, asEnvironments, w.installed...)
 			}
 		}
 	}
