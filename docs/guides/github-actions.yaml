@@ -2,9 +2,9 @@
 #
 # Create the environments prod-plan and prod in the repository, each with the secrets KUBECONFIG and
 # TAZUNA_PLAN_KEY. Limit both to the branch main, and let prod require a reviewer.
-# The KUBECONFIG of prod-plan also needs the context of staging, to read its images.
-# The environment staging needs a KUBECONFIG too. Limit it to main, since production gets its images.
+# The environment staging needs a KUBECONFIG too. Limit it to main.
 # The environment preview needs a KUBECONFIG without rights in production, since every branch can read it.
+# Copy ARCHIVE_SHA256 from the file checksums.txt of the release.
 name: deploy
 
 on:
@@ -18,7 +18,8 @@ on:
 permissions:
   contents: read
 
-concurrency: deploy-${{ github.event.number || github.event_name }}
+# Only the runs of one pull request take turns. So a release that awaits approval blocks no other run.
+concurrency: deploy-${{ github.event.number || github.run_id }}
 
 defaults:
   run:
@@ -26,6 +27,7 @@ defaults:
 
 env:
   ARCHIVE: https://github.com/kubectl-tazuna/kubectl-tazuna/releases/download/v0.1.0/kubectl-tazuna_linux_amd64.tar.gz
+  ARCHIVE_SHA256: FILL-IN
   IMAGE: registry.example.com/shop/web
   TAZUNA_VIEW: changes
 
@@ -41,7 +43,11 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - &install
+        run: |
+          curl -fsSL -o "$RUNNER_TEMP/tazuna.tgz" "$ARCHIVE"
+          echo "$ARCHIVE_SHA256  $RUNNER_TEMP/tazuna.tgz" | sha256sum -c -
+          sudo tar -xzf "$RUNNER_TEMP/tazuna.tgz" -C /usr/local/bin kubectl-tazuna
       - run: |
           kubectl-tazuna diff -e prod --against-ref "origin/$GITHUB_BASE_REF..." --exit-code=false -o markdown >comment.md
           cat comment.md >>"$GITHUB_STEP_SUMMARY"
@@ -70,7 +76,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - *install
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
@@ -84,15 +90,46 @@ jobs:
           ACTION: ${{ github.event.action }}
           NUMBER: ${{ github.event.number }}
 
-  staging:
-    if: github.event_name == 'push'
+  old-previews: # a pull request that is closed with conflicts starts no workflow
+    if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    environment: staging
+    environment: preview
+    permissions:
+      contents: read
+      pull-requests: read
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - *install
+      - run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          kubectl-tazuna status -o json >status.json
+          numbers=$(jq -r '.previews[]?.environment | select(test("^pr-[0-9]+$")) | ltrimstr("pr-")' status.json)
+          code=0
+          for number in $numbers; do
+            # Only the answer "closed" removes a preview. An outage removes nothing.
+            state=$(gh api "repos/$GITHUB_REPOSITORY/pulls/$number" --jq .state) || code=1
+            if [ "$state" = closed ]; then
+              TAZUNA_DESTROY_EXECUTABLE=true kubectl-tazuna destroy -e "pr-$number" --prune-protected --yes || code=1
+            fi
+          done
+          exit "$code"
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
+          GH_TOKEN: ${{ github.token }}
+
+  staging:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-latest
+    environment: staging
+    concurrency: staging
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - *install
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
@@ -108,11 +145,13 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - *install
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json -o markdown >>"$GITHUB_STEP_SUMMARY"
+          # Staging may already run a later commit, so the plan names its own image.
+          kubectl-tazuna plan -e prod --prune --image "$IMAGE:$GITHUB_SHA" --exit-code=false --save plan.json -o markdown >>"$GITHUB_STEP_SUMMARY"
+          kubectl-tazuna apply --plan plan.json --dry-run # fails if the plan has a refusal
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
@@ -132,7 +171,7 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           name: plan
-      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - *install
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
@@ -149,7 +188,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - *install
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"

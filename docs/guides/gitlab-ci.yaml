@@ -3,10 +3,12 @@
 # Add two protected variables to the project: KUBECONFIG of the type File, and TAZUNA_PLAN_KEY.
 # The merge request links to the diff. A maintainer starts apply after reading the log of plan.
 # The kubeconfig needs the contexts of staging and prod. The job drift needs a pipeline schedule.
+# Copy ARCHIVE_SHA256 from the file checksums.txt of the release.
 stages: [plan, apply]
 
 variables:
   ARCHIVE: https://github.com/kubectl-tazuna/kubectl-tazuna/releases/download/v0.1.0/kubectl-tazuna_linux_amd64.tar.gz
+  ARCHIVE_SHA256: FILL-IN
   IMAGE: registry.example.com/shop/web
   TAZUNA_VIEW: changes
 
@@ -14,7 +16,9 @@ default:
   image: alpine:3
   before_script:
     - apk add --no-cache curl git
-    - curl -fsSL "$ARCHIVE" | tar -xz -C /usr/local/bin kubectl-tazuna
+    - curl -fsSL -o /tmp/tazuna.tgz "$ARCHIVE"
+    - echo "$ARCHIVE_SHA256  /tmp/tazuna.tgz" | sha256sum -c -
+    - tar -xzf /tmp/tazuna.tgz -C /usr/local/bin kubectl-tazuna
 
 diff:
   stage: plan
@@ -36,6 +40,7 @@ plan:
   script:
     - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --yes
     - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always
+    - kubectl-tazuna apply --plan plan.json --dry-run >/dev/null # fails if the plan has a refusal
   artifacts:
     paths: [plan.json]
 

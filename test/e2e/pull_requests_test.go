@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -27,6 +28,9 @@ export GITHUB_BASE_REF=main GITHUB_SHA=aaaaaaa GITHUB_STEP_SUMMARY=summary.md RU
 export CI_COMMIT_SHA=bbbbbbb CI_MERGE_REQUEST_DIFF_BASE_SHA="$(git rev-parse HEAD)"
 `
 
+// laterCommit reaches staging while an earlier release is on its way to production.
+const laterCommit = `kubectl-tazuna apply -e staging --image "$IMAGE:later" --yes`
+
 func TestPullRequestGuide(t *testing.T) {
 	t.Parallel()
 	b := newSlowSite(t).newSandbox(t, "guide")
@@ -46,9 +50,9 @@ func TestPullRequestGuide(t *testing.T) {
 	b.follow(t, reader{prepare: strings.ReplaceAll(stagingContext, "shop", b.namespace)}, document)
 
 	const workflow = "github-actions.yaml"
-	for _, pipeline := range []struct{ file, jobs, diff, tag string }{
-		{workflow, "diff staging plan apply drift", "comment.md", "aaaaaaa"},
-		{"gitlab-ci.yaml", "diff plan apply drift", "diff.html", "bbbbbbb"},
+	for _, pipeline := range []struct{ file, jobs, deploysStaging, diff, tag string }{
+		{workflow, "diff staging plan apply drift", "staging", "comment.md", "aaaaaaa"},
+		{"gitlab-ci.yaml", "diff plan apply drift", "plan", "diff.html", "bbbbbbb"},
 	} {
 		b.file(t, pipeline.diff, "")
 		for job := range strings.FieldsSeq(pipeline.jobs) {
@@ -57,6 +61,9 @@ func TestPullRequestGuide(t *testing.T) {
 				script = "export KUBECONFIG=none\n" + script
 			}
 			require.Zero(t, b.inHome(t, jobVariables+script), script)
+			if job == pipeline.deploysStaging {
+				require.Zero(t, b.inHome(t, jobVariables+laterCommit))
+			}
 		}
 		assert.Contains(t, b.read(t, pipeline.diff), "TIMEOUT")
 		assert.Contains(t, b.read(t, pipeline.diff), "without a cluster")
@@ -64,10 +71,17 @@ func TestPullRequestGuide(t *testing.T) {
 		assert.Equal(t, "registry.example.com/shop/web:"+pipeline.tag, out)
 	}
 
+	b.kubectl(t, "set", "image", "deployment/web", "*=web:hotfix", "--field-manager", "on-call")
+	for _, file := range []string{workflow, "gitlab-ci.yaml"} {
+		script := "GITHUB_SHA=ccccccc CI_COMMIT_SHA=ccccccc\n" + findPluginSteps(t, read(file), "plan")
+		assert.Equal(t, 3, b.inHome(t, jobVariables+script), "%s plans over a hotfix", file)
+	}
+
 	b.file(t, "tazuna.yaml", strings.ReplaceAll(fence.FindStringSubmatch(read("previews.md"))[2], "site", b.namespace+"-site"))
 	preview := findPluginSteps(t, read(workflow), "preview")
 	require.Zero(t, b.inHome(t, jobVariables+"NUMBER=7 ACTION=opened\n"+preview+"kubectl get deployment web -n preview-pr-7"))
 	require.Zero(t, b.inHome(t, jobVariables+"NUMBER=7 ACTION=closed\n"+preview+"! kubectl get namespace preview-pr-7"))
+	b.checkOldPreviews(t, preview, findPluginSteps(t, read(workflow), "old-previews"))
 
 	t.Run("actionlint", func(t *testing.T) {
 		t.Parallel()
@@ -77,6 +91,29 @@ func TestPullRequestGuide(t *testing.T) {
 		out, code := b.shell(t, "actionlint "+b.file(t, workflow, read(workflow)))
 		assert.Zero(t, code, out)
 	})
+}
+
+// checkOldPreviews runs the scheduled job. GitHub fails for pull request 71, 72 is closed, and 73 is open.
+func (b *sandbox) checkOldPreviews(t *testing.T, create, remove string) {
+	t.Helper()
+	const github = `GITHUB_REPOSITORY=shop/web
+gh() {
+	case "$*" in
+	"api repos/shop/web/pulls/72 --jq .state") echo closed ;;
+	"api repos/shop/web/pulls/73 --jq .state") echo open ;;
+	*) echo '{"message": "Not Found"}' && return 1 ;;
+	esac
+}
+`
+	if _, err := exec.LookPath("jq"); err != nil {
+		t.Log("not run (jq is missing): the job old-previews")
+		return
+	}
+	require.Zero(t, b.inHome(t, jobVariables+github+remove), "without previews")
+	require.Zero(t, b.inHome(t, jobVariables+"ACTION=opened\nfor NUMBER in 71 72 73; do\n"+create+"done"))
+	assert.Equal(t, 1, b.inHome(t, jobVariables+github+remove))
+	left, _ := b.shell(t, "kubectl get namespace preview-pr-71 preview-pr-72 preview-pr-73 --ignore-not-found -o name")
+	assert.Equal(t, []string{"namespace/preview-pr-71", "namespace/preview-pr-73"}, strings.Fields(left))
 }
 
 // findPluginSteps returns the steps of a job that run the plugin, for GitHub or GitLab.
