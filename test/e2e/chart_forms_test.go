@@ -21,7 +21,7 @@ func TestChartScriptsWithFlags(t *testing.T) {
 		require.NoError(t, err)
 		files = append(files, path)
 	}
-	testscript.Run(t, testscript.Params{
+	testscript.RunT(checkedTest{t}, testscript.Params{
 		Files: files,
 		Setup: func(env *testscript.Env) error {
 			if err := s.setUp(env); err != nil {

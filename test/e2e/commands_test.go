@@ -92,9 +92,8 @@ func cmdCpctl(ts *testscript.TestScript, neg bool, args []string) {
 // exec runs a program that must succeed, or fail if neg is set.
 func (run *script) exec(ts *testscript.TestScript, neg bool, program string, args ...string) {
 	run.checkExit(ts, neg, program, ts.Exec(program, args...))
-	ts.Check(checkNextSteps(ts.ReadFile("stdout") + "\n" + ts.ReadFile("stderr")))
 	if program == "kubectl-tazuna" || slices.Index(args, "tazuna") == 0 {
-		ts.Check(checkRemarks(args, run.code, ts.ReadFile("stdout"), ts.ReadFile("stderr")))
+		ts.Check(checkWarnings(args, run.code, ts.ReadFile("stdout"), ts.ReadFile("stderr")))
 	}
 }
 
@@ -219,7 +218,6 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 		err := ts.Exec(args[0], args[1:]...)
 		// With its last newline, every output would end in an empty line, which matches "^$".
 		if err == nil && match.MatchString(strings.TrimSuffix(ts.ReadFile("stdout"), "\n")) {
-			ts.Check(checkNextSteps(ts.ReadFile("stdout")))
 			return
 		}
 		if time.Now().After(deadline) {

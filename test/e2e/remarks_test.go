@@ -21,15 +21,20 @@ var (
 	failsOnWarning = regexp.MustCompile(`--fail-on[ =](?:\S+,)?warning\b`)
 )
 
-// checkRemarks refuses a repeated remark, and a warning in the plan of a run that has passed --fail-on warning.
-func checkRemarks(args []string, code int, stdout, stderr string) error {
+// checkRepeatedRemarks refuses a remark that one run prints twice.
+func checkRepeatedRemarks(output string) error {
 	seen := map[string]bool{}
-	for _, remark := range remarkText.FindAllString(ansi.Strip(stderr), -1) {
+	for _, remark := range remarkText.FindAllString(ansi.Strip(output), -1) {
 		if seen[remark] {
 			return fmt.Errorf("a remark is printed twice: %s", remark)
 		}
 		seen[remark] = true
 	}
+	return nil
+}
+
+// checkWarnings refuses a warning in the plan of a run that has passed --fail-on warning.
+func checkWarnings(args []string, code int, stdout, stderr string) error {
 	onlyCompares := slices.Contains(args, "diff") || slices.Contains(args, "plan")
 	hasPassed := code == 0 || (code == 1 && onlyCompares)
 	if !hasPassed || !failsOnWarning.MatchString(strings.Join(args, " ")) {
@@ -45,9 +50,9 @@ func checkRemarks(args []string, code int, stdout, stderr string) error {
 
 func TestHarnessRefusesRepeatedRemarksAndPassedWarnings(t *testing.T) {
 	guarded := []string{"diff", "--fail-on", "drift,warning"}
-	assert.NoError(t, checkRemarks(guarded, 1, "Effects\n    a restarts\n", "note: a\nnote: b\n"))
-	assert.NoError(t, checkRemarks(guarded, 3, "", "Warning: a\n"))
-	assert.Error(t, checkRemarks(nil, 0, "", "note: a\nnote: b\nnote: a\n"))
-	assert.Error(t, checkRemarks(guarded, 0, "", "Warning: a\n"))
-	assert.Error(t, checkRemarks(guarded, 1, "Effects\n  ! a stops\n", ""))
+	assert.NoError(t, checkWarnings(guarded, 1, "Effects\n    a restarts\n", "note: a\nnote: b\n"))
+	assert.NoError(t, checkWarnings(guarded, 3, "", "Warning: a\n"))
+	assert.Error(t, checkRepeatedRemarks("note: a\nnote: b\nnote: a\n"))
+	assert.Error(t, checkWarnings(guarded, 0, "", "Warning: a\n"))
+	assert.Error(t, checkWarnings(guarded, 1, "Effects\n  ! a stops\n", ""))
 }

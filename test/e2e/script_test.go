@@ -28,7 +28,7 @@ func TestScripts(t *testing.T) {
 		assert.Empty(t, s.unasked.names, "the last apply or destroy of these scripts wasn't reached, so it wasn't repeated")
 	})
 	shared := newSharedSites(t, s)
-	testscript.Run(t, testscript.Params{
+	testscript.RunT(checkedTest{t}, testscript.Params{
 		Files: listScripts(t),
 		Setup: func(env *testscript.Env) error {
 			if testing.Short() && !slices.Contains(main, scriptName(env)) {

@@ -80,5 +80,5 @@ func cmdOnTerminal(ts *testscript.TestScript, neg bool, args []string) {
 	err = cmd.Wait()
 	ts.Check(ctx.Err())
 	run.checkExit(ts, neg, args[0], err)
-	ts.Check(checkNextSteps(output.String()))
+	ts.Check(checkWarnings(strings.Fields(args[0]), run.code, output.String(), ""))
 }

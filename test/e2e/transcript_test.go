@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -111,6 +112,9 @@ func (run *script) asked(ts *testscript.TestScript, command string) (string, err
 	c.Stdout, c.Stderr = &stdout, &stderr
 	code, err := exitCode(c.Run())
 	if err != nil {
+		return "", err
+	}
+	if err := errors.Join(checkNextSteps(stdout.String()+stderr.String()), checkRepeatedRemarks(stderr.String())); err != nil {
 		return "", err
 	}
 	text := steady(stdout.String()+stderr.String(), ts.MkAbs("."), ts.Getenv("REGISTRY"))
