@@ -119,6 +119,10 @@ func TestInvalidRepositoryResponses(t *testing.T) {
 	r.files["/dir/web-1.0.0.tgz"] = archive(t, "web", "6.6.6")
 	_, err := Fetcher{}.Fetch(t.Context(), r.source(""))
 	require.ErrorContains(t, err, "that index.yaml names, found")
+	address := r.URL + "/dir/web-1.0.0.tgz"
+	require.ErrorContains(t, err, address)
+	_, err = Fetcher{}.Fetch(t.Context(), Source{Name: address})
+	require.NoError(t, err, "the address is a way on")
 
 	r.files["/dir/index.yaml"] = []byte("entries: {web: [{version: 1.0.0, urls: [web-1.0.0.tgz]}]}")
 	_, err = Fetcher{}.Fetch(t.Context(), r.source(""))

@@ -121,8 +121,9 @@ func (w *web) fetchArchive(ctx context.Context, e indexEntry) ([]byte, error) {
 		return nil, fmt.Errorf("get version %s: %w", e.Version, err)
 	}
 	if digest != "" && computeSum(data) != digest {
-		return nil, fmt.Errorf("version %s: wanted the digest %s that index.yaml names, found %s",
-			e.Version, digest, computeSum(data))
+		return nil, fmt.Errorf("version %s: wanted the digest %s that index.yaml names, found %s\n"+
+			"if you trust the archive, use its address as the chart, without the repository: %s",
+			e.Version, digest, computeSum(data), describeURL(address))
 	}
 	if kept == "" {
 		return data, nil

@@ -117,7 +117,7 @@ func (w *web) send(ctx context.Context, u *url.URL, encoding string, as login) (
 			return fmt.Errorf("more than %d redirects", maxRedirects)
 		}
 		r.Header.Del("Referer") // it has the query
-		if !as.everywhere && !w.isOwnServer(r.URL) {
+		if !as.everywhere && !w.isOwnServer(r.URL) && !w.isUpgradeToHTTPS(r.URL) {
 			r.Header.Del("Authorization")
 		}
 		return nil
@@ -146,6 +146,11 @@ func (w *web) adviseOn(status int, u *url.URL) string {
 
 // isOwnServer reports whether u is on the repository's own server.
 func (w *web) isOwnServer(u *url.URL) bool { return u.Scheme == w.base.Scheme && u.Host == w.base.Host }
+
+// isUpgradeToHTTPS reports whether u is an https address on the host of an http repository. Its port may differ.
+func (w *web) isUpgradeToHTTPS(u *url.URL) bool {
+	return w.base.Scheme == "http" && u.Scheme == "https" && strings.EqualFold(u.Hostname(), w.base.Hostname())
+}
 
 // describeURL returns an address without its login and its query, which may be a signature.
 func describeURL(u *url.URL) string { return u.Scheme + "://" + u.Host + u.Path }

@@ -208,3 +208,22 @@ func TestIndexIsFetchedOncePerRun(t *testing.T) {
 	_, err := f.Latest(t.Context(), r.source(""))
 	require.ErrorContains(t, err, "401", "a source without the login doesn't get the index of another one")
 }
+
+func TestLoginFollowsRedirectToHTTPSOnItsHost(t *testing.T) {
+	secure := httptest.NewTLSServer(habits(t, ""))
+	t.Cleanup(secure.Close)
+	otherHost := strings.Replace(secure.URL, "127.0.0.1", "localhost", 1)
+	otherPort := serve(t, habits(t, ""))
+	for to, getsLogin := range map[string]bool{secure.URL: true, otherHost: false, otherPort: false} {
+		plain := serve(t, http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+			http.Redirect(w, q, to+q.URL.Path, http.StatusMovedPermanently)
+		}))
+		source := Source{Repository: plain + "/private", Name: "web", Username: "me", Password: "hunter22", Insecure: true}
+		_, err := Fetcher{}.Fetch(t.Context(), source)
+		if getsLogin {
+			require.NoError(t, err)
+		} else {
+			require.ErrorContains(t, err, "401", to)
+		}
+	}
+}
