@@ -37,3 +37,8 @@ func HeadingWord(o report.Object) string {
 	}
 	return string(o.Op)
 }
+
+// DescribeHook returns a text such as "pre-upgrade hook".
+func DescribeHook(o report.Object) string {
+	return CleanCell(strings.Join(o.HookEvents, " and ")) + " hook"
+}

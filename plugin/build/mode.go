@@ -43,15 +43,15 @@ type modes struct {
 	request chart.Request
 }
 
-// render renders the release as Helm would: as an upgrade if it exists and its chart or values have
-// changed. Unchanged releases keep their mode, since a second run must not change anything.
+// render renders the release as Helm would: as an upgrade if the History gives it a further
+// revision. Unchanged releases keep their mode, since a second run must not change anything.
 func (m modes) render(ctx context.Context) (content, error) {
 	inputs, err := m.chart.Digest(m.release.values)
 	if err != nil {
 		return content{}, err
 	}
 	if m.History == nil {
-		return m.renderAs(ctx, 1, false, inputs)
+		return m.renderWithoutHistory(ctx, inputs)
 	}
 	of := Release{Name: m.release.name, Namespace: m.release.namespace, Inputs: inputs}
 	revision, known := m.History.Revision(of)
@@ -76,14 +76,44 @@ func (m modes) render(ctx context.Context) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	return m.renderExisting(ctx, max(revision, stored+1), inputs)
+	all, err := m.renderExisting(ctx, max(revision, stored+1), inputs)
+	if err != nil {
+		return content{}, err
+	}
+	all.releases[0].ReadsMode = true
+	all.releases[0].FindRevisionUsers = m.newRevisionSearch(all.releases[0].Revision)
+	return all, nil
+}
+
+// renderWithoutHistory renders an installation. A comparison of files also gets the hooks of an upgrade.
+func (m modes) renderWithoutHistory(ctx context.Context, inputs string) (content, error) {
+	install, err := m.renderAs(ctx, 1, false, inputs)
+	if err != nil {
+		return content{}, err
+	}
+	if !m.Constants || !m.asksForMode() {
+		return install, nil
+	}
+	upgrade, upgradeErr := m.renderAs(ctx, 2, true, inputs)
+	if upgradeErr != nil { // many charts need lookup to find their passwords
+		install.Warnings = append(install.Warnings, object.Warning{
+			Text: "release " + m.release.name + ": the chart can't render an upgrade without a cluster, so its hooks are those of an installation",
+		})
+		return install, ctx.Err()
+	}
+	install.releases[0].UpgradeHooks = append([]helm.Hook{}, upgrade.releases[0].Hooks...)
+	return install, nil
 }
 
 // asksForMode reports whether the chart can render something else for an upgrade.
 func (m modes) asksForMode() bool {
-	return slices.ContainsFunc([]string{"IsUpgrade", "IsInstall", ".Revision", `"Revision"`}, func(word string) bool {
-		return m.chart.Mentions(word, m.release.values)
-	})
+	return m.mentionsAny("IsUpgrade", "IsInstall") || m.asksForRevision()
+}
+
+func (m modes) asksForRevision() bool { return m.mentionsAny(".Revision", `"Revision"`) }
+
+func (m modes) mentionsAny(words ...string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return m.chart.Mentions(word, m.release.values) })
 }
 
 // renderExisting renders a release that exists, and determines its install-only objects.

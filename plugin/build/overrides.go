@@ -78,6 +78,10 @@ func (b Builder) overrideImages(c *content) (err error) {
 		if err != nil {
 			return err
 		}
+		r.UpgradeHooks, err = b.overrideImagesOfHooks(r.UpgradeHooks)
+		if err != nil {
+			return err
+		}
 		// The samples show whether a hook has changed since the last apply.
 		r.HookSamples, err = b.overrideImagesOfHooks(r.HookSamples)
 		if err != nil {

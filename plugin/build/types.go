@@ -225,6 +225,13 @@ type Release struct {
 	Revision int
 	Inputs   string
 	Exists   bool
+	// ReadsMode is set for an installed release whose chart may render something else for its next revision.
+	ReadsMode bool
+	// FindRevisionUsers renders the release again, and returns the workloads whose Pod templates depend on
+	// .Release.Revision. It is only set for an installed release whose chart mentions that value.
+	FindRevisionUsers func(ctx context.Context) ([]object.Ref, error)
+	// UpgradeHooks are the hooks as an upgrade renders them. They are only set for a comparison of files.
+	UpgradeHooks []helm.Hook
 	// InstallOnly are the parts that the chart renders only for an installation.
 	InstallOnly []InstallOnly
 	// HookSamples has each of Hooks with constants instead of generated values. See HasHookSamples.

@@ -78,7 +78,7 @@ func addFileFlags(cmd *cobra.Command, s *input.Source) {
 	f.VarP(environmentValue{s}, "environment", "e",
 		"Environment of the tazuna.yaml. Selects its context, namespace and variables")
 	f.BoolVar(&s.Lenient, "lenient", false,
-		"Only warn about mistakes that the original tazuna or kapp accept, such as unknown fields")
+		"Only warn about mistakes that the original tazuna, kapp or Helm accept, such as unknown fields and unused keys of --set")
 }
 
 // addRecordFlags adds the flags that select records. Flags that only affect a build are

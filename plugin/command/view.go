@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
@@ -114,6 +115,10 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		heading := plan.Note(plan.TypeHistory, "%s", strings.Join(o.heading, "\n"))
 		r.SetRemarks(append(plan.Findings{heading}, r.Remarks...))
 	}
+	if len(r.Hooks) > 0 && o.showsHookEvents(env) {
+		r = new(*r)
+		r.SetRemarks(slice.Reject(r.Remarks, func(f plan.Finding) bool { return f.HasHookDiff }))
+	}
 	o.printMessages(env, r)
 	if o.isForPeople() {
 		r = o.selectDetails(r)
@@ -150,6 +155,14 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		}
 	}
 	return wait(printTo(out, o.printer(env)))
+}
+
+// showsHookEvents reports whether the output lists the changed hooks with their events.
+func (o *viewOptions) showsHookEvents(env *cli.Env) bool {
+	if !o.isForPeople() || o.usesExternalDiff(env) {
+		return false
+	}
+	return o.reviews(env) || (!o.brief(env) && o.view != viewFields)
 }
 
 func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {

@@ -50,6 +50,12 @@ type Hook struct {
 // On reports whether the hook runs at event e.
 func (h Hook) On(e Event) bool { return slices.Contains(h.Events, e) }
 
+// IsForInstallation reports whether an installation runs the hook.
+func (h Hook) IsForInstallation() bool { return h.On(PreInstall) || h.On(PostInstall) }
+
+// IsForUpgrade reports whether an upgrade runs the hook.
+func (h Hook) IsForUpgrade() bool { return h.On(PreUpgrade) || h.On(PostUpgrade) }
+
 // Deletes reports whether policy p deletes the hook's object. A CustomResourceDefinition is
 // never deleted, since all objects of its kind would be deleted with it.
 func (h Hook) Deletes(p DeletePolicy) bool {

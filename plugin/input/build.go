@@ -69,7 +69,7 @@ func (loader *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Bu
 	if loader.Hide != nil {
 		loader.Hide(build.SecretsOf(out.Results))
 	}
-	if err := l.checkOverrides(out.Results); err != nil {
+	if err := loader.checkOverrides(l, out.Results); err != nil {
 		return nil, err
 	}
 	out.Rules, err = rules.Defaults()

@@ -77,7 +77,8 @@ func (loader *Loader) Compare(
 // side is one side of a comparison.
 type side struct {
 	// objects and hooks belong to the selected manifests.
-	objects, hooks []object.Object
+	objects []object.Object
+	hooks   map[helm.Event][]object.Object
 	// manifests has the manifest of each object and hook.
 	manifests   map[object.Ref]string
 	secretFiles []build.SecretFile
@@ -109,6 +110,7 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 		rules:        built.Rules,
 		secrets:      build.SecretsOf(results),
 		manifests:    map[object.Ref]string{},
+		hooks:        map[helm.Event][]object.Object{},
 		isTazunaFile: l.File.DescribesProject,
 	}
 	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
@@ -131,31 +133,8 @@ func (loader *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) 
 	return out, nil
 }
 
-// addHooks adds the hooks of a manifest's charts, except tests and second versions of an object.
-func (s *side) addHooks(ctx context.Context, r build.Result) error {
-	for _, release := range r.Releases {
-		for _, hook := range release.Hooks {
-			placed, err := build.Finish(ctx, []build.Result{{Objects: []object.Object{hook.Object}}}, build.Builtin{}, r.DefaultNamespace)
-			if err != nil {
-				return err
-			}
-			o := placed[0].Objects[0]
-			_, exists := s.manifests[o.Ref()]
-			if !exists && !slices.Equal(hook.Events, []helm.Event{helm.TestEvent}) {
-				s.hooks = append(s.hooks, o)
-				s.manifests[o.Ref()] = r.Manifest
-			}
-		}
-	}
-	return nil
-}
-
 // compare plans the changes from the baseline's objects to the desired ones.
 func (b *baseline) compare(desired, old side) *plan.Plan {
-	if !b.hasFiles || (desired.isTazunaFile && old.isTazunaFile) { // the output of build has no hooks
-		desired.objects = append(desired.objects, desired.hooks...)
-		old.objects = append(old.objects, old.hooks...)
-	}
 	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s",
 		b.name, unknownWithoutCluster)}, b.notes...)
 	if desired.hasCharts || old.hasCharts {
@@ -171,12 +150,23 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 	}
 	if b.pairing == pairAndIgnoreNamespaces {
 		old.objects = pairs.Rename(old.objects)
+		for event, hooks := range old.hooks {
+			old.hooks[event] = pairs.Rename(hooks)
+		}
 		pairs = nil
 	}
 	newFiles, oldFiles, note := b.compareSecretFiles(desired.secretFiles, old.secretFiles)
 	// If one side masks a value, the other side masks it too.
 	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
+	if !b.hasFiles || (desired.isTazunaFile && old.isTazunaFile) { // the output of build has no hooks
+		for _, hook := range compareHooks(desired, old, pairs) {
+			out.Objects = append(out.Objects, hook)
+			if !hook.IsRemovedFromFiles() {
+				desired.objects = append(desired.objects, hook.Desired)
+			}
+		}
+	}
 	out.Findings.AddEach(plan.SeverityInfo, plan.TypeComparison, append(notes, note...))
 	out.Findings.AddEach(plan.SeverityCaution, plan.TypeComparison, b.warnings)
 	out.Findings.Add(desired.remarks...)

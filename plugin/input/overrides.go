@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
@@ -84,7 +85,7 @@ func (l *Loaded) checkSingleChart(manifests []string) error {
 }
 
 // checkOverrides returns an error for each override that matches nothing in the selected manifests.
-func (l *Loaded) checkOverrides(results []build.Result) error {
+func (loader *Loader) checkOverrides(l *Loaded, results []build.Result) error {
 	if l.Source.isBaseline {
 		return nil // it may be older than an image or a key
 	}
@@ -110,10 +111,19 @@ func (l *Loaded) checkOverrides(results []build.Result) error {
 			reason := results[slices.IndexFunc(results, func(r build.Result) bool {
 				return r.HasCharts
 			})].UnusedOverrides[item]
-			errs = append(errs, fmt.Errorf("%s matches nothing: %s", item, reason))
+			errs = append(errs, loader.checkUnusedKey(item, reason, l.Source.Lenient))
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// checkUnusedKey only makes a note with --lenient, since a shared pipeline passes the same keys to every chart.
+func (loader *Loader) checkUnusedKey(item override.Item, reason string, isLenient bool) error {
+	if !isLenient {
+		return fmt.Errorf("%s matches nothing: %s\ncorrect the key, or use --lenient to ignore it", item, reason)
+	}
+	loader.report(plan.Caution(plan.TypeUnusedValue, "%s matches nothing: %s", item, reason))
+	return nil
 }
 
 func explainUnmatchedImage(item override.Item, names []string) error {

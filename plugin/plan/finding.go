@@ -47,6 +47,8 @@ type Finding struct {
 	IsEffect   bool `json:"-"`
 	// IsDifference is set if diff must exit with 1, even if no object changes.
 	IsDifference bool `json:"-"`
+	// HasHookDiff is set if the finding only announces a hook that is among Plan.Hooks.
+	HasHookDiff bool `json:"-"`
 	// IsPlainRestart is set for an ordinary rollout. RestartedPods is 0 if their number is unknown.
 	IsPlainRestart bool `json:"-"`
 	RestartedPods  int  `json:"-"`

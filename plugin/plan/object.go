@@ -74,6 +74,8 @@ type Object struct {
 	// Predecessor is the object of another name that had this object's place before, or nil. Its Diff
 	// compares the two. That Diff is empty for a versioned object, whose own Diff does so.
 	Predecessor *Object
+	// HookEvents are the events at which the object runs as a hook of a chart.
+	HookEvents []string
 	// Added has the fields that people added to the live object.
 	Added []AddedField
 

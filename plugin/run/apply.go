@@ -66,7 +66,7 @@ func (a Apply) start(ctx context.Context) (*Apply, error) {
 	return &a, nil
 }
 
-// plan builds the files, checks that the run may write their records, and plans like diff.
+// plan builds the files and plans them.
 func (a *Apply) plan(ctx context.Context) (*Planned, error) {
 	o := a.options
 	saved := a.own.Saved
@@ -74,10 +74,12 @@ func (a *Apply) plan(ctx context.Context) (*Planned, error) {
 	if err := saved.checkValueKeys(o.Source.Overrides); err != nil {
 		return nil, err
 	}
-	f, err := prepare(ctx, a.loader, o, buildOptions{started: a.started, saved: saved, willPlan: true})
-	if err != nil {
-		return nil, err
-	}
+	b := buildOptions{started: a.started, saved: saved, willPlan: true}
+	return planFiles(ctx, a.loader, o, b, func(f *builtFiles) (*Planned, error) { return planWrites(ctx, f, o) })
+}
+
+// planWrites checks that the run may write the records of the files, and plans like diff.
+func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error) {
 	if err := f.loaded.NeedRecord(); err != nil && !o.DryRun {
 		return nil, err
 	}

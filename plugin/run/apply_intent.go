@@ -33,7 +33,7 @@ func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *
 		it.revision.Settings.DeleteHooks = it.record.DeleteHooks
 		it.revision.Settings.Rules = p.files.encodeOwnRules()
 		it.resetsSecretHistory = true
-		it.takenOver = rollback.ListTakenOver(p.describeStart(), m, p.hasher)
+		it.takenOver = rollback.ListTakenOver(p.describeStart(), m, p.newHasherForLive())
 		it.helmTakeovers = slice.Filter(p.takeovers, func(t releases.Takeover) bool { return t.Manifest == m.Name })
 		return it
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// Records don't store hooks, so destroy renders them again. They must get the values that were installed.
+// Records don't store deletion hooks, so destroy renders them again. They must get the values that were installed.
 
 // deletionHooks are the hooks of a destroy.
 type deletionHooks struct {

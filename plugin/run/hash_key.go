@@ -58,13 +58,14 @@ func (c *comparison) createHashKey(ctx context.Context) error {
 	return c.Plan.Rehash(c.hasher)
 }
 
-// ensureHashKeyForFiles also creates the key for the hashes of hooks and of --set. A run can do without these.
+// ensureHashKeyForFiles also creates the key for the hashes of hooks, of --set and of Helm's values. A run can do
+// without these.
 func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Findings) error {
 	if err := p.ensureHashKey(ctx); err != nil {
 		return err
 	}
 	hasHooks := p.files.releases().HasHooksToHash()
-	hasValues := len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) > 0
+	hasValues := len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) > 0 || p.liveSecrets != nil
 	if len(p.hasher.Key) > 0 || (!hasHooks && !hasValues) {
 		return nil
 	}

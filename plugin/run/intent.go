@@ -62,7 +62,7 @@ func (c *comparison) newIntent(m plan.Manifest) intent {
 // setCharts describes the charts of the run. The record keeps its renderings if the run leaves objects out.
 func (it *intent) setCharts(charts []history.Chart, renderings []state.Rendering) {
 	it.revision.Charts = charts
-	it.revision.Settings.Renderings = renderings
+	it.revision.Settings.Renderings = state.WithoutHookBodies(renderings)
 	if it.record.Result != state.ResultPartial {
 		it.record.Renderings = renderings
 	}

@@ -131,7 +131,7 @@ func (j *journal) nameHistory(manifest string) string {
 func (c *comparison) openHistory(
 	ctx context.Context, manifest string, session *state.Session, maxRevisions int,
 ) (*history.Writer, error) {
-	options := history.Options{Hasher: c.hasher, Desired: c.findDesired(manifest), MaxRevisions: maxRevisions}
+	options := history.Options{Hasher: c.newHasherForLive(), Desired: c.findDesired(manifest), MaxRevisions: maxRevisions}
 	return history.Open(ctx, session.Client(), session, options)
 }
 
@@ -147,7 +147,7 @@ func (j *journal) beginRevision(
 		return nil, err
 	}
 	for _, t := range it.helmTakeovers {
-		past.Import(t.Revision(c.hasher))
+		past.Import(t.Revision(c.newHasherForLive()))
 	}
 	past.Backdate(c.findMovedIn(ctx, manifest, rec))
 	past.AddTakenOver(it.takenOver)

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Planned is the plan for the objects of files.
@@ -30,17 +31,13 @@ type Planned struct {
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
 func Plan(ctx context.Context, loader *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
-	f, err := prepare(ctx, loader, Options{Source: s, Plan: policy}, buildOptions{
-		started:  loader.Clock.Now(),
-		willPlan: true,
+	b := buildOptions{started: loader.Clock.Now(), willPlan: true}
+	return planFiles(ctx, loader, Options{Source: s, Plan: policy}, b, func(f *builtFiles) (*Planned, error) {
+		if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
+			f.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
+		}
+		return f.plan(ctx, policy)
 	})
-	if err != nil {
-		return nil, err
-	}
-	if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
-		f.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
-	}
-	return f.plan(ctx, policy)
 }
 
 // plan has all steps from built files to a plan. Only the planner decides about objects. The later steps add what an
@@ -77,6 +74,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	p.takeovers = slice.Reject(takeovers, func(t releases.Takeover) bool { return p.Plan.Partial(t.Manifest) })
 	releases.AnnounceTakeovers(p.Plan, p.takeovers, settings.Prune)
 	charts.AnnounceHolds(p.Plan)
+	charts.NoteKeptRevisions(ctx, p.Plan)
 
 	p.warnAboutMistakes(ctx)
 	p.completePlan()
@@ -175,14 +173,13 @@ func (p *Planned) planHooks(ctx context.Context) error {
 	if err := confinePreviewHooks(ctx, p); err != nil {
 		return err
 	}
-	charts.AnnounceHooks(p.Plan)
+	policy := apply.Policy{FieldManager: p.result.Planner.FieldManager}
+	charts.AnnounceHooks(p.Plan, func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object {
+		return p.newHookRunner(manifest, policy).Compare(ctx, release, h, last)
+	})
 	if err := p.planHookDeletions(ctx, charts.ToHook(p.Plan)); err != nil {
 		return err
 	}
-	policy := apply.Policy{FieldManager: p.result.Planner.FieldManager}
-	p.Plan.Hooks = charts.CompareHooks(p.Plan, func(manifest, release string, h helm.Hook) *plan.Object {
-		return p.newHookRunner(manifest, policy).Compare(ctx, release, h)
-	})
 	charts.UpdateDeletionHooks(p.Plan)
 	order.CheckStages(p.Plan, orderStages(p.loaded, charts.ToHook(p.Plan)))
 	return nil

@@ -31,8 +31,9 @@ type builtFiles struct {
 	// ownRules are the rules without the built-in ones.
 	ownRules rules.Config
 	// saved may be nil.
-	saved  *SavedPlan
-	images deployedImages
+	saved    *SavedPlan
+	images   deployedImages
+	upgrades releases.Upgrades
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
 	failed []string
 	// emptyFiles are files without content. They may have had objects, so nothing is deleted.
@@ -55,6 +56,7 @@ type buildOptions struct {
 	saved *SavedPlan
 	// willPlan starts the requests that a plan needs.
 	willPlan bool
+	upgrades releases.Upgrades
 }
 
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It writes nothing.
@@ -67,7 +69,7 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 	if err != nil {
 		return nil, err
 	}
-	f := &builtFiles{workspace: ws, built: map[string]*target.Built{}, saved: b.saved}
+	f := &builtFiles{workspace: ws, built: map[string]*target.Built{}, saved: b.saved, upgrades: b.upgrades}
 
 	// These requests overlap with those for the records, and with the build.
 	f.readHashKeyAhead(ctx)
@@ -113,6 +115,7 @@ func (f *builtFiles) keepInstallOnly() {
 func (f *builtFiles) releases() releases.Set {
 	charts := f.newReleases(f.results)
 	charts.Saved = f.saved.releases()
+	charts.Upgrades = f.upgrades
 	charts.Listed = f.helmReleases
 	return charts
 }

@@ -46,7 +46,7 @@ type workspace struct {
 	inputs  []planner.Input
 	rules   *rules.Config
 	hasher  mask.Hasher
-	// liveSecrets are masked in the plan. Unlike those of hasher, they don't change what a record stores.
+	// liveSecrets are masked in the plan and the history. Unlike those of hasher, they don't change what a record stores.
 	liveSecrets *mask.Secrets
 	// remarks become warnings and notes of the plan.
 	remarks plan.Findings
@@ -123,6 +123,13 @@ func (ws *workspace) hideLiveSecrets(secrets *mask.Secrets) {
 	}
 }
 
+// newHasherForLive returns the hasher for objects from before the run. It also hides the values that only they have.
+func (ws *workspace) newHasherForLive() mask.Hasher {
+	hasher := ws.hasher
+	hasher.Secrets = hasher.Secrets.With(ws.liveSecrets)
+	return hasher
+}
+
 // newReleases returns the releases of built manifests.
 func (ws *workspace) newReleases(results []build.Result) releases.Set {
 	return releases.Set{
@@ -130,7 +137,7 @@ func (ws *workspace) newReleases(results []build.Result) releases.Set {
 		Results:  results,
 		Records:  ws.records,
 		Selected: ws.loaded.Selected,
-		HashKey:  ws.hasher.Key,
+		Hasher:   ws.hasher,
 		Remarks:  &ws.remarks,
 		Hide:     ws.hideLiveSecrets,
 	}

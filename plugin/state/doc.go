@@ -7,7 +7,7 @@
 //
 //	ConfigMap tazuna-state-<manifest>[.N]    the recorded objects: one data key for each, with its content hash
 //	Secret    tazuna-record-<manifest>[.N]   their last-applied bodies, uid and resourceVersion; a cache
-//	                                         and how the charts of releases were rendered
+//	                                         and how the charts of releases were rendered, with their masked hooks
 //	Lease     tazuna-lock-<manifest>         the lock of the run that writes
 //	Secret    tazuna-hash-key                the key for hashes of masked values, shared by all manifests
 //

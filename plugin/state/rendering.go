@@ -32,6 +32,9 @@ type Rendering struct {
 	// Hooks describes the hooks at the last successful apply. It is nil if they are unknown, as in the
 	// records of older versions.
 	Hooks *HookHashes `json:"hooks,omitempty"`
+	// HookBodies has a result of PackHook for each hook of that apply. Older versions ignore and drop it. A run
+	// keeps the recorded ones with nil, and removes them with an empty list.
+	HookBodies [][]byte `json:"hookBodies,omitempty"`
 	// IsBorrowed is set if format 3 has replaced the rendering by that of another environment. It then
 	// doesn't show whether hooks have changed.
 	IsBorrowed bool `json:"borrowed,omitempty"`
@@ -92,6 +95,12 @@ func (s *Session) renderingsToSave(final bool) []Rendering {
 		last, _ := s.record.Rendering(r.Release, r.Namespace)
 		if !final {
 			list[i].Hooks = last.Hooks
+		}
+		switch {
+		case !final || r.HookBodies == nil:
+			list[i].HookBodies = last.HookBodies
+		case len(r.HookBodies) == 0:
+			list[i].HookBodies = nil // as it is read back
 		}
 	}
 	return list

@@ -89,6 +89,9 @@ func (o layout) describeObject(r report.Object) entry {
 		}
 	}
 	o.head(&e, changes)
+	if len(r.HookEvents) > 0 {
+		e.facts = append(e.facts, piece{Text: ", " + printers.DescribeHook(r)})
+	}
 	o.addPredecessor(&e)
 	e.advise()
 	return e

@@ -42,6 +42,9 @@ func (p *printer) block(o report.Object) error {
 		}
 	}
 	p.printExplanations(o)
+	if len(o.HookEvents) > 0 {
+		p.Note("a " + printers.DescribeHook(o))
+	}
 	if o.Missing {
 		p.Note(printers.MissingNote)
 	}

@@ -70,7 +70,7 @@ func newRandomChart(random *rand.Rand) (files map[string]string, secondValues st
 }
 
 // lifeTemplates have an object that is only rendered if it is missing or Helm's marks name the release, a password
-// that lookup keeps, a hook that shows the mode, and a hook that fails on request.
+// that lookup keeps, hooks that show the mode and the image, and a hook that fails on request.
 const lifeTemplates = `{{- $old := lookup "v1" "ConfigMap" .Release.Namespace "owned" }}
 {{- if or (not $old) (and (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) .Release.Name)
   (eq (dig "metadata" "labels" "app.kubernetes.io/managed-by" "" $old) "Helm")) }}
@@ -88,6 +88,18 @@ metadata:
   name: mode
   labels: {LABEL: "true"}
   annotations: {helm.sh/hook: "pre-install,pre-upgrade", CONTENT: "{{ .Release.IsInstall }}"}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: image
+  labels: {LABEL: "true"}
+  annotations: {helm.sh/hook: "pre-install,pre-upgrade", CONTENT: "{{ .Release.IsUpgrade }} {{ gt .Release.Revision 1 }}"}
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: "{{ .Values.image | default "example.com/app:1" }}"}]}}}
+{{- if .Release.IsUpgrade }}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: only-upgrade, labels: {LABEL: "true"}, annotations: {helm.sh/hook: pre-upgrade}}}
+{{- end }}
 {{- with .Values.global.fail }}
 ---
 apiVersion: batch/v1

@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 )
 
 // chartObserver watches the objects of a random chart in one namespace.
@@ -68,6 +70,7 @@ func (o *chartObserver) readHistory(t *testing.T, withDeletions bool) (history [
 		u := e.Object.(*unstructured.Unstructured)
 		name, hook := u.GetKind()+" "+u.GetName(), u.GetAnnotations()["helm.sh/hook"]
 		before, content := o.existing[name], u.GetAnnotations()[contentAnnotation]+" "+hook+o.numberGenerated(u)
+		content += fmt.Sprint(override.ListImages(u.Object))
 		if o.existing[name] = content; e.Type == watch.Deleted {
 			delete(o.existing, name)
 		}

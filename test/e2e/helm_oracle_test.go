@@ -25,7 +25,6 @@ func differencesFromHelm() []string {
 		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",         // the charts only share pre hooks, and none runs before a failure
 		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.", // the same
 		"`destroy` needs the chart and the values of its deletion hooks.",                                        // it gets them
-		"With the same chart and values, templates see the same revision and `.Release.IsInstall` as last time.", // new generated values only follow an upgrade
 		"A rollback that changes no object stores no revision, so `destroy` needs the values of the last apply.", // an object changes with each deletion hook
 		"A failed installation is installed again.",                                                              // only upgrades fail
 	}
@@ -57,6 +56,8 @@ func TestHelmOracle(t *testing.T) {
 type lifeStep struct {
 	// verb is the command of the plugin.
 	verb, values string
+	// image is the value of --image. Helm gets it as a value.
+	image string
 	// isSecond selects the second namespace, which the step creates.
 	isSecond, isUnchanged, fails bool
 }
@@ -64,12 +65,11 @@ type lifeStep struct {
 // newRandomLife returns the steps for a chart. changesAlways is set if each rendering has new values.
 func newRandomLife(random *rand.Rand, secondValues string, changesAlways bool) []lifeStep {
 	failing := strings.Replace(secondValues, "v: 2", "v: 3, fail: "+choose(random, "pre-upgrade", "post-upgrade"), 1)
-	steps := []lifeStep{{verb: "apply", values: "{}"}, {verb: "apply", values: secondValues}}
+	steps := []lifeStep{{verb: "apply", values: "{}"}, {verb: "apply", values: "{}", image: "example.com/app:2"}, {verb: "apply", values: secondValues}}
 	repeated := random.IntN(len(steps))
-	if changesAlways {
-		repeated = 1
-	}
-	steps = slices.Insert(steps, repeated+1, lifeStep{verb: "apply", values: steps[repeated].values, isUnchanged: !changesAlways})
+	again := steps[repeated]
+	again.isUnchanged = !changesAlways
+	steps = slices.Insert(steps, repeated+1, again)
 	steps = append(steps, lifeStep{verb: "apply", values: failing, fails: true})
 	if random.IntN(2) == 0 {
 		steps = append(steps, lifeStep{verb: "apply", values: secondValues})
@@ -146,6 +146,9 @@ func (p *player) runHelm(t *testing.T, step lifeStep) result {
 		"rollback": {"rollback", p.namespace, "1", "--no-hooks"},
 		"destroy":  {"uninstall", p.namespace},
 	}[step.verb]
+	if step.image != "" {
+		args = append(args, "--set", "image="+step.image)
+	}
 	if step.isUnchanged {
 		args = append(args, "--no-hooks")
 	}
@@ -155,6 +158,9 @@ func (p *player) runHelm(t *testing.T, step lifeStep) result {
 func (p *player) runPlugin(t *testing.T, step lifeStep, usesFile bool) result {
 	t.Helper()
 	args := []string{step.verb, p.namespace, "--yes", "-n", p.selectNamespace(step)}
+	if step.image != "" {
+		args = append(args, "--image", step.image)
+	}
 	if step.verb != "destroy" {
 		args = append(args, "--prune")
 	}

@@ -85,7 +85,7 @@ var mayImport = map[string][]string{
 	"plugin/run/images":    {"plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
-	"plugin/run/hooks":     {"plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/hooks":     {"plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
 	"plugin/records":            {"plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},

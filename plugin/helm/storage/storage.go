@@ -3,6 +3,7 @@ package storage
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,6 +50,9 @@ type Chart struct {
 	AppVersion string `json:"appVersion"`
 }
 
+// ErrUnavailable marks a read of a release that may succeed later, unlike one that is forbidden or finds damage.
+var ErrUnavailable = errors.New("the request for the release has failed")
+
 // Read reads a release. If no revision was ever deployed completely, it is the newest one that
 // failed.
 func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
@@ -58,6 +62,9 @@ func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
 		if readErr == nil && len(other.Objects) > 0 {
 			return other, nil // HELM_DRIVER=configmap
 		}
+		if err == nil && release.Revision == 0 && errors.Is(readErr, ErrUnavailable) {
+			return Release{}, readErr
+		}
 	}
 	return release, err
 }
@@ -65,7 +72,7 @@ func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
 func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release, error) {
 	m, err := c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
 	if err != nil {
-		return Release{}, err
+		return Release{}, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	for _, status := range []string{"deployed", "failed"} {
 		selector := labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: key.Name, helm.StatusLabel: status}
@@ -77,7 +84,7 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 			return Release{}, errors.New("no permission to read its Secret")
 		}
 		if err != nil {
-			return Release{}, err
+			return Release{}, fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
 		newest, _ := findNewest(list)
 		if newest != nil {

@@ -30,18 +30,22 @@ func ToDesired(
 		}
 		seen[ref] = true
 		best, _ := rec.Find(ref)
-		body := best.LastApplied()
-		if body == nil || best.ContentHash == "" {
+		best.Body = best.LastApplied()
+		if best.Body == nil || best.ContentHash == "" {
 			unknown = append(unknown, best)
 			continue
 		}
-		body = hiddenRevealed(best, revealHashes(body, live[e.Key], h), live[e.Key], h)
 		wanted = append(wanted, object.Object{
-			Body:   body,
+			Body:   RevealLastApplied(best, live[e.Key], h),
 			Origin: object.Origin{File: "the record of manifest " + rec.Manifest},
 		})
 	}
 	return wanted, unknown
+}
+
+// RevealLastApplied returns the body of one entry, as ToDesired does.
+func RevealLastApplied(e state.Entry, live Found, h mask.Hasher) map[string]any {
+	return hiddenRevealed(e, revealHashes(e.LastApplied(), live, h), live, h)
 }
 
 // hiddenRevealed replaces the hashes of masked values with the live values that have

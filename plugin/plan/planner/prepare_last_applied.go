@@ -2,8 +2,10 @@ package planner
 
 import (
 	"context"
+	"errors"
 	"maps"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -13,14 +15,14 @@ import (
 )
 
 // findLastApplied finds the last-applied object. It stays nil if only the owned fields are known.
-func findLastApplied(ctx context.Context, s *subject) error {
+func findLastApplied(ctx context.Context, s *subject) (err error) {
 	c := s.comparison
 	if s.recorded {
 		c.applied, c.basis = appliedByRecord(s)
 	} else {
-		c.applied, c.basis = appliedByOtherTool(ctx, s)
+		c.applied, c.basis, err = appliedByOtherTool(ctx, s)
 	}
-	return nil
+	return err
 }
 
 func appliedByRecord(s *subject) (map[string]any, plan.Basis) {
@@ -39,22 +41,25 @@ func appliedByRecord(s *subject) (map[string]any, plan.Basis) {
 	}
 }
 
-// appliedByOtherTool adds a note if the object's Helm release can't be read.
-func appliedByOtherTool(ctx context.Context, s *subject) (map[string]any, plan.Basis) {
+// appliedByOtherTool adds a note if the object's Helm release is forbidden or damaged.
+func appliedByOtherTool(ctx context.Context, s *subject) (map[string]any, plan.Basis, error) {
 	if body, ok := compare.LastApplied(s.Live, compare.KappOriginal); ok {
-		return body, plan.BasisKapp
+		return body, plan.BasisKapp, nil
 	}
 	if body, ok := compare.LastApplied(s.Live, compare.KubectlLastApplied); ok {
-		return body, plan.BasisAnnotation
+		return body, plan.BasisAnnotation, nil
 	}
 	body, err := s.run.releases.LastApplied(ctx, s.planner.Cluster, s.Ref, s.Live)
+	if errors.Is(err, storage.ErrUnavailable) {
+		return nil, plan.BasisFields, err
+	}
 	if err != nil {
 		s.AddFinding(plan.Note(plan.TypeComparison, "%s", err))
 	}
 	if body == nil {
-		return nil, plan.BasisFields
+		return nil, plan.BasisFields, nil
 	}
-	return body, plan.BasisHelm
+	return body, plan.BasisHelm, nil
 }
 
 // withStatus returns body with the status of from. The content hash omits the status, so bodies

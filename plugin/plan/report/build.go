@@ -119,6 +119,7 @@ func (b builder) object(o *plan.Object) Object {
 		Unverified: o.Unverified,
 		Reason:     o.Reason,
 		Dependents: o.Dependents,
+		HookEvents: o.HookEvents,
 		LostClaims: o.NameLostClaims(),
 		orphans:    o.Strategy.Propagation == metav1.DeletePropagationOrphan,
 	}

@@ -91,6 +91,8 @@ type Object struct {
 	After  map[string]any `json:"after,omitempty"`
 	// Predecessor is set for a generated or versioned object that takes the place of another one.
 	Predecessor *Predecessor `json:"predecessor,omitempty"`
+	// HookEvents are the events at which the object runs as a hook of a chart.
+	HookEvents []string `json:"hookEvents,omitempty"`
 	// findings are the source of Notes, and awaitsParent is that of plan.Object. A report from JSON has neither.
 	findings     plan.Findings
 	awaitsParent bool

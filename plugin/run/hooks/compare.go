@@ -9,36 +9,58 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// HiddenAnnotation has the paths of a hook's secret values as JSON. No record lists a hook, so only the
+// HiddenAnnotation has the paths of a hook's secret values as JSON. If the record lacks the hook, only the
 // live object can tell a later diff which of its values to mask.
 const HiddenAnnotation = "tazuna.pepabo.com/hook-hidden"
 
-// Compare returns the change from the live object of a hook to its new content, or nil if they are equal.
-// If that object is missing or unreadable, or its secret values are unknown, it returns all of the content.
-func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook) *plan.Object {
+// Compare returns the change from the last version of a hook to its new content, or nil if they are equal. If last is
+// nil, the live object replaces it. If that can't be shown either, Compare returns all of the content.
+func (r Runner) Compare(ctx context.Context, release string, desired helm.Hook, last *state.HookBody) *plan.Object {
 	h := &hook{Runner: r, Hook: desired, release: release}
-	_ = h.locate(ctx) // without a mapping, all of the content is shown
+	_ = h.locate(ctx) // without a mapping, no live object is compared
 	shown := h.Object.DeepCopy()
 	shown.Unstructured().SetNamespace(cmp.Or(h.namespace, shown.Namespace()))
-	o := planner.Against([]object.Object{shown}, nil, nil, nil).Objects[0]
-	change, hidden := h.compareWithLive(ctx, shown)
-	if change != nil {
-		o = change
-		if len(o.Differences) == 0 {
-			return nil
-		}
-		o.Masking.Recorded = mask.HidePaths(o.Ref, slices.Concat(mask.AnchorPaths(o.Live, hidden), mask.AnchorPaths(shown.Body, r.Hasher.Hidden(shown.Body))))
+	var o *plan.Object
+	var hidden []object.Path
+	if last != nil {
+		o = r.compareWithStored(shown, *last)
+		hidden = last.Hidden
+	} else {
+		o, hidden = h.compareWithLive(ctx, shown)
+	}
+	switch {
+	case o == nil:
+		o = planner.Against([]object.Object{shown}, nil, nil, nil).Objects[0]
+	case len(o.Differences) == 0:
+		return nil
+	default:
+		before := mask.AnchorPaths(o.Live, hidden)
+		after := mask.AnchorPaths(shown.Body, r.Hasher.Hidden(shown.Body))
+		o.Masking.Recorded = mask.HidePaths(o.Ref, slices.Concat(before, after))
 	}
 	o.Manifest = r.Manifest
 	o.Masking.Secrets = r.Hasher.Secrets
-	o.AddFinding(plan.Note(plan.TypeHook, "a hook of release %s", release))
+	o.AddFinding(plan.Detail(plan.TypeHook, "a hook of release %s", release))
 	return o
+}
+
+// compareWithStored ignores the name, which often changes with each run.
+func (r Runner) compareWithStored(desired object.Object, last state.HookBody) *plan.Object {
+	entry := state.Entry{Key: state.KeyOf(r.Manifest, desired), Body: last.Body, Hidden: last.Hidden}
+	current := inventory.Found{Object: &unstructured.Unstructured{Object: compare.Normalize(desired.Body)}}
+	old := object.Object{Body: inventory.RevealLastApplied(entry, current, r.Hasher)}.DeepCopy()
+	old.Unstructured().SetName(desired.Name())
+	old.Unstructured().SetNamespace(desired.Namespace())
+	return planner.Against([]object.Object{desired}, []object.Object{old}, nil, nil).Objects[0]
 }
 
 // compareWithLive returns nil unless the live hook can be shown. hidden are the paths of its secret values.

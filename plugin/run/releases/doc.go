@@ -1,12 +1,14 @@
 // Package releases has the steps of a run that concern the releases of charts.
 //
 //	history.go          whether a chart is installed or upgraded, and its revision
+//	upgrades.go         upgrades of releases whose chart and values are unchanged
 //	install_only.go     objects and values that a chart renders only for an installation
 //	hooks.go            which hooks run around the objects of a plan
 //	own_objects.go      the objects that lookup shows with Helm's marks
 //	outliving.go        the created Namespace and the CRDs of crds/
 //	known_failures.go   upgrades that must not start, and hook_rights.go for their exception
 //	hook_hashes.go      which hooks have changed since the last apply
+//	hook_diffs.go       the diffs of these hooks, and their masked copies in the record
 //	shared_objects.go   objects that are also hooks
 //	notes.go            NOTES.txt
 //	deletion_hooks.go   the same for destroy, and the hooks that a record names

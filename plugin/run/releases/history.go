@@ -43,7 +43,7 @@ func (h history) Revision(r build.Release) (revision int, known bool) {
 		return 1, false
 	}
 	last, recorded := rec.Rendering(r.Name, r.Namespace)
-	if recorded && last.Inputs == r.Inputs {
+	if recorded && last.Inputs == r.Inputs && !h.set.mustUpgrade(h.manifest, r) {
 		return last.Revision, true
 	}
 	if recorded { // the revision is 0 if the program helmfile has rendered the release
@@ -120,6 +120,7 @@ func (s Set) ToSave() []saved.Release {
 func (s Set) Renderings(manifest string) []state.Rendering {
 	result, _ := s.findResult(manifest)
 	var out []state.Rendering
+	packer := hookPacker{hasher: s.Hasher}
 	for _, r := range result.Releases {
 		next := state.Rendering{
 			Release:    r.Name,
@@ -128,6 +129,7 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 			Inputs:     r.Inputs,
 			EmptyFiles: baseNames(result.EmptyValues),
 			Hooks:      s.hashHooks(r),
+			HookBodies: packer.pack(r.Hooks),
 			Chart:      r.Chart.Name,
 			Version:    r.Chart.Version,
 		}

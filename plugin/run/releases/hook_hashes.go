@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -23,7 +22,7 @@ func (s Set) hashHooks(r build.Release) *state.HookHashes {
 	if len(r.Hooks) == 0 {
 		return &state.HookHashes{}
 	}
-	if len(s.HashKey) == 0 || !r.HasHookSamples() {
+	if len(s.Hasher.Key) == 0 || !r.HasHookSamples() {
 		return nil
 	}
 	var hashes []string
@@ -39,7 +38,7 @@ func (s Set) hashHook(h helm.Hook) string {
 }
 
 func (s Set) hash(text []byte) string {
-	mac := hmac.New(sha256.New, s.HashKey)
+	mac := hmac.New(sha256.New, s.Hasher.Key)
 	mac.Write([]byte("hook "))
 	mac.Write(text)
 	return hex.EncodeToString(mac.Sum(nil)[:16])
@@ -88,22 +87,6 @@ func (s Set) describeChangedHooks(r Hooked) (changes []string) {
 		changes = append(changes, fmt.Sprintf("hook %s of release %s %s", nameHook(h), r.Name, verdict))
 	}
 	return changes
-}
-
-// CompareHooks returns the diffs of the changed hooks. compare returns nil for a hook that is already live.
-func (s Set) CompareHooks(
-	current *plan.Plan, compare func(manifest, release string, h helm.Hook) *plan.Object,
-) (all []*plan.Object) {
-	for _, r := range s.toDeploy(current) {
-		hooks, _ := s.findChangedHooks(r)
-		for _, h := range hooks {
-			o := compare(r.manifest, r.Name, h)
-			if o != nil {
-				all = append(all, o)
-			}
-		}
-	}
-	return all
 }
 
 // findChangedHooks returns the hooks that are new or have changed since the last

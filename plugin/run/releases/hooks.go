@@ -92,6 +92,7 @@ func (s Set) toDeploy(current *plan.Plan) []Hooked {
 	return slices.DeleteFunc(s.listApplied(), func(r Hooked) bool {
 		rec := s.Records[r.manifest]
 		due := r.before == helm.PreInstall ||
+			s.Upgrades.All ||
 			isUnfinished(rec) ||
 			hasNewHook(rec, r) ||
 			len(s.describeChangedHooks(r)) > 0
@@ -120,18 +121,18 @@ const maxNamedHooks = 3
 
 // AnnounceHooks adds the changed hooks and the hooks that would run to the plan. They make the run
 // write a record even if no object changes.
-func (s Set) AnnounceHooks(current *plan.Plan) {
+func (s Set) AnnounceHooks(current *plan.Plan, compare HookComparer) {
 	for _, r := range s.toDeploy(current) {
 		changes := s.describeChangedHooks(r)
 		for _, text := range changes {
 			current.Findings.Add(plan.Detail(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
 		}
-		for _, text := range r.describeHooks("apply runs the %s hook %s of release " + r.Name) {
-			current.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
-		}
+		s.showHooks(current, r, compare)
 		switch {
 		case len(changes) > 0:
 			setRepair(current, r.manifest, wording.List(changes, maxNamedHooks)+", so apply upgrades the release")
+		case r.hasHooks() && s.Upgrades.All:
+			setRepair(current, r.manifest, "--always-write upgrades release "+r.Name)
 		case r.hasHooks():
 			setRepair(current, r.manifest, fmt.Sprintf("the hooks of release %s have not finished", r.Name))
 		}

@@ -29,8 +29,10 @@ type Set struct {
 	Saved []saved.Release
 	// Listed has the last revision of each release that Helm has installed and still lists.
 	Listed map[helm.Key]int
-	// HashKey is the cluster's key for hashes. It is empty if it is missing or can't be read.
-	HashKey []byte
+	// Upgrades get their next revision, even with the same chart and values.
+	Upgrades Upgrades
+	// Hasher is that of the records. Its key is empty if it is missing or can't be read.
+	Hasher mask.Hasher
 	// Remarks collects the messages for the plan.
 	Remarks *plan.Findings
 	// Hide receives secret values that only live objects have.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -114,14 +113,14 @@ func (s takeoverPlanner) planTakeover(
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
+	case errors.Is(err, storage.ErrUnavailable): // only the release tells which live values are secret
+		return nil, fmt.Errorf("%s, but %w\nnothing was written: run the command again", found, err)
 	case err != nil:
 		s.Remarks.Add(plan.Caution(plan.TypeHelmRelease,
 			"%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.",
 			found, err).In(manifest))
 		unknown := plan.NotChecked(plan.TypeHelmValues,
 			"manifest %s: not checked: whether this run has the values of Helm's release %s", manifest, key.Name)
-		_, isRequest := errors.AsType[*cluster.Error](err)
-		unknown.HasFailed = isRequest && cluster.IsFailedRead(err)
 		s.Remarks.Add(unknown.In(manifest))
 		return &Takeover{
 			Key:           key,

@@ -61,7 +61,7 @@ func describeRecord(rec *state.Record) Revision {
 	r.Settings = Settings{
 		DefaultNamespace: rec.DefaultNamespace,
 		FieldManager:     rec.FieldManager,
-		Renderings:       rec.Renderings,
+		Renderings:       state.WithoutHookBodies(rec.Renderings),
 		DeleteHooks:      rec.DeleteHooks,
 	}
 	return r

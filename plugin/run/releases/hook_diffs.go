@@ -1,0 +1,97 @@
+package releases
+
+import (
+	"path/filepath"
+	"slices"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// HookComparer returns the diff of a hook, or nil if it has none. last is nil unless the record has the hook.
+type HookComparer func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object
+
+// showHooks names the hooks that a release runs, and adds the diffs of the changed ones.
+func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) {
+	changed, _ := s.findChangedHooks(r)
+	last, _ := findRendering(s.Records[r.manifest], r.Release)
+	stored := last.UnpackHooks()
+	diffs := make([]*plan.Object, len(changed))
+	for _, event := range []helm.Event{r.before, r.after} {
+		for _, h := range r.hooksAt(event) {
+			i := slices.IndexFunc(changed, func(c helm.Hook) bool { return object.Equal(c.Object.Body, h.Object.Body) })
+			if i >= 0 && diffs[i] == nil {
+				diffs[i] = compare(r.manifest, r.Name, h, findStoredHook(stored, h, r.Hooks))
+			}
+			note := plan.Note(plan.TypeHook, "manifest %s: apply runs the %s hook %s of release %s",
+				r.manifest, event, nameHook(h), r.Name)
+			if i >= 0 && diffs[i] != nil {
+				diffs[i].HookEvents = append(diffs[i].HookEvents, string(event))
+				note.HasHookDiff = true
+			}
+			current.Findings.Add(note.In(r.manifest))
+		}
+	}
+	current.Hooks = append(current.Hooks, slice.Filter(diffs, func(o *plan.Object) bool { return o != nil })...)
+}
+
+// findStoredHook returns the earlier version of a hook, or nil. all are the current hooks of its release. Many hooks
+// have a revision or a random text in their name, so the only departed hook of the same template counts too.
+func findStoredHook(stored []state.HookBody, h helm.Hook, all []helm.Hook) *state.HookBody {
+	var namesakes, departed []*state.HookBody
+	for i, old := range stored {
+		ref := object.RefOf(old.Body)
+		hasSameEvents := object.Object{Body: old.Body}.Annotation(helm.HookAnnotation) == h.Object.Annotation(helm.HookAnnotation)
+		hasSameTemplate := old.Template == nameTemplate(h) && ref.Kind == h.Object.Ref().Kind
+		isCurrent := slices.ContainsFunc(all, func(other helm.Hook) bool { return other.Object.Ref() == ref })
+		switch {
+		case ref == h.Object.Ref() && hasSameEvents:
+			return &stored[i]
+		case ref == h.Object.Ref():
+			namesakes = append(namesakes, &stored[i])
+		case hasSameTemplate && hasSameEvents && !isCurrent:
+			departed = append(departed, &stored[i])
+		}
+	}
+	if len(namesakes) > 0 {
+		return namesakes[0]
+	}
+	if len(departed) == 1 {
+		return departed[0]
+	}
+	return nil
+}
+
+func nameTemplate(h helm.Hook) string { return filepath.Base(h.Object.Origin.File) }
+
+// hookPacker prepares the hooks of one manifest for its record.
+type hookPacker struct {
+	hasher    mask.Hasher
+	usedBytes int
+}
+
+// pack leaves out the hooks that can't be masked or don't fit. A diff compares those with their live objects.
+func (p *hookPacker) pack(hooks []helm.Hook) [][]byte {
+	all := [][]byte{}
+	for _, h := range hooks {
+		if !h.IsForInstallation() && !h.IsForUpgrade() {
+			continue
+		}
+		packed, err := state.PackHook(h.Object.Body, nameTemplate(h), p.hasher)
+		if err != nil {
+			klog.V(2).InfoS("the record doesn't store a hook", "hook", nameHook(h), "error", err)
+			continue
+		}
+		if p.usedBytes+len(packed) <= state.MaxHookBytes {
+			p.usedBytes += len(packed)
+			all = append(all, packed)
+		}
+	}
+	return all
+}
