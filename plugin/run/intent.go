@@ -51,6 +51,10 @@ func (c *comparison) newIntent(m plan.Manifest) intent {
 			},
 		},
 	}
+	t := c.targets[m.Name]
+	if !t.IsInstallation && c.loaded.File.IsPreview(t.Qualifier) {
+		it.record.CreatedNamespaces = state.MarkPreview(it.record.CreatedNamespaces)
+	}
 	it.revision.Counts, it.revision.Drift = c.summarizeWrites(m.Name, isWritten)
 	if c.Plan.Partial(m.Name) {
 		it.record.Result = state.ResultPartial

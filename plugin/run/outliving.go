@@ -58,6 +58,9 @@ func (c *comparison) noteOutliving(leftover []plan.Leftover, remarks *plan.Findi
 		advice := "A later installation uses them"
 		if c.keepsPreview(m.Name, leftover) {
 			advice = "The record stays for the Namespace, until you run destroy with --prune-protected"
+			if c.result.Planner.PruneProtected {
+				advice = "The record stays for the Namespace: resolve the reason above, and run destroy again"
+			}
 		}
 		remarks.Add(plan.Note(plan.TypeDeletion, "manifest %s leaves these objects in the cluster: %s. %s",
 			m.Name, wording.List(refs, maxRefusals), advice).In(m.Name).About(refs...))

@@ -8,6 +8,8 @@ import (
 // CreatedNamespace is a Namespace that the plugin has created only for the other objects of a record.
 type CreatedNamespace struct {
 	Name string `json:"name"`
+	// IsPreview is set if a preview has created it. A destroy without the tazuna.yaml needs that fact.
+	IsPreview bool `json:"preview,omitempty"`
 	// Remnants are only set by a run that deletes the Namespace. If it doesn't finish, the next one still knows them.
 	Remnants []Remnant `json:"remnants,omitempty"`
 }
@@ -39,4 +41,13 @@ func encodeCreatedNamespaces(all []CreatedNamespace) string {
 	}
 	text, _ := json.Marshal(all) // strings always encode
 	return string(text)
+}
+
+// MarkPreview returns the Namespaces with IsPreview.
+func MarkPreview(all []CreatedNamespace) []CreatedNamespace {
+	all = slices.Clone(all)
+	for i := range all {
+		all[i].IsPreview = true
+	}
+	return all
 }

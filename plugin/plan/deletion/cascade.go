@@ -109,6 +109,8 @@ func (c *check) describeContents(o *plan.Object, found *census) string {
 	taken := c.cascades[o]
 	_, isCreated := c.findCreated(o)
 	switch {
+	case len(c.byproducts[o]) > 0:
+		return describeByproducts(c.byproducts[o])
 	case isCreated && slices.ContainsFunc(taken.members, isLastingClaim):
 		return ""
 	case isCreated:

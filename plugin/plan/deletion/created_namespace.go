@@ -73,8 +73,9 @@ func (c *check) findCreated(o *plan.Object) (namespace state.CreatedNamespace, f
 	return c.Created[i], true
 }
 
-// checkCreatedNamespaces drops a created Namespace from the plan and from its record if others use it.
-func checkCreatedNamespaces(_ context.Context, c *check) {
+// checkCreatedNamespaces drops a created Namespace from the plan and from its record if others use it. That of a
+// preview stays in its record.
+func checkCreatedNamespaces(ctx context.Context, c *check) {
 	for _, o := range slices.Clone(c.plan.Objects) {
 		namespace, isCreated := c.findCreated(o)
 		if !isCreated || c.failures[o] != nil {
@@ -85,8 +86,12 @@ func checkCreatedNamespaces(_ context.Context, c *check) {
 				namespace = WithRemnants(namespace, m.Record)
 			}
 		}
-		reason := c.explainKeptNamespace(o, namespace.Remnants)
-		if reason != "" {
+		reason := c.explainKeptNamespace(ctx, o, namespace)
+		switch {
+		case reason == "" || c.failures[o] != nil:
+		case namespace.IsPreview:
+			c.keepPreviewNamespace(o, reason)
+		default:
 			c.forget(o, "is kept and dropped from the record, because "+reason)
 		}
 	}
@@ -106,20 +111,24 @@ func (c *check) forget(o *plan.Object, predicate string) {
 }
 
 // explainKeptNamespace returns why a created Namespace must stay, or "".
-func (c *check) explainKeptNamespace(o *plan.Object, remnants []state.Remnant) string {
+func (c *check) explainKeptNamespace(ctx context.Context, o *plan.Object, namespace state.CreatedNamespace) string {
 	inside := c.cascades[o]
 	isGarbage := newGarbageTest(inside)
 	isOwn := func(m member) bool {
 		isTransient := m.GetAnnotations()[helm.HookAnnotation] != "" || isGarbage(m)
 		return c.isRecorded(m.ref) || kinds.IsInjected(m.ref) || (isTransient && !isLastingClaim(m)) ||
-			slices.ContainsFunc(remnants, func(r state.Remnant) bool { return matchesRemnant(r, m) })
+			slices.ContainsFunc(namespace.Remnants, func(r state.Remnant) bool { return matchesRemnant(r, m) })
 	}
 	own := c.spreadToOwned(inside, isOwn)
 	var kept, others []string
 	for _, m := range inside.members {
-		if isKept(o, m) {
+		switch {
+		case isKept(o, m):
 			kept = append(kept, m.ref.String())
-		} else if !own.Has(m.GetUID()) {
+		case own.Has(m.GetUID()):
+		case namespace.IsPreview && c.isByproduct(ctx, o, m):
+			c.byproducts[o] = append(c.byproducts[o], m.ref)
+		default:
 			others = append(others, m.ref.String())
 		}
 	}

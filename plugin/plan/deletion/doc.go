@@ -3,6 +3,7 @@
 //
 //	walk.go, owners.go     what goes with it, by owner, Namespace, definition and Application
 //	created_namespace.go   a created Namespace with objects of others stays, and leaves the record
+//	preview_namespace.go   that of a preview ignores the objects of controllers, and stays recorded
 //	claims.go              claims that go with it need --prune-protected
 //	cascade.go             objects that must stay need --prune-dependents
 //	users.go, pods.go      it stays if others need it, or need an object that goes with it

@@ -47,6 +47,8 @@ type Gate struct {
 	FindHolder func(ctx context.Context, ref object.Ref) (string, error)
 	// FieldManager is the manager of the run's applies.
 	FieldManager string
+	// IsByHand reports whether a field manager is a person's tool.
+	IsByHand func(manager, operation string) bool
 }
 
 // check is a plan in the gate.
@@ -58,6 +60,8 @@ type check struct {
 	censuses map[*plan.Object]*census
 	// failures has the failed read that holds an operation.
 	failures map[*plan.Object]error
+	// byproducts has the objects of controllers that are deleted with the Namespace of a preview.
+	byproducts map[*plan.Object][]object.Ref
 	// leftOver has the deletions that the gate has taken out of the plan.
 	leftOver []*plan.Object
 	// These functions keep their first result.
@@ -71,6 +75,7 @@ func newCheck(ctx context.Context, g Gate, p *plan.Plan) *check {
 		plan:            p,
 		cascades:        map[*plan.Object]cascade{},
 		censuses:        map[*plan.Object]*census{},
+		byproducts:      map[*plan.Object][]object.Ref{},
 		failures:        map[*plan.Object]error{},
 		listOwnedInPlan: sync.OnceValue(func() map[string][]member { return indexOwned(p) }),
 		listKinds: sync.OnceValues(func() ([]cluster.Mapping, []error) {
@@ -88,7 +93,7 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 			orphanStatefulSets,     // a replaced StatefulSet leaves its claims behind
 			noteLostFields,         // a replacement drops the fields of other managers
 			walk,                   // what goes with each object
-			checkCreatedNamespaces, // forgotten: it contains objects of others
+			checkCreatedNamespaces, // forgotten or left over: it contains objects of others
 			describeCascades,
 			checkClaims,   // refused: it takes claims along
 			checkCascades, // refused: it takes objects along that must stay

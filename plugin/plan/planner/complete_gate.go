@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // checkDeletions passes all deletions and replacements through the gate of package deletion.
@@ -21,10 +22,15 @@ func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
 		Policy:        p.Policy.Policy,
 		FieldManager:  p.FieldManager,
 		PreviewClaims: p.PreviewClaims,
+		IsByHand:      p.Rules.IsByHand,
 	}
 	for _, in := range inputs {
 		gate.Desired = append(gate.Desired, in.Objects...)
-		gate.Created = append(gate.Created, in.ListCreatedNamespaces()...)
+		created := in.ListCreatedNamespaces()
+		if p.isPreviewRecord(in.Record) { // older versions store no mark
+			created = state.MarkPreview(created)
+		}
+		gate.Created = append(gate.Created, created...)
 	}
 	gate.FindHolder = func(ctx context.Context, ref object.Ref) (string, error) {
 		if p.Claims == nil {
@@ -34,4 +40,8 @@ func (p Planner) NewGate(live *pods.Reader, inputs []Input) deletion.Gate {
 		return claim.Manifest, err
 	}
 	return gate
+}
+
+func (p Planner) isPreviewRecord(rec *state.Record) bool {
+	return rec != nil && !rec.IsInstallation && p.IsPreview != nil && p.IsPreview(rec.Qualifier)
 }
