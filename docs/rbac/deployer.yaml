@@ -13,7 +13,8 @@ metadata: {name: tazuna-deployer, namespace: tazuna}
 rules:
 - {apiGroups: [""], resources: [configmaps], verbs: [get, list, create, update, delete]}
 - {apiGroups: [""], resources: [secrets], verbs: [get, create, update, delete]}
-- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update, delete]}
+# list is optional. It saves requests in a run that writes more than ten manifests.
+- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, update, delete]}
 ---
 # In the namespace of the objects. Add the kinds that your files have. A server-side
 # apply is a patch, even if it creates the object. watch is for waiting. delete is for

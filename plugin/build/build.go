@@ -106,6 +106,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		Warnings:         set.Warnings,
 		Rules:            set.rules,
 		Overrides:        append(b.collected.matched, b.Overrides.Vars.Items()...),
+		ReplacedImages:   b.collected.replacedImages,
 		UnusedOverrides:  b.collected.unused,
 		HasCharts:        b.collected.hasCharts,
 		SecretFiles:      b.collected.secretFiles,

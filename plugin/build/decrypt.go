@@ -23,7 +23,8 @@ type collected struct {
 	empty       []string
 	secretFiles []SecretFile
 	// matched has the overrides that the manifest uses.
-	matched []override.Item
+	matched        []override.Item
+	replacedImages []string
 	// unused has the reasons why charts don't use keys of --set.
 	unused    map[override.Item]string
 	hasCharts bool

@@ -113,10 +113,17 @@ func (b Builder) overrideImagesOfHooks(hooks []helm.Hook) ([]helm.Hook, error) {
 
 func (b Builder) overrideImagesOfObject(o *object.Object) error {
 	body, matched, err := b.Overrides.Images.Apply(o.Body)
-	o.Body = body
 	b.collected.mu.Lock()
 	defer b.collected.mu.Unlock()
 	b.collected.matched = append(b.collected.matched, matched...)
+	if len(matched) > 0 {
+		for _, image := range override.ListImages(o.Body) {
+			if slices.ContainsFunc(matched, func(i override.Item) bool { return i.Key == override.ParseImageName(image) }) {
+				b.collected.replacedImages = append(b.collected.replacedImages, image)
+			}
+		}
+	}
+	o.Body = body
 	return err
 }
 

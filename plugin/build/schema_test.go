@@ -25,6 +25,7 @@ spec:
   recordNamespace: shop
   removeAdded: true
   secretHistory: false
+  keepImages: true
   failOn: [added]
   context_matches: [^dev-]
   context_match_mode: and

@@ -145,6 +145,8 @@ type Result struct {
 	SecretFiles []SecretFile
 	// Overrides are those of Builder.Overrides that the manifest uses. An item may be repeated.
 	Overrides []override.Item
+	// ReplacedImages are the images of the files that overrides have replaced. An image may be repeated.
+	ReplacedImages []string
 	// UnusedOverrides has the reason for each key of --set or --set-string that a chart doesn't use.
 	UnusedOverrides map[override.Item]string
 	// HasCharts is set if the manifest has rendered a chart, even in a kustomization.
@@ -179,6 +181,7 @@ func (r *Result) Add(part Result) {
 	r.EmptyFiles = append(r.EmptyFiles, part.EmptyFiles...)
 	r.SecretFiles = append(r.SecretFiles, part.SecretFiles...)
 	r.Overrides = append(r.Overrides, part.Overrides...)
+	r.ReplacedImages = append(r.ReplacedImages, part.ReplacedImages...)
 }
 
 // SecretsOf returns the secrets of all results.

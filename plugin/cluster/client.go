@@ -6,9 +6,11 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
@@ -74,6 +76,8 @@ type Client struct {
 		clusterUID    string
 		clusterUIDset bool
 	}
+	// lastVersion is the last result of ServerVersion.
+	lastVersion atomic.Pointer[version.Info]
 }
 
 // Connect reads the kubeconfig and creates a client without sending a request.

@@ -187,5 +187,15 @@ func (c *Client) ServerVersion(ctx context.Context) (*version.Info, error) {
 	if info == nil {
 		return nil, errors.New("the server returned no version")
 	}
+	c.lastVersion.Store(info)
 	return info, nil
+}
+
+// KnownServerVersion returns the last result of ServerVersion, and only sends a request if there is none.
+func (c *Client) KnownServerVersion(ctx context.Context) (*version.Info, error) {
+	info := c.lastVersion.Load()
+	if info != nil {
+		return info, nil
+	}
+	return c.ServerVersion(ctx)
 }

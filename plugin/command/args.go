@@ -52,10 +52,15 @@ func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 // acceptManifestFlag lets --manifest stand for the first argument of a command.
 func acceptManifestFlag(cmd *cobra.Command) {
 	name := cmd.Flags().String("manifest", "", "Name of the manifest, instead of the first argument")
+	prependManifest(cmd, func() string { return *name })
+}
+
+// prependManifest passes the value of --manifest as the first argument.
+func prependManifest(cmd *cobra.Command, name func() string) {
 	withName := func(next func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
 		return func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("manifest") {
-				args = append([]string{*name}, args...)
+				args = append([]string{name()}, args...)
 			}
 			return next(cmd, args)
 		}

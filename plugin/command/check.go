@@ -35,6 +35,9 @@ func newCheck(env *cli.Env) *cobra.Command {
 the objects for dependency cycles and forbidden names. It also checks that the
 providers of generated Secrets exist, without reading their values.
 
+If the tazuna.yaml needs an environment and -e is missing, it checks every environment.
+A pattern such as pr-* is checked as pr-0, without a cluster.
+
 --dry-run also reports the objects that a cluster would refuse. The value client checks
 new objects against the server's schemas. The value server also sends them as a dry
 run.
@@ -46,6 +49,7 @@ unchanged.`,
 	}
 	addSourceFlags(cmd, &o.source)
 	addBuildOverrideFlags(cmd, &o.source)
+	addKeepImagesFlag(cmd, &o.source).Usage += ". Needs --dry-run"
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml")
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Also check the objects with a cluster: none, client or server")
 	addRecordNamespaceFlag(cmd, env)
@@ -57,12 +61,47 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 	if !slices.Contains([]string{"none", "client", "server"}, o.dryRun) {
 		return fmt.Errorf("--dry-run: wanted none, client or server, found %q", o.dryRun)
 	}
+	if o.dryRun == "none" && o.source.UsesDeployedImages() {
+		return errors.New("--keep-images needs a cluster: add --dry-run=server")
+	}
 	if o.fix {
 		if err := o.fixNames(env); err != nil {
 			return err
 		}
 	}
 	loader := env.Loader() // it keeps standard input for the second build
+	err := o.check(ctx, env, loader, "")
+	if _, needsEnvironment := errors.AsType[*config.NoEnvironmentError](err); !needsEnvironment {
+		return err
+	}
+	declared, _ := o.source.Environments() // err explains an unreadable file
+	if len(declared) == 0 || o.source.IsEnvironmentEmpty {
+		return err
+	}
+	return o.checkEach(ctx, env, loader, declared)
+}
+
+// checkEach checks all environments, also after one of them has failed.
+func (o *checkOptions) checkEach(
+	ctx context.Context, env *cli.Env, loader *input.Loader, declared []config.Environment,
+) error {
+	var all []outcome
+	for _, e := range declared {
+		own := *o
+		own.source.Environment = config.ExampleName(e.Name)
+		if e.IsPattern() {
+			own.dryRun = "none"
+		}
+		result := outcome{name: own.source.Environment, env: env}
+		loader.Findings = nil
+		result.err = own.check(ctx, env, loader, "environment "+result.name+": ")
+		all = append(all, result)
+	}
+	return joinFailures(ctx, all)
+}
+
+// check checks one environment, and prints its result after a prefix.
+func (o *checkOptions) check(ctx context.Context, env *cli.Env, loader *input.Loader, prefix string) error {
 	var remarks plan.Findings
 	manifests, err := run.Check(ctx, loader, o.source, &remarks)
 	printRemarks(env, remarks)
@@ -85,7 +124,7 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 	for _, m := range manifests {
 		objects += len(m.Objects)
 	}
-	fmt.Fprintf(env.Text(), "%s, %s: built without errors\n",
+	fmt.Fprintf(env.Text(), "%s%s, %s: built without errors\n", prefix,
 		wording.Count(len(manifests), "manifest"), wording.Count(objects, "object"))
 	return nil
 }

@@ -142,9 +142,12 @@ func (c completer) revisions(
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	revisions, _ := set.Revisions(cmd.Context(), set.Records[0]) // empty after an error
+	past, err := set.ReadHistory(cmd.Context(), set.Records[0])
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
 	var numbers []cobra.Completion
-	for _, r := range slices.Backward(revisions) {
+	for _, r := range slices.Backward(past.Revisions) {
 		description := fmt.Sprintf("%s %s %s", r.Time.UTC().Format("2006-01-02 15:04Z"), r.Result, r.Message)
 		numbers = append(numbers, cobra.CompletionWithDesc(strconv.Itoa(r.Number), printers.CleanCell(description)))
 	}

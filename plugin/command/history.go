@@ -37,7 +37,8 @@ func newHistory(env *cli.Env) *cobra.Command {
 		GroupID: groupLook,
 		Short:   "List the revisions of manifests, or show the changes of one",
 		Long: `Lists the revisions of the file's manifests, or of all records if there is no file. Each
-run that changes objects stores a revision, also if it fails.
+run that changes objects stores a revision, also if it fails. Several manifests form one
+timeline of runs, with the images that each run changed.
 
 --revision shows who ran a revision and what it changed, in the views of diff. Secret values
 stay masked, because revisions have only their hashes. The command builds and writes nothing.`,
@@ -119,11 +120,16 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Set) error {
 	var list []record.Revision
 	var failed []error
+	var histories []*history.History
 	for _, at := range set.Records {
 		name := at.Manifest
-		revisions, err := set.Revisions(ctx, at)
-		failed = append(failed, err)
-		for _, r := range slices.Backward(revisions) {
+		h, err := set.ReadHistory(ctx, at)
+		if err != nil {
+			failed = append(failed, err)
+			continue
+		}
+		histories = append(histories, h)
+		for _, r := range slices.Backward(h.Revisions) {
 			list = append(list, record.NewRevision(name, r))
 		}
 	}
@@ -138,6 +144,9 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 	}
 	result := record.NewHistory(list)
 	text := func(p printers.Options) error { return result.Print(p, len(o.source.Manifests) == 1) }
+	if slices.ContainsFunc(list, func(r record.Revision) bool { return r.Manifest != list[0].Manifest }) {
+		text = func(p printers.Options) error { return printTimeline(p, histories) }
+	}
 	return errors.Join(env.PrintResult(o.view.output, result, text), err)
 }
 

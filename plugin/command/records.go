@@ -163,17 +163,22 @@ func (o stateOptions) findExisting(
 	if err != nil {
 		return nil, nil, err
 	}
+	rec, err := findExistingRecord(ctx, k, word)
+	return k, rec, err
+}
+
+func findExistingRecord(ctx context.Context, k *records.Lookup, word string) (*state.Record, error) {
 	rec, err := k.FindByName(ctx, word)
 	if err != nil {
-		return k, rec, err
+		return rec, err
 	}
 	if rec.Exists {
-		return k, rec, nil
+		return rec, nil
 	}
 	if err := k.RefuseIfElsewhere(ctx, rec, ""); err != nil {
-		return k, rec, err
+		return rec, err
 	}
-	return k, rec, fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
+	return rec, fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
 }
 
 const recordNamespaceFlag = "record-namespace"

@@ -17,7 +17,7 @@ func newRollback(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "rollback [MANIFEST] [REVISION]",
 		GroupID: groupChange,
-		Short:   "Return a manifest to an earlier revision, without its files",
+		Short:   "Return manifests to an earlier revision, without their files",
 		Long: `Compares the objects of an earlier revision with the cluster, asks, and applies
 that diff like apply. The result is a new revision.
 
@@ -26,6 +26,9 @@ interrupted or was undone. If that revision is still live, it does nothing. Afte
 good run, it returns to the good revision before. Right after a rollback, another one
 needs REVISION.
 
+Several manifests, such as api,web, are one plan in the order of their dependencies.
+Each returns to its own revision, so they take no REVISION.
+
 CustomResourceDefinitions stay at their current version. Objects that later revisions
 added need --prune. No hooks run, and data isn't restored. If secret values have changed,
 use --restore-secrets or --keep-current-secrets.
@@ -33,6 +36,9 @@ use --restore-secrets or --keep-current-secrets.
 Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused.`,
 		Example: fmt.Sprintf(`  # return to the last good revision
   %[1]s rollback shop
+
+  # undo a run that has changed two manifests
+  %[1]s rollback --manifest api,web
 
   # stop a pipeline that waits for a release with a wrong password, and undo it
   %[1]s rollback shop --interrupt --restore-secrets
@@ -70,7 +76,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false,
 		"Keep the secret values that differ from the revision, and roll back everything else")
 	for name, usage := range map[string]string{
-		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the manifest has several",
+		"manifest": "Manifests to roll back", "environment": "Environment to roll back, if the manifest has several",
 		"filename": "Path of a tazuna.yaml that selects and limits the context (default ./tazuna.yaml, if it exists)",
 		"prune":    "Delete recorded objects that the revision doesn't have",
 	} {

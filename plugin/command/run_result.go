@@ -110,8 +110,8 @@ func (d *display) describeUnchanged(r *run.Result) string {
 		return "Nothing to do for the selected objects."
 	case d.view.destroys:
 		return "Nothing to do: no object was deleted."
-	case r.Destination > 0:
-		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match revision %d. To go further back, use --to.",
+	case r.Destination != "":
+		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match %s. To go further back, use --to.",
 			r.Destination)
 	case left > 0:
 		return fmt.Sprintf("Nothing to do: the objects of the files are up to date. %s left over: see above.",

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
@@ -68,8 +69,15 @@ const (
 func addClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	addBuildOverrideFlags(cmd, s)
 	f := cmd.Flags()
-	f.BoolVar(&s.KeepImages, keepImagesFlag, false, "Repeat the --image overrides that are deployed")
+	addKeepImagesFlag(cmd, s)
 	f.Var((*requiredText)(&s.ImagesFrom), imagesFromFlag, "Take the --image overrides that this environment runs")
+}
+
+func addKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
+	flag := cmd.Flags().VarPF(optionalBool{&s.KeepImages}, keepImagesFlag, "",
+		"Repeat the --image overrides that are deployed (default spec.keepImages)")
+	flag.NoOptDefVal = "true"
+	return flag
 }
 
 // addFileFlags adds the flags for reading a tazuna.yaml.

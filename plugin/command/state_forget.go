@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -31,7 +32,7 @@ func newStateForget(env *cli.Env) *cobra.Command {
 		Long: `Removes the named entries, or all entries, from the record of a manifest. Objects that
 still exist need --keep-objects. The command then removes the record's label from them
 and changes nothing else. This tool no longer tracks or deletes them. An empty record
-is removed.
+is removed. MANIFEST may be a list, such as api,web, if you name no objects.
 
 Use --hand-over if another tool will apply the objects server-side. Otherwise its changes
 conflict with this tool's fields, and it can't remove them.
@@ -56,35 +57,64 @@ may have written them.`,
 	cli.AddYesFlag(cmd, &o.yes)
 	cmd.MarkFlagsMutuallyExclusive("hand-over", "damaged")
 	addRecordNamespaceFlag(cmd, env)
-	acceptManifestFlag(cmd)
+	acceptManifestList(cmd)
 	return cmd
 }
 
-func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, words []string) error {
-	k, rec, err := o.findExisting(ctx, env, manifest)
+func (o *forgetOptions) run(ctx context.Context, env *cli.Env, list string, words []string) error {
+	if len(words) > 0 && strings.Contains(list, ",") {
+		return errors.New("KIND/NAME needs one manifest: use one command for each")
+	}
+	k, all, err := o.findAllExisting(ctx, env, list)
 	if err != nil {
 		return err
 	}
-	client := k.Client
-	if o.damaged {
-		return o.forgetDamaged(ctx, env, k, rec, words)
+	if !o.damaged {
+		return o.forget(ctx, env, k, all, list, words)
 	}
-	entries, err := inventory.Pick(ctx, client, rec, words, env.Namespace())
-	if err != nil {
-		return err
+	for _, rec := range all {
+		if err := o.forgetDamaged(ctx, env, k, rec, words); err != nil {
+			return err
+		}
 	}
-	live, err := inventory.Live(ctx, client, entries)
+	return nil
+}
+
+// forget checks the entries of all records, and asks once, before it changes the first record.
+func (o *forgetOptions) forget(
+	ctx context.Context, env *cli.Env, k *records.Lookup, all []*state.Record, list string, words []string,
+) error {
+	var picked [][]state.Entry
+	for _, rec := range all {
+		entries, err := inventory.Pick(ctx, k.Client, rec, words, env.Namespace())
+		if err != nil {
+			return err
+		}
+		picked = append(picked, entries)
+	}
+	entries := slices.Concat(picked...)
+	live, err := inventory.Live(ctx, k.Client, entries)
 	if err != nil {
 		return err
 	}
 	if err := o.mayForget(env, entries, live); err != nil {
 		return err
 	}
-	question := fmt.Sprintf("Forget %s of manifest %s", wording.Count(len(entries), "entry"), manifest)
-	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
+
+	owner := "manifest " + list
+	if len(all) > 1 {
+		owner = "the manifests " + list
+	}
+	question := fmt.Sprintf("Forget %s of %s", wording.Count(len(entries), "entry"), owner)
+	if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return edit.Forget(ctx, k, rec, entries, live, o.heir)
+	for i, rec := range all {
+		if err := edit.Forget(ctx, k, rec, picked[i], live, o.heir); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // mayForget prints the entries that will be removed from the record. It refuses if an

@@ -9,140 +9,139 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 func newStateLock(env *cli.Env) *cobra.Command {
 	var o stateOptions
 	var message string
 	cmd := &cobra.Command{
-		Use:   "lock MANIFEST --message TEXT",
-		Short: "Stop deployments of a manifest until state unlock",
+		Use:   "lock [MANIFEST] --message TEXT",
+		Short: "Stop deployments of manifests until state unlock",
 		Long: `Stores a mark in the record of one environment. apply, state sync and destroy then exit
 with 3, and print who locked it, when and why. rollback still works, and keeps the mark.
 The mark takes effect at once. A run that is underway continues, and keeps the mark.
 
-Older versions of the plugin ignore the mark.`,
-		Example: fmt.Sprintf(`  %s state lock web -e prod --message "incident 42: scaled to zero"`, env.Name),
-		Args:    wantArgs(cobra.ExactArgs(1)),
-		RunE:    func(cmd *cobra.Command, args []string) error { return o.lock(cmd.Context(), env, args[0], message) },
+Older versions of the plugin ignore the mark.
+
+MANIFEST may be a list, such as api,web. Without it, the command locks all recorded manifests
+of ./tazuna.yaml. In both cases it keeps the marks of other users or with another message,
+and prints the unlock command for its own.`,
+		Example: fmt.Sprintf(`  # one manifest
+  %[1]s state lock web -e prod --message "incident 42: scaled to zero"
+
+  # the whole project
+  %[1]s state lock -e prod --message "holiday freeze"`, env.Name),
+		Args: wantArgs(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error { return o.lock(cmd.Context(), env, args, message) },
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	cmd.Flags().StringVar(&message, "message", "", "Reason, which refused runs print")
 	addRecordNamespaceFlag(cmd, env)
-	acceptManifestFlag(cmd)
+	acceptManifestList(cmd)
 	return cmd
 }
 
-func (o stateOptions) lock(ctx context.Context, env *cli.Env, manifest, message string) error {
+func (o stateOptions) lock(ctx context.Context, env *cli.Env, args []string, message string) error {
 	message = strings.Join(strings.Fields(message), " ")
 	if message == "" || len(message) > maxMessageBytes {
 		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", maxMessageBytes, len(message))
 	}
-	k, rec, err := o.findExisting(ctx, env, manifest)
-	if err == nil {
-		err = edit.Freeze(ctx, k, rec, message)
-	}
+	k, all, err := o.findRecordsToLock(ctx, env, args)
 	if err != nil {
+		return err
+	}
+
+	mark := edit.NewFreeze(ctx, k, message)
+	replacesMark := len(args) == 1 && len(all) == 1
+	var locked []target.Target
+	var failed []error
+	for _, rec := range all {
+		if rec.Freeze != nil && !rec.Freeze.IsSame(mark) && !replacesMark {
+			env.Note("Manifest %s stays %s", rec.Address(), rec.Freeze)
+			continue
+		}
+		if err := setFreeze(ctx, env, k, rec, mark); err != nil {
+			failed = append(failed, err)
+			continue
+		}
+		locked = append(locked, k.Describe(ctx, rec.Address()))
+	}
+	for _, command := range target.JoinCommands(locked, "state unlock") {
+		env.Note("To allow deployments again, run: %s", command)
+	}
+	return errors.Join(failed...)
+}
+
+func setFreeze(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, mark *state.Freeze) error {
+	if err := k.Store.SetFreeze(ctx, rec, mark); err != nil {
 		return err
 	}
 	if rec.Freeze != nil {
-		env.Note("note: it was already %s", rec.Freeze)
+		env.Note("note: manifest %s was already %s", rec.Address(), rec.Freeze)
 	}
 	env.Note("Locked manifest %s.", rec.Address())
 	if k.Store.IsRunning(ctx, rec.Address()) {
-		env.Note("note: a run is underway, and continues. If it only waits for a broken release, rollback --interrupt stops it")
+		env.Note("note: a run is underway for manifest %s, and continues. If it only waits for a broken release, rollback --interrupt stops it",
+			rec.Address())
 	}
 	return nil
 }
 
-func newStateUnlock(env *cli.Env) *cobra.Command {
-	var o stateOptions
-	var yes, force bool
-	cmd := &cobra.Command{
-		Use:   "unlock MANIFEST",
-		Short: "Allow deployments again, or remove the lock of a run that has died",
-		Long: `Removes the mark of "state lock". If a run holds the record, it removes only that run's lock.
-
-The lock of a run expires by itself 30 seconds after its run died, so this is rarely
-needed. The command first watches the lock for 12 seconds. It refuses to remove a
-lock that its run still renews. If installations share a lock, --force only removes it
-from a run of the named one.`,
-		Args: wantArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return o.unlock(cmd.Context(), env, args[0], yes, force)
-		},
+// findRecordsToLock returns the records of the argument, or else those of the tazuna.yaml.
+func (o stateOptions) findRecordsToLock(
+	ctx context.Context, env *cli.Env, args []string,
+) (*records.Lookup, []*state.Record, error) {
+	if len(args) > 0 {
+		return o.findAllExisting(ctx, env, args[0])
 	}
-	addEnvironmentFlag(cmd, &o.source)
-	cli.AddYesFlag(cmd, &yes)
-	cmd.Flags().BoolVar(&force, "force", false,
-		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestFlag(cmd)
-	return cmd
+	if o.source.IsEmpty() {
+		return nil, nil, fmt.Errorf("state lock needs the name of a manifest, or a ./%s", input.DefaultFile)
+	}
+	loader := env.Loader()
+	o.source.Lenient = true
+	names, file, err := loader.FindRecorded(o.source)
+	if err != nil {
+		return nil, nil, err
+	}
+	if o.source.Environment == "" && len(file.File.Declared) > 0 {
+		return nil, nil, fmt.Errorf("state lock needs an environment: use -e with one of %s",
+			strings.Join(config.Names(file.File.Declared), ", "))
+	}
+	k, err := records.NewLookup(ctx, loader, file, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := findProjectRecords(ctx, env, k, names)
+	return k, all, err
 }
 
-func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool) error {
-	k, err := o.connect(ctx, env, manifest)
-	if err != nil {
-		return err
+// findProjectRecords warns about the manifests that have no record to hold a mark.
+func findProjectRecords(ctx context.Context, env *cli.Env, k *records.Lookup, names []string) ([]*state.Record, error) {
+	k.ReadAhead(ctx, names)
+	var all []*state.Record
+	for _, name := range names {
+		rec, err := k.FindByName(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if err := k.CheckProject(ctx, rec); err != nil {
+			return nil, err
+		}
+		if !rec.Exists {
+			env.Warn(records.DescribeMissing(rec) + ", so it can't be locked")
+			continue
+		}
+		all = append(all, rec)
 	}
-	at := state.Address{Manifest: manifest} // the record may be too damaged to be read
-	rec, err := k.FindByName(ctx, manifest)
-	isFrozen := err == nil && rec.Freeze != nil
-	if err == nil {
-		at = rec.Address()
-	} else if _, isRefusal := errors.AsType[*host.Error](err); isRefusal || o.source.Environment != "" {
-		return err
+	if len(all) == 0 {
+		return nil, fmt.Errorf("no manifest of %s has a record in context %q: nothing was locked",
+			input.DefaultFile, k.Client.Context().Context)
 	}
-	lock, held, err := k.Store.Holder(ctx, at)
-	if err != nil {
-		return err
-	}
-	if isFrozen && !held {
-		return removeFreeze(ctx, env, k, rec, yes)
-	}
-	if isFrozen {
-		defer env.Note("It is still %s. To allow deployments, run the command again.", rec.Freeze)
-	}
-	if !held {
-		env.Note("Manifest %s isn't locked: nothing to do.", at)
-		return nil
-	}
-	lock = k.DescribeLock(ctx, lock)
-	if force && lock.Neighbour != "" {
-		return host.Refuse("%s\n--force would stop that run: omit --force, or name %s", lock, lock.Neighbour)
-	}
-	env.Note("%s", lock)
-	err = env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), k.Client.Context().Context)
-	if err != nil {
-		return err
-	}
-	if !force {
-		env.Note("Checking whether the run still renews its lock …")
-	}
-	err = k.Store.Unlock(ctx, at, force)
-	if _, alive := errors.AsType[*state.LockedError](err); alive {
-		return fmt.Errorf("the run is active and renews its lock: wait for it, stop it, or use --force to remove the lock anyway (%s)", lock)
-	}
-	if err != nil {
-		return err
-	}
-	env.Note("Removed the lock of manifest %s.", manifest)
-	return nil
-}
-
-func removeFreeze(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, yes bool) error {
-	env.Note("Manifest %s is %s", rec.Address(), rec.Freeze)
-	err := env.Confirm(ctx, yes, "Allow deployments again", k.Client.Context().Context)
-	if err == nil {
-		err = edit.Freeze(ctx, k, rec, "")
-	}
-	if err == nil {
-		env.Note("Unlocked manifest %s.", rec.Address())
-	}
-	return err
+	return all, nil
 }

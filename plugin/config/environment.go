@@ -181,10 +181,17 @@ func (f *File) SuggestEnvironment(failures ...error) error {
 	}
 	err = fmt.Errorf("%s depends on the environment: use %s\nwithout -e: %w", f.Path, advice, failures[0])
 	if len(failures) > 1 {
-		return fmt.Errorf("%w\nand %s", err, wording.Count(len(failures)-1, "more error"))
+		err = fmt.Errorf("%w\nand %s", err, wording.Count(len(failures)-1, "more error"))
 	}
-	return err
+	return &NoEnvironmentError{Err: err}
 }
+
+// NoEnvironmentError means that a file can't be used without -e.
+type NoEnvironmentError struct{ Err error }
+
+func (e *NoEnvironmentError) Error() string { return e.Err.Error() }
+
+func (e *NoEnvironmentError) Unwrap() error { return e.Err }
 
 // CheckCluster refuses another cluster than that of the selected environment. uid is the UID of the
 // namespace kube-system, or "" if the user may not read it.

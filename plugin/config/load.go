@@ -213,6 +213,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		{Key: "rules", Read: d.rules},
 		{Key: "removeAdded", Read: d.removeAdded},
 		{Key: "secretHistory", Read: d.secretHistory},
+		{Key: "keepImages", Read: d.keepImages},
 		{Key: "failOn", Read: d.failOn},
 		{Key: "tests", Read: func(v *yamlio.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
 		{Key: "providers", Read: func(v *yamlio.Node, at string) { d.providers(v, at) }},

@@ -1,8 +1,6 @@
 package config
 
-import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
-)
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
 
 // FailOnValues returns the values of --fail-on and spec.failOn.
 func FailOnValues() []string {
@@ -32,6 +30,13 @@ func (d *document) secretHistory(n *yamlio.Node, at string) {
 	keeps := d.Bool(n, at)
 	if d.isRootSetting(n, at) {
 		d.loader.file.Tazuna.Spec.SecretHistory = &keeps
+	}
+}
+
+func (d *document) keepImages(n *yamlio.Node, at string) {
+	keeps := d.Bool(n, at)
+	if d.isRootSetting(n, at) {
+		d.loader.file.Tazuna.Spec.KeepImages = keeps
 	}
 }
 

@@ -63,6 +63,8 @@ type Spec struct {
 	FailOn      []string
 	// SecretHistory is the default of --secret-history, or nil.
 	SecretHistory *bool
+	// KeepImages is the default of --keep-images.
+	KeepImages bool
 	// ContextMatches are regular expressions for the names of allowed contexts, in Go
 	// syntax and without anchors. They are from the selected environment, or else from
 	// the file. If the list is empty, every context is allowed.

@@ -29,7 +29,7 @@ func (c *chartCluster) Capabilities(ctx context.Context) (chart.Capabilities, er
 }
 
 func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities, error) {
-	version, err := c.client.ServerVersion(ctx)
+	version, err := c.client.KnownServerVersion(ctx)
 	if err != nil {
 		return chart.Capabilities{}, err
 	}

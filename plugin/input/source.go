@@ -2,6 +2,7 @@ package input
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -105,7 +106,8 @@ type Source struct {
 	// Overrides change images and the values of charts.
 	Overrides override.Flags
 	// KeepImages adds the deployed overrides of images, and ImagesFrom those of another environment.
-	KeepImages bool
+	// Without KeepImages, the tazuna.yaml decides.
+	KeepImages *bool
 	ImagesFrom string
 
 	// isBaseline marks the old side of a comparison.
@@ -116,8 +118,18 @@ type Source struct {
 	hasNewFile bool
 }
 
-// UsesDeployedImages reports whether the build needs the history of a cluster.
-func (s Source) UsesDeployedImages() bool { return s.KeepImages || s.ImagesFrom != "" }
+// UsesDeployedImages reports whether a flag needs the history of a cluster.
+func (s Source) UsesDeployedImages() bool {
+	return (s.KeepImages != nil && *s.KeepImages) || s.ImagesFrom != ""
+}
+
+// KeepsImages returns the value of --keep-images, or else that of spec.keepImages.
+func (l *Loaded) KeepsImages() bool {
+	return *cmp.Or(l.Source.KeepImages, &l.File.Tazuna.Spec.KeepImages)
+}
+
+// UsesDeployedImages reports whether a build for a cluster needs its history.
+func (l *Loaded) UsesDeployedImages() bool { return l.KeepsImages() || l.Source.ImagesFrom != "" }
 
 // Generated is a manifest with objects that the caller has generated.
 type Generated struct {
@@ -243,7 +255,7 @@ func (loader *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 	}
 	picked, err := file.Select(s.Manifests, s.Tags)
 	if err != nil {
-		return nil, err
+		return nil, file.SuggestEnvironment(err)
 	}
 	l := &Loaded{File: file, Path: path, Selected: map[string]bool{}, IsRecorded: true}
 	for _, m := range picked {

@@ -21,13 +21,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
-// Revisions returns the revisions of a manifest, the oldest first. It ignores the Filter.
-func (r *Set) Revisions(ctx context.Context, at state.Address) ([]history.Revision, error) {
-	h, err := r.readHistory(ctx, at, mask.Hasher{})
-	if err != nil {
-		return nil, err
-	}
-	return h.Revisions, nil
+// ReadHistory returns the history of a manifest without the hash key. It ignores the Filter.
+func (r *Set) ReadHistory(ctx context.Context, at state.Address) (*history.History, error) {
+	return r.readHistory(ctx, at, mask.Hasher{})
 }
 
 func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Hasher) (*history.History, error) {

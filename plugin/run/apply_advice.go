@@ -51,20 +51,48 @@ func (f *builtFiles) readUndoneAhead(ctx context.Context) {
 	}
 }
 
-// suggestRollbacks returns a command for each manifest of a failed apply that has a good revision to return to.
-func suggestRollbacks(ctx context.Context, c *comparison, written map[string]*history.Writer) (commands []string) {
-	for _, m := range c.Plan.Manifests {
-		past := &history.History{}
-		hadFailed := m.Record != nil && m.Record.LastRun.Result == state.ResultFailed
-		switch {
-		case written[m.Name] != nil:
-			past = written[m.Name].History()
-		case hadFailed && c.Plan.HasUnready(): // the run has only waited again
-			past = c.readHistory(ctx, m.Record)
-		}
-		if rollback.Timeline(past.Revisions).CanUndoFailure(past.HasRun) {
-			commands = append(commands, c.rollbackCommand(m.Name))
+// suggestRollbacks returns the command that undoes a failed apply in all manifests that it has changed. A manifest
+// without a good revision to return to is left out.
+func suggestRollbacks(ctx context.Context, c *comparison, written map[string]*history.Writer) []string {
+	var names []string
+	var failures []history.Revision
+	histories := readFailedHistories(ctx, c, written)
+	for _, past := range histories {
+		last, _ := past.Last()
+		if last.Result == history.Failed {
+			failures = append(failures, last)
 		}
 	}
-	return commands
+	for _, past := range histories {
+		timeline := rollback.Timeline(past.Revisions)
+		isOfRun := written[past.Manifest] != nil && written[past.Manifest].Number() > 0
+		isOfFailure := (isOfRun && len(failures) > 0) || slices.ContainsFunc(failures, timeline.Current().IsSameRun)
+		if timeline.CanUndoFailure(past.HasRun) || (isOfFailure && timeline.CanUndoChange(past.HasRun)) {
+			names = append(names, past.Manifest)
+		}
+	}
+	return c.listRollbackCommands(names)
+}
+
+// readFailedHistories returns the histories that a failed run has written. If it has only waited again for a manifest,
+// they include those that the process of the first failure has written.
+func readFailedHistories(ctx context.Context, c *comparison, written map[string]*history.Writer) []*history.History {
+	var earlier []state.Run
+	for _, m := range c.Plan.Manifests {
+		hadFailed := m.Record != nil && m.Record.LastRun.Result == state.ResultFailed
+		if hadFailed && written[m.Name] == nil && c.Plan.HasUnready() {
+			earlier = append(earlier, m.Record.LastRun)
+		}
+	}
+	var histories []*history.History
+	for _, m := range c.Plan.Manifests {
+		isSameProcess := func(r state.Run) bool { return r.Host == m.Record.LastRun.Host && r.PID == m.Record.LastRun.PID }
+		switch {
+		case written[m.Name] != nil:
+			histories = append(histories, written[m.Name].History())
+		case m.Record != nil && slices.ContainsFunc(earlier, isSameProcess):
+			histories = append(histories, c.readHistory(ctx, m.Record))
+		}
+	}
+	return histories
 }

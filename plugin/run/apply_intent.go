@@ -17,6 +17,7 @@ import (
 // planDigest identifies a saved plan.
 func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *plan.Findings) describer {
 	findCommit := sync.OnceValue(func() commit { return p.findCommit(ctx, p.files.results, remarks) })
+	dependencies := p.loaded.File.Dependencies()
 	return func(m plan.Manifest) intent {
 		charts := p.files.releases()
 		it := p.newIntent(m)
@@ -32,6 +33,8 @@ func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *
 		it.revision.Overrides = p.files.describeOverrides(m.Name)
 		it.revision.Settings.DeleteHooks = it.record.DeleteHooks
 		it.revision.Settings.Rules = p.files.encodeOwnRules()
+		it.revision.Settings.DependsOn = dependencies[m.Name]
+		it.revision.Settings.FileImages = p.files.describeFileImages(m.Name)
 		it.resetsSecretHistory = true
 		it.takenOver = rollback.ListTakenOver(p.describeStart(), m, p.newHasherForLive())
 		it.helmTakeovers = slice.Filter(p.takeovers, func(t releases.Takeover) bool { return t.Manifest == m.Name })

@@ -41,7 +41,7 @@ func (c *comparison) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 func (w *writer) confirm(
 	ctx context.Context, c *comparison, m plan.Manifest, seen []apply.ObjectResult, describe describer,
 ) error {
-	if err := w.lockRecord(ctx, c.store, m); err != nil {
+	if err := w.lockRecord(ctx, c.connection, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)

@@ -1,28 +1,20 @@
 package run
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // deployedImages are the images of --keep-images and --images-from.
@@ -30,18 +22,8 @@ type deployedImages struct {
 	list []saved.Image
 	// choice is empty if a saved plan has the list.
 	choice images.Choice
-}
-
-// readDeployedImages returns no images unless a flag asks for them.
-func readDeployedImages(ctx context.Context, ws *workspace) (deployedImages, error) {
-	if !ws.loaded.Source.UsesDeployedImages() {
-		return deployedImages{}, nil
-	}
-	choice, err := readImageChoice(ctx, ws)
-	if err != nil {
-		return deployedImages{}, err
-	}
-	return deployedImages{list: choice.List(), choice: choice}, nil
+	// isComplete is set once the other manifests of the file were searched.
+	isComplete bool
 }
 
 // parse returns the images by manifest.
@@ -57,73 +39,9 @@ func (d deployedImages) parse() (map[string]override.Images, error) {
 	return byManifest, nil
 }
 
-func readImageChoice(ctx context.Context, ws *workspace) (c images.Choice, err error) {
-	c = images.Choice{Typed: sets.New[string](), Keeps: ws.loaded.Source.KeepImages, From: ws.loaded.Source.ImagesFrom}
-	for _, item := range ws.loaded.Overrides.Images.Items() {
-		c.Typed.Insert(item.Key)
-	}
-	awaitOwn := cluster.ReadAhead(func() (map[string]images.Overrides, error) {
-		return readDeployedOverrides(ctx, ws, ws.lookup, func(name string) (*state.Record, error) {
-			return ws.records[name], nil
-		})
-	})
-	if c.From != "" {
-		c.Source, err = readSourceImages(ctx, ws, c.From)
-		if err != nil {
-			return c, fmt.Errorf("--images-from %s: %w", c.From, err)
-		}
-	}
-	c.Own, err = awaitOwn()
-	return c, err
-}
-
-func readSourceImages(ctx context.Context, ws *workspace, environment string) (map[string]images.Overrides, error) {
-	source, err := ws.lookup.OpenEnvironment(ctx, environment)
-	if err != nil {
-		return nil, err
-	}
-	source.Client.ReadKindsAhead(ctx)
-	source.ReadAhead(ctx, slices.Collect(maps.Keys(ws.records)))
-	return readDeployedOverrides(ctx, ws, source, func(name string) (*state.Record, error) {
-		_, rec, err := source.Find(ctx, source.NewRequest(target.Single, name))
-		if err != nil {
-			return nil, err
-		}
-		return rec, errors.Join(rec.BodiesErr, source.CheckProject(ctx, rec))
-	})
-}
-
-// readDeployedOverrides also reads the manifests that aren't selected, since they may share objects with the others.
-// The run doesn't write them, so an error only makes their overrides unknown.
-func readDeployedOverrides(
-	ctx context.Context, ws *workspace, k *records.Lookup, find func(string) (*state.Record, error),
-) (map[string]images.Overrides, error) {
-	names := slices.Sorted(maps.Keys(ws.records))
-	found := make([]images.Overrides, len(names))
-	failed := forEachHistory(names, func(i int) error {
-		rec, err := find(names[i])
-		if err != nil {
-			return err
-		}
-		found[i], err = images.Read(ctx, k, rec)
-		return err
-	})
-	byManifest := map[string]images.Overrides{}
-	for i, name := range names {
-		if failed[i] != nil && ws.loaded.Selected[name] {
-			return nil, fmt.Errorf("find the deployed images of manifest %s: %w", name, failed[i])
-		}
-		if failed[i] != nil {
-			found[i].ReadErr = failed[i]
-		}
-		byManifest[name] = found[i]
-	}
-	return byManifest, nil
-}
-
 // check refuses a build that lacks a deployed image. Otherwise it names each image and its origin.
 func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *plan.Findings) error {
-	if !l.Source.UsesDeployedImages() {
+	if !l.UsesDeployedImages() {
 		return nil
 	}
 	results = slice.Filter(results, func(r build.Result) bool { return l.Selected[r.Manifest] })
@@ -131,6 +49,7 @@ func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *
 		return host.Refuse("%w", err)
 	}
 	for _, r := range results {
+		d.warnAboutHiddenTags(r, remarks)
 		for _, text := range d.describe(r, l.Overrides.Images) {
 			remarks.Add(plan.Note(plan.TypeImage, "manifest %s: %s", r.Manifest, text).In(r.Manifest))
 		}
@@ -140,7 +59,7 @@ func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *
 
 // checkMovedImages refuses a plan that gives the image of the files to a workload of another manifest.
 func checkMovedImages(p *Planned) error {
-	if !p.loaded.Source.UsesDeployedImages() {
+	if !p.loaded.UsesDeployedImages() {
 		return nil
 	}
 	overrides := map[string][]override.Item{}
@@ -179,6 +98,7 @@ func (d deployedImages) describe(r build.Result, typed override.Images) (notes [
 		case i.Manifest != r.Manifest:
 		case slices.Contains(r.Overrides, item):
 			notes = append(notes, fmt.Sprintf("image %s is from %s", item.FormatImage(), toImageSource(i)))
+		case d.isInherited(i):
 		default:
 			notes = append(notes, fmt.Sprintf("image %s of %s is dropped, because the files no longer use it",
 				item.FormatImage(), toImageSource(i)))
@@ -192,6 +112,32 @@ func (d deployedImages) describe(r build.Result, typed override.Images) (notes [
 		}
 	}
 	return notes
+}
+
+// isInherited reports whether another manifest continues an override.
+func (d deployedImages) isInherited(i saved.Image) bool {
+	return slices.ContainsFunc(d.list, func(other saved.Image) bool {
+		return other.FromManifest == i.Manifest && other.Name == i.Name
+	})
+}
+
+// findKept returns a zero value unless --keep-images has chosen the override for a name.
+func (d deployedImages) findKept(manifest, name string) images.Deployed {
+	source := d.findSource(manifest, name)
+	if source.Revision == 0 || source.Environment != "" {
+		return images.Deployed{}
+	}
+	return d.choice.Own[manifest].ByName[name]
+}
+
+func (d deployedImages) warnAboutHiddenTags(r build.Result, remarks *plan.Findings) {
+	for _, item := range d.listItems(r.Manifest) {
+		for _, hidden := range d.findKept(r.Manifest, item.Key).ListHidden(r, item.Key) {
+			remarks.Add(plan.Caution(plan.TypeImage,
+				"manifest %s: the files have changed to %s, but the run keeps %s. To deploy the change, use --image %[2]s or --keep-images=false",
+				r.Manifest, hidden, item.FormatImage()).In(r.Manifest))
+		}
+	}
 }
 
 // listItems returns the images of a manifest, also those that its files don't use.
@@ -219,5 +165,5 @@ func toOverride(i saved.Image) override.Item {
 }
 
 func toImageSource(i saved.Image) history.ImageSource {
-	return history.ImageSource{Environment: i.Environment, Revision: i.Revision}
+	return history.ImageSource{Environment: i.Environment, Revision: i.Revision, Manifest: i.FromManifest}
 }

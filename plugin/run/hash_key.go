@@ -48,7 +48,7 @@ func (c *comparison) ensureHashKey(ctx context.Context) error {
 }
 
 func (c *comparison) createHashKey(ctx context.Context) error {
-	key, err := c.store.HashKey(ctx, true)
+	key, err := c.store.WithLabels(c.findSharedLabels()).HashKey(ctx, true)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,8 @@ package run
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
@@ -70,7 +72,7 @@ func (w *writer) lockAll(ctx context.Context, conn *connection, manifests []plan
 	conn.store.Expect(names...)
 	conn.store.MayInterrupt = w.mayInterrupt
 	for _, m := range manifests {
-		if err := w.lockRecord(ctx, conn.store, m); err != nil {
+		if err := w.lockRecord(ctx, conn, m); err != nil {
 			return err
 		}
 		now := w.held[m.Name].Record()
@@ -82,7 +84,7 @@ func (w *writer) lockAll(ctx context.Context, conn *connection, manifests []plan
 }
 
 // lockRecord locks the record of a manifest, unless the writer holds that lock.
-func (w *writer) lockRecord(ctx context.Context, store *state.Store, m plan.Manifest) error {
+func (w *writer) lockRecord(ctx context.Context, conn *connection, m plan.Manifest) error {
 	if session, isHeld := w.held[m.Name]; isHeld {
 		if session.Record().Address() == m.Record.Address() {
 			return nil
@@ -91,7 +93,7 @@ func (w *writer) lockRecord(ctx context.Context, store *state.Store, m plan.Mani
 		locks{m.Name: session}.release(ctx, &w.result.Findings)
 		delete(w.held, m.Name)
 	}
-	session, err := store.BeginRun(ctx, m.Record, w.options.Operation)
+	session, err := conn.store.BeginRun(ctx, m.Record, w.options.Operation, conn.findOwnLabels(m.Record))
 	if err != nil {
 		return err
 	}
@@ -192,11 +194,13 @@ func (l locks) sessions() map[string]apply.Session {
 func (l locks) release(ctx context.Context, remarks *plan.Findings) {
 	ctx, cancel := host.NewCleanupContext(ctx)
 	defer cancel()
-	for name, session := range l {
-		for _, n := range session.Notes() {
+	names := slices.Sorted(maps.Keys(l))
+	failed := forEachHistory(names, func(i int) error { return l[names[i]].End(ctx) })
+	for i, name := range names {
+		for _, n := range l[name].Notes() {
 			remarks.Add(plan.Note(plan.TypeLock, "manifest %s: %s", name, n).In(name))
 		}
-		if err := session.End(ctx); err != nil {
+		if err := failed[i]; err != nil {
 			remarks.Add(plan.Warning(plan.TypeLock, "%s", err))
 		}
 	}

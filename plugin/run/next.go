@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
 // needsAdvice reports whether a run has failed in a way that further commands may help with.
@@ -41,10 +42,14 @@ func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
 	return c.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
 }
 
-func (c *comparison) rollbackCommand(manifest string, flags ...string) string {
+func (c *comparison) listRollbackCommands(manifests []string, flags ...string) []string {
 	manager := c.result.Planner.FieldManager
 	if manager != plan.DefaultFieldManager {
 		flags = append(flags, "--field-manager", manager)
 	}
-	return c.targets[manifest].Command("rollback", flags...).String()
+	var all []target.Target
+	for _, name := range manifests {
+		all = append(all, c.targets[name])
+	}
+	return target.JoinCommands(all, "rollback", flags...)
 }

@@ -39,7 +39,11 @@ func (w *writer) findUsername(ctx context.Context, client *cluster.Client) strin
 func (w *writer) signRevision(c *comparison, rev history.Revision, username string) history.Revision {
 	masker := c.masker(false)
 	masker.Secrets = c.Plan.Secrets
-	rev.Time = c.loader.Clock.Now().UTC().Truncate(time.Second)
+	if w.started.IsZero() {
+		w.started = c.loader.Clock.Now().UTC()
+	}
+	rev.Time = w.started.Truncate(time.Second)
+	rev.Settings.Started = w.started
 	rev.Operation = w.options.Operation
 	rev.User = cmp.Or(username, history.LocalUser(c.loader.Identity.User))
 	rev.JobURL = c.loader.Identity.JobURL

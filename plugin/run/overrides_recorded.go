@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -47,6 +50,26 @@ func (f *builtFiles) describeOverrides(manifest string) (all []history.Override)
 	return all
 }
 
+// describeFileImages returns history.Settings.FileImages. An override that hides a change of the files keeps the
+// earlier images, so that the next run reports the change too.
+func (f *builtFiles) describeFileImages(manifest string) map[string][]string {
+	byName := map[string][]string{}
+	for _, r := range f.results {
+		if r.Manifest != manifest {
+			continue
+		}
+		for image := range sets.New(r.ReplacedImages...) {
+			name := override.ParseImageName(image)
+			byName[name] = images.ListReplaced(r, name)
+			kept := f.images.findKept(manifest, name)
+			if len(kept.ListHidden(r, name)) > 0 {
+				byName[name] = kept.FileImages
+			}
+		}
+	}
+	return byName
+}
+
 // warnAboutMissingOverrides adds a warning for each manifest that changes and lacks an override of its
 // last run. An unchanged manifest gets none, since its files now have the same values.
 func (p *Planned) warnAboutMissingOverrides() {
@@ -67,7 +90,7 @@ func (p *Planned) warnAboutMissingOverrides() {
 			given = append(given, item.String())
 		}
 		missing := findMissingOverrides(m.Record.LastRun.Overrides, given)
-		if p.loaded.Source.UsesDeployedImages() { // deployedImages.check has explained each image
+		if p.loaded.UsesDeployedImages() { // deployedImages.check has explained each image
 			missing = slices.DeleteFunc(missing, isImageOverride)
 		}
 		if len(missing) > 0 {

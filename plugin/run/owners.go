@@ -5,8 +5,10 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -66,4 +68,18 @@ func (ws *workspace) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]
 		}
 	}
 	return out, err
+}
+
+// readClaimsAhead starts the read that a new image needs if another environment may share its workload. It returns a
+// function that waits for the end of the read.
+func (f *builtFiles) readClaimsAhead(ctx context.Context, claims planner.Claims) (wait func()) {
+	needsClaims := func(r build.Result) bool {
+		rec := f.records[r.Manifest]
+		return rec != nil && len(rec.Siblings) > 0 && f.isSelected(r.Manifest) && images.HasNewOverride(r, rec)
+	}
+	var read sync.WaitGroup
+	if slices.ContainsFunc(f.results, needsClaims) {
+		read.Go(func() { _, _ = claims(ctx, object.Ref{}) }) // the next call returns the error
+	}
+	return read.Wait
 }

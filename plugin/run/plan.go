@@ -117,6 +117,7 @@ func (f *builtFiles) isIncomplete() bool {
 func (f *builtFiles) compareWithCache(
 	ctx context.Context, settings planner.Planner, inputs []planner.Input,
 ) (*comparison, error) {
+	defer f.readClaimsAhead(ctx, settings.Claims)()
 	settings.ClusterFingerprint = f.clusterFingerprint()
 	cache := f.openCache(settings.ClusterFingerprint, settings.Refresh)
 	if cache != nil {

@@ -73,13 +73,20 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 
 	// These requests overlap with those for the records, and with the build.
 	f.readHashKeyAhead(ctx)
+	if loaded.Source.ImagesFrom != "" && b.saved == nil {
+		f.readImageSourceAhead(ctx)
+	}
 	if b.willPlan {
 		f.client.ReadSchemasAhead(ctx)
 	}
+
 	if b.willPlan && loaded.IsRecorded {
 		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.client) })
 	}
 	if err := buildForTargets(ctx, f, o); err != nil {
+		return nil, err
+	}
+	if err := f.completeImages(ctx); err != nil {
 		return nil, err
 	}
 	if err := f.checkRecords(ctx); err != nil {
@@ -92,6 +99,7 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 	if err := f.makeInputs(ctx, b.started); err != nil {
 		return nil, err
 	}
+	f.setOwnLabels()
 	if b.willPlan {
 		f.readUndoneAhead(ctx)
 	}
@@ -126,7 +134,10 @@ func (f *builtFiles) findImages(ctx context.Context) (map[string]override.Images
 		f.images = deployedImages{list: f.saved.File.Images}
 		return f.images.parse()
 	}
-	if f.loaded.Source.UsesDeployedImages() && !f.loaded.IsRecorded {
+	if f.images.isComplete {
+		return f.images.parse()
+	}
+	if f.loaded.UsesDeployedImages() && !f.loaded.IsRecorded {
 		return nil, errors.New("--keep-images and --images-from need a record: name the manifest")
 	}
 	deployed, err := readDeployedImages(ctx, f.workspace)

@@ -6,23 +6,35 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
-// checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
+// checkFrozen refuses a run that would write a selected manifest with the mark of "state lock". It names all
+// manifests that have the first mark.
 func (ws *workspace) checkFrozen(ctx context.Context) error {
+	var first *state.Record
+	var locked []target.Target
 	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
 		rec := ws.records[name]
-		if rec.Freeze != nil && !ws.findInput(name).Unselected {
-			return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s",
-				describeFreeze(rec), ws.lookup.Describe(ctx, rec.Address()).Command("state unlock"))
+		if rec.Freeze == nil || ws.findInput(name).Unselected {
+			continue
+		}
+		first = cmp.Or(first, rec)
+		if rec.Freeze.IsSame(first.Freeze) {
+			locked = append(locked, ws.lookup.Describe(ctx, rec.Address()))
 		}
 	}
-	return nil
+	if first == nil {
+		return nil
+	}
+	return host.Refuse("%s\nnothing was written. To allow deployments again, run: %s",
+		describeFreeze(first), strings.Join(target.JoinCommands(locked, "state unlock"), "\nand: "))
 }
 
 // warnAboutFreezes is for the runs that a mark doesn't stop, such as a dry run and a rollback.

@@ -50,8 +50,8 @@ type Result struct {
 	IsUnchanged bool
 	// HasFailedObjects is set if the run has tried to write, and an object or a hook didn't succeed.
 	HasFailedObjects bool
-	// Destination is the revision that a rollback returns to, or 0.
-	Destination int
+	// Destination names the revisions that a rollback returns to. It is empty in other runs.
+	Destination string
 	// Confirmed has the manifests that got a good revision because their objects have become ready.
 	Confirmed      []string
 	RemovedRecords []string

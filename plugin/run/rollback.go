@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -18,7 +21,7 @@ const OperationRollback = "rollback"
 
 // RollbackOptions are the options that only a Rollback has.
 type RollbackOptions struct {
-	// To is the number of the revision; 0 is the last good one.
+	// To is the number of the revision; 0 is the last good one. It needs a single manifest.
 	To int
 	// RestoreSecrets writes the earlier secret values that runs have kept.
 	RestoreSecrets bool
@@ -28,30 +31,35 @@ type RollbackOptions struct {
 	Interrupts bool
 }
 
-// Rollback is a Run that returns one manifest to a revision of its history. It builds no files.
+// Rollback is a Run that returns manifests to revisions of their histories. It builds no files.
 type Rollback struct {
 	proposal
 	loader  *input.Loader
 	options Options
 	own     RollbackOptions
-	// file only selects and guards the cluster.
-	file     *input.Loaded
-	manifest string
+	// file selects and guards the cluster, and orders the manifests.
+	file      *input.Loaded
+	manifests []string
 	// current is the plan of the proposal, with its revisions.
 	current *revisionPlan
 }
 
-// PlanRollback plans a Rollback for the one manifest of o.Source. It writes nothing.
+// PlanRollback plans a Rollback for the manifests of o.Source. It writes nothing.
 func PlanRollback(ctx context.Context, loader *input.Loader, o Options, own RollbackOptions) (*Rollback, error) {
 	names, file, err := loader.FindRecorded(o.Source)
 	if err != nil {
 		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s",
 			err, input.DefaultFile)
 	}
-	if len(names) != 1 {
-		return nil, errors.New(`rollback needs one manifest: use "rollback NAME". "history" shows the names`)
+	names = sets.List(sets.New(names...))
+	isSelected := len(o.Source.Manifests)+len(o.Source.Tags) > 0
+	switch {
+	case len(names) == 0, len(names) > 1 && !isSelected:
+		return nil, errors.New(`rollback needs the names of manifests: use "rollback NAME" or "rollback NAME,NAME". "history" shows them`)
+	case len(names) > 1 && own.To > 0:
+		return nil, errors.New("each manifest numbers its own revisions: omit the revision, or name one manifest")
 	}
-	return Rollback{loader: loader, options: o, own: own, file: file, manifest: names[0]}.start(ctx)
+	return Rollback{loader: loader, options: o, own: own, file: file, manifests: names}.start(ctx)
 }
 
 // Without implements Run.
@@ -71,8 +79,12 @@ func (r *Rollback) SecretsQuestion() string {
 	if len(restorable) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Revision %d has other secret values in %s. They may have been revoked since.\nRestore them too",
-		r.current.to.Number, wording.List(restorable, maxRefusals))
+	subject := "The previous release"
+	if len(r.manifests) == 1 {
+		subject = fmt.Sprint("Revision ", r.current.steps[0].To.Number)
+	}
+	return fmt.Sprintf("%s has other secret values in %s. They may have been revoked since.\nRestore them too",
+		subject, wording.List(restorable, maxRefusals))
 }
 
 // WithSecrets plans the rollback again, and restores the secret values too.
@@ -90,19 +102,22 @@ func (r Rollback) start(ctx context.Context) (*Rollback, error) {
 	return &r, r.review(ctx)
 }
 
-// plan reads the record, chooses the revision, and proposes the way back to it.
+// plan reads the records, chooses the revisions, and proposes the way back to them.
 func (r *Rollback) plan(ctx context.Context) error {
-	ws, err := readRecordToRollBack(ctx, r.loader, r.file, r.manifest, r.options)
+	ws, err := readRecordsToRollBack(ctx, r.loader, r.file, r.manifests, r.options)
 	if err != nil {
-		return fmt.Errorf("roll back manifest %s: %w", r.manifest, err)
+		return err
 	}
-	p, err := chooseRevision(ctx, ws, r.manifest, r.options.newPolicy(), r.own)
+	p, err := r.planManifests(ctx, ws)
 	if err != nil {
-		return fmt.Errorf("roll back manifest %s: %w", r.manifest, err)
+		return err
 	}
 	r.current = p
-	r.own.To = p.to.Number // a second plan must not choose another revision
-	r.proposal = newProposal(p.comparison, r.options, fmt.Sprintf("Roll back to revision %d", p.to.Number))
+	p.Plan.PrependFindings(ws.remarks)
+	p.restoration.Announce(p.Plan, p.steps...)
+	order.CheckStages(p.Plan, r.orderStages())
+
+	r.proposal = newProposal(p.comparison, r.options, "Roll back to "+p.describeDestination())
 	r.queueBehindRuns()
 	if err := p.restoration.Check(p.Plan, r.own.KeepSecrets); err != nil {
 		r.refusalErr = host.Refuse("%w\nnothing was written", err)
@@ -135,11 +150,11 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 	if r.mayWrite() {
 		outcome, err = r.write(ctx, w)
 	}
-	w.result.Destination = r.current.to.Number
+	w.result.Destination = r.current.describeDestination()
 	if r.planned.needsAdvice(ctx, err) {
 		w.result.Next = r.planned.suggestInspection(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
-			w.result.Next.Rollbacks = []string{r.planned.rollbackCommand(r.manifest, r.findRetryFlags()...)}
+			w.result.Next.Rollbacks = r.planned.listRollbackCommands(r.manifests, r.findRetryFlags()...)
 		}
 	}
 	return w.completeResult(ctx, r.planned, err), err
@@ -147,7 +162,7 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 
 // write has all steps of a rollback after its confirmation.
 func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
-	// Lock the record. If another run has changed it, lock plans again.
+	// Lock the records. If another run has changed one, lock plans again.
 	defer w.unlock(ctx)
 	if err := w.lock(ctx, &r.proposal, r.planAgain); err != nil {
 		return apply.Result{}, err
@@ -163,7 +178,7 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 		return apply.Result{}, err
 	}
 	j := w.begin(ctx, p.comparison, p.describe)
-	err := w.writeObjects(ctx, j, schedule{})
+	err := w.writeObjects(ctx, j, schedule{stages: r.orderStages()})
 	if err == nil {
 		err = judgeOutcome(j.outcome)
 	}

@@ -46,7 +46,10 @@ func (r *Rollback) findRetryFlags() []string {
 		}
 		wanted = append(wanted, name)
 	}
-	arguments := []string{"--to", strconv.Itoa(p.to.Number)}
+	var arguments []string
+	if len(p.steps) == 1 {
+		arguments = []string{"--to", strconv.Itoa(p.steps[0].To.Number)}
+	}
 	for _, flag := range slices.Sorted(maps.Keys(flags)) {
 		if flags[flag] {
 			arguments = append(arguments, flag)

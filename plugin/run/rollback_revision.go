@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
@@ -22,18 +24,32 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// revisionPlan is the plan that returns from the newest revision to an earlier one.
+// revisionPlan is the plan that returns manifests from their newest revisions to earlier ones.
 type revisionPlan struct {
 	*restorePlan
-	from history.Revision
-	to   history.Revision
+	steps []rollback.Step
+	// destinations has one item for each step.
+	destinations []rollback.Destination
 }
 
-// readRecordToRollBack reads the record, and the key for its hashes.
-func readRecordToRollBack(
-	ctx context.Context, loader *input.Loader, file *input.Loaded, name string, o Options,
+// describeDestination returns a text such as "revision 3", or "revision 3 of api, revision 5 of web".
+func (p *revisionPlan) describeDestination() string {
+	if len(p.steps) == 1 {
+		return p.destinations[0].Name
+	}
+	var names []string
+	for _, s := range p.steps {
+		names = append(names, fmt.Sprintf("revision %d of %s", s.To.Number, s.Manifest))
+	}
+	return wording.List(names, maxRefusals)
+}
+
+// readRecordsToRollBack reads the records, and the key for their hashes.
+func readRecordsToRollBack(
+	ctx context.Context, loader *input.Loader, file *input.Loaded, names []string, o Options,
 ) (*workspace, error) {
 	ws, err := openWorkspace(ctx, loader, file, o)
 	if err != nil {
@@ -42,24 +58,16 @@ func readRecordToRollBack(
 	ws.readHashKeyAhead(ctx)
 	ws.client.ReadSchemasAhead(ctx)
 	ws.lookup.Reader.ListAhead(ctx)
-	err = ws.findTarget(ctx, ws.lookup.NewRequest(target.Undo, name))
-	if host.IsRefused(ctx, err) {
-		return nil, ws.suggestHistory(name, err)
+	for _, name := range names {
+		if err := addRecordToRollBack(ctx, ws, name, o.Plan.FieldManager); err != nil {
+			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
+		}
 	}
-	if err != nil {
-		return nil, err
-	}
-	rec := ws.records[name]
-	if err := checkRecordToRollBack(ctx, ws, rec); err != nil {
+	if err := checkOneEnvironment(ws.targets); err != nil {
 		return nil, err
 	}
 	ws.loaded = file.Source.WithoutFiles()
-	ws.warnAboutDamage(rec)
-	if rec.FieldManager != "" && rec.FieldManager != o.Plan.FieldManager {
-		ws.remarks.Add(plan.Caution(plan.TypeRollback,
-			"the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
-			rec.Manifest, rec.FieldManager))
-	}
+
 	key, err := ws.awaitHashKey(ctx)
 	isUnavailable := errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err)
 	if err != nil && !isUnavailable {
@@ -67,6 +75,27 @@ func readRecordToRollBack(
 	}
 	ws.hasher = state.NewHasher(key, err)
 	return ws, nil
+}
+
+func addRecordToRollBack(ctx context.Context, ws *workspace, name, manager string) error {
+	err := ws.findTarget(ctx, ws.lookup.NewRequest(target.Undo, name))
+	if host.IsRefused(ctx, err) {
+		return ws.suggestHistory(name, err)
+	}
+	if err != nil {
+		return err
+	}
+	rec := ws.records[name]
+	if err := checkRecordToRollBack(ctx, ws, rec); err != nil {
+		return err
+	}
+	ws.warnAboutDamage(rec)
+	if rec.FieldManager != "" && rec.FieldManager != manager {
+		ws.remarks.Add(plan.Caution(plan.TypeRollback,
+			"the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s",
+			rec.Manifest, rec.FieldManager))
+	}
+	return nil
 }
 
 func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record) error {
@@ -96,13 +125,11 @@ func (conn *connection) suggestHistory(manifest string, err error) error {
 
 // chooseRevision plans the rollback to the given revision, or else to the newest candidate that isn't live.
 func chooseRevision(
-	ctx context.Context, ws *workspace, name string, policy planner.Policy, own RollbackOptions,
+	ctx context.Context, ws *workspace, past *history.History, policy planner.Policy, own RollbackOptions,
 ) (*revisionPlan, error) {
+	name := past.Manifest
 	rec := ws.records[name]
-	past, err := history.Read(ctx, ws.store, rec, ws.hasher)
-	if err != nil {
-		return nil, err
-	}
+	var err error
 	timeline := rollback.Timeline(past.Revisions)
 	numbers := []int{own.To}
 	if own.To == 0 {
@@ -118,6 +145,7 @@ func chooseRevision(
 			return nil, err
 		}
 	}
+	var skipped plan.Findings
 	var newestLive *revisionPlan
 	for _, number := range numbers {
 		destination, err := rollback.FindRevision(past, number, rec)
@@ -133,16 +161,18 @@ func chooseRevision(
 				continue
 			}
 		}
-		p, err := planRevision(ctx, ws, destination, timeline.Current(), policy)
+		step := rollback.Step{Manifest: name, From: timeline.Current(), To: destination.Revision}
+		p, err := planSteps(ctx, ws, []rollback.Step{step}, []rollback.Destination{destination}, policy)
 		if err != nil {
 			return nil, err
 		}
 		if !p.restoration.IsLive(p.Plan) {
+			ws.remarks.Add(skipped...)
 			return p, nil
 		}
 		newestLive = cmp.Or(newestLive, p)
-		ws.remarks.Add(plan.Caution(plan.TypeRollback,
-			"revision %d is skipped, because the live objects already match it", number))
+		skipped.Add(plan.Caution(plan.TypeRollback,
+			"manifest %s: revision %d is skipped, because the live objects already match it", name, number).In(name))
 	}
 	if newestLive == nil {
 		err := host.Refuse("its record has two installations, and no such revision was applied to namespace %s",
@@ -152,28 +182,30 @@ func chooseRevision(
 	return newestLive, nil
 }
 
-// planRevision plans the way back to one revision, with the rules and the settings of that revision.
-func planRevision(
+// planSteps plans the way back to one revision of each manifest, with the rules and the settings of these revisions.
+func planSteps(
 	ctx context.Context,
 	ws *workspace,
-	destination rollback.Destination,
-	from history.Revision,
+	steps []rollback.Step,
+	destinations []rollback.Destination,
 	policy planner.Policy,
 ) (*revisionPlan, error) {
-	rec := destination.Record
 	var remarks plan.Findings
-	config := ws.rules.With(parseRules(destination.Revision, &remarks))
-	config = config.With(rules.Config{MaskRules: parseRules(from, &remarks).MaskRules}) // masked values stay masked
-	policy.RecreateRuns = destination.Settings.RecreateRuns
-	namespace := cmp.Or(destination.Settings.DefaultNamespace, rec.DefaultNamespace)
+	config := ws.rules.With(joinRules(steps, &remarks))
+	policy.RecreateRuns = !slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.To.Settings.RecreateRuns })
 	way := wayBack{
-		destination: destination,
-		manifests:   []planner.Input{{Manifest: rec.Manifest, Record: rec, DefaultNamespace: namespace}},
+		destination: rollback.Join(destinations),
 		rules:       &config,
 		hasher:      mask.Hasher{Hide: rules.HiddenBy(&config), IsKeyLost: ws.hasher.IsKeyLost},
 		policy:      policy,
-		keepers:     []*secrethistory.Keeper{{Store: ws.openSecretHistory(rec.Manifest)}},
 	}
+	for _, s := range steps {
+		rec := ws.records[s.Manifest]
+		namespace := cmp.Or(s.To.Settings.DefaultNamespace, rec.DefaultNamespace)
+		way.manifests = append(way.manifests, planner.Input{Manifest: s.Manifest, Record: rec, DefaultNamespace: namespace})
+		way.keepers = append(way.keepers, &secrethistory.Keeper{Store: ws.openSecretHistory(s.Manifest)})
+	}
+
 	p, err := way.plan(ctx, ws.connection)
 	if err != nil {
 		return nil, err
@@ -182,9 +214,21 @@ func planRevision(
 		return nil, p.readErr
 	}
 	p.Plan.PrependFindings(remarks)
-	p.Plan.PrependFindings(ws.remarks)
-	p.restoration.Announce(p.Plan, from)
-	return &revisionPlan{restorePlan: p, from: from, to: destination.Revision}, nil
+	return &revisionPlan{restorePlan: p, steps: steps, destinations: destinations}, nil
+}
+
+// joinRules returns the rules of the earlier revisions. Values that the newest ones mask stay masked.
+func joinRules(steps []rollback.Step, remarks *plan.Findings) rules.Config {
+	var config rules.Config
+	seen := sets.New[string]()
+	for _, s := range steps {
+		if !seen.Has(s.To.Settings.Rules) {
+			seen.Insert(s.To.Settings.Rules)
+			config = config.With(parseRules(s.To, remarks))
+		}
+		config = config.With(rules.Config{MaskRules: parseRules(s.From, remarks).MaskRules})
+	}
+	return config
 }
 
 // parseRules returns the rules that the files of a revision had.
@@ -203,11 +247,12 @@ func parseRules(r history.Revision, remarks *plan.Findings) rules.Config {
 
 // describe implements describer. The new revision repeats the files, charts and overrides of the restored one.
 func (p *revisionPlan) describe(m plan.Manifest) intent {
-	to := p.to
+	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
+	to := p.steps[i].To
 	it := p.newIntent(m)
 	it.setCommit(commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, hasChanges: to.Uncommitted})
 	it.setCharts(to.Charts, to.Settings.Renderings)
-	it.revision.RollbackFrom = p.from.Number
+	it.revision.RollbackFrom = p.steps[i].From.Number
 	it.revision.RollbackTo = to.Number
 	it.revision.FilesDigest = to.FilesDigest
 	it.revision.Overrides = to.Overrides
@@ -215,6 +260,8 @@ func (p *revisionPlan) describe(m plan.Manifest) intent {
 	it.revision.Settings.DefaultNamespace = to.Settings.DefaultNamespace
 	it.revision.Settings.DeleteHooks = to.Settings.DeleteHooks
 	it.revision.Settings.Rules = to.Settings.Rules
+	it.revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
+	it.revision.Settings.FileImages = to.Settings.FileImages
 
 	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
 	in := *p.findInput(m.Name)
@@ -245,7 +292,7 @@ func (p *revisionPlan) prove(ctx context.Context, held locks) error {
 	if len(remaining) == 0 {
 		return errors.Join(err, plan.UncheckedError(p.Plan.Leftover))
 	}
-	failed := []error{fmt.Errorf("the cluster doesn't match revision %d", p.to.Number)}
+	failed := []error{fmt.Errorf("the cluster doesn't match %s", p.describeDestination())}
 	for _, l := range remaining {
 		failed = append(failed, fmt.Errorf("not rolled back: %s", l))
 	}

@@ -21,6 +21,7 @@ func (ws *workspace) openSecretHistory(manifest string) secrethistory.Store {
 		Client: ws.client,
 		Record: ws.records[manifest].Address(),
 		Hasher: mask.Hasher{Key: ws.hasher.Key},
+		Labels: ws.findOwnLabels(ws.records[manifest]),
 	}
 }
 

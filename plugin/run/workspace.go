@@ -35,8 +35,13 @@ type connection struct {
 	renamed []state.Address
 	// hashKey is nil unless the key is read ahead.
 	hashKey func() ([]byte, error)
+	// imageSource is nil until --images-from is read.
+	imageSource *imageSource
 	// dropsSecrets is set by --secret-history=false.
 	dropsSecrets bool
+	// labels are those of the files. hasLabels is false if the run has built none.
+	labels    state.Labels
+	hasLabels bool
 }
 
 // workspace collects the input of one plan: the records, the desired objects and their rules.

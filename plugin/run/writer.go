@@ -29,6 +29,8 @@ type writer struct {
 	mayInterrupt func() bool
 	// username is nil until the request for it was sent.
 	username func() (string, error)
+	// started is zero until the run signs its first revision.
+	started time.Time
 	// ended is the last event of the first plan that the writer has executed, or nil.
 	ended *apply.Event
 }

@@ -17,31 +17,25 @@ import (
 
 // acquire takes the Lease of a manifest. createdNamespace reports that the namespace of the records
 // didn't exist, so there can be no record.
-func (s *Store) acquire(
-	ctx context.Context, at Address, operation string,
-) (l *lease, createdNamespace bool, err error) {
-	manifest := at.Name()
-	l, err = s.newLease(at, operation)
-	if err != nil {
-		return nil, false, err
-	}
+func (s *Store) acquire(ctx context.Context, l *lease) (createdNamespace bool, err error) {
+	manifest := l.manifest
 	watched := s.ahead.watchedLease(manifest)
 	for {
 		sentAt := s.clock().Now()
-		u, made, err := s.create(ctx, leases(), l.body(nil, sentAt))
+		u, made, err := s.Home.create(ctx, l.client, leases(), l.body(nil, sentAt))
 		if err == nil {
 			l.accept(u, sentAt)
-			return l, made, nil
+			return made, nil
 		}
 		if !apierrors.IsAlreadyExists(err) {
-			return nil, false, fmt.Errorf("locking manifest %q: %w", manifest, err)
+			return false, fmt.Errorf("locking manifest %q: %w", manifest, err)
 		}
 		taken, err := s.takeOver(ctx, l, sentAt, watched)
 		if err != nil {
-			return l, false, err
+			return false, err
 		}
 		if taken {
-			return l, false, nil
+			return false, nil
 		}
 	}
 }
@@ -64,6 +58,7 @@ func (s *Store) takeOver(
 			l.accept(u, sentAt)
 			return true, nil
 		}
+		s.observe(ctx, watched, u)
 		found := watched.judge(u, s.clock().Now(), s.Wait)
 		if found == leaseFree || l.isOwn(u) { // its holder may have handed it over
 			taken, err := s.update(ctx, l, u)
@@ -127,7 +122,7 @@ func (s *Store) reportWait(ctx context.Context, held Lock) {
 // update takes over a free or expired Lease. It returns false if another run was faster.
 func (s *Store) update(ctx context.Context, l *lease, u *unstructured.Unstructured) (bool, error) {
 	sentAt := s.clock().Now()
-	u, err := s.Client.Update(ctx, leases(), l.body(u, sentAt), cluster.WriteOptions{Manager: fieldManager})
+	u, err := l.client.Update(ctx, leases(), l.body(u, sentAt), cluster.WriteOptions{Manager: fieldManager})
 	switch {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		return false, nil
@@ -139,13 +134,14 @@ func (s *Store) update(ctx context.Context, l *lease, u *unstructured.Unstructur
 }
 
 // newLease prepares a Lease with a random session name.
-func (s *Store) newLease(at Address, operation string) (*lease, error) {
+func (s *Store) newLease(client Client, at Address, operation string) (*lease, error) {
 	name := make([]byte, 16)
 	if _, err := io.ReadFull(s.rand(), name); err != nil {
 		return nil, fmt.Errorf("locking manifest %q: %w", at, err)
 	}
 	return &lease{
-		client:   s.Client,
+		client:   client,
+		leader:   s.ahead.findLeader(),
 		clock:    s.clock(),
 		manifest: at.Name(),
 		address:  at,
@@ -167,6 +163,7 @@ type watchedLease struct {
 	alive    bool
 	reported bool // the wait was reported to the user
 	reads    int
+	leader   leaderState
 	// asked is nil unless the run wants the holder to stop.
 	asked *interruption
 }
@@ -186,12 +183,14 @@ const (
 	leaseHeld                      // its holder is alive, and the waiting time is over
 )
 
-// judge notes the current state of the Lease and classifies it. wait is how long the run waits for
+// judge classifies a Lease after observe. wait is how long the run waits for
 // a holder that is alive.
 func (w *watchedLease) judge(u *unstructured.Unstructured, now time.Time, wait time.Duration) leaseState {
-	w.noteLease(u, now)
+	if w.since.IsZero() {
+		w.since = now
+	}
 	switch {
-	case leaseHolder(u) == "", w.unchangedFor(now) >= leaseTTL(u):
+	case leaseHolder(u) == "", w.unchangedFor(now) >= w.ttl(u):
 		return leaseFree
 	case w.alive && now.Sub(w.since) >= wait:
 		return leaseHeld
@@ -200,12 +199,12 @@ func (w *watchedLease) judge(u *unstructured.Unstructured, now time.Time, wait t
 	}
 }
 
-// noteLease notes the state of the Lease during the wait.
-func (w *watchedLease) noteLease(u *unstructured.Unstructured, now time.Time) {
-	if w.since.IsZero() {
-		w.since = now
-	}
+// observe notes the state of another run's Lease, and of its leader.
+func (s *Store) observe(ctx context.Context, w *watchedLease, u *unstructured.Unstructured) {
+	leader := s.readLeader(ctx, u)
+	now := s.clock().Now()
 	w.note(u, now)
+	w.noteLeader(leader, now)
 }
 
 // note compares the Lease with its last known state.
@@ -215,6 +214,7 @@ func (w *watchedLease) note(u *unstructured.Unstructured, now time.Time) {
 	switch {
 	case session != w.session:
 		w.session = session
+		w.leader = leaderState{}
 		w.alive = false
 		w.changed = now
 	case u.GetResourceVersion() != w.resourceVersion || renewed != w.renewed:

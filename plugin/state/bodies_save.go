@@ -117,7 +117,7 @@ func (s *Session) sendPart(
 	ctx context.Context, live *unstructured.Unstructured, body map[string]any,
 ) (*unstructured.Unstructured, error) {
 	if live == nil {
-		u, _, err := s.store.create(ctx, secrets(), body)
+		u, _, err := s.store.Home.create(ctx, s.store.Client, secrets(), body)
 		return u, err
 	}
 	return s.store.Client.Update(ctx, secrets(), body, cluster.WriteOptions{Manager: fieldManager})

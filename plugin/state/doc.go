@@ -33,6 +33,8 @@
 // WriteAhead records every object that the run is going to create, so that a killed run leaves no
 // unknown object. Save writes the bodies first and the ConfigMaps last.
 //
+// A run with many manifests renews only its first Leases, and the others follow one of them (lease_followers.go).
+//
 // # Packages below
 //
 //	history         the revisions of a manifest, beside its record

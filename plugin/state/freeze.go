@@ -34,6 +34,11 @@ func (f *Freeze) String() string {
 		f.User, describeJob(f.JobURL), f.Time.UTC().Format(time.RFC3339), f.Message)
 }
 
+// IsSame reports whether one user has set both marks for the same reason.
+func (f *Freeze) IsSame(other *Freeze) bool {
+	return f.User == other.User && f.Message == other.Message
+}
+
 // ErrFrozen is returned by Delete if a user has set the mark during the run. The empty record stays, and keeps it.
 var ErrFrozen = errors.New("a user has locked the manifest during this run")
 

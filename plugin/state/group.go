@@ -112,6 +112,7 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 	g := &group{manifest: d.manifest, records: map[string]*Record{}, blank: Record{
 		Home:      s.Home,
 		Project:   whole.Project,
+		Labels:    whole.Labels,
 		Damaged:   whole.Damaged,
 		PartBytes: whole.PartBytes,
 		revision:  whole.revision,

@@ -42,7 +42,7 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 	if _, err := io.ReadFull(s.rand(), key); err != nil {
 		return nil, fmt.Errorf("creating the key for hashes of Secrets: %w", err)
 	}
-	_, _, err = s.create(ctx, secrets(), s.hashKeyBody(key))
+	_, _, err = s.Home.create(ctx, s.Client, secrets(), s.hashKeyBody(key))
 	if apierrors.IsAlreadyExists(err) {
 		u, err = s.Client.Get(ctx, secrets(), s.Home.String(), HashKeyName)
 		if err == nil {

@@ -23,12 +23,18 @@ type lease struct {
 	// holder is for messages. session identifies the run: two containers may have the same user,
 	// host and pid.
 	holder, session string
+	// leader is nil unless the Lease may be a follower.
+	leader *lease
 
 	mu sync.Mutex
 	// live is the Lease in the last answer of the server.
 	live *unstructured.Unstructured
-	// renewed is the time at which the last successful renewal was sent.
+	// written is the time at which the last successful write was sent. renewed may be that of the leader instead.
+	written time.Time
 	renewed time.Time
+	// followers rely on this Lease until it has resigned.
+	followers   []*lease
+	hasResigned bool
 	// renewErr is the error of the last renewal, if it failed. takenBy is the new holder.
 	renewErr error
 	takenBy  string
@@ -49,11 +55,10 @@ type lease struct {
 // body returns the Lease to write. found is the existing Lease that it replaces, or nil.
 func (l *lease) body(found *unstructured.Unstructured, now time.Time) map[string]any {
 	spec := map[string]any{
-		"holderIdentity":       l.holder,
-		"leaseDurationSeconds": int64(lockTTL / time.Second),
-		"acquireTime":          now.UTC().Format(microFormat),
-		"renewTime":            now.UTC().Format(microFormat),
-		"leaseTransitions":     int64(0),
+		"holderIdentity":   l.holder,
+		"acquireTime":      now.UTC().Format(microFormat),
+		"renewTime":        now.UTC().Format(microFormat),
+		"leaseTransitions": int64(0),
 	}
 	meta := map[string]any{
 		"name": LockName(l.manifest), "namespace": l.address.Home.String(),
@@ -66,7 +71,9 @@ func (l *lease) body(found *unstructured.Unstructured, now time.Time) map[string
 		meta["uid"] = string(found.GetUID())
 	}
 	gvk := leases().GVK
-	return map[string]any{"apiVersion": gvk.GroupVersion().String(), "kind": gvk.Kind, "metadata": meta, "spec": spec}
+	body := map[string]any{"apiVersion": gvk.GroupVersion().String(), "kind": gvk.Kind, "metadata": meta, "spec": spec}
+	l.setTTL(&unstructured.Unstructured{Object: body})
+	return body
 }
 
 // accept notes a successful write that was sent at the time asked.
@@ -74,6 +81,7 @@ func (l *lease) accept(u *unstructured.Unstructured, sentAt time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.live = u
+	l.written = sentAt
 	l.renewed = sentAt
 	l.took = l.clock.Since(sentAt)
 	l.renewErr = nil
@@ -108,7 +116,7 @@ func (l *lease) alive() error {
 	}
 	now := l.clock.Now()
 	since := max(now.Sub(l.renewed), now.Round(0).Sub(l.renewed.Round(0)))
-	if since > leaseTTL(l.live)*2/3 || l.denials >= maxDenials {
+	if since > heldTTL(l.live)*2/3 || l.denials >= maxDenials {
 		return &LostError{Manifest: l.manifest, Since: since, Err: l.renewErr}
 	}
 	return nil
@@ -129,13 +137,23 @@ func (l *lease) keep(ctx context.Context) {
 				return
 			case <-t.C():
 			}
-			next := renewEvery
-			if err := l.renew(ctx, always); err != nil {
-				next = retryEvery
-			}
-			t.Reset(next)
+			t.Reset(l.renewIfDue(ctx))
 		}
 	}()
+}
+
+// renewIfDue returns the time until its next call.
+func (l *lease) renewIfDue(ctx context.Context) time.Duration {
+	pause := l.followerPause()
+	if pause > 0 {
+		return pause
+	}
+	if err := l.renew(ctx, always); err != nil {
+		return retryEvery
+	}
+	renewed := l.clock.Now()
+	l.confirmFollowers(ctx)
+	return renewEvery - l.clock.Since(renewed)
 }
 
 // hold does the same as alive, but first waits for renewals that are only slow. It may wait for
@@ -199,10 +217,7 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	if err != nil {
 		return err
 	}
-	err = unstructured.SetNestedField(next.Object, int64(l.nextTTL()/time.Second), "spec", "leaseDurationSeconds")
-	if err != nil {
-		return err
-	}
+	l.setTTL(next)
 	u, err := l.client.Update(ctx, leases(), next.Object, cluster.WriteOptions{Manager: fieldManager})
 	if err == nil {
 		l.accept(u, sentAt)
@@ -253,6 +268,7 @@ func (l *lease) lose(to string) error {
 // release deletes the Lease. If the user may not delete it, release removes the holder from it. The
 // Lease of another run is kept.
 func (l *lease) release(ctx context.Context) error {
+	l.resign()
 	if l.stop != nil {
 		l.stop()
 		<-l.stopped

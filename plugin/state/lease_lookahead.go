@@ -11,6 +11,8 @@ type ahead struct {
 	mu       sync.Mutex
 	expected []string
 	seen     map[string]*watchedLease
+	// acquired has the expected Leases that the run has taken so far.
+	acquired []*lease
 }
 
 // Expect names the manifests that the run will lock, one Begin after the other. A killed run leaves
@@ -19,6 +21,7 @@ type ahead struct {
 func (s *Store) Expect(manifests ...string) {
 	s.ahead.mu.Lock()
 	defer s.ahead.mu.Unlock()
+	s.ahead.acquired = nil
 	s.ahead.expected = slices.Clone(manifests)
 	s.ahead.seen = map[string]*watchedLease{}
 }
@@ -49,7 +52,28 @@ func (s *Store) readAhead(ctx context.Context, present string) {
 			continue
 		}
 		w := &watchedLease{}
-		w.note(u, s.clock().Now())
+		s.observe(ctx, w, u)
 		s.ahead.seen[manifest] = w
+	}
+}
+
+// findLeader returns the leader for the next Lease, or nil.
+func (a *ahead) findLeader() *lease {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if len(a.acquired) < maxRenewedLeases {
+		return nil
+	}
+	return a.acquired[0]
+}
+
+func (a *ahead) addAcquired(l *lease) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if slices.Contains(a.expected, l.manifest) {
+		a.acquired = append(a.acquired, l)
+	}
+	if l.leader != nil {
+		l.leader.addFollower(l)
 	}
 }

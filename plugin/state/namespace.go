@@ -12,31 +12,31 @@ import (
 
 // create creates an object in the namespace of the records. If the default one is missing, create
 // adds it first and returns createdNamespace.
-func (s *Store) create(
-	ctx context.Context, m cluster.Mapping, body map[string]any,
+func (h Home) create(
+	ctx context.Context, client Client, m cluster.Mapping, body map[string]any,
 ) (u *unstructured.Unstructured, createdNamespace bool, err error) {
-	u, err = s.Client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
-	if !apierrors.IsNotFound(err) || s.Home != "" {
+	u, err = client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
+	if !apierrors.IsNotFound(err) || h != "" {
 		return u, false, err
 	}
-	if err := s.createNamespace(ctx); err != nil {
+	if err := h.createNamespace(ctx, client); err != nil {
 		return nil, false, err
 	}
-	u, err = s.Client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
+	u, err = client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
 	return u, err == nil, err
 }
 
 // createNamespace creates the namespace, unless another run is faster.
-func (s *Store) createNamespace(ctx context.Context) error {
+func (h Home) createNamespace(ctx context.Context, client Client) error {
 	body := map[string]any{
 		"apiVersion": "v1",
 		"kind":       "Namespace",
 		"metadata":   map[string]any{"name": Namespace},
 	}
-	_, err := s.Client.Create(ctx, namespaces(), body, cluster.WriteOptions{Manager: fieldManager})
+	_, err := client.Create(ctx, namespaces(), body, cluster.WriteOptions{Manager: fieldManager})
 	if err == nil || apierrors.IsAlreadyExists(err) {
 		return nil
 	}
 	return fmt.Errorf("records are kept in namespace %q, which does not exist and could not be created; "+
-		"create it once with: kubectl create namespace %s: %w", Namespace, Namespace, s.Home.explain(err))
+		"create it once with: kubectl create namespace %s: %w", Namespace, Namespace, h.explain(err))
 }

@@ -155,6 +155,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	})
 	rec.DeleteHooks = deleteHooks(first.live)
 	rec.Project = readProject(first.live)
+	rec.Labels = readLabels(first.live)
 	rec.LastRun = lastRun(first.live)
 	if value, ok := first.data[metadataKey]; ok {
 		meta, err := parseMetadata(value)

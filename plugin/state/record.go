@@ -48,6 +48,8 @@ type Record struct {
 	Renderings []Rendering
 	// Project is the name of the tazuna.yaml with the manifest; empty if it has none.
 	Project string
+	// Labels are those of the last run with files.
+	Labels Labels
 	// LastRun is the last run that wrote the record; zero if unknown.
 	LastRun Run
 	// Damaged are the parts that can't be read. While there are any, the record must not be used

@@ -184,7 +184,7 @@ func (s *Session) saveShard(ctx context.Context, sh *shard, result string) error
 // send makes the request.
 func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*unstructured.Unstructured, error) {
 	if isNew {
-		u, _, err := s.store.create(ctx, configMaps(), body)
+		u, _, err := s.store.Home.create(ctx, s.store.Client, configMaps(), body)
 		return u, err
 	}
 	return s.store.Client.Update(ctx, configMaps(), body, cluster.WriteOptions{Manager: fieldManager})

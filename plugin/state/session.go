@@ -66,32 +66,39 @@ type Session struct {
 // *LockedError. If it is dead, Begin waits until its Lease expires. operation names the command
 // for other users.
 func (s *Store) Begin(ctx context.Context, at Address, operation string) (*Session, error) {
-	return s.begin(ctx, at, operation, nil)
+	return s.begin(ctx, s.Client, at, operation, nil)
 }
 
 // BeginRun is like Begin for a run that has planned with a record, and stores a revision. It reads the record and
-// its history in one round trip.
-func (s *Store) BeginRun(ctx context.Context, planned *Record, operation string) (*Session, error) {
+// its history in one round trip. labels replace those of the record.
+func (s *Store) BeginRun(ctx context.Context, planned *Record, operation string, labels Labels) (*Session, error) {
 	at := planned.Address()
 	needed := []string{HistoryName(at.Name())}
 	if planned.Exists {
 		needed = append(needed, BodiesName(at.Name()))
 	}
-	return s.begin(ctx, at, operation, needed)
+	return s.begin(ctx, labels.wrap(s.Client, planned.Labels), at, operation, needed)
 }
 
-func (s *Store) begin(ctx context.Context, at Address, operation string, neededSecrets []string) (*Session, error) {
+func (s *Store) begin(
+	ctx context.Context, client Client, at Address, operation string, neededSecrets []string,
+) (*Session, error) {
 	if err := ValidateManifest(at.Name()); err != nil {
 		return nil, err
 	}
 	at.Home = s.Home
-	l, fresh, err := s.acquire(ctx, at, operation)
+	l, err := s.newLease(client, at, operation)
+	if err != nil {
+		return nil, err
+	}
+	fresh, err := s.acquire(ctx, l)
 	if err != nil {
 		return nil, err
 	}
 	l.keep(ctx)
+	s.ahead.addAcquired(l)
 	locked := s.At(s.Home)
-	locked.Client = readSecretsEarly(ctx, s.Client, s.Home, neededSecrets)
+	locked.Client = readSecretsEarly(ctx, client, s.Home, neededSecrets)
 	session := &Session{
 		store:     locked,
 		lease:     l,
@@ -329,7 +336,7 @@ func (s *Session) End(ctx context.Context) error {
 	if err := s.lease.release(ctx); err != nil {
 		live, _ := s.lease.state()
 		return fmt.Errorf("unlocking manifest %q: %w (the lock expires after %s)",
-			s.draft.manifest, err, leaseTTL(live))
+			s.draft.manifest, err, heldTTL(live))
 	}
 	return nil
 }

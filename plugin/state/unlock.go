@@ -22,7 +22,12 @@ func (s *Store) Holder(ctx context.Context, at Address) (Lock, bool, error) {
 	if err != nil {
 		return Lock{}, false, fmt.Errorf("reading the lock of manifest %q: %w", at, err)
 	}
-	return readLock(at, u), leaseHolder(u) != "", nil
+	lock := readLock(at, u)
+	leader := s.readLeader(ctx, u)
+	if leader.renewed.After(lock.Renewed) {
+		lock.Renewed = leader.renewed
+	}
+	return lock, lock.Holder != "", nil
 }
 
 // IsRunning reports whether a run has renewed the lock of a manifest recently. It compares the clocks
@@ -69,11 +74,12 @@ func (s *Store) watchDead(
 ) (*unstructured.Unstructured, error) {
 	watched := watchedLease{}
 	first := leaseHolder(u)
-	for watched.noteLease(u, s.clock().Now()); first != ""; watched.noteLease(u, s.clock().Now()) {
+	for first != "" {
+		s.observe(ctx, &watched, u)
 		if watched.alive || leaseHolder(u) != first {
 			return nil, &LockedError{Lock: readLock(at, u)}
 		}
-		if watched.unchangedFor(s.clock().Now()) > leaseTTL(u)/3+retryEvery {
+		if watched.unchangedFor(s.clock().Now()) > watched.maxSilence(u) {
 			return u, s.outlastRenewal(ctx, u)
 		}
 		if err := sleep(ctx, s.clock(), watched.pause()); err != nil {

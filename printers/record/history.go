@@ -98,10 +98,14 @@ func (h *History) Print(o printers.Options, isNamed bool) error {
 	}
 	p.Table(table)
 	if slices.ContainsFunc(h.Revisions, func(r Revision) bool { return r.Uncommitted }) {
-		p.Line()
-		p.Line(printers.Paint(p.Paint.Comment, "A + after a commit marks uncommitted changes."))
+		p.explainUncommitted()
 	}
 	return p.Flush()
+}
+
+func (p *printer) explainUncommitted() {
+	p.Line()
+	p.Line(printers.Paint(p.Paint.Comment, "A + after a commit marks uncommitted changes."))
 }
 
 func (p *printer) resultColor(result history.Result) *color.Color {

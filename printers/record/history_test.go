@@ -37,3 +37,14 @@ func TestHistory(t *testing.T) {
 	assert.NotContains(t, structured(t, "json", h), "only for a rollback")
 	assert.Contains(t, structured(t, "json", NewHistory(nil)), `"revisions": []`)
 }
+
+func TestTimeline(t *testing.T) {
+	revisions := sampleRevisions()
+	api := revisions[1]
+	api.Manifest = "api"
+	runs := [][]Change{
+		{{Revision: revisions[0], Images: []string{"registry.example/shop/web:1"}}},
+		{{Revision: api, Images: []string{"api@sha256:" + strings.Repeat("ab", 32)}}, {Revision: revisions[1]}},
+	}
+	printertest.GoldenPlainAndColored(t, "timeline", func(o printers.Options) error { return PrintTimeline(o, runs) })
+}

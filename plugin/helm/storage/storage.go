@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -143,7 +144,7 @@ func findNewest(revisions []*unstructured.Unstructured) (newest *unstructured.Un
 const formerOwner = "tazuna"
 
 // FindListed returns the last revision of those of the named releases in a namespace that Helm lists.
-// It sends up to two requests.
+// It sends two requests at once.
 func FindListed(ctx context.Context, c Reader, namespace string, names ...string) (map[helm.Key]int, error) {
 	_, found, err := listRevisions(ctx, c, namespace, names, helm.Owner)
 	revisions := map[helm.Key][]*unstructured.Unstructured{}
@@ -192,19 +193,24 @@ func listRevisions(
 	ctx context.Context, c Reader, namespace string, names []string, owners ...string,
 ) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
 	selector := "owner in (" + strings.Join(owners, ",") + "),name in (" + strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ",") + ")"
-	var failures []error
-	for _, kind := range []string{"Secret", "ConfigMap"} {
-		m, err = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
-		if err == nil {
-			found, err = c.List(ctx, m, cluster.ListOptions{
-				Namespace:     namespace,
-				LabelSelector: selector,
-				MetadataOnly:  true,
-			})
-		}
-		failures = append(failures, err)
-		if len(found) > 0 {
-			return m, found, nil
+	options := cluster.ListOptions{Namespace: namespace, LabelSelector: selector, MetadataOnly: true}
+	drivers := []string{"Secret", "ConfigMap"}
+	mappings := make([]cluster.Mapping, len(drivers))
+	lists := make([][]*unstructured.Unstructured, len(drivers))
+	failures := make([]error, len(drivers))
+	var reads sync.WaitGroup
+	for i, kind := range drivers {
+		reads.Go(func() {
+			mappings[i], failures[i] = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
+			if failures[i] == nil {
+				lists[i], failures[i] = c.List(ctx, mappings[i], options)
+			}
+		})
+	}
+	reads.Wait()
+	for i, list := range lists {
+		if len(list) > 0 {
+			return mappings[i], list, nil
 		}
 	}
 	return m, nil, errors.Join(failures...)

@@ -80,6 +80,8 @@ type Image struct {
 	// Revision had the image in Environment, which is empty for the environment of the plan.
 	Environment string `json:"environment,omitempty"`
 	Revision    int    `json:"revision"`
+	// FromManifest is set if Revision belongs to another manifest.
+	FromManifest string `json:"fromManifest,omitempty"`
 }
 
 // Release is a release of a chart. Namespace is empty for the namespace of the run.

@@ -9,7 +9,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -34,7 +33,7 @@ func Rename(ctx context.Context, lookup *records.Lookup, old, next *state.Record
 	} else {
 		next, err = lookup.Place(ctx, next)
 		if err == nil {
-			err = move(ctx, lookup, old.Address(), next, "state rename")
+			err = move(ctx, lookup, old, next, "state rename")
 		}
 	}
 	if err != nil {
@@ -67,7 +66,7 @@ func Migrate(ctx context.Context, lookup *records.Lookup, rec *state.Record) err
 	if err := lookup.CheckNames(ctx, next.Address()); err != nil {
 		return err
 	}
-	return move(ctx, lookup, rec.Address(), next, "state migrate")
+	return move(ctx, lookup, rec, next, "state migrate")
 }
 
 // FinishMove completes a killed call of Rename or Migrate. rec is the new record, and has an OldCopy.
@@ -76,7 +75,7 @@ func FinishMove(ctx context.Context, lookup *records.Lookup, rec *state.Record) 
 	switch {
 	case err != nil:
 	case old.Exists && (old.Address().String() == rec.Address().String() || old.LastRun.Time.Equal(rec.OldCopy.LastRun)):
-		err = move(ctx, lookup, old.Address(), rec, "state rename")
+		err = move(ctx, lookup, old, rec, "state rename")
 	case rec.LastRun.OldCopy != nil:
 		err = Rewrite(ctx, lookup, rec, "state rename", func(s *state.Session) error { s.ForgetOldCopy(); return nil })
 	}
@@ -88,12 +87,14 @@ func FinishMove(ctx context.Context, lookup *records.Lookup, rec *state.Record) 
 
 // move stores a record under another name. The old record is deleted last, so a second call completes a
 // killed one.
-func move(ctx context.Context, lookup *records.Lookup, from state.Address, to *state.Record, operation string) error {
+func move(ctx context.Context, lookup *records.Lookup, source, to *state.Record, operation string) error {
+	from := source.Address()
+	store := lookup.Store.WithLabels(source.Labels)
 	held := map[state.Address]*state.Session{}
 	both := []state.Address{from, to.Address()}
-	stores := map[state.Home]*state.Store{from.Home: lookup.Store.At(from.Home)}
-	stores[lookup.Store.Home] = lookup.Store
-	lookup.Store.Expect(from.Name(), to.Address().Name())
+	stores := map[state.Home]*state.Store{from.Home: store.At(from.Home)}
+	stores[store.Home] = store
+	store.Expect(from.Name(), to.Address().Name())
 	slices.SortFunc(both, func(a, b state.Address) int {
 		return cmp.Or(cmp.Compare(a.Home, b.Home), cmp.Compare(a.Name(), b.Name()))
 	})
@@ -114,7 +115,7 @@ func move(ctx context.Context, lookup *records.Lookup, from state.Address, to *s
 	if err != nil {
 		return err
 	}
-	err = inherit(ctx, lookup.Loader, lookup.Client, old.Record(), next)
+	err = inherit(ctx, lookup.Loader, store.Client, old.Record(), next)
 	if err != nil {
 		return err
 	}
@@ -147,7 +148,7 @@ func CheckRenamable(rec *state.Record) error {
 
 // inherit saves the entries of old in another record. A record that already exists keeps its history.
 func inherit(
-	ctx context.Context, loader *input.Loader, client *cluster.Client, old *state.Record, session *state.Session,
+	ctx context.Context, loader *input.Loader, client state.Client, old *state.Record, session *state.Session,
 ) error {
 	metadata := session.Record().Metadata
 	if !session.Record().Exists {
@@ -179,7 +180,7 @@ func copyOldValues(ctx context.Context, lookup *records.Lookup, from, to *state.
 	if err != nil { // inherit has reported it
 		return
 	}
-	kept := secrethistory.Store{Client: lookup.Client, Record: from.Address()}
+	kept := secrethistory.Store{Client: lookup.Client, Record: from.Address(), Labels: from.Labels}
 	if err := kept.CopyTo(ctx, to.Address(), past.ListNamespacesWithOldValues()); err != nil {
 		lookup.Loader.Note("manifest %s loses its earlier secret values: %v", to.Manifest, err)
 	}
@@ -198,7 +199,7 @@ func dropRecord(ctx context.Context, lookup *records.Lookup, store *state.Store,
 func MoveHere(ctx context.Context, lookup *records.Lookup, old, next *state.Record) error {
 	err := lookup.Store.CheckEntries(ctx, old.Entries)
 	if err == nil {
-		err = move(ctx, lookup, old.Address(), next, "state rename")
+		err = move(ctx, lookup, old, next, "state rename")
 	}
 	if err != nil {
 		return fmt.Errorf("move the record of manifest %s: %w", old.Address(), err)

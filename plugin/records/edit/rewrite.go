@@ -26,7 +26,7 @@ func Rewrite(
 	change func(s *state.Session) error,
 ) error {
 	loader := lookup.Loader
-	store := lookup.Store
+	store := lookup.Store.WithLabels(rec.Labels)
 	s, err := store.Begin(ctx, rec.Address(), operation)
 	if err != nil {
 		return err
@@ -67,7 +67,12 @@ func followRecord(ctx context.Context, lookup *records.Lookup, store *state.Stor
 	if err != nil { // the history then omits the bodies that need a new hash
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
-	kept := secrethistory.Store{Client: lookup.Client, Record: rec.Address(), Hasher: mask.Hasher{Key: key}}
+	kept := secrethistory.Store{
+		Client: lookup.Client,
+		Record: rec.Address(),
+		Hasher: mask.Hasher{Key: key},
+		Labels: rec.Labels,
+	}
 	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: kept.Hasher})
 	var past *history.History
 	if err == nil {

@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
@@ -67,7 +71,13 @@ func (c Choice) choose(manifest, name string) (saved.Image, error) {
 		return saved.Image{}, fmt.Errorf("environment %s has no override for %s. Add --keep-images to keep %s",
 			c.From, name, own.Image)
 	}
-	return saved.Image{Manifest: manifest, Name: name, Image: own.Image, Revision: own.Revision}, nil
+	return saved.Image{
+		Manifest:     manifest,
+		Name:         name,
+		Image:        own.Image,
+		Revision:     own.Revision,
+		FromManifest: own.FromManifest,
+	}, nil
 }
 
 // Check returns the reasons to refuse the selected manifests, which were built with List. A name that the files
@@ -159,4 +169,13 @@ func suggestImageFlag(err error, name, live string) error {
 	default:
 		return fmt.Errorf("%w\nto choose the image, use --image %s=%s:TAG", err, name, liveName)
 	}
+}
+
+// HasNewOverride reports whether a manifest with overrides has a workload with other images than its record.
+func HasNewOverride(r build.Result, rec *state.Record) bool {
+	return len(r.ReplacedImages) > 0 && slices.ContainsFunc(r.Objects, func(o object.Object) bool {
+		e, _ := rec.Find(o.Ref())
+		isComparable := kinds.IsWorkload(o.Ref()) && e.HasBody()
+		return isComparable && !maps.Equal(override.ListImages(o.Body), override.ListImages(e.LastApplied()))
+	})
 }

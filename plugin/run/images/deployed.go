@@ -22,6 +22,10 @@ type Deployed struct {
 	// Image is empty if Revision was applied without the override.
 	Image    string
 	Revision int
+	// FromManifest is set if Revision belongs to another manifest.
+	FromManifest string
+	// FileImages are the images that the files had when the override was chosen. Older versions store none.
+	FileImages []string
 	// ReadErr is the reason why the image can't be determined, or nil.
 	ReadErr error
 	// liveName is set with ReadErr if all live containers have images of one name.
@@ -106,7 +110,7 @@ func (all timeline) findConfirmed(name string, live map[place]string) Deployed {
 	for _, r := range slices.Backward(all) {
 		item := override.Item{Key: name, Value: r.findImage(name)}
 		if item.Value != "" && hasOnly(live, func(_ place, image string) bool { return item.HasProduced(image) }) {
-			return Deployed{Image: item.Value, Revision: r.Number}
+			return Deployed{Image: item.Value, Revision: r.Number, FileImages: r.Settings.FileImages[name]}
 		}
 	}
 	i := all.indexLastComplete()
@@ -148,7 +152,7 @@ func (all timeline) findLastComplete(name string) Deployed {
 			return Deployed{ReadErr: fmt.Errorf("revision %d was partly applied with %s", later.Number, other)}
 		}
 	}
-	return Deployed{Image: image, Revision: all[i].Number}
+	return Deployed{Image: image, Revision: all[i].Number, FileImages: all[i].Settings.FileImages[name]}
 }
 
 // indexLastComplete returns -1 if there is no complete run, or if the flags of the last one are unknown.

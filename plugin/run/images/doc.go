@@ -3,6 +3,8 @@
 //	read.go      a record → its history and its live images
 //	deployed.go  these → the deployed override for each name
 //	choose.go    these and the flags → the images of a build, and the reasons to refuse it
+//	inherit.go   the records and the build of a file → the overrides that new workloads get from other manifests
+//	hidden.go    a kept override → the changed images of the files that it hides
 //	moved.go     a live object of another manifest → the reason to refuse its new image
 //
 // # Invariants

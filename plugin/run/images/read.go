@@ -39,6 +39,7 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides,
 	if !rec.Exists {
 		return Overrides{}, nil
 	}
+	readLive := readLiveAhead(ctx, k.Client, rec)
 	past, err := k.ReadHistory(ctx, rec)
 	switch {
 	case cluster.JudgeRead(err) == cluster.ReadDenied, errors.Is(err, history.ErrDamaged):
@@ -66,7 +67,7 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides,
 	} else if !past.HasRun(found.last.Revision) {
 		found.Result = history.Failed
 	}
-	live, err := readLiveImages(ctx, k.Client, all.selectUsers(rec))
+	live, err := readLive(all.selectUsers(rec))
 	if err != nil {
 		return Overrides{}, err
 	}
@@ -74,6 +75,13 @@ func Read(ctx context.Context, k *records.Lookup, rec *state.Record) (Overrides,
 		found.ByName[name] = all.findDeployed(name, live)
 	}
 	return found, nil
+}
+
+// Unknown returns the overrides of a record for which Read has failed.
+func Unknown(rec *state.Record, readErr error) Overrides {
+	found := describeRecord(rec, readErr)
+	found.ReadErr = readErr
+	return found
 }
 
 // describeRecord returns what is known without a history. A record has only the names of its last run's overrides.
@@ -145,6 +153,36 @@ func (all timeline) selectUsers(rec *state.Record) []state.Entry {
 		}
 	}
 	return entries
+}
+
+// readLiveAhead starts to read the workloads with the images of the last run's overrides. Its result is readLiveImages,
+// which needs no further request if the history names the same objects.
+func readLiveAhead(
+	ctx context.Context, c inventory.Client, rec *state.Record,
+) func([]state.Entry) (map[place]string, error) {
+	likely := slice.Filter(rec.Entries, func(e state.Entry) bool { return isLikelyUser(e, rec.LastRun.Overrides) })
+	await := cluster.ReadAhead(func() (map[place]string, error) { return readLiveImages(ctx, c, likely) })
+	return func(entries []state.Entry) (map[place]string, error) {
+		live, err := await()
+		isSame := slices.EqualFunc(likely, entries, func(a, b state.Entry) bool { return a.Key == b.Key })
+		if isSame {
+			return live, err
+		}
+		return readLiveImages(ctx, c, entries)
+	}
+}
+
+func isLikelyUser(e state.Entry, overrides []string) bool {
+	if len(overrides) == 0 || !kinds.IsWorkload(e.Key.Ref()) {
+		return false
+	}
+	for _, image := range override.ListImages(e.LastApplied()) {
+		item := override.Item{Flag: override.FlagImage, Key: override.ParseImageName(image)}
+		if slices.Contains(overrides, item.String()) {
+			return true
+		}
+	}
+	return false
 }
 
 func readLiveImages(ctx context.Context, c inventory.Client, entries []state.Entry) (map[place]string, error) {

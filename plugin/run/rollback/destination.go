@@ -22,7 +22,7 @@ import (
 type Destination struct {
 	// Name is for messages, such as "revision 3".
 	Name string
-	// Revision is zero for the start of a run.
+	// Revision is zero for the start of a run. For several manifests, it has only Leftover.
 	history.Revision
 	// Entries are the objects of the destination. The key of each names the manifest that gets it.
 	Entries []state.Entry
@@ -49,6 +49,9 @@ type Destination struct {
 	// Otherwise they stay.
 	DeletesClaims      bool
 	DeletesDefinitions bool
+
+	// holders has all manifests that get an object. Only Join sets it.
+	holders map[object.Ref][]string
 }
 
 // FindRevision returns a revision as a destination, with the settings for the record after the rollback.

@@ -89,7 +89,9 @@ func (d Destination) Restore(live map[object.Ref]Live) *Restoration {
 
 // ListObjects returns the desired objects of one manifest.
 func (r *Restoration) ListObjects(manifest string) []object.Object {
-	return slice.Filter(r.Objects, func(o object.Object) bool { return r.manifests[o.Ref()] == manifest })
+	return slice.Filter(r.Objects, func(o object.Object) bool {
+		return r.manifests[o.Ref()] == manifest || slices.Contains(r.destination.holders[o.Ref()], manifest)
+	})
 }
 
 func (r *Restoration) restoreEntry(e state.Entry, live Live) {

@@ -95,7 +95,7 @@ func TestRestoreNeverWritesAHash(t *testing.T) {
 				assert.Empty(t, r.Refused)
 			}
 			p := &plan.Plan{}
-			r.Announce(p, history.Revision{})
+			r.Announce(p)
 			assert.Contains(t, strings.Join(p.Findings.Mistakes().Messages(), "\n"), c.differs)
 			assert.Equal(t, c.differs != "", r.Check(p, false) != nil, "needs --keep-current-secrets")
 			assert.NoError(t, r.Check(p, true))
@@ -189,7 +189,7 @@ func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 		destination.Leftover = append(destination.Leftover, e.Key.Ref())
 	}
 	r := destination.Restore(nil)
-	r.Announce(p, history.Revision{})
+	r.Announce(p)
 	require.Len(t, r.Objects, 1)
 	assert.Equal(t, "plain", r.Objects[0].Name())
 	assert.Len(t, p.Findings.Mistakes().Messages(), 3)

@@ -18,14 +18,22 @@ import (
 const blockedSetNote = "a rollback reads no files, so it can't get the annotation. " +
 	"Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its Pods and claims, and roll back again"
 
-// Announce adds to a plan what the rollback from the current revision doesn't restore.
-func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
-	t := r.destination
+// Step is the way of one manifest from its newest revision to an earlier one.
+type Step struct {
+	Manifest string
+	From     history.Revision
+	To       history.Revision
+}
+
+// Announce adds the steps to a plan, and the objects that the rollback doesn't restore.
+func (r *Restoration) Announce(p *plan.Plan, steps ...Step) {
 	var notes plan.Findings
-	notes.Add(plan.Note(plan.TypeRollback, "manifest %s returns from revision %d (%s) to revision %d (%s)",
-		t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision)).In(t.Record.Manifest))
-	if !t.IsGood() {
-		p.Findings.Add(plan.Caution(plan.TypeRollback, "revision %d didn't succeed: its result is %s", t.Number, t.Result))
+	var charts []history.Chart
+	for _, s := range steps {
+		notes.Add(plan.Note(plan.TypeRollback, "manifest %s returns from revision %d (%s) to revision %d (%s)",
+			s.Manifest, s.From.Number, s.From.Result, s.To.Number, describe(s.To)).In(s.Manifest))
+		charts = slices.Concat(charts, s.To.Charts, s.From.Charts)
+		s.announce(p)
 	}
 	for _, s := range r.findChangedSecrets(p) {
 		p.Findings.Add(plan.Caution(plan.TypeRollback, "%s", s).About(s.Ref))
@@ -43,8 +51,8 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 		}
 	}
 	if len(r.restored) > 0 {
-		notes.Add(plan.Note(plan.TypeRollback, "the secret values of revision %d are restored in %s",
-			t.Number, wording.List(r.restored, maxNames)).About(r.restored...))
+		notes.Add(plan.Note(plan.TypeRollback, "the secret values of %s are restored in %s",
+			r.destination.Name, wording.List(r.restored, maxNames)).About(r.restored...))
 	}
 	if len(r.definitions) > 0 {
 		notes.Add(plan.Note(plan.TypeRollback, "%s", describeKeptDefinitions(r.definitions)).About(r.definitions...))
@@ -54,12 +62,21 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 			"not checked, because the history doesn't have their content: %s", wording.List(r.unknown, maxNames)).About(r.unknown...))
 	}
 	if p.Writes() {
-		notes.AddEach(plan.SeverityInfo, plan.TypeRollback, describeHooks(slices.Concat(t.Charts, current.Charts)))
+		notes.AddEach(plan.SeverityInfo, plan.TypeRollback, describeHooks(charts))
 		notes.Add(plan.Note(plan.TypeRollback, "a rollback doesn't undo hooks and migrations"))
 	}
 	p.PrependFindings(notes)
-	for i := range p.Leftover {
-		p.Leftover[i].Revision = t.Number
+}
+
+func (s Step) announce(p *plan.Plan) {
+	if !s.To.IsGood() {
+		p.Findings.Add(plan.Caution(plan.TypeRollback, "manifest %s: revision %d didn't succeed: its result is %s",
+			s.Manifest, s.To.Number, s.To.Result).In(s.Manifest))
+	}
+	for i, l := range p.Leftover {
+		if l.Manifest == s.Manifest {
+			p.Leftover[i].Revision = s.To.Number
+		}
 	}
 }
 
@@ -155,8 +172,8 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 	var all []error
 	advice := r.AdviseOnSecrets(p)
 	if len(advice.Restorable) > 0 && (!keepsSecrets || !canKeep) {
-		text := fmt.Sprintf("revision %d needs earlier secret values for %s: use --restore-secrets, unless they were revoked since",
-			r.destination.Number, wording.List(advice.Restorable, maxNames))
+		text := fmt.Sprintf("%s needs earlier secret values for %s: use --restore-secrets, unless they were revoked since",
+			r.destination.Name, wording.List(advice.Restorable, maxNames))
 		if canKeep {
 			text += ". --keep-current-secrets rolls back everything else"
 		}
@@ -166,8 +183,8 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 		all = append(all, errors.New(line))
 	}
 	if len(lost) > 0 {
-		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects",
-			r.destination.Number))
+		all = append(all, fmt.Errorf("only the files of %s have the lost values. The next command rolls back the other objects",
+			r.destination.Name))
 	}
 	if len(advice.Kept) > 0 && !keepsSecrets {
 		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",

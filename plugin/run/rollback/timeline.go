@@ -21,13 +21,18 @@ func (t Timeline) Current() history.Revision {
 	return t[len(t)-1]
 }
 
+// IsRolledBack reports whether the current revision is a rollback that has succeeded.
+func (t Timeline) IsRolledBack() bool {
+	return t.Current().RollbackTo > 0 && t.Current().Result == history.Done
+}
+
 // ListDestinations returns the revisions before the current one that have run, and that no rollback has left,
 // the newest first. If the current one hasn't run, only the last good one is a destination. A rollback that didn't
 // succeed is continued instead.
 func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers []int, err error) {
 	current := t.Current()
 	switch {
-	case current.RollbackTo > 0 && current.Result == history.Done:
+	case t.IsRolledBack():
 		return nil, fmt.Errorf("revision %d is already a rollback to revision %d: use --to to choose a revision",
 			current.Number, current.RollbackTo)
 	case current.RollbackTo > 0:
@@ -59,6 +64,20 @@ func (t Timeline) CanUndoFailure(hasRun func(history.Revision) bool) bool {
 	destinations, err := t.ListDestinations(hasRun)
 	return err == nil && t.Current().Result == history.Failed && slices.ContainsFunc(t, func(r history.Revision) bool {
 		return r.Number > destinations[0] && r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
+	})
+}
+
+// CanUndoChange reports whether the current revision has written other files than those of the default destination.
+// After a run that only overwrote drift, a rollback would go back too far.
+func (t Timeline) CanUndoChange(hasRun func(history.Revision) bool) bool {
+	current := t.Current()
+	destinations, err := t.ListDestinations(hasRun)
+	if err != nil {
+		return false
+	}
+	hasWritten := current.Counts.Created+current.Counts.Updated+current.Counts.Deleted > 0
+	return hasWritten && slices.ContainsFunc(t, func(r history.Revision) bool {
+		return r.Number == destinations[0] && r.FilesDigest != current.FilesDigest
 	})
 }
 

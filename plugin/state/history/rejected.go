@@ -19,7 +19,9 @@ func (w *Writer) Reject(ctx context.Context, r Revision, rejected int) error {
 
 	// The objects are still those of the last revision.
 	r.Leftover = last.Leftover
+	started := r.Settings.Started
 	r.Settings = last.Settings
+	r.Settings.Started = started
 	r.Settings.Replaced = nil
 	r.Settings.Unfinished = Unfinished{}
 	r.Settings.IsRejected = true

@@ -96,6 +96,8 @@ type Override struct {
 type ImageSource struct {
 	Environment string `json:"environment,omitempty"`
 	Revision    int    `json:"revision"`
+	// Manifest is set if the revision belongs to another manifest.
+	Manifest string `json:"manifest,omitempty"`
 }
 
 // String returns a text such as "revision 7 of environment staging", or "" for the zero value.
@@ -103,6 +105,8 @@ func (s ImageSource) String() string {
 	switch {
 	case s.Revision == 0:
 		return ""
+	case s.Manifest != "":
+		return fmt.Sprintf("revision %d of manifest %s", s.Revision, s.Manifest)
 	case s.Environment == "":
 		return fmt.Sprintf("revision %d", s.Revision)
 	}
@@ -132,6 +136,12 @@ type Settings struct {
 	IsAnnounced bool `json:"announced,omitempty"`
 	// KeepsNoSecrets is set if the run kept no earlier secret values. Runs without files then keep none either.
 	KeepsNoSecrets bool `json:"keepsNoSecrets,omitempty"`
+	// Started is the exact start of the run, which all its manifests share. Older versions store none.
+	Started time.Time `json:"started,omitzero"`
+	// DependsOn has the manifests that this one waited for.
+	DependsOn []string `json:"dependsOn,omitempty"`
+	// FileImages has the images that the files had when an override was chosen, by its name.
+	FileImages map[string][]string `json:"fileImages,omitempty"`
 	// CommitTime is that of Revision.Commit.
 	CommitTime time.Time `json:"commitTime,omitzero"`
 	// Replaced are the objects that the run has deleted and created again. A rollback may replace them too.
@@ -153,6 +163,21 @@ type Unfinished struct {
 
 // IsGood reports whether the run succeeded.
 func (r Revision) IsGood() bool { return r.Result == Done || r.Result == Partial }
+
+// StartTime returns the most exact time that is known for the run.
+func (r Revision) StartTime() time.Time {
+	if r.Settings.Started.IsZero() {
+		return r.Time
+	}
+	return r.Settings.Started
+}
+
+// IsSameRun reports whether one run has stored two revisions of different manifests.
+func (r Revision) IsSameRun(other Revision) bool {
+	isSameCommand := r.Operation == other.Operation && r.Environment == other.Environment && r.Message == other.Message
+	isSameOrigin := r.User == other.User && r.JobURL == other.JobURL
+	return isSameCommand && isSameOrigin && !r.Time.IsZero() && r.StartTime().Equal(other.StartTime())
+}
 
 // ListImages returns the overrides of images by name.
 func (r Revision) ListImages() map[string]string {

@@ -40,6 +40,7 @@ type Store struct {
 	Record state.Address
 	// Hasher needs only its key.
 	Hasher mask.Hasher
+	Labels state.Labels
 }
 
 var errOtherType = errors.New("it has another type")
@@ -61,7 +62,7 @@ func (s Store) Delete(ctx context.Context, namespaces sets.Set[string]) error {
 
 // CopyTo adds the values of namespaces to those of another record.
 func (s Store) CopyTo(ctx context.Context, to state.Address, namespaces sets.Set[string]) error {
-	destination := Store{Client: s.Client, Record: to}
+	destination := Store{Client: s.Client, Record: to, Labels: s.Labels}
 	for _, namespace := range sets.List(namespaces) {
 		stored, _, err := s.get(ctx, namespace)
 		if err != nil {
@@ -154,7 +155,7 @@ func (s Store) newSecret(namespace string, values mask.Originals) map[string]any
 	for hash, value := range values {
 		data[hash] = base64.StdEncoding.EncodeToString(value)
 	}
-	return map[string]any{
+	secret := unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1",
 		"kind":       "Secret",
 		"type":       secretType,
@@ -164,7 +165,11 @@ func (s Store) newSecret(namespace string, values mask.Originals) map[string]any
 			"annotations": map[string]any{state.AnnotationManifest: s.Record.Name()},
 		},
 		"data": data,
+	}}
+	if len(s.Labels) > 0 {
+		secret.SetLabels(s.Labels)
 	}
+	return secret.Object
 }
 
 func (s Store) describe(namespace string, err error) error {

@@ -1,0 +1,148 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+func newStateUnlock(env *cli.Env) *cobra.Command {
+	var o stateOptions
+	var yes, force bool
+	cmd := &cobra.Command{
+		Use:   "unlock MANIFEST",
+		Short: "Allow deployments again, or remove the lock of a run that has died",
+		Long: `Removes the mark of "state lock". If a run holds the record, it removes only that run's lock.
+MANIFEST may be a list, such as api,web.
+
+The lock of a run expires by itself 30 seconds after its run died, so this is rarely
+needed. The command first watches the lock for about 15 seconds. It refuses to remove a
+lock that its run still renews. If installations share a lock, --force only removes it
+from a run of the named one.`,
+		Args: wantArgs(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return o.unlock(cmd.Context(), env, args[0], yes, force)
+		},
+	}
+	addEnvironmentFlag(cmd, &o.source)
+	cli.AddYesFlag(cmd, &yes)
+	cmd.Flags().BoolVar(&force, "force", false,
+		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
+	addRecordNamespaceFlag(cmd, env)
+	acceptManifestList(cmd)
+	return cmd
+}
+
+// manifestLocks has both kinds of locks of one manifest.
+type manifestLocks struct {
+	name string
+	at   state.Address
+	// frozen is nil unless the record has the mark of "state lock".
+	frozen *state.Record
+	// run is only set with isHeld.
+	run    state.Lock
+	isHeld bool
+}
+
+func (o stateOptions) unlock(ctx context.Context, env *cli.Env, list string, yes, force bool) error {
+	k, names, err := o.connectAll(ctx, env, list)
+	if err != nil {
+		return err
+	}
+	var frozen []*state.Record
+	var held []manifestLocks
+	for _, name := range names {
+		found, err := o.findLocks(ctx, k, name)
+		switch {
+		case err != nil:
+			return err
+		case found.isHeld:
+			held = append(held, found)
+		case found.frozen != nil:
+			frozen = append(frozen, found.frozen)
+		default:
+			env.Note("Manifest %s isn't locked: nothing to do.", found.at)
+		}
+	}
+
+	if err := removeFreezes(ctx, env, k, frozen, yes); err != nil {
+		return err
+	}
+	for _, found := range held {
+		if err := removeRunLock(ctx, env, k, found, yes, force); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o stateOptions) findLocks(ctx context.Context, k *records.Lookup, name string) (manifestLocks, error) {
+	found := manifestLocks{name: name, at: state.Address{Manifest: name}} // the record may be too damaged to be read
+	rec, err := k.FindByName(ctx, name)
+	_, isRefusal := errors.AsType[*host.Error](err)
+	switch {
+	case err == nil:
+		found.at = rec.Address()
+		if rec.Freeze != nil {
+			found.frozen = rec
+		}
+	case isRefusal || o.source.Environment != "":
+		return found, err
+	}
+	found.run, found.isHeld, err = k.Store.Holder(ctx, found.at)
+	return found, err
+}
+
+func removeRunLock(ctx context.Context, env *cli.Env, k *records.Lookup, found manifestLocks, yes, force bool) error {
+	if found.frozen != nil {
+		defer env.Note("It is still %s. To allow deployments, run the command again.", found.frozen.Freeze)
+	}
+	lock := k.DescribeLock(ctx, found.run)
+	if force && lock.Neighbour != "" {
+		return host.Refuse("%s\n--force would stop that run: omit --force, or name %s", lock, lock.Neighbour)
+	}
+	env.Note("%s", lock)
+	err := env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", found.name), k.Client.Context().Context)
+	if err != nil {
+		return err
+	}
+	if !force {
+		env.Note("Checking whether the run still renews its lock …")
+	}
+	err = k.Store.Unlock(ctx, found.at, force)
+	if _, alive := errors.AsType[*state.LockedError](err); alive {
+		return fmt.Errorf("the run is active and renews its lock: wait for it, stop it, or use --force to remove the lock anyway (%s)", lock)
+	}
+	if err != nil {
+		return err
+	}
+	env.Note("Removed the lock of manifest %s.", found.name)
+	return nil
+}
+
+// removeFreezes asks once for all records.
+func removeFreezes(ctx context.Context, env *cli.Env, k *records.Lookup, all []*state.Record, yes bool) error {
+	if len(all) == 0 {
+		return nil
+	}
+	for _, rec := range all {
+		env.Note("Manifest %s is %s", rec.Address(), rec.Freeze)
+	}
+	if err := env.Confirm(ctx, yes, "Allow deployments again", k.Client.Context().Context); err != nil {
+		return err
+	}
+	for _, rec := range all {
+		if err := k.Store.SetFreeze(ctx, rec, nil); err != nil {
+			return err
+		}
+		env.Note("Unlocked manifest %s.", rec.Address())
+	}
+	return nil
+}

@@ -1,0 +1,215 @@
+package images
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+)
+
+// Project has the facts about all manifests of a file that are known without their histories.
+type Project struct {
+	records map[string]*state.Record
+	// built has the objects of each manifest. recorded keeps the results of listRecorded.
+	built    map[string]sets.Set[object.Ref]
+	recorded map[string]map[place]string
+}
+
+// NewProject takes the records by manifest, also those of manifests that were removed from the file.
+func NewProject(records map[string]*state.Record, results []build.Result) Project {
+	p := Project{records: records, built: map[string]sets.Set[object.Ref]{}, recorded: map[string]map[place]string{}}
+	for _, r := range results {
+		p.built[r.Manifest] = sets.New[object.Ref]()
+		for _, o := range r.Objects {
+			p.built[r.Manifest].Insert(o.Ref())
+		}
+	}
+	return p
+}
+
+// ListSharing returns the manifests that build an object with images together with another manifest. Their objects
+// are only equal if each gets its overrides.
+func ListSharing(results []build.Result) sets.Set[string] {
+	first := map[object.Ref]string{}
+	sharing := sets.New[string]()
+	for _, r := range results {
+		for _, o := range r.Objects {
+			other, isBuilt := first[o.Ref()]
+			if !isBuilt {
+				first[o.Ref()] = r.Manifest
+			} else if len(override.ListImages(o.Body)) > 0 {
+				sharing.Insert(other, r.Manifest)
+			}
+		}
+	}
+	return sharing
+}
+
+// Inheritance says where the new workloads of a manifest may find the override for a name.
+type Inheritance struct {
+	Manifest string
+	Name     string
+	Donors   []string
+	// isInUse is set if the manifest already runs that image without an override.
+	isInUse bool
+}
+
+// ListInheritances returns an item for each image that a new object would get from the files, and for which another
+// manifest may have an override.
+func (p Project) ListInheritances(r build.Result) []Inheritance {
+	arrivals := map[string][]object.Ref{}
+	for _, o := range r.Objects {
+		e, _ := p.records[r.Manifest].Find(o.Ref())
+		if e.ContentHash != "" {
+			continue
+		}
+		for _, image := range override.ListImages(o.Body) {
+			if !isOverridden(image, r.Overrides) {
+				name := override.ParseImageName(image)
+				arrivals[name] = append(arrivals[name], o.Ref())
+			}
+		}
+	}
+	var all []Inheritance
+	for _, name := range slices.Sorted(maps.Keys(arrivals)) {
+		in := Inheritance{Manifest: r.Manifest, Name: name, isInUse: len(p.listVersions(r.Manifest, name)) > 0}
+		in.Donors = p.findDonors(in, arrivals[name])
+		if len(in.Donors) > 0 {
+			all = append(all, in)
+		}
+	}
+	return all
+}
+
+// findDonors prefers the manifests that had the new objects, and then those that have lost a workload.
+func (p Project) findDonors(in Inheritance, arrivals []object.Ref) []string {
+	var owners, candidates []string
+	for manifest, rec := range p.records {
+		if manifest == in.Manifest || !rec.Exists {
+			continue
+		}
+		isRecorded := func(ref object.Ref) bool {
+			_, found := rec.Find(ref)
+			return found
+		}
+		if slices.ContainsFunc(arrivals, isRecorded) {
+			owners = append(owners, manifest)
+		}
+		if mayHaveOverride(rec, in.Name) {
+			candidates = append(candidates, manifest)
+		}
+	}
+	slices.Sort(owners)
+	slices.Sort(candidates)
+	if len(owners) > 0 {
+		return owners
+	}
+	shrunk := slice.Filter(candidates, p.hasLostWorkload)
+	if len(shrunk) > 0 || in.isInUse {
+		return shrunk
+	}
+	return p.dropRepeated(candidates, in.Name)
+}
+
+func mayHaveOverride(rec *state.Record, name string) bool {
+	item := override.Item{Flag: override.FlagImage, Key: name}
+	isDone := history.DescribeLastRun(rec).Result == history.Done && !rec.LastRun.RecordOnly
+	return !isDone || slices.Contains(rec.LastRun.Overrides, item.String())
+}
+
+func (p Project) hasLostWorkload(manifest string) bool {
+	for at := range p.listRecorded(manifest) {
+		if !p.built[manifest].Has(at.ref) {
+			return true
+		}
+	}
+	return false
+}
+
+// dropRepeated keeps one of the manifests that have recorded the same images, since each history costs requests.
+func (p Project) dropRepeated(manifests []string, name string) []string {
+	var distinct []string
+	seen := sets.New[string]()
+	for _, manifest := range manifests {
+		versions := strings.Join(p.listVersions(manifest, name), " ")
+		if versions == "" || !seen.Has(versions) {
+			distinct = append(distinct, manifest)
+		}
+		seen.Insert(versions)
+	}
+	return distinct
+}
+
+// listVersions returns the recorded images of a name.
+func (p Project) listVersions(manifest, name string) []string {
+	versions := sets.New[string]()
+	for _, image := range p.listRecorded(manifest) {
+		if override.ParseImageName(image) == name {
+			versions.Insert(image)
+		}
+	}
+	return sets.List(versions)
+}
+
+func (p Project) listRecorded(manifest string) map[place]string {
+	if known, found := p.recorded[manifest]; found {
+		return known
+	}
+	applied := map[place]string{}
+	for _, e := range p.records[manifest].Entries {
+		for field, image := range override.ListImages(e.LastApplied()) {
+			applied[place{e.Key.Ref(), field}] = image
+		}
+	}
+	p.recorded[manifest] = applied
+	return applied
+}
+
+// Inherit adds the override of the donors to a manifest in c.Own. known has the overrides of the donors.
+func (c Choice) Inherit(in Inheritance, known map[string]Overrides) {
+	own := c.Own[in.Manifest]
+	inherited := in.choose(known)
+	hasAnswer := func(d Deployed) bool { return d.Image != "" || d.ReadErr != nil }
+	if hasAnswer(own.ByName[in.Name]) || !hasAnswer(inherited) {
+		return
+	}
+	byName := map[string]Deployed{}
+	maps.Copy(byName, own.ByName)
+	byName[in.Name] = inherited
+	own.ByName = byName
+	c.Own[in.Manifest] = own
+}
+
+// choose returns a zero value if no donor has an override.
+func (in Inheritance) choose(known map[string]Overrides) Deployed {
+	var chosen Deployed
+	for _, donor := range in.Donors {
+		found := known[donor].ByName[in.Name]
+		switch {
+		case found.ReadErr != nil:
+			found.ReadErr = fmt.Errorf("manifest %s had an override for it: %w", donor, found.ReadErr)
+			return found
+		case found.Image == "":
+		case in.isInUse:
+			err := fmt.Errorf("a new workload may come from manifest %s, which runs %s, but the other workloads have no override",
+				donor, found.Image)
+			return Deployed{ReadErr: err, liveName: found.Image}
+		case chosen.Image == "":
+			chosen = found
+			chosen.FromManifest = donor
+		case chosen.Image != found.Image:
+			err := fmt.Errorf("manifest %s runs %s, and manifest %s runs %s", chosen.FromManifest, chosen.Image, donor, found.Image)
+			return Deployed{ReadErr: err, liveName: found.Image}
+		}
+	}
+	return chosen
+}

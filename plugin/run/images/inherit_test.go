@@ -1,0 +1,78 @@
+package images
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// parsePods reads words of the form NAME=IMAGE.
+func parsePods(text string) (pods []object.Object) {
+	for word := range strings.FieldsSeq(text) {
+		name, image, _ := strings.Cut(word, "=")
+		pods = append(pods, object.Object{Body: map[string]any{
+			"apiVersion": "v1",
+			"kind":       "Pod",
+			"metadata":   map[string]any{"name": name},
+			"spec":       map[string]any{"containers": []any{map[string]any{"name": "app", "image": image}}},
+		}})
+	}
+	return pods
+}
+
+// inheritWeb returns what manifest m0 gets for the image web. Each text is RECORDED>BUILT, and web:base is no override.
+func inheritWeb(manifests []string) Deployed {
+	all := map[string]*state.Record{}
+	known := map[string]Overrides{}
+	var results []build.Result
+	for i, text := range manifests {
+		name := fmt.Sprint("m", i)
+		recorded, built, _ := strings.Cut(text, ">")
+		var entries []state.Entry
+		for _, o := range parsePods(recorded) {
+			key := state.Key{Manifest: name, Version: "v1", Kind: "Pod", Name: o.Name()}
+			entries = append(entries, state.Entry{Key: key, ContentHash: "hash", Body: o.Body})
+		}
+		all[name] = state.RecordOf(name, entries)
+		all[name].Exists = true
+		_, image, _ := strings.Cut(recorded, "=")
+		if image != "" && image != "web:base" {
+			all[name].LastRun.Overrides = []string{"--image web"}
+			known[name] = Overrides{ByName: map[string]Deployed{"web": {Image: image}}}
+		}
+		results = append(results, build.Result{Manifest: name, Objects: parsePods(built)})
+	}
+	choice := Choice{Own: map[string]Overrides{}}
+	for _, in := range NewProject(all, results).ListInheritances(results[0]) {
+		choice.Inherit(in, known)
+	}
+	return choice.Own["m0"].ByName["web"]
+}
+
+func TestNewWorkloadsInheritOverrides(t *testing.T) {
+	const staying = "c=web:9>c=web:base"
+	for name, c := range map[string]struct {
+		manifests []string
+		image     string
+		isRefused bool
+	}{
+		"moved":                               {manifests: []string{">a=web:base", "a=web:7>", staying}, image: "web:7"},
+		"moved and renamed":                   {manifests: []string{">b=web:base", "a=web:7>", staying}, image: "web:7"},
+		"moved without an override":           {manifests: []string{">a=web:base", "a=web:base>", staying}},
+		"copied":                              {manifests: []string{">b=web:base", staying}, image: "web:9"},
+		"not new":                             {manifests: []string{"b=web:base>b=web:base", "a=web:7>"}},
+		"new beside the image of the files":   {manifests: []string{"b=web:base>b=web:base d=web:base", staying}},
+		"moved beside the image of the files": {manifests: []string{"b=web:base>b=web:base d=web:base", "a=web:7>"}, isRefused: true},
+		"two different overrides":             {manifests: []string{">b=web:base", "a=web:7>a=web:base", staying}, isRefused: true},
+	} {
+		found := inheritWeb(c.manifests)
+		assert.Equal(t, c.image, found.Image, name)
+		assert.Equal(t, c.isRefused, found.ReadErr != nil, name)
+	}
+}
