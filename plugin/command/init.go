@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"github.com/Masterminds/semver/v3"
 	"github.com/spf13/cobra"
@@ -15,6 +17,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/repository"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -40,7 +44,10 @@ spec:
   #   - ^kind-
   # context_match_mode: or
 
-  # -e NAME selects the context, namespace and variables of an environment.
+`
+
+// withoutEnvironments follows the skeleton if the directory has no known layout.
+const withoutEnvironments = `  # -e NAME selects the context, namespace and variables of an environment.
   # environments:
   #   staging: {context: staging-1, namespace: shop, vars: {size: small}}
   #   production: {context: prod-1, namespace: shop, vars: {size: large}}
@@ -48,7 +55,7 @@ spec:
   # The manifests to install. Each has its own record in the cluster.
   manifests:`
 
-// examples follows the skeleton if the directory has no manifests.
+// examples follows withoutEnvironments if the directory has no manifests.
 const examples = ` []
   #   - name: cni
   #     type: kustomize          # also yaml, helm, helmfile, oras, genesissecret
@@ -93,8 +100,12 @@ func newInit(env *cli.Env) *cobra.Command {
 		Long: `Looks for kustomizations, charts and helmfiles below the file's directory, and lists them in
 the file. It leaves out bases, components and charts that others include.
 
-If they look like parts of several environments, like bases or examples, or if one of them
-doesn't build, all of them become comments. You then choose among them.`,
+It recognises environments in layouts such as overlays/ENV, envs/ENV and values-ENV.yaml.
+Each gets a placeholder for its context, so no command reaches a cluster until you set it.
+A manifest that doesn't build, or that conflicts with another one, becomes a comment.
+
+Without such a layout, all manifests become comments if they may not belong into one
+cluster, or if one of them doesn't build. You then choose among them.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
@@ -109,8 +120,63 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 		return fmt.Errorf("look for manifests in %s: %w", filepath.Dir(o.file), err)
 	}
 	head := fmt.Sprintf(skeleton, schemaAddress, minimumVersion(env.Version), guessProject(o.file))
+	if err := writeNewFile(o.file, head+withoutEnvironments+listManifests(found, false), o.force); err != nil {
+		return err
+	}
+
+	layout := repository.FindLayout(os.DirFS(filepath.Dir(o.file)), found, guessProject(o.file))
+	layout = layout.Verify(o.newChecker(ctx, env, head))
+	if len(layout.Environments) > 0 && ctx.Err() == nil {
+		return o.writeLayout(env, head, layout)
+	}
+	return o.writeManifests(ctx, env, head+withoutEnvironments, found)
+}
+
+// newChecker returns a function that writes a layout to the file, and checks it silently.
+func (o *initOptions) newChecker(ctx context.Context, env *cli.Env, head string) repository.Checker {
+	loader := env.Loader()
+	return func(layout repository.Layout, environment string) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := writeNewFile(o.file, head+layout.Format(), true); err != nil {
+			return err
+		}
+		return loader.WithoutNotices(func() error {
+			source := input.Source{Files: []string{o.file}, Environment: environment}
+			_, err := run.Check(ctx, loader, source, &plan.Findings{})
+			return err
+		})
+	}
+}
+
+func (o *initOptions) writeLayout(env *cli.Env, head string, layout repository.Layout) error {
+	if err := writeNewFile(o.file, head+layout.Format(), true); err != nil {
+		return err
+	}
+	for _, e := range layout.Entries {
+		limit := ""
+		if len(e.Environments) > 0 && len(e.Environments) < len(layout.Environments) {
+			limit = ", only in " + strings.Join(e.Environments, ", ")
+		}
+		env.Note("manifest %s: %s %s%s", e.Name, e.Type, e.Path, limit)
+	}
+	for _, omitted := range layout.Omitted {
+		env.Note("note: %s is only a comment: %s", cmp.Or(omitted.ValuesFile, omitted.Path), omitted.Reason)
+	}
+	fmt.Fprintf(env.Text(), "created: %s\n", o.file)
+	env.Note("In that file, replace %s with the context of each environment: %s",
+		repository.ContextPlaceholder, strings.Join(layout.Environments, ", "))
+	return nil
+}
+
+// writeManifests writes a file without environments.
+func (o *initOptions) writeManifests(
+	ctx context.Context, env *cli.Env, head string, found []repository.Manifest,
+) error {
 	doubt := repository.FindDoubt(found)
-	if err := writeNewFile(o.file, head+listManifests(found, doubt == ""), o.force); err != nil {
+	err := writeNewFile(o.file, head+listManifests(found, doubt == ""), true)
+	if err != nil {
 		return err
 	}
 	if doubt == "" && len(found) > 0 {

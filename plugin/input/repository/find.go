@@ -38,7 +38,7 @@ var (
 // others include. One in the directory itself gets the name rootName.
 func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 	var all []Manifest
-	var included []string
+	included := map[string][]string{}
 	err := fs.WalkDir(dir, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return skipForeign(dir, file, err)
@@ -51,20 +51,34 @@ func Find(dir fs.FS, rootName string) ([]Manifest, error) {
 		if m.Type == "helmfile" {
 			m.Path = file
 		}
-		included = append(included, findPaths(file, string(text))...)
+		included[m.Path] = append(included[m.Path], findPaths(file, string(text))...)
 		if !notDeployable.Match(text) {
 			all = append(all, m)
 		}
 		return err
 	})
-	all = slices.DeleteFunc(all, func(m Manifest) bool {
-		matchesPath := func(pattern string) bool {
-			ok, _ := path.Match(pattern, m.Path)
-			return ok
-		}
-		return slices.ContainsFunc(included, matchesPath)
-	})
+	all = slices.DeleteFunc(all, func(m Manifest) bool { return isIncluded(m.Path, included) })
 	return withNames(all, rootName), err
+}
+
+// isIncluded reports whether a path is a part of another manifest. included has the patterns of each manifest. An
+// environment may build on its sibling, and both are still deployed.
+func isIncluded(own string, included map[string][]string) bool {
+	matches := func(pattern string) bool {
+		ok, _ := path.Match(pattern, own)
+		return ok
+	}
+	template, environment := splitOverlay(own)
+	for other, patterns := range included {
+		if !slices.ContainsFunc(patterns, matches) {
+			continue
+		}
+		otherTemplate, _ := splitOverlay(other)
+		if !hasEnvironmentWord(environment) || otherTemplate != template {
+			return true
+		}
+	}
+	return false
 }
 
 // skipForeign skips hidden directories, those of package managers, and the contents of charts.
@@ -109,18 +123,27 @@ func withNames(all []Manifest, rootName string) []Manifest {
 			words = words[:len(words)-1]
 		}
 		words = slices.DeleteFunc(words, func(word string) bool { return word == "overlays" })
-		base := strings.Trim(notInName.ReplaceAllString(strings.ToLower(strings.Join(words, "-")), "-"), "-")
+		base := joinName(words)
 		if base == "" {
 			base = rootName
 		}
-		name := base
-		for n := 2; taken[name]; n++ {
-			name = base + "-" + strconv.Itoa(n)
-		}
-		all[i].Name = name
-		taken[name] = true
+		all[i].Name = takeName(base, taken)
 	}
 	return all
+}
+
+// takeName adds a number to a name that is taken.
+func takeName(base string, taken map[string]bool) string {
+	name := base
+	for n := 2; taken[name]; n++ {
+		name = base + "-" + strconv.Itoa(n)
+	}
+	taken[name] = true
+	return name
+}
+
+func joinName(words []string) string {
+	return strings.Trim(notInName.ReplaceAllString(strings.ToLower(strings.Join(words, "-")), "-"), "-")
 }
 
 var (
