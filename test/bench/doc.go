@@ -31,6 +31,8 @@
 //	far         life with 20 ms added to each request; kubectl and helm run only in bench-all
 //	effects     20 applications with running Pods
 //	many        300 manifests
+//	project     first installation of 20 and of 200 manifests, and --keep-images for one of them
+//	promotion   --images-from for a chart, measured like everyday
 //	charts      20 charts of ten objects, with an index of 1,000 versions; needs helmfile in -bin
 //	state       the commands that read or repair a record
 //	text        one object of 20,000 lines

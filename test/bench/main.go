@@ -127,6 +127,8 @@ func (w *world) listGroups(o options, t *table) map[string]func() error {
 		"growth":      func() error { return w.growth(t) },
 		"more-growth": func() error { return w.moreGrowth(t) },
 		"many":        func() error { return w.many(t) },
+		"project":     func() error { return w.project(t) },
+		"promotion":   func() error { return w.promotion(t) },
 		"charts":      func() error { return w.charts(t) },
 		"life": func() error {
 			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0) })
