@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -28,6 +29,9 @@ type AddedObject struct {
 // GroupAdded sorts fields into sections, and keeps their order. flag is how the reader of this
 // output spells --remove-added.
 func GroupAdded(list []report.AddedField, flag string, names Names) []AddedSection {
+	if len(list) > 0 {
+		flag = cmp.Or(list[0].Remedy, flag)
+	}
 	sections := []AddedSection{
 		{Title: "Added by hand (kept; " + flag + " removes them)"},
 		{Title: "Added by hand (kept, even with " + flag + ")"},
@@ -39,7 +43,7 @@ func GroupAdded(list []report.AddedField, flag string, names Names) []AddedSecti
 		s := &sections[0]
 		if f.Removed {
 			s = &sections[2]
-		} else if f.Protected != "" {
+		} else if f.Protected != "" && f.Remedy == "" {
 			s = &sections[1]
 		}
 		name := names.Object(refs[i])

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -89,7 +88,7 @@ func acceptManifestArgument(cmd *cobra.Command) {
 // isForgottenFlag reports whether an argument is a path, and no name of a manifest.
 func isForgottenFlag(cmd *cobra.Command, word string) bool {
 	name, _, _ := strings.Cut(word, "/")
-	if config.CheckName(name) != nil {
+	if !isManifestName(cmd, name) {
 		return true
 	}
 	kustomize := cmd.Flag("kustomize")
@@ -114,7 +113,7 @@ func readObjectArguments(object *string) cobra.PositionalArgs {
 		if len(args) == 2 && !strings.Contains(args[1], "/") {
 			return fmt.Errorf("wanted KIND/NAME, found %q: for an object, write %s/%[1]s", args[1], args[0])
 		}
-		if len(args) == 2 || (len(args) == 1 && config.CheckName(args[0]) == nil && !cmd.Flags().Changed("manifest")) {
+		if len(args) == 2 || (len(args) == 1 && isManifestName(cmd, args[0]) && !cmd.Flags().Changed("manifest")) {
 			*object = strings.Join(args[1:], "")
 			return setFromArgument(cmd, "manifest", args[0])
 		}

@@ -23,6 +23,7 @@ import (
 
 type historyOptions struct {
 	source            input.Source
+	from              recordSource
 	view              viewOptions
 	selected          selectOptions
 	revision, against int
@@ -71,6 +72,7 @@ stay masked, because revisions have only their hashes. The command builds and wr
 		})
 	}, "revision")
 	addRecordNamespaceFlag(cmd, env)
+	addFromFlag(cmd, &o.from)
 	acceptManifestArgument(cmd)
 	return cmd
 }
@@ -96,20 +98,21 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	set, err := inspect.Find(ctx, env.Loader(), o.source, inspect.Scope{})
+	search := recordOptions{source: o.source, from: o.from, readsHistories: true}
+	set, err := search.find(ctx, env)
 	switch {
 	case err != nil:
 		return err
 	case len(set.Records) == 0 && len(o.source.Manifests) > 0:
-		return errors.Join(set.CheckNamed()...)
+		return errors.Join(set.CheckNamed(ctx)...)
 	case o.revision == 0:
 		return o.list(ctx, env, set)
 	case len(set.Records) > 1 && set.Records[0].Manifest == set.Records[len(set.Records)-1].Manifest:
-		rec, err := set.FindByName(ctx, set.Records[0].Manifest)
+		at, err := set.ChooseOne(ctx)
 		if err != nil {
 			return err
 		}
-		set.Records = []state.Address{rec.Address()}
+		set.Records = []state.Address{at}
 	case len(set.Records) != 1:
 		return errors.New(`--revision needs one manifest: use "history NAME"`)
 	}
@@ -133,12 +136,14 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 			list = append(list, record.NewRevision(name, r))
 		}
 	}
-	err := errors.Join(append(failed, set.CheckNamed()...)...)
+	err := errors.Join(append(failed, set.CheckNamed(ctx)...)...)
 	switch {
 	case len(list) == 0 && err != nil:
 		return err
 	case len(set.Records) == 0 && set.HasRecords():
 		return fmt.Errorf("no selected manifest is installed in namespace %s: omit -n", env.Namespace())
+	case len(list) == 0 && o.from != "":
+		noteNoRecords(ctx, env, set)
 	case len(list) == 0:
 		env.Note("No revisions in context %q. `%s apply` stores one.", set.Client.Context().Context, env.Name)
 	}
@@ -159,7 +164,7 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Se
 	at := set.Records[0]
 	revision, changes, err := set.CompareRevisions(ctx, at, o.revision, o.against)
 	if err != nil {
-		return err
+		return errors.Join(append(set.CheckNamed(ctx), err)...)
 	}
 	r, err := o.selected.narrow(env, o.view.report(env, changes), selection)
 	if err != nil {

@@ -25,6 +25,7 @@ const logTimeFormat = "2006-01-02T15:04:05.000000000Z"
 
 type logsOptions struct {
 	source                   input.Source
+	from                     recordSource
 	selection                logs.Selection
 	since                    time.Duration
 	maxStreams               int
@@ -70,6 +71,7 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow")
 	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
 	addRecordNamespaceFlag(cmd, env)
+	addFromFlag(cmd, &o.from)
 	return cmd
 }
 
@@ -94,28 +96,36 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	colors, err := env.Colors(env.Out)
-	if err != nil {
-		return err
-	}
-	search := recordOptions{source: o.source}
+	search := recordOptions{source: o.source, from: o.from}
 	set, object, err := search.findWithObject(ctx, env, o.selection.Object)
 	if err != nil {
 		return err
 	}
 	o.source = search.source
 	o.selection.Object = object
-	if err := errors.Join(set.CheckNamed()...); err != nil {
-		return err
+	gapErr := errors.Join(set.CheckNamed(ctx)...)
+	if gapErr != nil && (len(o.source.Manifests) > 0 || len(set.Records) == 0) {
+		return gapErr
 	}
 	if len(set.Records) == 0 {
-		noteNoRecords(env, set)
+		noteNoRecords(ctx, env, set)
 		return nil
 	}
-	selectsNothing := o.source.IsEmpty() &&
+	if err := o.printLogs(ctx, env, set); err != nil {
+		return err
+	}
+	return gapErr
+}
+
+func (o *logsOptions) printLogs(ctx context.Context, env *cli.Env, set *inspect.Set) error {
+	colors, err := env.Colors(env.Out)
+	if err != nil {
+		return err
+	}
+	selectsNothing := (o.source.IsEmpty() || o.from != "") &&
 		len(o.source.Manifests) == 0 &&
 		o.selection.Object == "" &&
-		set.Filter.Namespace == ""
+		env.Loader().TypedNamespace == ""
 	if len(set.Records) > 1 && selectsNothing {
 		return fmt.Errorf("the cluster has several manifests: name one. `%s status` lists them", env.Name)
 	}
@@ -131,6 +141,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 		Client:    set.Client,
 		Clock:     env.Clock,
 		Masker:    env.Masker(false),
+		Secrets:   set.Secrets,
 		Entries:   func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
 		Print:     o.printer(env, printers.NewPalette(colors)),
 		Note:      func(text string) { env.Note("%s", text) },
@@ -157,9 +168,9 @@ func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *inspec
 		if err != nil {
 			return nil, err
 		}
-		if !rec.Exists && o.source.Names(at.Manifest) {
-			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests. For a Pod, use pod/%s",
-				at, env.Name, at.Manifest)
+		if !rec.Exists && o.from == "" && o.source.Names(at.Manifest) {
+			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests. For a Pod, use pod/%s%s",
+				at, env.Name, at.Manifest, set.SuggestHelm(ctx, at.Manifest))
 		}
 		entries = append(entries, rec.Entries...)
 	}

@@ -19,6 +19,7 @@ import (
 // recordOptions select records, and the entries of one namespace.
 type recordOptions struct {
 	source        input.Source
+	from          recordSource
 	allNamespaces bool
 	// isOverview covers the whole project, and lets -n and -A find the records in teams' namespaces.
 	isOverview bool
@@ -26,6 +27,8 @@ type recordOptions struct {
 	namesObject bool
 	// readsObjects is inspect.Scope.HasObjects.
 	readsObjects bool
+	// readsHistories is inspect.Scope.HasOnlyHistories.
+	readsHistories bool
 }
 
 func (o *recordOptions) addFlags(cmd *cobra.Command) {
@@ -47,8 +50,13 @@ func (o *recordOptions) findWith(ctx context.Context, loader *input.Loader) (*in
 		IgnoresNamespace: o.allNamespaces,
 		HasTeams:         o.isOverview && (o.allNamespaces || loader.TypedNamespace != ""),
 		HasWholeProject:  o.isOverview,
-		FiltersObjects:   o.namesObject || len(o.source.Manifests) == 0,
+		FiltersObjects:   o.namesObject || (len(o.source.Manifests) == 0 && !o.readsHistories),
+		HasOnlyHistories: o.readsHistories,
 		HasObjects:       o.readsObjects,
+	}
+	if o.from == sourceHelm {
+		scope.FiltersObjects = o.namesObject // otherwise -n selects releases, as for Helm
+		return inspect.FindInHelm(ctx, loader, o.source.Manifests, scope)
 	}
 	return inspect.Find(ctx, loader, o.source, scope)
 }
@@ -58,7 +66,12 @@ func (o *recordOptions) findWith(ctx context.Context, loader *input.Loader) (*in
 func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word string) (*inspect.Set, string, error) {
 	o.namesObject = word != ""
 	_, qualifier, hasQualifier := strings.Cut(word, "/")
-	if !hasQualifier || len(o.source.Manifests) > 0 {
+	isAmbiguous := hasQualifier && len(o.source.Manifests) == 0
+	if isAmbiguous && o.from == sourceHelm && inspect.IsHelmRelease(ctx, env.Loader(), word) {
+		o.source.Manifests = []string{word}
+		return o.findWithObject(ctx, env, "")
+	}
+	if !isAmbiguous || o.from == sourceHelm {
 		set, err := o.find(ctx, env)
 		return set, word, err
 	}
@@ -99,7 +112,7 @@ type coverage struct {
 
 // reportCoverage explains what a result with a number of records lacks.
 func reportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown int) coverage {
-	missing := set.CheckNamed()
+	missing := set.CheckNamed(ctx)
 	for _, err := range missing {
 		env.Warn(err.Error() + ".")
 	}
@@ -109,20 +122,20 @@ func reportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown i
 		env.Note("note: -n %s leaves out %s. Use -A for all namespaces, or name a manifest",
 			set.Filter.Namespace, wording.Count(leftOut, "recorded object"))
 	case shown == 0 && len(missing) == 0:
-		noteNoRecords(env, set)
+		noteNoRecords(ctx, env, set)
 	}
 	hasLeftNothing := shown == 0 && set.Filter.Namespace != ""
 	return coverage{leftOut: leftOut, hasGap: len(missing) > 0 || hasLeftNothing}
 }
 
 // noteNoRecords explains an empty result.
-func noteNoRecords(env *cli.Env, set *inspect.Set) {
+func noteNoRecords(ctx context.Context, env *cli.Env, set *inspect.Set) {
 	namespace := set.Filter.Namespace
 	if namespace != "" && set.HasRecords() {
 		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
 		return
 	}
-	env.Note("No records in context %q. `%s apply` creates one.", set.Client.Context().Context, env.Name)
+	env.Note("%s", set.DescribeEmpty(ctx))
 }
 
 // stateOptions select the records of the commands that name a manifest as an argument.
@@ -178,7 +191,7 @@ func findExistingRecord(ctx context.Context, k *records.Lookup, word string) (*s
 	if err := k.RefuseIfElsewhere(ctx, rec, ""); err != nil {
 		return rec, err
 	}
-	return rec, fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
+	return rec, fmt.Errorf("%s: use `state list` to see all records%s", records.DescribeMissing(rec), k.SuggestHelm(ctx, rec.Manifest))
 }
 
 const recordNamespaceFlag = "record-namespace"

@@ -3,16 +3,13 @@ package command
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -58,6 +55,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	})
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
+	addFromFlag(cmd, &o.records.from)
 	acceptManifestArgument(cmd)
 	return cmd
 }
@@ -71,7 +69,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	result, compareErr := o.compare(ctx, env, set)
+	result, compareErr := o.compare(ctx, set)
 	noteOrphans(env, set.Orphans(ctx))
 	covered := reportCoverage(ctx, env, set, len(result.Manifests))
 	result.LeftOut = covered.leftOut
@@ -95,19 +93,8 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // compare returns the drift of all records, also if some can't be compared.
-func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *inspect.Set) (*record.StateDrift, error) {
-	key, keyErr := set.Store.HashKey(ctx, false)
-	hasher := state.NewHasher(key, keyErr)
-	if hasher.IsKeyLost {
-		keyErr = nil
-	}
-	comparison := inventory.Comparison{
-		Client:      set.Client,
-		Rules:       &set.Rules,
-		Hasher:      hasher,
-		ToolVersion: env.Version,
-		ShowAdded:   o.show,
-	}
+func (o *driftOptions) compare(ctx context.Context, set *inspect.Set) (*record.StateDrift, error) {
+	set.ShowAdded = o.show
 	var list []facts.ManifestDrift
 	var failed []error
 	for _, at := range set.Records {
@@ -117,10 +104,7 @@ func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *inspect.S
 			continue
 		}
 		if err == nil {
-			if keyErr != nil && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
-				env.Note("note: manifest %s: values of Secrets can't be compared: %v", at.Manifest, keyErr)
-			}
-			m, err = comparison.Drift(ctx, rec)
+			m, err = set.CompareWithLive(ctx, rec)
 		}
 		if err != nil {
 			m.Failed = true

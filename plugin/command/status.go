@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -62,6 +63,9 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or MANIFEST or -n
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 
+  # the releases that Helm still owns
+  %[1]s status --from helm -A
+
   # why one object isn't ready
   %[1]s status deploy/web -n shop
 
@@ -92,6 +96,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or MANIFEST or -n
 	}, "watch", "follow")
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
+	addFromFlag(cmd, &o.records.from)
 	return cmd
 }
 
@@ -144,11 +149,8 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if len(found) == 0 && o.object != "" && !strings.Contains(o.object, "/") {
-		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
-	}
 	if len(found) == 0 && o.object != "" {
-		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
+		return o.explainUnknownObject(ctx, env, set)
 	}
 	if !set.Drift { // the overview lists them
 		warnAboutUnchecked(env, found)
@@ -174,6 +176,18 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err
+}
+
+func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, set *inspect.Set) error {
+	if !strings.Contains(o.object, "/") {
+		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
+	}
+	overview := shell.NewCommand(env.Name + " status")
+	if o.records.from != "" {
+		overview = append(overview, "--"+fromFlag, string(o.records.from))
+	}
+	err := fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s` shows", o.object, overview)
+	return errors.Join(append(set.CheckNamed(ctx), err)...)
 }
 
 // warnAboutUnchecked prints one line for each manifest with objects whose added fields are unknown.

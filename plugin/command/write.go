@@ -232,7 +232,7 @@ func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) 
 			return nil, err
 		}
 		for _, rec := range r.Unrecorded() {
-			env.Note("M%s: nothing to destroy.", strings.TrimPrefix(records.DescribeMissing(rec), "m"))
+			env.Note("M%s: nothing to destroy%s.", strings.TrimPrefix(records.DescribeMissing(rec), "m"), r.SuggestHelm(ctx, rec))
 		}
 		return r, nil
 	})

@@ -82,6 +82,7 @@ func (l look) scrubReason(reason string) string {
 // newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
 func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder, error) {
 	masker := r.Loader.Masker(false).WithRules(rules.MaskRules(&r.Rules))
+	masker.Secrets = masker.Secrets.With(r.Secrets())
 	var entries []state.Entry
 	for _, ofManifest := range r.secretEntries {
 		entries = append(entries, ofManifest...)
@@ -111,7 +112,7 @@ func describeState(live *unstructured.Unstructured, v facts.ObjectStatus) string
 }
 
 // explainObject adds the steps of an object, its cause and the advice. c may be nil.
-func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands) {
+func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands, remedies facts.Remedies) {
 	const exists = "exists"
 	names := append([]string{"recorded", exists}, cause.Steps(o.Live)...)
 	advice := cause.Advice{Next: "nothing to do"}
@@ -120,7 +121,7 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 		advice = cause.Advice{
 			Step:   exists,
 			Failed: true,
-			Next:   "apply manifest " + o.Key.Manifest + " again. That creates it, if the files still contain it",
+			Next:   remedies.ForMissing,
 		}
 	case o.Status == inventory.Unknown:
 		advice = cause.Advice{

@@ -9,17 +9,18 @@ import (
 )
 
 // CheckNamed returns an error for each manifest that the user has named, and that has no selected record. Such a name
-// or -n is often mistyped. Call it after the records were read.
-func (r *Set) CheckNamed() []error {
-	var missing []error
+// or -n is often mistyped. It also names Helm's unreadable releases. Call it after the records were read.
+func (r *Set) CheckNamed(ctx context.Context) []error {
+	missing := slices.Clone(r.gaps)
 	for _, name := range r.Loaded.Source.Manifests {
 		isSelected := slices.ContainsFunc(r.Records, func(at state.Address) bool { return at.Manifest == name })
 		switch {
 		case !isSelected:
-			missing = append(missing, fmt.Errorf("manifest %s has no record in namespace %s: check -n, or omit it", name, r.namespace))
+			missing = append(missing, fmt.Errorf("manifest %s has no record in namespace %s: check -n, or omit it%s",
+				name, r.namespace, r.SuggestHelm(ctx, name)))
 		case r.unrecorded.Has(name):
-			missing = append(missing, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests",
-				name, r.Loader.Program))
+			missing = append(missing, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests%s",
+				name, r.Loader.Program, r.SuggestHelm(ctx, name)))
 		}
 	}
 	return missing
@@ -33,7 +34,7 @@ func (r *Set) CountLeftOut(ctx context.Context) int {
 	}
 	count := 0
 	for _, at := range slices.Concat(r.Records, r.skipped) {
-		rec, err := r.ReaderAt(at.Home).Read(ctx, at)
+		rec, err := r.source.Read(ctx, at)
 		if err != nil {
 			r.Loader.Note("not counted: the objects of manifest %s, whose record can't be read", at)
 			continue
@@ -42,4 +43,13 @@ func (r *Set) CountLeftOut(ctx context.Context) int {
 		count += len(rec.Entries) - len(r.Filter.Of(ctx, r.Client, rec).Entries)
 	}
 	return count
+}
+
+// DescribeEmpty explains a result without any record.
+func (r *Set) DescribeEmpty(ctx context.Context) string {
+	name := r.Client.Context().Context
+	if r.isOfHelm {
+		return fmt.Sprintf("No Helm releases in context %q.", name)
+	}
+	return fmt.Sprintf("No records in context %q. `%s apply` creates one%s.", name, r.Loader.Program, r.SuggestHelm(ctx))
 }

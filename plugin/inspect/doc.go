@@ -5,8 +5,11 @@
 //
 //	input.Source ─ Find ─► Set ─► Set.Read, Set.Status, Set.FollowStatus, Set.Revisions, Set.CompareRevisions
 //
+// A Set reads from a Source. FindInHelm gives it Helm's releases in place of records, and the rest is the same.
+//
 // # Packages below
 //
+//	helmrecords Helm's releases as records and histories
 //	inventory   the live objects of a record, and the objects that it could adopt
 //	cause       why an object isn't ready: its events, its worst Pod, the log, and the next step
 //	warnings    the trouble of ready objects

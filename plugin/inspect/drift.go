@@ -64,12 +64,7 @@ func isSameSpec(a, b *unstructured.Unstructured) bool {
 // compareRecord only sends requests for objects that were written since the record found them unchanged.
 func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
 	out := &foundDrift{objects: map[object.Ref]facts.ObjectDrift{}}
-	comparison := inventory.Comparison{
-		Client:      r.Client,
-		Rules:       &r.Rules,
-		ToolVersion: r.Loader.Version,
-		ShowAdded:   r.ShowAdded,
-	}
+	comparison := r.newComparison(rec)
 	decided := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref := e.Key.Ref()
@@ -81,8 +76,8 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 			out.objects[ref] = facts.ObjectDrift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, rules.Judge{}).Status == inventory.Missing}
 		case planner.IsUntouched(e, found.Object, &r.Rules):
 		case inventory.HasHashedValues(e):
-			key, err := r.hashKey(ctx, rec.Home)
-			comparison.Hasher = state.NewHasher(key, err)
+			hasher, err := r.source.Hasher(ctx, rec.Address())
+			comparison.Hasher = hasher
 			if err == nil || (e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey)) { // the original tool hashes without a key
 				continue
 			}
@@ -143,11 +138,25 @@ func isWrittenBy(manager string, live *unstructured.Unstructured, differences []
 	})
 }
 
-// hashKey reads the key for the hashes in a namespace's records once.
-func (r *Set) hashKey(ctx context.Context, home state.Home) ([]byte, error) {
-	if r.keys[home] == nil {
-		key, err := r.Store.At(home).HashKey(ctx, false)
-		r.keys[home] = func() ([]byte, error) { return key, err }
+// newComparison returns a comparison without a hash key.
+func (r *Set) newComparison(rec *state.Record) inventory.Comparison {
+	return inventory.Comparison{
+		Client:      r.Client,
+		Rules:       &r.Rules,
+		ToolVersion: r.Loader.Version,
+		ShowAdded:   r.ShowAdded,
+		Secrets:     r.source.Secrets(rec.Address()),
+		AddedRemedy: r.source.SuggestRemedies(rec).ForAdded,
 	}
-	return r.keys[home]()
+}
+
+// CompareWithLive returns the drift of a record, as inventory.Comparison.Drift does.
+func (r *Set) CompareWithLive(ctx context.Context, rec *state.Record) (facts.ManifestDrift, error) {
+	hasher, keyErr := r.source.Hasher(ctx, rec.Address())
+	if keyErr != nil && !hasher.IsKeyLost && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
+		r.Loader.Note("manifest %s: values of Secrets can't be compared: %v", rec.Manifest, keyErr)
+	}
+	comparison := r.newComparison(rec)
+	comparison.Hasher = hasher
+	return comparison.Drift(ctx, rec)
 }

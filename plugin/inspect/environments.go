@@ -137,7 +137,7 @@ func (r *Set) DescribeLastRun(ctx context.Context, whole *state.Record) history.
 		rec.Metadata = state.Metadata{}
 	}
 	last := history.DescribeLastRun(&rec)
-	if last.Result == history.Running && !r.Store.At(rec.Home).IsRunning(ctx, rec.Address()) {
+	if last.Result == history.Running && !r.source.IsRunning(ctx, rec.Address()) {
 		last.Result = history.Interrupted
 	}
 	if r.Drift && last.Time.IsZero() { // the original tool only records a time and a commit

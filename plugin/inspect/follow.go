@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -80,8 +81,7 @@ func (r *Set) pause(ctx context.Context) {
 type followedRecords struct {
 	records  []*state.Record
 	follower *inventory.Follower
-	// versions has the version of the first ConfigMap of each record, which changes with every
-	// write of the record.
+	// versions has the version of each result of Source.ListMarkers.
 	versions map[state.Key]string
 	stop     func()
 }
@@ -89,26 +89,22 @@ type followedRecords struct {
 // follow watches the objects of the records. It starts a new watch if a record has changed, since
 // it may have other objects. It does the same after the watch of a record broke.
 func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRecords, error) {
-	if current.follower != nil && maps.Equal(current.versions, readVersions(current.follower.Live(), current.versions)) {
+	hasChanged, err := r.source.Refresh(ctx)
+	if err != nil {
+		return current, err
+	}
+	if !hasChanged && current.follower != nil && maps.Equal(current.versions, readVersions(current.follower.Live(), current.versions)) {
 		return current, nil
 	}
 	current.stop()
 	inner, cancel := context.WithCancel(ctx)
 	next := &followedRecords{versions: map[state.Key]string{}, stop: cancel}
-	var entries []state.Entry
-	for _, at := range r.Records {
-		key := state.Key{
-			Manifest:  at.Manifest,
-			Version:   "v1",
-			Kind:      "ConfigMap",
-			Namespace: at.Home.String(),
-			Name:      state.StateName(at.Name()),
-		}
-		next.versions[key] = ""
-		entries = append(entries, state.Entry{Key: key})
+	markers := r.source.ListMarkers(r.Records)
+	for _, e := range markers {
+		next.versions[e.Key] = ""
 	}
 	// Read the versions before the records, so that a write in between isn't missed.
-	first, err := inventory.Live(ctx, r.Client, entries)
+	first, err := inventory.Live(ctx, r.Client, markers)
 	if err != nil {
 		return next, err
 	}
@@ -117,15 +113,16 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	if err != nil {
 		return next, err
 	}
+	var entries []state.Entry
 	for _, rec := range next.records {
 		entries = append(entries, rec.Entries...)
 	}
-	live, err := inventory.Live(ctx, r.Client, entries[len(r.Records):])
+	live, err := inventory.Live(ctx, r.Client, entries)
 	if err != nil {
 		return next, err
 	}
 	maps.Copy(live, first)
-	next.follower = inventory.Follow(inner, r.Client, r.Loader.Clock, entries, live)
+	next.follower = inventory.Follow(inner, r.Client, r.Loader.Clock, slices.Concat(markers, entries), live)
 	return next, nil
 }
 

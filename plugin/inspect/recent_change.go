@@ -4,20 +4,17 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 const (
@@ -35,9 +32,7 @@ type foundChange struct {
 
 // addChanges names the recent change of each workload in trouble.
 func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
-	readHistory := sync.OnceValues(func() (*history.History, error) {
-		return r.readHistory(ctx, m.Record.Address(), mask.Hasher{})
-	})
+	findRevision := r.source.NewRevisionFinder(ctx, m.Record)
 	own := cmp.Or(m.Record.FieldManager, plan.DefaultFieldManager)
 	searches := 0
 	for _, o := range listObjects(m) {
@@ -55,7 +50,7 @@ func (r *Set) addChanges(ctx context.Context, l look, m facts.ManifestStatus) {
 			}
 			change := pickChange(r.listChanges(ctx, l, o.Live, own), began)
 			if change != nil && change.Manager == own {
-				change.Revision = findRevision(readHistory, change.Object)
+				change.Revision = findRevision(*change)
 			}
 			r.changes[o.Key] = foundChange{change, began}
 		}
@@ -119,13 +114,4 @@ func pickChange(all []facts.Change, began time.Time) (last *facts.Change) {
 		}
 	}
 	return last
-}
-
-// findRevision returns the last revision that changed an object. It is 0 if the history doesn't tell.
-func findRevision(read func() (*history.History, error), ref object.Ref) int {
-	h, err := read()
-	if err != nil { // the manager and the time are still right
-		return 0
-	}
-	return h.FindLastChange(ref)
 }

@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -18,31 +15,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
 // ReadHistory returns the history of a manifest without the hash key. It ignores the Filter.
 func (r *Set) ReadHistory(ctx context.Context, at state.Address) (*history.History, error) {
-	return r.readHistory(ctx, at, mask.Hasher{})
-}
-
-func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Hasher) (*history.History, error) {
-	rec, err := r.readWhole(ctx, at)
-	if err != nil {
-		return nil, err
-	}
-	if !rec.Exists {
-		return &history.History{Manifest: at.Manifest}, nil
-	}
-	h, err := history.Read(ctx, r.Store.At(rec.Home), rec, hasher)
-	switch {
-	case apierrors.IsForbidden(err):
-		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s state list` shows the last run without it",
-			err, manual.RBAC, r.Loader.Program)
-	case errors.Is(err, history.ErrDamaged):
-		err = fmt.Errorf("%w\nthe next apply that changes an object starts a new history", err)
-	}
-	return h, err
+	return r.source.ReadHistory(ctx, at)
 }
 
 // CompareRevisions returns a revision, and the changes from another revision to it. If against is 0,
@@ -50,11 +27,7 @@ func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Has
 func (r *Set) CompareRevisions(
 	ctx context.Context, at state.Address, number, against int,
 ) (history.Revision, *plan.Plan, error) {
-	key, err := r.Store.HashKey(ctx, false)
-	if err != nil && !errors.Is(err, state.ErrNoHashKey) && !apierrors.IsForbidden(err) {
-		return history.Revision{}, nil, err
-	}
-	h, err := r.readHistory(ctx, at, mask.Hasher{Key: key})
+	h, err := r.source.ReadRevisions(ctx, at, number, against)
 	if err != nil {
 		return history.Revision{}, nil, err
 	}

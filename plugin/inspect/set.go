@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,11 +13,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // Set gives commands access to records without building manifests.
@@ -36,7 +39,11 @@ type Set struct {
 	// ShowAdded doesn't mask the values of fields that were added by hand.
 	ShowAdded bool
 
-	scope Scope
+	scope  Scope
+	source Source
+	// isOfHelm is set by FindInHelm. gaps has its releases that are missing or can't be read.
+	isOfHelm bool
+	gaps     []error
 	// environment is the value of -e. namespace is that of -n, unless the scope ignores it.
 	environment, namespace string
 	// unrecorded has the manifests for which Read has found no record.
@@ -54,8 +61,6 @@ type Set struct {
 	// pod is set if the Filter names a Pod that no record lists.
 	pod    *ownedPod
 	drifts map[state.Address]*foundDrift
-	// keys has a function that returns the hash key of each namespace with records.
-	keys map[state.Home]func() ([]byte, error)
 	// secretEntries are the entries with secret values by record, also outside the Filter.
 	secretEntries map[state.Address][]state.Entry
 }
@@ -72,6 +77,8 @@ type Scope struct {
 	FiltersObjects bool
 	// HasObjects says that the caller is going to read the live objects too.
 	HasObjects bool
+	// HasOnlyHistories says that the caller needs no current record.
+	HasOnlyHistories bool
 }
 
 // Find finds the records of a source. Without a file or a manifest, it returns all records of
@@ -144,7 +151,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		return nil, err
 	}
 	defaults, err := rules.Defaults()
-	return &Set{
+	r := &Set{
 		Lookup:        k,
 		Rules:         defaults.With(l.File.Tazuna.Spec.Rules),
 		environment:   l.Source.Environment,
@@ -154,9 +161,10 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		wasRead:       map[state.Address]bool{},
 		changes:       map[state.Key]foundChange{},
 		drifts:        map[state.Address]*foundDrift{},
-		keys:          map[state.Home]func() ([]byte, error){},
 		secretEntries: map[state.Address][]state.Entry{},
-	}, err
+	}
+	r.source = &ownRecords{Lookup: k, readRecord: r.readWhole}
+	return r, err
 }
 
 // addManifests adds the records of some manifests. Without names and files, it adds all of the cluster.
@@ -247,9 +255,9 @@ func (r *Set) Read(ctx context.Context, at state.Address) (*state.Record, error)
 
 // readWhole reads a record and warns about its unreadable parts.
 func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, error) {
-	read := r.ReaderAt(at.Home).Read
+	read := r.source.Read
 	if r.wasRead[at] {
-		read = r.Store.At(at.Home).Read
+		read = r.source.ReadAgain
 	}
 	rec, err := read(ctx, at)
 	if err != nil {
@@ -274,3 +282,18 @@ func (r *Set) IsFilteredOut(rec *state.Record) bool {
 
 // Target returns the target that has selected a record.
 func (r *Set) Target(at state.Address) target.Target { return r.targets[at] }
+
+// Secrets returns the secret values that the source has for the records that were read.
+func (r *Set) Secrets() *mask.Secrets { return r.source.Secrets(r.Records...) }
+
+// ChooseOne returns the record that a command for one record means, if all Records have one name.
+func (r *Set) ChooseOne(ctx context.Context) (state.Address, error) {
+	if r.isOfHelm {
+		return state.Address{}, fmt.Errorf("several namespaces have this release: name one of %s", wording.List(r.Records, maxNamespaces))
+	}
+	rec, err := r.FindByName(ctx, r.Records[0].Manifest)
+	if err != nil {
+		return state.Address{}, err
+	}
+	return rec.Address(), nil
+}

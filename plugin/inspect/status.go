@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -96,7 +97,7 @@ func (r *Set) judge(
 		}
 		for _, o := range listObjects(m) {
 			o.Command = t.ObjectCommand("status", o.Kind, o.Namespace, o.Name)
-			explainObject(o, r.causes[o.Key], commands)
+			explainObject(o, r.causes[o.Key], commands, m.Remedies)
 			r.addWarnings(o, commands)
 		}
 		r.addChanges(ctx, l, m)
@@ -118,6 +119,7 @@ func (r *Set) judgeRecord(
 		DriftCommand: r.Target(at).Command("state drift"),
 		Record:       rec,
 		Locked:       rec.Freeze,
+		Remedies:     r.source.SuggestRemedies(rec),
 	}
 	if r.IsOfTeam(at) {
 		m.RecordNamespace = at.Home.String()
@@ -126,7 +128,7 @@ func (r *Set) judgeRecord(
 	drift := r.findDrift(ctx, rec, live)
 	m.DriftUnknown = drift.unknown
 	m.Notes = drift.notes
-	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
+	comparison := r.newComparison(rec)
 	scaled := comparison.FindScaled(ctx, rec, live)
 	m.Objects = make([]facts.ObjectStatus, len(rec.Entries))
 	classes := pods.NewReader(r.Client)
@@ -137,7 +139,7 @@ func (r *Set) judgeRecord(
 			Key:      e.Key,
 			Live:     live[e.Key].Object,
 			Status:   v.Status,
-			Reason:   v.Reason,
+			Reason:   mask.ScrubValue(mask.Masker{Secrets: comparison.Secrets}, v.Reason),
 			Failed:   v.Failed,
 			Note:     scaled[e.Key],
 			Drift:    drift.objects[e.Key.Ref()],

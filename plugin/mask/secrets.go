@@ -96,6 +96,21 @@ func (s *Secrets) With(more *Secrets) *Secrets {
 	return newSecrets(slices.Concat(s.values, more.values), slices.Concat(s.contents, more.contents))
 }
 
+// Join returns the union of many sets of secrets.
+func Join(all []*Secrets) *Secrets {
+	if len(all) == 1 {
+		return all[0]
+	}
+	var values, contents []string
+	for _, s := range all {
+		if s != nil {
+			values = append(values, s.values...)
+			contents = append(contents, s.contents...)
+		}
+	}
+	return newSecrets(values, contents)
+}
+
 func (s *Secrets) add(value string, word bool) {
 	if len(value) < minSecretBytes {
 		s.short[value] = true

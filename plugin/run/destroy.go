@@ -204,3 +204,8 @@ func chooseRemainingNamespace(m plan.Manifest) string {
 	}
 	return ""
 }
+
+// SuggestHelm is records.Lookup.SuggestHelm for a result of Unrecorded.
+func (d *Destroy) SuggestHelm(ctx context.Context, rec *state.Record) string {
+	return d.planned.lookup.SuggestHelm(ctx, rec.Manifest)
+}

@@ -109,8 +109,8 @@ func checkRecordToRollBack(ctx context.Context, ws *workspace, rec *state.Record
 		lines := append([]string{records.DescribeMissing(rec)}, ws.lookup.DescribeStrays(rec)...)
 		return errors.New(strings.Join(lines, "\n"))
 	}
-	return fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests",
-		ws.client.Context().Context)
+	return fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests%s",
+		ws.client.Context().Context, ws.lookup.SuggestHelm(ctx, rec.Manifest))
 }
 
 // suggestHistory ends an error with the command that lists the revisions.

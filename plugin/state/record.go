@@ -28,6 +28,8 @@ type Record struct {
 	Siblings []Address
 	// OldCopy is set while a rename or a migration hasn't deleted the record that this one replaces.
 	OldCopy *OldCopy
+	// IsOfHelm is set for a release of Helm that is read as a record. It is never stored.
+	IsOfHelm bool
 	// Exists reports whether the cluster has this record. If not, it is empty.
 	Exists bool
 	// Entries are sorted by state key. In records of the original tool an object can have several,

@@ -163,3 +163,20 @@ func findNamespace(h state.Header) string {
 	}
 	return h.Namespaces[0]
 }
+
+// DescribeHelmRelease returns the target for a release that Helm owns. The qualifier of its address is its namespace.
+func (q Request) DescribeHelmRelease(at state.Address) Target {
+	return Target{
+		Context:        q.Context,
+		Manifest:       at.Manifest,
+		Qualifier:      at.Qualifier,
+		Namespace:      at.Qualifier,
+		IsInstallation: true,
+		Record:         at,
+		Name:           at.String(),
+		invocation: Invocation{
+			Program:      q.Invocation.Program,
+			ClusterFlags: append([]string{"--from", "helm"}, q.Invocation.ClusterFlags...),
+		},
+	}
+}

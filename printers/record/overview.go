@@ -202,11 +202,14 @@ func (v Overview) listAllNotes() []printers.ObjectRow {
 	return rows
 }
 
-// listNotes returns rows for locked manifests, and for their facts that aren't checked.
+// listNotes returns rows for unfinished and locked manifests, and for their facts that aren't checked.
 func listNotes(manifests []facts.ManifestStatus) []printers.ObjectRow {
 	var rows []printers.ObjectRow
 	for _, m := range manifests {
 		name := "Manifest " + printers.CleanCell(formatManifest(m))
+		if m.Remedies.ForRun != "" {
+			rows = append(rows, printers.ObjectRow{Mark: printers.MarkProblem, Name: name, Facts: printers.CleanCell(m.Remedies.ForRun)})
+		}
 		if m.Locked != nil {
 			rows = append(rows, printers.ObjectRow{
 				Mark:  printers.MarkProblem,

@@ -109,6 +109,9 @@ func (s *Status) Print(o printers.Options) error {
 			p.dependents(object.Dependents)
 		}
 		p.lastRun(m.LastRun)
+		if m.Remedies.ForRun != "" {
+			p.Text("  ", printers.CleanCell(m.Remedies.ForRun))
+		}
 		if m.Locked != nil {
 			p.Note(m.Locked.String())
 		}

@@ -70,12 +70,13 @@ var mayImport = map[string][]string{
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
-	"plugin/inspect/inventory": {"plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/cluster/pods", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/inspect/facts":     {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
-	"plugin/inspect/logs":      {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
-	"plugin/host":              {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
-	"plugin/input":             {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/config/tfstate"},
-	"plugin/target":            {"plugin/config", "plugin/state"},
+	"plugin/inspect/inventory":   {"plugin/helm", "plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/cluster/pods", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/inspect/facts":       {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
+	"plugin/inspect/helmrecords": {"plugin/helm", "plugin/host", "plugin/mask", "plugin/cluster", "plugin/plan/compare", "plugin/state", "plugin/state/history", "plugin/inspect/inventory", "plugin/inspect/facts"},
+	"plugin/inspect/logs":        {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
+	"plugin/host":                {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
+	"plugin/input":               {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/host/trace", "plugin/config/tfstate"},
+	"plugin/target":              {"plugin/config", "plugin/state"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
@@ -88,7 +89,7 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
-	"plugin/records":            {"plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
+	"plugin/records":            {"plugin/helm", "plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
 	"plugin/inspect":            {"plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.

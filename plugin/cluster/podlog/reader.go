@@ -122,3 +122,10 @@ func DescribeError(err error) string {
 	}
 	return "the log can't be read: " + err.Error()
 }
+
+// HideSecrets masks values that no live object has.
+func (r *Reader) HideSecrets(secrets *mask.Secrets) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.masker.Secrets = r.masker.Secrets.With(secrets)
+}

@@ -27,7 +27,7 @@ type Reader interface {
 	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
 }
 
-// Release is the last deployed revision of a release.
+// Release is one revision of a release.
 type Release struct {
 	// Objects are the rendered objects. They have no namespace if the chart doesn't set one. It is
 	// empty if there is no such release.
@@ -42,6 +42,11 @@ type Release struct {
 	Chart Chart
 	// Values are those that the user has given to Helm. They may be secret.
 	Values map[string]any
+	// Defaults are the values of the chart, and Hooks the objects of its hooks.
+	Defaults map[string]any
+	Hooks    []object.Object
+	// Description is the user's text, or Helm's result. It may quote secret values.
+	Description string
 }
 
 // Chart has the fields of Chart.yaml that identify a chart.
@@ -104,10 +109,15 @@ func decode(stored map[string]any) (Release, error) {
 		Info        struct {
 			Status       string `json:"status"`
 			LastDeployed string `json:"last_deployed"`
+			Description  string `json:"description"`
 		} `json:"info"`
 		Chart struct {
-			Metadata Chart `json:"metadata"`
+			Metadata Chart          `json:"metadata"`
+			Values   map[string]any `json:"values"`
 		} `json:"chart"`
+		Hooks []struct {
+			Manifest string `json:"manifest"`
+		} `json:"hooks"`
 	}
 	if err := helm.Decode(stored, &release, helm.MaxReleaseBytes); err != nil {
 		return Release{}, err
@@ -116,15 +126,23 @@ func decode(stored map[string]any) (Release, error) {
 	if unread != "" {
 		return Release{}, errors.New(strings.TrimSuffix(unread, "; "))
 	}
+	var hooks []object.Object
+	for _, h := range release.Hooks {
+		found, _ := helm.ReadManifest(h.Manifest, "a hook") // Helm can't create a hook that isn't an object
+		hooks = append(hooks, found...)
+	}
 	deployed, _ := time.Parse(time.RFC3339, release.Info.LastDeployed) // zero if Helm left it empty
 	return Release{
-		Objects:    objects,
-		ServerSide: release.ApplyMethod == "ssa",
-		Chart:      release.Chart.Metadata,
-		Values:     release.Config,
-		Revision:   release.Version,
-		IsDeployed: release.Info.Status != "failed",
-		Time:       deployed.UTC().Truncate(time.Second),
+		Objects:     objects,
+		ServerSide:  release.ApplyMethod == "ssa",
+		Chart:       release.Chart.Metadata,
+		Values:      release.Config,
+		Defaults:    release.Chart.Values,
+		Hooks:       hooks,
+		Description: release.Info.Description,
+		Revision:    release.Version,
+		IsDeployed:  release.Info.Status != "failed",
+		Time:        deployed.UTC().Truncate(time.Second),
 	}, nil
 }
 

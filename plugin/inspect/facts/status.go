@@ -23,6 +23,7 @@ type ManifestStatus struct {
 	DriftCommand shell.Command  `json:"-"`
 	Orphan       bool           `json:"orphan,omitempty"`
 	Objects      []ObjectStatus `json:"objects"`
+	Remedies     Remedies       `json:"-"`
 	// Locked is the mark of "state lock".
 	Locked *state.Freeze `json:"locked,omitempty"`
 	Record *state.Record `json:"-"`
@@ -36,6 +37,16 @@ type ManifestStatus struct {
 	DriftUnknown string `json:"-"`
 	// Notes name other facts that the comparison couldn't check.
 	Notes []string `json:"-"`
+}
+
+// Remedies are the next steps that depend on the tool that owns a record.
+type Remedies struct {
+	// ForMissing creates a missing object again.
+	ForMissing string
+	// ForAdded is report.AddedField.Remedy.
+	ForAdded string
+	// ForRun follows a run that didn't succeed. It may be empty.
+	ForRun string
 }
 
 // ObjectStatus is the status of one recorded object.

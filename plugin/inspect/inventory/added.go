@@ -80,7 +80,12 @@ func (c Comparison) maskAdded(o *plan.Object) []report.AddedField {
 	}
 	masker := o.Masker(c.Rules)
 	masker.Show = c.ShowAdded
-	return report.NewAdded(o, masker)
+	masker.Secrets = masker.Secrets.With(c.Secrets)
+	list := report.NewAdded(o, masker)
+	for i := range list {
+		list[i].Remedy = c.AddedRemedy
+	}
+	return list
 }
 
 func (c Comparison) newHashed(rec *state.Record) takeover.Hashed {

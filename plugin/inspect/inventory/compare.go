@@ -32,6 +32,10 @@ type Comparison struct {
 	ToolVersion string
 	// ShowAdded doesn't mask the values of fields that were added by hand.
 	ShowAdded bool
+	// Secrets are masked in all objects. It may be nil.
+	Secrets *mask.Secrets
+	// AddedRemedy is report.AddedField.Remedy.
+	AddedRemedy string
 }
 
 // Drift compares one record with the live objects. If some objects can't be compared,
@@ -84,11 +88,11 @@ func (c Comparison) DriftFrom(
 }
 
 // entriesToRead returns the entries without a complete last applied object. The plan
-// itself reads the live objects of the other entries.
+// itself reads the live objects of the other entries, by the label that Helm's objects lack.
 func entriesToRead(rec *state.Record) []state.Entry {
 	var out []state.Entry
 	for _, e := range rec.Entries {
-		if HasHashedValues(e) || e.LastApplied() == nil || e.ContentHash == "" {
+		if rec.IsOfHelm || HasHashedValues(e) || e.LastApplied() == nil || e.ContentHash == "" {
 			out = append(out, e)
 		}
 	}
@@ -114,6 +118,11 @@ func (c Comparison) compareBodies(
 	policy.Rules = c.Rules
 	policy.Refresh = true
 	policy.FieldManager = fieldManager(rec)
+	if rec.IsOfHelm {
+		policy.InspectsHelm = true
+		policy.IgnoreSchema = true // Helm has applied them
+		c.Secrets = addLiveSecrets(c.Secrets, rec, live)
+	}
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion}
 	settings.Live = map[object.Ref]*unstructured.Unstructured{}
 	for _, e := range rec.Entries {
@@ -128,6 +137,7 @@ func (c Comparison) compareBodies(
 	if err != nil {
 		return err
 	}
+	current.Hide(c.Secrets)
 	out.Notes = current.Findings.Notes().Messages()
 	for i, shown := range report.New(current.Plan, current.Plan.Masker()).Objects {
 		o := current.Objects[i]
@@ -156,6 +166,17 @@ func (c Comparison) compareBodies(
 		out.Objects = append(out.Objects, found)
 	}
 	return errors.Join(current.Failed()...)
+}
+
+// addLiveSecrets adds the values that a record's Secrets have now.
+func addLiveSecrets(known *mask.Secrets, rec *state.Record, live map[state.Key]Found) *mask.Secrets {
+	var bodies []map[string]any
+	for _, e := range rec.Entries {
+		if HasHashedValues(e) && live[e.Key].Object != nil {
+			bodies = append(bodies, live[e.Key].Object.Object)
+		}
+	}
+	return mask.Masker{Secrets: known}.With(bodies...).Secrets
 }
 
 // UnrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.
@@ -213,7 +234,10 @@ func (c Comparison) compareHashes(
 			o.Reason = found.Err.Error()
 		case found.Object == nil && e.ContentHash == "":
 			o.Status = Announced
-			o.Reason = "a run planned to create the object, but may not have done so; the next apply creates it or drops it from the record"
+			o.Reason = "a run planned to create the object, but may not have done so"
+			if !rec.IsOfHelm {
+				o.Reason += "; the next apply creates it or drops it from the record"
+			}
 		case found.Object == nil:
 			o.Status = Gone
 		default:

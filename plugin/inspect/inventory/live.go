@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -14,7 +16,9 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -47,14 +51,14 @@ const concurrency = 16
 // Found. Live itself only fails if the context ends.
 func Live(ctx context.Context, c Client, entries []state.Entry) (map[state.Key]Found, error) {
 	out := make(map[state.Key]Found, len(entries))
-	kinds, unserved := byKind(ctx, c, entries)
+	groups, unserved := byKind(ctx, c, entries)
 	for key, err := range unserved {
 		out[key] = Found{Err: err}
 	}
 	readOne := func(inner context.Context, k *kind) map[state.Key]Found {
 		return k.read(inner, c)
 	}
-	err := readKinds(ctx, kinds, readOne, out)
+	err := readKinds(ctx, groups, readOne, out)
 	if err != nil {
 		return nil, fmt.Errorf("read the recorded objects: %w", err)
 	}
@@ -65,8 +69,8 @@ func Live(ctx context.Context, c Client, entries []state.Entry) (map[state.Key]F
 // kind isn't served.
 func byKind(
 	ctx context.Context, c Client, entries []state.Entry,
-) (kinds map[schema.GroupVersionResource]*kind, unserved map[state.Key]error) {
-	kinds = map[schema.GroupVersionResource]*kind{}
+) (groups map[schema.GroupVersionResource]*kind, unserved map[state.Key]error) {
+	groups = map[schema.GroupVersionResource]*kind{}
 	unserved = map[state.Key]error{}
 	for _, e := range entries {
 		m, err := Resolve(ctx, c, e.Key)
@@ -74,26 +78,26 @@ func byKind(
 			unserved[e.Key] = err
 			continue
 		}
-		if kinds[m.GVR] == nil {
-			kinds[m.GVR] = &kind{mapping: m, namespaces: map[string]bool{}}
+		if groups[m.GVR] == nil {
+			groups[m.GVR] = &kind{mapping: m, namespaces: map[string]bool{}}
 		}
-		kinds[m.GVR].add(e.Key)
+		groups[m.GVR].add(e.Key)
 	}
-	return kinds, unserved
+	return groups, unserved
 }
 
 // readKinds calls read for several kinds concurrently and adds the results to out. It
 // only fails if the context ends.
 func readKinds(
 	ctx context.Context,
-	kinds map[schema.GroupVersionResource]*kind,
+	groups map[schema.GroupVersionResource]*kind,
 	read func(context.Context, *kind) map[state.Key]Found,
 	out map[state.Key]Found,
 ) error {
 	var mu sync.Mutex
 	g, inner := errgroup.WithContext(ctx)
 	g.SetLimit(concurrency)
-	for _, k := range kinds {
+	for _, k := range groups {
 		g.Go(func() error {
 			found := read(inner, k)
 			mu.Lock()
@@ -168,6 +172,10 @@ func (k *kind) list(ctx context.Context, c Client, metadataOnly bool) (map[state
 	o := cluster.ListOptions{MetadataOnly: metadataOnly}
 	if len(k.namespaces) == 1 {
 		o.Namespace = k.place(k.keys[0]).Namespace
+	}
+	isRevision := func(key state.Key) bool { return strings.HasPrefix(key.Name, helm.SecretPrefix) }
+	if k.mapping.GVK.GroupKind() == kinds.Secret && !slices.ContainsFunc(k.keys, isRevision) {
+		o.FieldSelector = "type!=" + helm.SecretType // Helm's revisions are many and large
 	}
 	list, err := c.List(ctx, k.mapping, o)
 	if err != nil {

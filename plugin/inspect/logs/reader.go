@@ -49,6 +49,8 @@ type Reader struct {
 	Client Client
 	Clock  clock.WithTicker
 	Masker mask.Masker
+	// Secrets returns further values to hide, after a call of Entries. It may be nil.
+	Secrets func() *mask.Secrets
 	// Entries reads the entries of the manifests.
 	Entries func(context.Context) ([]state.Entry, error)
 	// Print receives the lines. Its error ends the reading.

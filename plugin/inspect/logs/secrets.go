@@ -64,5 +64,8 @@ func (r *Reader) hideRecorded(ctx context.Context) error {
 		}
 	}
 	r.logs.Hide(rules, objects...)
+	if r.Secrets != nil {
+		r.logs.HideSecrets(r.Secrets())
+	}
 	return err
 }

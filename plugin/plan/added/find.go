@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
@@ -79,7 +80,8 @@ func (s Search) Find() ([]plan.AddedField, error) {
 func (s Search) awaitsTakeover(owners []compare.Owner) bool {
 	isRecreated := s.RecordedUID != "" && s.RecordedUID != fields.TextAt(s.Live, "metadata", "uid")
 	return !isRecreated && !slices.ContainsFunc(owners, func(o compare.Owner) bool {
-		return o.Author.Manager == s.Manager && o.Author.Operation == string(metav1.ManagedFieldsOperationApply)
+		isApply := o.Author.Operation == string(metav1.ManagedFieldsOperationApply)
+		return o.Author.Manager == s.Manager && (isApply || s.Manager == helm.Owner) // Helm 3 only sends updates
 	})
 }
 

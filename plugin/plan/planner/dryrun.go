@@ -30,6 +30,10 @@ func dryRunUpdate(ctx context.Context, s *subject) error {
 	if !c.mayDiffer() {
 		return nil
 	}
+	if c.policy.InspectsHelm {
+		c.local.Findings = findEditsSinceHelm(s)
+		return nil
+	}
 	if s.Mapping.SupportsOnlyPut() {
 		s.Send = newUpdate(s).Merge()
 		s.AddFinding(plan.Note(plan.TypeComparison, "its kind does not support patches: the whole object is sent"))

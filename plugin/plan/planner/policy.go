@@ -94,6 +94,8 @@ type Policy struct {
 	IsPreview func(environment string) bool
 	// Preview is empty unless the inputs are those of a preview.
 	Preview PreviewBounds
+	// InspectsHelm compares objects that Helm still owns. Their managedFields replace the dry-runs.
+	InspectsHelm bool
 	// OnlyAdopts refuses changes of values.
 	OnlyAdopts bool
 }

@@ -31,6 +31,8 @@ type AddedField struct {
 	Removed bool `json:"removed,omitempty"`
 	// Protected is the reason why --remove-added keeps the field.
 	Protected string `json:"protected,omitempty"`
+	// Remedy is the command that removes the field, if this tool doesn't own the object.
+	Remedy string `json:"-"`
 }
 
 // NewAdded returns the added fields of an object. masker must have the object's rules.

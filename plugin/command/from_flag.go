@@ -1,0 +1,51 @@
+package command
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+)
+
+const fromFlag = "from"
+
+// recordSource is the value of --from. It is empty for the records of this tool.
+type recordSource string
+
+const sourceHelm recordSource = "helm"
+
+func (s *recordSource) String() string { return string(*s) }
+
+func (*recordSource) Type() string { return "string" }
+
+func (s *recordSource) Set(text string) error {
+	if recordSource(text) != sourceHelm {
+		return fmt.Errorf("wanted %s, found %q", sourceHelm, text)
+	}
+	*s = sourceHelm
+	return nil
+}
+
+// addFromFlag adds --from to a command that only reads records.
+func addFromFlag(cmd *cobra.Command, source *recordSource) {
+	cmd.Flags().Var(source, fromFlag, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE")
+	_ = cmd.RegisterFlagCompletionFunc(fromFlag, cobra.FixedCompletions([]string{string(sourceHelm)}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		for _, flag := range []string{"filename", "kustomize", "chart", "tags", "environment", environmentsFlag, recordNamespaceFlag} {
+			if *source == sourceHelm && cmd.Flags().Changed(flag) {
+				return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n", flag)
+			}
+		}
+		return nil
+	}
+}
+
+// isManifestName reports whether a word may name a manifest. The name of a Helm release may also have dots.
+func isManifestName(cmd *cobra.Command, word string) bool {
+	if cmd.Flags().Changed(fromFlag) && len(validation.IsDNS1123Subdomain(word)) == 0 {
+		return true
+	}
+	return config.CheckName(word) == nil
+}

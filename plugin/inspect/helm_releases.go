@@ -1,0 +1,122 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/helmrecords"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
+)
+
+// FindInHelm is Find for the releases of Helm. A name is RELEASE or RELEASE/NAMESPACE, and -n selects releases with
+// all their objects. It reads no file.
+func FindInHelm(ctx context.Context, loader *input.Loader, names []string, scope Scope) (*Set, error) {
+	r, err := newSet(ctx, loader, input.Source{}.WithoutFiles())
+	if err != nil {
+		return nil, err
+	}
+	r.scope = scope
+	r.isOfHelm = true
+	if !scope.IgnoresNamespace {
+		r.namespace = loader.TypedNamespace
+	}
+	if scope.FiltersObjects {
+		r.Filter.Namespace = r.namespace
+	}
+	source, err := r.openReleases(ctx, names)
+	if err != nil {
+		return nil, err
+	}
+	r.source = source
+
+	all := source.List()
+	if !scope.HasOnlyHistories {
+		all = slice.Filter(all, source.IsInstalled)
+	}
+	selected := r.selectReleases(all, names, source.Namespace)
+	failures := make([]error, len(selected))
+	if !scope.HasOnlyHistories {
+		failures = source.ReadAhead(ctx, selected)
+	}
+	for i, at := range selected {
+		if failures[i] != nil {
+			r.gaps = append(r.gaps, failures[i])
+			continue
+		}
+		r.Records = append(r.Records, at)
+		r.targets[at] = r.NewRequest(target.Show, at.Manifest).DescribeHelmRelease(at)
+	}
+	return r, ctx.Err()
+}
+
+// openReleases falls back to the context's namespace, if the user may not list the Secrets of all.
+func (r *Set) openReleases(ctx context.Context, words []string) (*helmrecords.Source, error) {
+	o := helmrecords.Options{Client: r.Client, Host: &r.Loader.Host}
+	namespaces := sets.New[string]()
+	for _, word := range words {
+		name, namespace, _ := strings.Cut(word, "/")
+		if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
+			return nil, fmt.Errorf("wanted the name of a Helm release, found %q", word)
+		}
+		o.Names = append(o.Names, name)
+		namespaces.Insert(cmp.Or(namespace, r.namespace))
+	}
+	if len(namespaces) <= 1 {
+		only, _ := namespaces.PopAny()
+		o.Namespace = cmp.Or(only, r.namespace)
+	}
+	source, err := helmrecords.Open(ctx, o)
+	if o.Namespace != "" || !apierrors.IsForbidden(err) || r.scope.IgnoresNamespace {
+		return source, err
+	}
+	o.Namespace, _ = r.Client.Namespace()
+	if len(words) == 0 {
+		r.Loader.Note("not checked: Helm's releases outside namespace %s. Use -n for each namespace", o.Namespace)
+	}
+	return helmrecords.Open(ctx, o)
+}
+
+// selectReleases returns the named releases, or all without names. As for Helm, a name means the release in the
+// context's namespace, if that has one. searched is the namespace of all, or "".
+func (r *Set) selectReleases(all []state.Address, words []string, searched string) (selected []state.Address) {
+	if len(words) == 0 && len(all) == 0 && r.namespace != "" {
+		r.gaps = append(r.gaps, fmt.Errorf("namespace %s has no Helm release: check -n, or use -A", r.namespace))
+	}
+	if len(words) == 0 {
+		return all
+	}
+	current, _ := r.Client.Namespace()
+	for _, word := range words {
+		name, namespace, _ := strings.Cut(word, "/")
+		namespace = cmp.Or(namespace, searched, r.namespace)
+		isInContext := slices.Contains(all, state.Address{Manifest: name, Qualifier: current})
+		if namespace == "" && isInContext && !r.scope.IgnoresNamespace {
+			namespace = current
+		}
+		found := slice.Filter(all, func(at state.Address) bool {
+			return at.Manifest == name && at.Qualifier == cmp.Or(namespace, at.Qualifier)
+		})
+		if len(found) == 0 {
+			missing := state.Address{Manifest: name, Qualifier: namespace}
+			r.gaps = append(r.gaps, fmt.Errorf("found no Helm release %s: check its name and -n", missing))
+		}
+		selected = append(selected, found...)
+	}
+	return slice.Filter(all, func(at state.Address) bool { return slices.Contains(selected, at) })
+}
+
+// IsHelmRelease reports whether an argument A/B is RELEASE/NAMESPACE, and not KIND/NAME. It reads no revision.
+func IsHelmRelease(ctx context.Context, loader *input.Loader, word string) bool {
+	r, err := FindInHelm(ctx, loader, []string{word}, Scope{HasOnlyHistories: true})
+	return err == nil && len(r.Records) > 0 // the search for an object reports the errors of the cluster
+}

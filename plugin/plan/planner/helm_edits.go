@@ -1,0 +1,81 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+)
+
+// findEditsSinceHelm returns the findings that don't come from the server or from admission, without a dry-run.
+// Every edit takes a field from its owner. So a field that only Helm owns is as Helm's request left it.
+func findEditsSinceHelm(s *subject) (edits []compare.Finding) {
+	c := s.comparison
+	isHelm := newHelmMatcher(c.ownership)
+	for _, f := range c.local.Findings {
+		owners := c.ownership.Filter(f, func(compare.Author) bool { return true })
+		isRemovedKey := !f.Live.OK && s.Ref.GroupKind() == kinds.Secret // Helm keeps owning stringData
+		switch {
+		case f.Guessed, !f.Live.OK && isUndeclared(c.schema, f.Path):
+		case len(slice.Reject(owners, isHelm)) > 0, isRemovedKey:
+			edits = append(edits, f)
+		case len(owners) == 0 && !isDefaulted(f):
+			edits = append(edits, f)
+		}
+	}
+	return append(edits, findAtomicAdditions(c, edits)...)
+}
+
+// newHelmMatcher also accepts the manager that set Helm's marks, since programs such as Flux use Helm as a library.
+func newHelmMatcher(own compare.Ownership) func(compare.Author) bool {
+	mark := compare.Finding{Path: fieldpath.MakePathOrDie("metadata", "annotations", helm.ReleaseNameAnnotation)}
+	installers := own.Filter(mark, func(a compare.Author) bool { return !strings.HasPrefix(a.Manager, "kubectl") })
+	return func(a compare.Author) bool {
+		return a.Manager == helm.Owner || slices.ContainsFunc(installers, func(b compare.Author) bool { return a.Manager == b.Manager })
+	}
+}
+
+// isUndeclared reports whether the server drops a field, because its schema lacks it.
+func isUndeclared(schema *openapi.Schema, p fieldpath.Path) bool {
+	if len(p) == 0 || p[len(p)-1].FieldName == nil {
+		return false
+	}
+	parent := fields.SchemaAt(schema, p[:len(p)-1])
+	declared := parent.Fields()
+	return len(declared) > 0 && !parent.AllowsUnknown() && !slices.Contains(declared, *p[len(p)-1].FieldName)
+}
+
+// isDefaulted reports whether the chart leaves a value to the server, as with clusterIP: "".
+func isDefaulted(f compare.Finding) bool {
+	isEmpty := f.Desired.V == "" || object.Equal(f.Desired.V, int64(0)) || compare.HoldsNothing(f.Desired.V)
+	return f.Desired.OK && isEmpty
+}
+
+// findAtomicAdditions returns the fields that a person added to a value with one owner, such as a selector. In a list
+// they look like the server's defaults, so they only count if no other edit explains the new owner.
+func findAtomicAdditions(c *comparison, edits []compare.Finding) (added []compare.Finding) {
+	if !c.local.Suspect {
+		return nil
+	}
+	isByHand := func(a compare.Author) bool { return c.policy.Rules.IsByHand(a.Manager, a.Operation) }
+	for _, f := range compare.Exact(c.desired, c.live, c.schema, c.custom).Findings {
+		if !isAddedField(f) || f.Atomic == nil || len(c.ownership.Filter(f, isByHand)) == 0 {
+			continue
+		}
+		isInMap := len(f.Path) == len(f.Atomic)+1
+		isExplained := slices.ContainsFunc(edits, func(e compare.Finding) bool { return e.Unit().Equals(f.Atomic) })
+		if isInMap || !isExplained {
+			f.AtomicUnchanged = true
+			added = append(added, f)
+		}
+	}
+	return added
+}
