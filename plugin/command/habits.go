@@ -12,7 +12,7 @@ import (
 
 // habit answers commands or flags of Helm, kapp, kubectl and terraform.
 type habit struct {
-	// theirs are separated by spaces. Every flag has two dashes.
+	// theirs are separated by spaces. Every flag has two dashes, and a slash joins two words of a command.
 	theirs string
 	// ours are separated by commas. The row applies where one of them exists, and suggests the first such one.
 	ours string
@@ -23,6 +23,10 @@ type habit struct {
 // habits is searched from the top.
 var habits = []habit{
 	// Commands.
+	{"get/values", "history", `there is no equivalent: values aren't stored, so your files have them. "history NAME --revision N" names the flags of a run`},
+	{"get/manifest", "state show", ""},
+	{"get/hooks", "build", `use "build --include-hooks"`},
+	{"dependency dep", "apply", "leave this step out, because every build fetches the dependencies that charts/ lacks. Only helm updates Chart.lock"},
 	{"deploy install upgrade sync", "apply,install,sync", ""},
 	{"inspect get describe show output", "status,show", ""},
 	{"ls list", "list,state list", ""},
@@ -43,21 +47,25 @@ var habits = []habit{
 	{"app-group", "apply", `list the manifests in a tazuna.yaml, and use "apply"`},
 	{"test", "apply", `there is no equivalent. "apply" runs spec.tests of the tazuna.yaml, and no test of a chart`},
 	{"create", "apply", `use "init" to start a tazuna.yaml, or "apply" to create objects`},
-	{"repo registry search pull push dependency dep verify", "apply", "there is no equivalent: use helm for charts and repositories. --chart reads its repositories and logins"},
+	{"repo registry search pull push verify", "apply", "there is no equivalent: use helm for charts and repositories. --chart reads its repositories and logins"},
 	{"taint untaint fmt graph console label edit patch scale", "apply", `there is no equivalent: change the files, and use "apply"`},
 
 	// Flags that select.
 	{"--a --app --release --release-name --name-template", "--manifest", ""},
 	{"--env --workspace", "--environment", ""},
 	{"--file --chdir", "--filename", ""},
-	{"--into-ns --app-namespace", "--namespace", ""},
+	{"--into-ns", "--namespace", "use the field namespace of a kustomization to move all objects. -n only places those without a namespace"},
+	{"--app-namespace", "--namespace", ""},
 	{"--kube-context --kubeconfig-context", "--context", ""},
 	{"--kube-apiserver", "--server", ""},
 	{"--kube-token", "--token", ""},
 	{"--kube-as-user", "--as", ""},
 	{"--kube-as-group", "--as-group", ""},
 	{"--kube-ca-file", "--certificate-authority", ""},
-	{"--target --filter-name --show-only", "--name", ""},
+	{"--kube-insecure-skip-tls-verify", "--insecure-skip-tls-verify", ""},
+	{"--kube-tls-server-name", "--tls-server-name", ""},
+	{"--show-only", "--name", "use --kind and --name, which select objects instead of templates"},
+	{"--target --filter-name", "--name", ""},
 	{"--filter-kind", "--kind", ""},
 	{"--filter-labels", "--selector", ""},
 	{"--revision", "--to", ""},
@@ -70,8 +78,25 @@ var habits = []habit{
 	{"--reuse-values --reset-then-reuse-values", "--values", "there is no equivalent: values aren't stored, so repeat --values and --set"},
 	{"--reset-values", "--values", "remove it, because every run starts from the chart's values"},
 	{"--include-crds", "--chart", "remove it, because crds/ is included unless you use --skip-crds"},
-	{"--post-renderer", "--chart", "use the block kustomize of the manifest in a tazuna.yaml"},
-	{"--dependency-update", "--chart", `there is no equivalent: run "helm dependency update" first`},
+	{"--post-renderer --post-renderer-args", "--chart", "use the block kustomize of the manifest in a tazuna.yaml"},
+	{"--dependency-update", "--chart", "remove it, because every build fetches the dependencies that charts/ lacks"},
+	{"--plain-http", "--chart", "set helm.plainHTTP in a tazuna.yaml"},
+	{"--ca-file", "--chart", "set helm.caFile in a tazuna.yaml, or TAZUNA_REGISTRY_CA_FILE"},
+	{"--username", "--chart", `set helm.auth.username in a tazuna.yaml, or log in with "helm repo add" or "helm registry login"`},
+	{"--password", "--chart", "set helm.auth.passwordEnv in a tazuna.yaml to the name of a variable"},
+	{"--pass-credentials", "--chart", "set helm.passCredentials in a tazuna.yaml"},
+	{"--cert-file --key-file", "--chart", `give it to "helm repo add", and use --chart REPOSITORY/NAME`},
+	{"--skip-schema-validation", "--chart", "set helm.skipSchemaValidation in a tazuna.yaml"},
+	{"--disable-openapi-validation", "--validate", "use --validate ignore"},
+	{"--kube-version", "--chart", "set helm.kubeVersion in a tazuna.yaml"},
+	{"--api-versions", "--chart", "set helm.apiVersions in a tazuna.yaml"},
+	{"--registry-config", "--chart", "set HELM_REGISTRY_CONFIG"},
+	{"--repository-config", "--chart", "set HELM_REPOSITORY_CONFIG"},
+	{"--repository-cache --content-cache", "--chart", "remove it, because the plugin has a cache of its own"},
+	{"--verify --keyring", "--chart", `there is no equivalent: run "helm verify" first`},
+	{"--skip-tests", "--chart", "remove it, because the tests of a chart never run"},
+	{"--is-upgrade", "--chart", `there is no equivalent: "diff" renders an installed release as an upgrade`},
+	{"--labels --enable-dns --hide-notes --render-subchart-notes --output-dir", "--chart", "there is no equivalent"},
 	{"--generate-name --g", "--manifest", "there is no equivalent: name the manifest"},
 	{"--set --values", "--settings", "put the settings in a file, and use --settings FILE"},
 	{"--bundle", "--instance,--tag", "name the directory of the package as an argument"},
@@ -83,7 +108,8 @@ var habits = []habit{
 	{"--wait --wait-for-jobs", "--yes", "remove it, because the command waits by default"},
 	{"--apply-timeout --wait-resource-timeout", "--timeout", ""},
 	{"--diff-run", "--dry-run", ""},
-	{"--force", "--force-conflicts", ""},
+	{"--force", "--recreate", "use --recreate to replace objects that can't be updated, or --force-conflicts to overwrite the fields of others"},
+	{"--qps --burst-limit", "--concurrency", "use --concurrency to limit the requests"},
 	{"--force-replace --replace", "--recreate", ""},
 	{"--take-ownership --dangerous-override-ownership-of-existing-resources", "--adopt", ""},
 	{"--dangerous-allow-empty-list-of-resources", "--allow-empty", ""},
@@ -104,6 +130,8 @@ var habits = []habit{
 	// Flags that print.
 	{"--c --diff-changes", "--view", ""},
 	{"--diff-context", "--context-lines", ""},
+	{"--hide-secret --suppress-secrets", "--show-secrets", "remove it, because Secrets are masked by default"},
+	{"--allow-unreleased --three-way-merge", "--chart", "remove it, because every diff compares with the live objects"},
 	{"--json", "--output", ""},
 	{"--no-color", "--color", "use --color never"},
 	{"--debug", "--v", "use -v 6 to log requests"},
@@ -111,8 +139,18 @@ var habits = []habit{
 	{"--detailed-exitcode --diff-exit-status", "--manifest", "remove it, because diff always exits with 1 for differences and with 2 for an error"},
 }
 
-// answerHabit returns the end of the error for an unknown command or flag, or "".
-func answerHabit(cmd *cobra.Command, word string) string {
+// foreignValueFlags are the flags of the table whose value may be the next argument. Others have the type of their
+// equivalent, or no value.
+const foreignValueFlags = `--into-ns --show-only --var-file --post-renderer --post-renderer-args --ca-file --username --password
+	--cert-file --key-file --kube-version --api-versions --registry-config --repository-config --repository-cache
+	--content-cache --keyring --labels --output-dir --qps --burst-limit --cascade --max --out --save --set --values --bundle`
+
+// foreignSwitches have no value, although their equivalents need one.
+const foreignSwitches = "--json --c --diff-changes --release-name"
+
+// findHabit returns our word for a command or flag of another tool, or else an advice. Both are empty for an
+// unknown word.
+func findHabit(cmd *cobra.Command, word string) (equivalent, advice string) {
 	for _, h := range habits {
 		if !slices.Contains(strings.Fields(h.theirs), word) {
 			continue
@@ -122,10 +160,22 @@ func answerHabit(cmd *cobra.Command, word string) string {
 		switch {
 		case i < 0:
 		case h.advice != "":
-			return "; " + h.advice
+			return "", h.advice
 		default:
-			return fmt.Sprintf("%s %q?", wording.Suggestion, ours[i])
+			return ours[i], ""
 		}
+	}
+	return "", ""
+}
+
+// answerHabit returns the end of the error for an unknown command or flag, or "".
+func answerHabit(cmd *cobra.Command, word string) string {
+	equivalent, advice := findHabit(cmd, word)
+	switch {
+	case advice != "":
+		return "; " + advice
+	case equivalent != "":
+		return fmt.Sprintf("%s %q?", wording.Suggestion, equivalent)
 	}
 	return ""
 }

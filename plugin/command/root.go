@@ -46,6 +46,7 @@ func NewRoot(env *cli.Env) *cobra.Command {
 	)
 	addCompletionCommand(root, env)
 	applyConventions(root, newCompleter(env))
+	answerForeignLines(root, env)
 	return root
 }
 
@@ -78,7 +79,6 @@ Manual: ` + manual.Start,
 		readOldFlags(env, cmd)
 		return startDiagnostics(cmd, args)
 	}
-	root.SetFlagErrorFunc(flagError)
 	setHelp(root, env)
 	setDaily(root, "diff plan status logs history build check apply rollback destroy state packages init version")
 	for _, id := range []string{groupLook, groupChange, groupRecord, groupPackages, groupOther} {

@@ -28,7 +28,8 @@ func unknownCommand(cmd *cobra.Command, args []string) error {
 			known = append(known, sub.Name())
 		}
 	}
-	hint := cmp.Or(answerHabit(cmd, args[0]), guessBySpelling(args[0], known), "; known: "+strings.Join(known, ", "))
+	twoWords := strings.Join(args[:min(len(args), 2)], "/")
+	hint := cmp.Or(answerHabit(cmd, twoWords), answerHabit(cmd, args[0]), guessBySpelling(args[0], known), "; known: "+strings.Join(known, ", "))
 	return fmt.Errorf("unknown command %q for %q%s", args[0], cmd.CommandPath(), hint)
 }
 
@@ -47,13 +48,17 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	if answer != "" {
 		return fmt.Errorf("%w%s", err, answer)
 	}
+	return fmt.Errorf("%w%s", err, guessFlag(cmd, name))
+}
+
+func guessFlag(cmd *cobra.Command, name string) string {
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden && len(name) > 2 {
 			known = append(known, "--"+f.Name)
 		}
 	})
-	return fmt.Errorf("%w%s", err, guessBySpelling("--"+name, known))
+	return guessBySpelling("--"+name, known)
 }
 
 // minLooseGuessLength is the length from which a name may differ in two letters.

@@ -104,3 +104,12 @@ func FindInFlags(values map[string]any) (found []string) {
 	// A setting such as tokenSeconds=60 must not mask every 60.
 	return slices.DeleteFunc(found, func(text string) bool { return len(text) < minSecretBytes })
 }
+
+// unclearKey matches the keys whose name alone doesn't tell, such as env[0].value and tls.key.
+var unclearKey = regexp.MustCompile(`(?i)(\]\.value|key|pwd)($|")`)
+
+// MayAssignSecret is FindInFlags for one assignment of a command line that wasn't parsed. key is its whole path.
+func MayAssignSecret(key, value string) bool {
+	hasSecretName := IsSecretName(key) || unclearKey.MatchString(key)
+	return (hasSecretName && isDistinctive(value)) || hasPrivateKey(value) || len(findURLPasswords(value)) > 0
+}

@@ -40,6 +40,8 @@ type Env struct {
 	Version string
 	// Name is the command that the user typed: "kubectl tazuna" or "kubectl-tazuna".
 	Name string
+	// Arguments are those of Execute. They may have secret values.
+	Arguments []string
 	// Flags are kubectl's connection flags, which all commands share.
 	Flags *genericclioptions.ConfigFlags
 	color string

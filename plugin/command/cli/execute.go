@@ -36,7 +36,8 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 		}
 		e.Exit(ExitInterrupted)
 	})
-	root.SetArgs(joinDryRun(addSecondDash(args)))
+	e.Arguments = joinDryRun(addSecondDash(args))
+	root.SetArgs(e.Arguments)
 	cmd, err := root.ExecuteContextC(ctx)
 	if flag := cmd.Flag("show-secrets"); flag != nil {
 		err = chart.ShowRenderedLines(err, flag.Value.String() == "true")

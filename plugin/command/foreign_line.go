@@ -1,0 +1,122 @@
+package command
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// foreignLine is a command line that may have the commands, flags and arguments of another tool.
+type foreignLine struct {
+	// cmd is our command for the line. renamed answers the words of another tool that lead to it.
+	cmd       *cobra.Command
+	renamed   []string
+	arguments []string
+	flags     []typedFlag
+}
+
+// typedFlag is a flag as the user has spelled it, with its dashes.
+type typedFlag struct {
+	name, value string
+	hasValue    bool
+}
+
+// longName returns the name for the table of habits.
+func (f typedFlag) longName() string { return "--" + strings.TrimLeft(f.name, "-") }
+
+// parseForeignLine returns false unless the words lead to one of our commands.
+func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
+	line := foreignLine{cmd: root}
+	for len(words) > 0 {
+		word := words[0]
+		words = words[1:]
+		switch {
+		case word == "--":
+			return line, false
+		case len(word) > 1 && word[0] == '-':
+			f := splitFlag(word)
+			if !f.hasValue && len(words) > 0 && takesValue(line.cmd, f, words[0]) {
+				f.value = words[0]
+				f.hasValue = true
+				words = words[1:]
+			}
+			line.flags = append(line.flags, f)
+		case !isGroup(line.cmd):
+			line.arguments = append(line.arguments, word)
+		case !line.enter(word):
+			return line, false
+		}
+	}
+	if line.cmd.Name() == "diff" && len(line.arguments) == 3 && line.arguments[0] == "upgrade" {
+		line.renamed = append(line.renamed, "diff upgrade: use diff")
+		line.arguments = line.arguments[1:]
+	}
+	return line, !isGroup(line.cmd)
+}
+
+// enter moves to a subcommand, and reports whether the word means one. For "get", that depends on the next word.
+func (l *foreignLine) enter(word string) bool {
+	name := word
+	if !hasCommandOrFlag(l.cmd, word) {
+		name, _ = findHabit(l.cmd, word)
+		l.renamed = append(l.renamed, word+": use "+name)
+	}
+	sub, _, err := l.cmd.Find(strings.Fields(name))
+	l.cmd = sub
+	return err == nil && name != "" && word != "get"
+}
+
+func splitFlag(word string) typedFlag {
+	const letterEnd = len("-f")
+	if !strings.HasPrefix(word, "--") && len(word) > letterEnd {
+		return typedFlag{name: word[:letterEnd], value: strings.TrimPrefix(word[letterEnd:], "="), hasValue: true}
+	}
+	name, value, hasValue := strings.Cut(word, "=")
+	return typedFlag{name, value, hasValue}
+}
+
+// takesValue reports whether the next word belongs to a flag. An unknown flag takes it, since it may be a secret.
+func takesValue(cmd *cobra.Command, f typedFlag, next string) bool {
+	equivalent, advice := findHabit(cmd, f.longName())
+	ours := findFlag(cmd, f.name)
+	switch {
+	case ours != nil:
+		return ours.NoOptDefVal == ""
+	case slices.Contains(strings.Fields(foreignSwitches), f.longName()):
+		return false
+	case equivalent != "":
+		return findFlag(cmd, equivalent).NoOptDefVal == ""
+	case f.name == "--server-side":
+		return slices.Contains([]string{"true", "false", "auto"}, next)
+	case advice != "":
+		return slices.Contains(strings.Fields(foreignValueFlags), f.longName())
+	}
+	return !strings.HasPrefix(next, "--")
+}
+
+// findFlag returns our flag for a name with its dashes, or nil.
+func findFlag(cmd *cobra.Command, name string) *pflag.Flag {
+	if long, isLong := strings.CutPrefix(name, "--"); isLong {
+		return cmd.Flag(long)
+	}
+	return cmp.Or(cmd.Flags().ShorthandLookup(name[1:]), cmd.Root().PersistentFlags().ShorthandLookup(name[1:]))
+}
+
+// hasChartArgument reports whether the arguments are Helm's NAME CHART, or only the path of a chart.
+func (l foreignLine) hasChartArgument() bool {
+	chart := l.cmd.Flag("chart")
+	if chart == nil || chart.Hidden || l.cmd.Name() == "destroy" || l.hasFlag("--chart", "--kustomize", "-k", "--filename") {
+		return false
+	}
+	if len(l.arguments) == 1 {
+		return len(l.renamed) > 0 && strings.ContainsAny(l.arguments[0], "./")
+	}
+	return len(l.arguments) == 2
+}
+
+func (l foreignLine) hasFlag(names ...string) bool {
+	return slices.ContainsFunc(l.flags, func(f typedFlag) bool { return slices.Contains(names, f.name) })
+}

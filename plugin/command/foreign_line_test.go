@@ -1,0 +1,77 @@
+package command
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+)
+
+func answerLine(t *testing.T, line string) string {
+	t.Helper()
+	env := cli.SystemEnv("dev", nil)
+	env.Name = "kubectl tazuna"
+	env.Arguments = strings.Fields(line)
+	root := NewRoot(env)
+	root.PersistentPreRunE = func(*cobra.Command, []string) error { return errors.New("it runs") }
+	root.SetArgs(env.Arguments)
+	return root.ExecuteContext(t.Context()).Error()
+}
+
+func TestForeignLinesAreTranslated(t *testing.T) {
+	for line, want := range map[string]string{
+		"upgrade --install web ./chart -n shop -f a.yaml -f b.yaml --version 1.2 --kube-context prod --wait-for-jobs": "apply web --chart ./chart -n shop --values a.yaml --values b.yaml --chart-version 1.2 --context prod --prune",
+		"--kube-context prod install web repo/web --wait=watcher -l team=a --insecure-skip-tls-verify":                "apply web --chart repo/web --context prod --prune",
+		"upgrade -i --ca-file ca.pem web oci://host/web --set a=1,b=2 --rollback-on-failure --dry-run":                "apply web --chart oci://host/web --set a=1,b=2 --atomic --dry-run --prune",
+		"apply web ./chart":                                  "apply web --chart ./chart --prune",
+		"diff upgrade web ./chart --allow-unreleased":        "diff web --chart ./chart --prune",
+		"template web ./chart --include-crds -s a.yaml":      "build web --chart ./chart",
+		"uninstall web --kube-context=prod":                  "destroy web --context prod",
+		"rollback web 3 --kube-context prod --wait-for-jobs": "rollback web 3 --context prod --prune",
+		"deploy -a web -f dir -c -y":                         "apply web -f dir -y --prune",
+	} {
+		_, command, _ := strings.Cut(answerLine(t, line), "\nUse: kubectl tazuna ")
+		assert.Equal(t, want, command, line)
+		assert.Equal(t, "it runs", answerLine(t, command))
+	}
+}
+
+func TestTranslationsHaveNoSecretValues(t *testing.T) {
+	for _, flags := range []string{
+		"--set a=1,auth.password=hunter2", `--set=db.password=a\,b=hunter2`, "--set tokens={a,hunter2}", "--set password=a,hunter2",
+		"--set-string env[0].value=hunter2", "--set tls.key=hunter2", "--set url=postgres://me:hunter2@db",
+		`--set-json db={"password":"hunter2"}`, "--set-literal password=a,b=hunter2", "--password hunter2", "--kube-token hunter2",
+		"--repo https://me:hunter2@host", "--repo https://host?sig=hunter2", "--pasword hunter2", "-phunter2", "--set password=a hunter2",
+	} {
+		answer := answerLine(t, "upgrade web ./chart "+flags)
+		assert.Contains(t, answer, "upgrade: use apply", flags)
+		assert.NotContains(t, answer, "hunter2", flags)
+	}
+}
+
+func TestHabitsOfHelmNameTheirWayOn(t *testing.T) {
+	for line, want := range map[string]string{
+		"build --plain-http":                 "helm.plainHTTP",
+		"build --ca-file=a":                  "helm.caFile",
+		"build --username=a":                 "helm.auth.username",
+		"build --pass-credentials":           "helm.passCredentials",
+		"build --skip-schema-validation":     "helm.skipSchemaValidation",
+		"get values web --all":               "values aren't stored",
+		"dependency update":                  "every build fetches",
+		"apply --force":                      "--recreate",
+		"apply --into-ns a":                  "-n only places",
+		"upgrade web ./chart --reuse-values": "leaves out --reuse-values",
+	} {
+		assert.Contains(t, answerLine(t, line), want, line)
+	}
+}
+
+func TestLineWithUnknownFlagGetsNoCommand(t *testing.T) {
+	answer := answerLine(t, "upgrade web ./chart --dry-rn")
+	assert.Contains(t, answer, `did you mean "--dry-run"`)
+	assert.NotContains(t, answer, "Use:")
+}
