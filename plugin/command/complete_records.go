@@ -38,9 +38,25 @@ func (c completer) source(cmd *cobra.Command, args []string) input.Source {
 
 // records returns the names of all manifests that have a record.
 func (c completer) records(cmd *cobra.Command) []cobra.Completion {
+	if readFromFlag(cmd) == sourceHelm {
+		return c.helmReleases(cmd)
+	}
 	var names []string
 	for _, h := range c.listHeaders(cmd) {
 		names = append(names, h.Manifest)
+	}
+	return toCompletions(names)
+}
+
+func (c completer) helmReleases(cmd *cobra.Command) []cobra.Completion {
+	search := recordOptions{from: sourceHelm, readsHistories: true}
+	set, err := search.find(cmd.Context(), c.env)
+	if err != nil {
+		return nil
+	}
+	var names []string
+	for _, at := range set.Records {
+		names = append(names, at.Manifest)
 	}
 	return toCompletions(names)
 }
@@ -60,7 +76,7 @@ func (c completer) listHeaders(cmd *cobra.Command) []state.Header {
 func (c completer) listRecorded(cmd *cobra.Command, source input.Source) (*inspect.Set, []object.Ref) {
 	all, _ := cmd.Flags().GetBool("all-namespaces")
 	// For a command that builds, -n is only the default namespace.
-	o := recordOptions{source: source, allNamespaces: all || cmd.Flag("image") != nil}
+	o := recordOptions{source: source, from: readFromFlag(cmd), allNamespaces: all || cmd.Flag("image") != nil}
 	set, err := o.find(cmd.Context(), c.env)
 	if err != nil {
 		return nil, nil
@@ -138,7 +154,8 @@ func (c completer) names(cmd *cobra.Command, args []string, _ string) ([]cobra.C
 func (c completer) revisions(
 	cmd *cobra.Command, args []string, _ string,
 ) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, err := inspect.Find(cmd.Context(), c.env.Loader(), c.source(cmd, args), inspect.Scope{})
+	search := recordOptions{source: c.source(cmd, args), from: readFromFlag(cmd), readsHistories: true}
+	set, err := search.find(cmd.Context(), c.env)
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

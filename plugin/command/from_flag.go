@@ -32,20 +32,34 @@ func (s *recordSource) Set(text string) error {
 func addFromFlag(cmd *cobra.Command, source *recordSource) {
 	cmd.Flags().Var(source, fromFlag, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE")
 	_ = cmd.RegisterFlagCompletionFunc(fromFlag, cobra.FixedCompletions([]string{string(sourceHelm)}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
-	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		for _, flag := range []string{"filename", "kustomize", "chart", "tags", "environment", environmentsFlag, recordNamespaceFlag} {
 			if *source == sourceHelm && cmd.Flags().Changed(flag) {
 				return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n", flag)
 			}
 		}
-		return nil
+		return run(cmd, args)
 	}
 }
 
 // isManifestName reports whether a word may name a manifest. The name of a Helm release may also have dots.
 func isManifestName(cmd *cobra.Command, word string) bool {
-	if cmd.Flags().Changed(fromFlag) && len(validation.IsDNS1123Subdomain(word)) == 0 {
+	if readFromFlag(cmd) == sourceHelm && len(validation.IsDNS1123Subdomain(word)) == 0 {
 		return true
 	}
 	return config.CheckName(word) == nil
+}
+
+// readFromFlag returns "" for a command without the flag of addFromFlag.
+func readFromFlag(cmd *cobra.Command) recordSource {
+	flag := cmd.Flag(fromFlag)
+	if flag == nil {
+		return ""
+	}
+	source, isSource := flag.Value.(*recordSource)
+	if !isSource {
+		return ""
+	}
+	return *source
 }

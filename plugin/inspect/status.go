@@ -40,14 +40,24 @@ func (r *Set) Status(ctx context.Context) ([]facts.ManifestStatus, error) {
 	}
 	r.preferNamespace(ctx, records)
 	live := map[state.Key]inventory.Found{}
-	for _, rec := range records {
-		found, err := inventory.Live(ctx, r.Client, rec.Entries)
+	for _, entries := range groupByNamespaces(records) {
+		found, err := inventory.Live(ctx, r.Client, entries)
 		if err != nil {
 			return nil, err
 		}
 		maps.Copy(live, found)
 	}
 	return r.judge(ctx, records, live), ctx.Err()
+}
+
+// groupByNamespaces joins the entries of records with the same namespaces, so that they share their lists.
+func groupByNamespaces(records []*state.Record) map[string][]state.Entry {
+	groups := map[string][]state.Entry{}
+	for _, rec := range records {
+		namespaces := strings.Join(rec.Namespaces(), " ")
+		groups[namespaces] = append(groups[namespaces], rec.Entries...)
+	}
+	return groups
 }
 
 // preferNamespace narrows the Filter and the records, see PrefersNamespace.

@@ -130,6 +130,7 @@ func (w *world) listGroups(o options, t *table) map[string]func() error {
 		"project":     func() error { return w.project(t) },
 		"promotion":   func() error { return w.promotion(t) },
 		"charts":      func() error { return w.charts(t) },
+		"helm":        func() error { return w.helmReleases(t) },
 		"life": func() error {
 			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0) })
 		},
