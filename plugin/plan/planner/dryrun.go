@@ -31,7 +31,7 @@ func dryRunUpdate(ctx context.Context, s *subject) error {
 		return nil
 	}
 	if c.policy.InspectsHelm {
-		c.local.Findings = findEditsSinceHelm(s)
+		predictWithoutDryRun(s)
 		return nil
 	}
 	if s.Mapping.SupportsOnlyPut() {

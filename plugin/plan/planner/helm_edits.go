@@ -15,23 +15,47 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-// findEditsSinceHelm returns the findings that don't come from the server or from admission, without a dry-run.
-// Every edit takes a field from its owner. So a field that only Helm owns is as Helm's request left it.
-func findEditsSinceHelm(s *subject) (edits []compare.Finding) {
+// predictWithoutDryRun drops the findings that come from the server or from admission. In place of a dry-run's result,
+// it sets the live object without the edits since Helm's last write.
+func predictWithoutDryRun(s *subject) {
 	c := s.comparison
 	isHelm := newHelmMatcher(c.ownership)
-	for _, f := range c.local.Findings {
-		owners := c.ownership.Filter(f, func(compare.Author) bool { return true })
-		isRemovedKey := !f.Live.OK && s.Ref.GroupKind() == kinds.Secret // Helm keeps owning stringData
-		switch {
-		case f.Guessed, !f.Live.OK && isUndeclared(c.schema, f.Path):
-		case len(slice.Reject(owners, isHelm)) > 0, isRemovedKey:
-			edits = append(edits, f)
-		case len(owners) == 0 && !isDefaulted(f):
-			edits = append(edits, f)
-		}
+	edits := slice.Filter(c.local.Findings, func(f compare.Finding) bool { return isEditSinceHelm(s, f, isHelm) })
+	c.local.Findings = slices.Concat(edits, findAtomicAdditions(c, edits))
+
+	c.result = restoreDesired(c.live, c.local.Findings)
+}
+
+// restoreDesired returns a live object with the desired values of findings. Missing items go to the end of their list.
+func restoreDesired(live map[string]any, findings []compare.Finding) map[string]any {
+	isMissingItem := func(f compare.Finding) bool { return !f.Live.OK && f.Path[len(f.Path)-1].FieldName == nil }
+	var edits []fields.Edit
+	for _, f := range slice.Reject(findings, isMissingItem) {
+		edits = append(edits, fields.Edit{Path: f.Path, To: f.Desired})
 	}
-	return append(edits, findAtomicAdditions(c, edits)...)
+	restored := fields.Apply(live, edits)
+	for _, f := range slice.Filter(findings, isMissingItem) {
+		list := f.Path[:len(f.Path)-1]
+		items, _ := fields.Lookup(restored, list).V.([]any)
+		restored = fields.Set(restored, list, append(slices.Clip(items), f.Desired.V))
+	}
+	return restored
+}
+
+// isEditSinceHelm relies on the rule that every edit takes a field from its owner. So a field that only Helm owns is
+// as Helm's request left it.
+func isEditSinceHelm(s *subject, f compare.Finding, isHelm func(compare.Author) bool) bool {
+	c := s.comparison
+	owners := c.ownership.Filter(f, func(compare.Author) bool { return true })
+	switch {
+	case f.Guessed, !f.Live.OK && isUndeclared(c.schema, f.Path):
+		return false
+	case !f.Live.OK && s.Ref.GroupKind() == kinds.Secret: // Helm keeps owning stringData
+		return true
+	case len(owners) == 0:
+		return !isDefaulted(f)
+	}
+	return len(slice.Reject(owners, isHelm)) > 0
 }
 
 // newHelmMatcher also accepts the manager that set Helm's marks, since programs such as Flux use Helm as a library.

@@ -49,6 +49,10 @@ func (r *Plan) WithoutDetails() *Plan {
 		remarks = slice.Reject(remarks, func(f plan.Finding) bool { return f.Type == plan.TypeImage })
 	}
 	out.SetRemarks(remarks)
+	out.Hooks = slices.Clone(r.Hooks)
+	for i, hook := range out.Hooks {
+		out.Hooks[i].setFindings(hook.findings.WithoutDetails())
+	}
 	out.Objects = slices.Clone(r.Objects)
 	for i, o := range out.Objects {
 		if len(o.findings) > 0 {

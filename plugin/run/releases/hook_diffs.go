@@ -17,8 +17,8 @@ import (
 // HookComparer returns the diff of a hook, or nil if it has none. last is nil unless the record has the hook.
 type HookComparer func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object
 
-// showHooks names the hooks that a release runs, and adds the diffs of the changed ones.
-func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) {
+// showHooks names the hooks that a release runs, and adds the diffs of the changed ones. It returns their number.
+func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
 	changed, _ := s.findChangedHooks(r)
 	last, _ := findRendering(s.Records[r.manifest], r.Release)
 	stored := last.UnpackHooks()
@@ -38,7 +38,9 @@ func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) {
 			current.Findings.Add(note.In(r.manifest))
 		}
 	}
-	current.Hooks = append(current.Hooks, slice.Filter(diffs, func(o *plan.Object) bool { return o != nil })...)
+	diffs = slice.Filter(diffs, func(o *plan.Object) bool { return o != nil })
+	current.Hooks = append(current.Hooks, diffs...)
+	return len(diffs)
 }
 
 // findStoredHook returns the earlier version of a hook, or nil. all are the current hooks of its release. Many hooks

@@ -127,8 +127,10 @@ func (s Set) AnnounceHooks(current *plan.Plan, compare HookComparer) {
 		for _, text := range changes {
 			current.Findings.Add(plan.Detail(plan.TypeHook, "manifest %s: %s", r.manifest, text).In(r.manifest))
 		}
-		s.showHooks(current, r, compare)
+		diffs := s.showHooks(current, r, compare)
 		switch {
+		case len(changes) > 0 && diffs == len(changes):
+			setRepair(current, r.manifest, "a hook of release "+r.Name+" is new or has changed, so apply upgrades the release")
 		case len(changes) > 0:
 			setRepair(current, r.manifest, wording.List(changes, maxNamedHooks)+", so apply upgrades the release")
 		case r.hasHooks() && s.Upgrades.All:
