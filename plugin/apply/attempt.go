@@ -164,6 +164,7 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	r.expectReloads(n)
 	r.openEdges(n, order.NeedApplied)
 	r.waitReady(n, rep.answer)
+	r.checkExchange(n.exchange)
 }
 
 // handleUnchanged handles an object that needs no write. The run waits for it if another object

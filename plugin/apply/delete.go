@@ -187,7 +187,8 @@ func (a attempt) deleteOrphans() error {
 }
 
 func (a attempt) propagation() metav1.DeletionPropagation {
-	if a.planned.Handover.StopsFirst() { // the workload then stays until its Pods are gone, also after a kill
+	h := a.planned.Handover
+	if h.StopsFirst() && !h.IsGiver { // the workload then stays until its Pods are gone, also after a kill
 		return metav1.DeletePropagationForeground
 	}
 	if p := a.planned.Strategy.Propagation; p != "" {

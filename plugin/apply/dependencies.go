@@ -155,6 +155,10 @@ func (r *run) startNode(n *node) {
 }
 
 func (r *run) startGroup(n *node) {
+	if n.dryRunFor != nil && n.blocked == nil {
+		r.repeatDryRun(n)
+		return
+	}
 	if r.isGate(n) && n.blocked == nil {
 		r.startGate(n)
 		return
@@ -183,6 +187,7 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	r.tracker.drop(n)
 	r.sendOutcome(n)
 	r.confirmation.handleOutcome(n)
+	defer r.checkExchange(n.exchange)
 	if !o.isSuccess() {
 		r.endEdges(n)
 		return

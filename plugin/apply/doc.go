@@ -41,7 +41,9 @@
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen. A workload that stops before its successor only needs that nothing
 //     has failed so far, and that the successor passes a dry run.
-//   - No write starts before the write-ahead was saved, after the context has ended, or while the
+//   - The giver of a host or a node port is written or deleted directly before its taker. If the taker isn't
+//     written, the giver is restored, also while the run stops (exchange.go).
+//   - No other write starts before the write-ahead was saved, after the context has ended, or while the
 //     lock of the manifest may be lost.
 //   - The records are saved however the run ends. If that fails, the result reports it, and the next
 //     run continues from the write-ahead. An interrupt shortens the save.

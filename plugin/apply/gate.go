@@ -39,7 +39,9 @@ func (r *run) countGates() {
 }
 
 // hasPending reports whether an object, a gate or a confirmation of the run is still open.
-func (r *run) hasPending() bool { return r.open > 0 || r.gates > 0 || r.confirmation.isActive }
+func (r *run) hasPending() bool {
+	return r.open > 0 || r.gates > 0 || r.restoring > 0 || r.confirmation.isActive
+}
 
 // startGate runs a gate outside the loop.
 func (r *run) startGate(n *node) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -25,17 +24,11 @@ func (r *run) findFailure() string {
 // dryRunSuccessors asks the server about the workloads that start after a deletion, and returns the first one that
 // the server refuses. The plan couldn't check a workload that needs new objects, such as a ServiceAccount.
 func (a attempt) dryRunSuccessors() (*plan.Object, error) {
+	if a.planned.Handover.IsGiver { // the server refuses its takers until it is deleted
+		return nil, nil
+	}
 	for _, o := range a.planned.Handover.Successors {
-		if o.Op == plan.OpReplace || o.Patch != nil { // these aren't written by an apply, so its dry run would fail
-			continue
-		}
-		options := cluster.ApplyOptions{
-			DryRun:     true,
-			Force:      o.Force,
-			Manager:    a.exec.Policy.FieldManager,
-			Validation: a.exec.Policy.Validation,
-		}
-		if _, err := a.exec.Client.Apply(a.requests, o.Mapping, o.Send, options); err != nil {
+		if err := a.sendDryRun(a.requests, o); err != nil {
 			return o, err
 		}
 	}

@@ -48,6 +48,12 @@ type node struct {
 	subject *subject
 	// isOutside is set for a workload that isn't in the plan. It only has a result if it fails.
 	isOutside bool
+	// exchange is nil unless the object gives or takes a host or a node port.
+	exchange *exchange
+	// dryRunFor is nil unless a group stands for the repeated dry run of that object.
+	dryRunFor *node
+	// hasNamedOccupants is set by nameOccupants.
+	hasNamedOccupants bool
 
 	shown            *plan.Object // as in the plan; nil for groups
 	position         int          // in the graph's sequence, counted from 1
@@ -139,6 +145,9 @@ func buildNodes(p *plan.Plan, g order.Graph) []*node {
 		}
 	}
 	for i, gn := range g.Nodes {
+		if gn.DryRunFor != nil {
+			nodes[i].dryRunFor = nodes[*gn.DryRunFor]
+		}
 		for _, e := range gn.After {
 			nodes[e.On].dependants = append(nodes[e.On].dependants, dependant{node: nodes[i], edge: e})
 		}

@@ -40,7 +40,9 @@ type podReport struct {
 	troubles []readiness.Trouble
 	// reason is the first trouble as a masked line. It is empty during a normal start.
 	reason string
-	err    error
+	// lacksRoom is only checked while an outgoing workload may have that room.
+	lacksRoom bool
+	err       error
 }
 
 func newPodWatch(r *run) *podWatch {
@@ -72,8 +74,10 @@ func (p *podWatch) lookAtAll() {
 	for n := range p.pending {
 		query := r.newPodQuery(n)
 		query.readsEvents = r.clock.Since(n.applied) >= podsEvery
+		hasOccupants := len(r.listOccupants(n)) > 0
 		go func() {
 			found := r.lookAtPods(reader, query)
+			found.lacksRoom = hasOccupants && r.lacksRoom(reader, query.live, found.all)
 			r.post(func() { p.handleReport(n, found) })
 		}()
 	}
@@ -149,6 +153,9 @@ func (p *podWatch) handleReport(n *node, found podReport) {
 	}
 	if n.phase != phaseWaiting {
 		return
+	}
+	if found.lacksRoom {
+		r.nameOccupants(n)
 	}
 	for _, pod := range found.all {
 		if r.mayLoseLog(n) {

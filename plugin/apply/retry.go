@@ -23,6 +23,9 @@ const maxInternalErrors = 4
 // maxDenialsAfterScan gives the packages controller about 20 seconds to load the versions that a scan has found.
 const maxDenialsAfterScan = 10
 
+// maxStaleRefusals gives the caches of admission and the quota controller about 11 seconds to follow a write.
+const maxStaleRefusals = 8
+
 // failure classifies the error of a request.
 type failure int
 
@@ -39,7 +42,9 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 	switch {
 	case isFieldConflict(err):
 		return failureConflict
-	case isWebhookFailure(err), isQuotaConflict(err):
+	case o.Handover.HasWait(plan.ForExclusive) && a.tries >= maxStaleRefusals: // its host has no owner meanwhile
+		return failureFinal
+	case isWebhookFailure(err), isQuotaConflict(err), a.mayBeStale(o, err):
 		return failureTemporary
 	case ownKind && (isUnserved(err) || isUnavailable(err)):
 		return failureTemporary

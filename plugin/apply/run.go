@@ -29,22 +29,25 @@ type run struct {
 	clock clock.Clock
 	start time.Time
 
-	nodes    []*node // as in the graph: objects first. Workloads outside the plan come last
-	total    int     // number of objects
-	deletes  bool    // the plan deletes objects
-	open     int     // objects without an outcome
-	gates    int     // gates not passed
-	inflight int
-	queue    nodeQueue
-	timers   timerQueue
-	tracker  *tracker
-	pods     *podWatch
+	nodes     []*node // as in the graph: objects first. Workloads outside the plan come last
+	total     int     // number of objects
+	deletes   bool    // the plan deletes objects
+	open      int     // objects without an outcome
+	gates     int     // gates not passed
+	restoring int     // objects that are being restored, see exchange
+	inflight  int
+	queue     nodeQueue
+	timers    timerQueue
+	tracker   *tracker
+	pods      *podWatch
 	// bindings has the storage classes that the run has requested, by name.
 	bindings map[string]readiness.Binding
 	// confirmation has the last word on the objects that were ready.
 	confirmation *confirmation
 	// reloads has the workloads that the write of an object restarts.
 	reloads map[object.Ref][]*node
+	// outgoing keeps the result of plan.Plan.ListOutgoing.
+	outgoing func() []*plan.Object
 	// lastGuards are those of the deletions that come after all writes.
 	lastGuards func() *guards
 	// shared are objects that deletions have left to other records, by manifest.
@@ -111,6 +114,8 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r.tracker = newTracker(r)
 	r.pods = newPodWatch(r)
 	r.confirmation = &confirmation{run: r}
+	r.indexExchanges()
+	r.outgoing = sync.OnceValue(p.ListOutgoing)
 	r.indexReloads()
 	r.logs = sync.OnceValue(r.newLogReader)
 	r.bindings = map[string]readiness.Binding{}

@@ -69,14 +69,19 @@ func (r *run) findCreationFault(live *unstructured.Unstructured) readiness.Fault
 			}
 		}
 	}
-	refusal := readiness.FindRefusalOfPods(live, func() []readiness.Event {
-		events, _ := pods.NewReader(r.exec.Client).ListEvents(r.work, live)
-		return events
-	})
+	refusal := r.findRefusalOfPods(pods.NewReader(r.exec.Client), live)
 	if strings.Contains(refusal, "exceeded quota") || strings.Contains(refusal, "failed quota") {
 		return readiness.Fault{Text: "a quota refuses its Pods: " + refusal}
 	}
 	return readiness.Fault{}
+}
+
+// findRefusalOfPods returns why the server refuses the Pods of a workload. It is "" if that is unknown.
+func (r *run) findRefusalOfPods(reader *pods.Reader, live *unstructured.Unstructured) string {
+	return readiness.FindRefusalOfPods(live, func() []readiness.Event {
+		events, _ := reader.ListEvents(r.work, live)
+		return events
+	})
 }
 
 func (r *run) findMissingClassByName(namespace, name string) readiness.Fault {

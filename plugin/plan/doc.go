@@ -23,6 +23,7 @@
 //	takeover   takes fields over from kubectl, Helm and kapp
 //	added      finds the fields that people have added
 //	apierror   reads the refusals of the API server
+//	admission  the objects of a run on which such a refusal may depend
 //	prune      the guards that keep an object from being deleted
 //	deletion   what a deletion takes along, and who still needs the object
 //	handover   moves traffic and volumes from an old workload to a new one

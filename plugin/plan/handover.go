@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Handover is the part that an object has when others take over traffic, a claim or a host port. Package handover
+// Handover is the part that an object has when others take over traffic, a volume, a host or a port. Package handover
 // fills it in, and package order turns it into edges.
 type Handover struct {
 	// Waits are the objects that the write waits for.
@@ -21,17 +21,51 @@ type Handover struct {
 	ReadErr error
 	// Lags is set if controllers get some seconds to follow, before and after the write.
 	Lags bool
-	// Successors are set for a workload that is deleted before they start. Shared says why, such as "both write to claim data".
+	// Successors are set for an object that is deleted or updated directly before they are written. Shared says
+	// why, such as "both write to claim data".
 	Successors []*Object
 	Shared     string
+	// IsGiver is set if the successors take a host or a node port. The object is restored if one of them fails.
+	IsGiver bool
+	// OtherWriters are the workloads outside the project that write to a volume of this new workload.
+	OtherWriters []Writer
+}
+
+// Writer is a running workload. Shared is a text such as "both write to claim data".
+type Writer struct {
+	Ref    object.Ref
+	Shared string
 }
 
 // Wait orders a write after another object.
 type Wait struct {
-	For   object.Ref
-	Until Milestone
+	For     object.Ref
+	Until   Milestone
+	Purpose Purpose
 	// Service is the Service whose Pods the workload runs. It is zero for other waits.
 	Service object.Ref
+}
+
+// Purpose is the reason for a Wait.
+type Purpose int
+
+// The purposes of a Wait.
+const (
+	// ForTraffic waits for the new target of an Ingress, a route or a Service.
+	ForTraffic Purpose = iota
+	// ForAddress keeps an old address or path until the new one works. It is dropped if it would form a cycle.
+	ForAddress
+	// ForRival waits for a workload that has the same volume or host port.
+	ForRival
+	// ForExclusive waits for the giver of a host or a node port.
+	ForExclusive
+	// ForAdmission waits for an object that may change the refusal of a dry run. The run then repeats that dry run.
+	ForAdmission
+)
+
+// HasWait reports whether the write waits for a purpose.
+func (h Handover) HasWait(purpose Purpose) bool {
+	return slices.ContainsFunc(h.Waits, func(w Wait) bool { return w.Purpose == purpose })
 }
 
 // Milestone is the state that a Wait waits for.
@@ -50,7 +84,7 @@ const (
 // IsForReadyPods reports whether traffic waits for the Pods of a workload.
 func (w Wait) IsForReadyPods() bool { return w.Until == UntilHalfway || w.Until == UntilReady }
 
-// StopsFirst reports whether a workload is deleted before its successors start.
+// StopsFirst reports whether an object is deleted or updated before its successors are written.
 func (h Handover) StopsFirst() bool { return len(h.Successors) > 0 }
 
 // AwaitsPodsOf reports whether traffic only moves to a Service when it has ready Pods.

@@ -100,7 +100,7 @@ type Object struct {
 	TakenFrom []state.Address
 	// IsInOtherManifest is set if the object is refused because another manifest in the file has it.
 	IsInOtherManifest bool
-	// HasRival is set if the object isn't written, and a departing workload keeps its claim or host port.
+	// HasRival is set if the object isn't written, and another one keeps its volume, host or port.
 	HasRival bool
 	// IsInvalidUpdate is set for OpError if the server's own validation refuses the content of an existing object.
 	IsInvalidUpdate bool

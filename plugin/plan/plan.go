@@ -39,6 +39,9 @@ type Plan struct {
 	HookDeletions []*Object
 	SparedHooks   []object.Ref
 	Leftover      []Leftover
+	// Lingering are the live objects that have left the files, and that the run doesn't delete. They only have
+	// Ref and Live.
+	Lingering []*Object
 	// OrderErr is set if the objects can't be ordered. It is an *order.CycleError or an error about
 	// an invalid annotation.
 	OrderErr error

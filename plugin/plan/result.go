@@ -12,6 +12,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
+// ReadCurrent returns the object as it is before the run, or nil if it doesn't exist. An unchanged object
+// whose metadata proved that has its desired body.
+func (o *Object) ReadCurrent() map[string]any {
+	if o.Live != nil && o.Op == OpNone && o.HasOnlyMetadata() && !o.IsRemovedFromFiles() {
+		return o.Desired.Body
+	}
+	return o.Live
+}
+
 // PredictResult returns the object as it will be after its operation, or nil for a deletion.
 func (o *Object) PredictResult() map[string]any {
 	switch {

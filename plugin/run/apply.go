@@ -201,9 +201,6 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	if err := p.ensureHashKeyForFiles(ctx, &w.result.Findings); err != nil {
 		return &journal{}, err
 	}
-	if err := p.readInNewVersions(ctx); err != nil {
-		return &journal{}, err
-	}
 	j := w.begin(ctx, p.comparison, describe)
 	var back *undo
 	if a.own.Atomic {

@@ -36,7 +36,7 @@ func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *
 		it.revision.Settings.DependsOn = dependencies[m.Name]
 		it.revision.Settings.FileImages = p.files.describeFileImages(m.Name)
 		it.resetsSecretHistory = true
-		it.takenOver = rollback.ListTakenOver(p.describeStart(), m, p.newHasherForLive())
+		it.takenOver = rollback.ListTakenOver(p.Plan, m, p.newHasherForLive())
 		it.helmTakeovers = slice.Filter(p.takeovers, func(t releases.Takeover) bool { return t.Manifest == m.Name })
 		return it
 	}

@@ -73,7 +73,7 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 func (u *undo) describeFailedRun() rollback.FailedRun {
 	p := u.applied
 	failed := rollback.FailedRun{
-		Plan:        p.describeStart(),
+		Plan:        p.Plan,
 		Written:     findWrittenObjects(u.journal.outcome),
 		Undone:      map[object.Ref]bool{},
 		Interrupted: u.interrupted,

@@ -5,11 +5,9 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
@@ -19,8 +17,6 @@ type comparison struct {
 	Plan *plan.Plan
 	// result plans single objects of Plan again.
 	result planner.Result
-	// inNewVersions has the live objects that the planner couldn't read, since the run adds their API version.
-	inNewVersions map[object.Ref]rollback.Live
 }
 
 // preparePlanner returns the planner that every type of run uses. The caller may add checks to it.
@@ -81,20 +77,6 @@ func (ws *workspace) compare(
 func (c *comparison) completePlan() {
 	c.Plan.Hide(c.liveSecrets)
 	c.Plan.PrependFindings(slices.Concat(c.loader.Findings, c.remarks))
-}
-
-// readInNewVersions must be called before the first write. It sends no request unless a definition gets a version.
-func (c *comparison) readInNewVersions(ctx context.Context) (err error) {
-	c.inNewVersions, err = c.readLive(ctx, rollback.ListInNewVersions(c.Plan))
-	return err
-}
-
-// describeStart returns the plan with all live objects from before the run.
-func (c *comparison) describeStart() *plan.Plan {
-	if len(c.inNewVersions) == 0 {
-		return c.Plan
-	}
-	return rollback.WithLiveObjects(c.Plan, c.inNewVersions)
 }
 
 // announceKilledRenames plans to finish the renames that an earlier run has begun.

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -48,6 +49,9 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	// Complete the policy and the inputs.
 	settings := f.preparePlanner(f.completePolicy(user))
 	settings.CheckGeneratedSecrets = charts.CheckGeneratedSecrets
+	settings.ExplainUnprunable = func(ctx context.Context, ref object.Ref) (string, error) {
+		return f.explainUnprunable(ctx, settings.Claims, ref)
+	}
 	if err := confineToTargets(ctx, f, &settings.Policy); err != nil {
 		return nil, err
 	}

@@ -66,7 +66,7 @@ func (j *journal) keepSecrets(ctx context.Context, intents map[string]*intent) {
 
 func (c *comparison) listReplacements(ctx context.Context, manifest string) map[object.Ref]secrethistory.Replacement {
 	all := map[object.Ref]secrethistory.Replacement{}
-	for _, o := range c.describeStart().Objects {
+	for _, o := range c.Plan.Objects {
 		if o.Manifest != manifest || !o.Op.Writes() || o.Live == nil {
 			continue
 		}

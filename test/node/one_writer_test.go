@@ -2,7 +2,9 @@ package node
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -24,6 +26,8 @@ metadata: {name: data}
 spec: {storageClassName: %[1]s, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
 `
 
+const isUp = "readinessProbe: {exec: {command: [cat, /tmp/up]}, periodSeconds: 1}"
+
 // newWriter returns a Deployment that adds its name to a file on the volume until it is killed.
 func newWriter(name, probe string) string {
 	script := "while echo " + name + " >>/data/log; do touch /tmp/up; sleep 0.1; done"
@@ -32,7 +36,6 @@ func newWriter(name, probe string) string {
 }
 
 func TestTwoWritersNeverHoldOneVolume(t *testing.T) {
-	const isUp = "readinessProbe: {exec: {command: [cat, /tmp/up]}, periodSeconds: 1}"
 	s := newScenario(t)
 	s.create(fmt.Sprintf(volume, s.namespace))
 	t.Cleanup(func() { s.kubectl("delete", "persistentvolume", s.namespace, "--wait=false") })
@@ -60,6 +63,47 @@ func TestTwoWritersNeverHoldOneVolume(t *testing.T) {
 	s.apply(0, newWriter("d", isUp)+newWriter("e", isUp))
 	time.Sleep(2 * time.Second)
 	assert.Greater(t, len(listTurns("d")), 10)
+}
+
+func TestRecreatedWorkloadNeverHasTwoWriters(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"ReadWriteOnce", "ReadWriteMany", "hostPath"} {
+		t.Run(kind, func(t *testing.T) {
+			s := newScenario(t)
+			source := "persistentVolumeClaim: {claimName: data}"
+			if kind == "hostPath" {
+				source = "hostPath: {path: /tmp/" + s.namespace + ", type: DirectoryOrCreate}"
+			} else {
+				s.create(strings.ReplaceAll(fmt.Sprintf(volume, s.namespace), "ReadWriteOnce", kind))
+				t.Cleanup(func() { s.kubectl("delete", "persistentvolume", s.namespace, "--wait=false") })
+			}
+			renameRecreated(s, source)
+		})
+	}
+}
+
+// renameRecreated renames a writer, first alone and then together with its manifest.
+func renameRecreated(s *scenario, source string) {
+	dir := s.TempDir()
+	file := filepath.Join(dir, "tazuna.yaml")
+	apply := func(wantCode int, manifest, writer string) {
+		objects := strings.NewReplacer(
+			"persistentVolumeClaim: {claimName: data}", source,
+			"spec: {selector", "spec: {strategy: {type: Recreate}, selector",
+		).Replace(newWriter(writer, isUp))
+		project := fmt.Sprintf("spec: {project: %s, manifests: [{name: %s, type: yaml, path: db.yaml}]}", s.namespace, manifest)
+		require.NoError(s, os.WriteFile(filepath.Join(dir, "db.yaml"), []byte(s.withImages(objects)), 0o600))
+		require.NoError(s, os.WriteFile(file, []byte(project), 0o600))
+		s.tazuna(wantCode, "apply", "-f", file, "-n", s.namespace, "--yes", "--prune", "--timeout=4m")
+	}
+	former := s.namespace + "-former"
+	apply(0, former, "a")
+	apply(0, former, "b")
+	apply(3, s.namespace, "c")
+	s.tazuna(0, "state", "rename", former, s.namespace, "-f", file, "-n", s.namespace, "--yes")
+	apply(0, s.namespace, "c")
+	log := s.kubectl("exec", "deployment/c", "--", "cat", "/data/log")
+	assert.Equal(s, []string{"a", "b", "c"}, slices.Compact(strings.Fields(log)))
 }
 
 func TestRenamedDaemonSetGetsItsHostPort(t *testing.T) {

@@ -2,6 +2,7 @@ package kinds
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -95,6 +96,30 @@ func ListClaimUses(ref object.Ref, body map[string]any) (uses []ClaimUse) {
 		}
 	}
 	return uses
+}
+
+// ListWrittenDirectories names the host paths and NFS exports that a Pod mounts writable, such as "host path /srv".
+func ListWrittenDirectories(pod map[string]any) (names []string) {
+	isWritten := findWrittenVolumes(pod)
+	for _, volume := range fields.MapsAt(pod, "volumes") {
+		local := fields.MapAt(volume, "hostPath")
+		export := fields.MapAt(volume, "nfs")
+		switch {
+		case !isWritten[fields.TextAt(volume, "name")]:
+		case local != nil && mayHoldData(local):
+			names = append(names, "host path "+path.Clean(fields.TextAt(local, "path")))
+		case export != nil && export["readOnly"] != true:
+			names = append(names, "NFS export "+fields.TextAt(export, "server")+":"+path.Clean(fields.TextAt(export, "path")))
+		}
+	}
+	return names
+}
+
+// mayHoldData is false for sockets and the time zone, which many Pods mount without readOnly.
+func mayHoldData(hostPath map[string]any) bool {
+	name := fields.TextAt(hostPath, "path")
+	isSocket := hostPath["type"] == "Socket" || path.Ext(name) == ".sock"
+	return !isSocket && name != "/etc/localtime" && name != "/etc/timezone"
 }
 
 func findWrittenVolumes(pod map[string]any) map[string]bool {

@@ -71,6 +71,11 @@ func ReadLabels(values map[string]any) labels.Set {
 	return out
 }
 
+// ReadPodLabels returns the labels of Template.
+func ReadPodLabels(ref object.Ref, body map[string]any) labels.Set {
+	return ReadLabels(fields.MapAt(Template(ref, body), "metadata", "labels"))
+}
+
 // Containers returns the containers of all types in the spec of a Pod.
 func Containers(pod map[string]any) []map[string]any {
 	var all []map[string]any

@@ -35,6 +35,7 @@ var (
 	CustomResourceDefinition  = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 	HorizontalPodAutoscaler   = schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}
 	Lease                     = schema.GroupKind{Group: "coordination.k8s.io", Kind: "Lease"}
+	NetworkPolicy             = schema.GroupKind{Group: "networking.k8s.io", Kind: "NetworkPolicy"}
 	PodDisruptionBudget       = schema.GroupKind{Group: "policy", Kind: "PodDisruptionBudget"}
 	StorageClass              = schema.GroupKind{Group: "storage.k8s.io", Kind: "StorageClass"}
 	ValidatingAdmissionPolicy = schema.GroupKind{

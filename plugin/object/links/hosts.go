@@ -1,13 +1,12 @@
 package links
 
 import (
-	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
 // AnyHost stands for the requests of a rule that names no host.
@@ -22,24 +21,16 @@ func HasBackends(kind schema.GroupKind) bool {
 // the rules. body may be nil.
 func ListBackends(ref object.Ref, body map[string]any) map[string][]object.Ref {
 	backends := map[string][]object.Ref{}
-	spec := fields.MapAt(body, "spec")
-	add := func(host string, part map[string]any) {
-		for _, l := range Find(ref, map[string]any{"spec": part}) {
-			if l.Use == AsBackend && !l.IsOptional {
-				backends[host] = append(backends[host], l.Target)
-			}
+	for _, rule := range ListRules(ref, body) {
+		if len(rule.Backends) > 0 {
+			backends[rule.Host] = append(backends[rule.Host], rule.Backends...)
 		}
 	}
-	hostnames, _ := spec["hostnames"].([]any)
-	for _, rule := range fields.MapsAt(spec, "rules") {
-		part := map[string]any{"rules": rule}
-		if len(hostnames) == 0 {
-			add(fields.TextAt(rule, "host"), part)
-		}
-		for _, host := range hostnames {
-			add(fmt.Sprint(host), part)
-		}
-	}
-	add(AnyHost, map[string]any{"defaultBackend": spec["defaultBackend"]})
 	return backends
+}
+
+// ToWildcard returns *.example.com for www.example.com.
+func ToWildcard(host string) string {
+	_, domain, _ := strings.Cut(host, ".")
+	return "*." + domain
 }

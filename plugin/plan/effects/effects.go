@@ -31,20 +31,25 @@ type effectType struct {
 
 type search func(context.Context, *world) []finding
 
-func combine(first, second search) search {
-	return func(ctx context.Context, w *world) []finding { return append(first(ctx, w), second(ctx, w)...) }
+func combine(searches ...search) search {
+	return func(ctx context.Context, w *world) (out []finding) {
+		for _, find := range searches {
+			out = append(out, find(ctx, w)...)
+		}
+		return out
+	}
 }
 
 // allChecks returns the checks in the order of their output.
 func allChecks() []effectType {
 	return []effectType{
-		{"data", combine(findDataLoss, findUnmountedClaims)},
-		{"endpoints", combine(findLostEndpoints, findEarlyMoves)},
+		{"data", combine(findDataLoss, findUnmountedClaims, findOtherWriters)},
+		{"endpoints", combine(findLostEndpoints, findEarlyMoves, findSinglePodGaps, findCutOffPods, findShrunkSuccessors)},
 		{"missing-reference", findMissingReferences},
-		{"pods-refused", combine(findRefusedPods, findStricterNamespaces)},
+		{"pods-refused", combine(findRefusedPods, findStricterNamespaces, findOccupiedQuotas)},
 		{"broken-link", combine(findBrokenLinks, findMentionedDeletions)},
-		{"host", findLostHosts},
-		{"no-node", findUnplacedPods},
+		{"host", combine(findLostHosts, findDeletedGivers)},
+		{"no-node", combine(findUnplacedPods, findOccupiedNodes)},
 		{"address", findLostAddresses},
 		{"no-eviction", findBlockedEvictions},
 		{"stored-objects", findDroppedFields},
@@ -52,7 +57,7 @@ func allChecks() []effectType {
 		{"takeover", findTakeovers},
 		{plan.NewObjectEffect, findUnmetNeeds},
 		{plan.StaleConfigEffect, findStaleConfig},
-		{plan.RestartEffect, combine(combine(findRestarts, findReloads), combine(findEarlyStops, findWaitsForClaims))},
+		{plan.RestartEffect, combine(findRestarts, findReloads, findEarlyStops, findWaitsForClaims)},
 	}
 }
 

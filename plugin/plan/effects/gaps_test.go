@@ -120,7 +120,6 @@ func TestNewObjectsThatWontWork(t *testing.T) {
 	checkScenarios(t, "new-object", map[string]scenario{
 		"room":              {added: app, others: quota("1")},
 		"full quota":        {added: app, others: quota("2"), want: texts("info Deployment n/web" + tooMany)},
-		"old Pods count":    {files: app, edits: texts("Deployment web", "Deployment api"), others: quota("2"), want: texts("info Deployment n/api" + tooMany)},
 		"new quota":         {added: strings.Replace(app, "replicas: 2", "replicas: 4", 1) + "ResourceQuota q spec: {hard: {pods: '3'}}", want: texts("info Deployment n/web" + tooMany)},
 		"no limits":         {added: app, others: "ResourceQuota q spec: {hard: {limits.cpu: '9'}}", want: texts("info Deployment n/web can't start Pods: ResourceQuota q requires limits.cpu in each container")},
 		"missing class":     {added: claim, want: texts("info PersistentVolumeClaim n/data gets no volume: neither the cluster nor the plan has StorageClass fast")},

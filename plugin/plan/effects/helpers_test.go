@@ -141,7 +141,7 @@ func (s scenario) find(t *testing.T) ([]plan.Finding, []string) {
 	for _, o := range p.Objects {
 		if o.Live != nil && kinds.IsWorkload(o.Ref) {
 			o.UID, o.Live = "uid", object.Copy(o.Live)
-			o.Live["status"] = map[string]any{"replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
+			o.Live["status"] = map[string]any{"readyReplicas": int64(1), "replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
 			if status := o.Live["status"].(map[string]any); !s.isStuck {
 				status["updatedReplicas"], status["updatedNumberScheduled"] = status["replicas"], int64(3)
 			}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -43,14 +42,8 @@ func listServedHosts(ref object.Ref, body map[string]any) (all []servedHost) {
 func hasCertificate(ingress map[string]any, host string) bool {
 	return slices.ContainsFunc(fields.MapsAt(fields.MapAt(ingress, "spec"), "tls"), func(entry map[string]any) bool {
 		names, _ := entry["hosts"].([]any)
-		return len(names) == 0 || slices.Contains(names, any(host)) || slices.Contains(names, any(toWildcard(host)))
+		return len(names) == 0 || slices.Contains(names, any(host)) || slices.Contains(names, any(links.ToWildcard(host)))
 	})
-}
-
-// toWildcard returns *.example.com for www.example.com.
-func toWildcard(host string) string {
-	_, domain, _ := strings.Cut(host, ".")
-	return "*." + domain
 }
 
 // hostIndex has the objects that serve each host.
@@ -63,7 +56,7 @@ func (index hostIndex) add(ref object.Ref, body map[string]any) {
 }
 
 func (index hostIndex) find(host string) []servedHost {
-	return slices.Concat(index[host], index[toWildcard(host)])
+	return slices.Concat(index[host], index[links.ToWildcard(host)])
 }
 
 // findLostHosts reports the hosts that lose their last rule, their class or their certificate.

@@ -71,6 +71,10 @@ func (w *world) describeFullQuota(ctx context.Context, c *change) (string, error
 	if !runsContinuously(c.Ref) || c.countPodsAfter() == 0 {
 		return "", nil
 	}
+	occupant, _ := w.findQuotaOccupant(ctx, c)
+	if occupant != nil { // findOccupiedQuotas warns
+		return "", nil
+	}
 	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
 	for _, b := range budgets {
 		peak := b.used + b.growth + b.freedLast

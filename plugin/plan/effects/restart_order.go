@@ -8,12 +8,25 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // findEarlyStops reports the workloads that are deleted before their successors start.
-func findEarlyStops(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+func findEarlyStops(_ context.Context, w *world) []finding {
+	isRival := func(c *change) bool { return !c.Handover.IsGiver }
+	return w.reportEarlyDeletions(isRival, "stops before %s starts: %s")
+}
+
+// findDeletedGivers reports the objects that are deleted before others take their hosts or node ports.
+func findDeletedGivers(_ context.Context, w *world) []finding {
+	isDeletedGiver := func(c *change) bool { return c.Handover.IsGiver && c.Op == plan.OpDelete }
+	return w.reportEarlyDeletions(isDeletedGiver, "is deleted before %s is written: %s")
+}
+
+// reportEarlyDeletions gives the format the successors and the reason.
+func (w *world) reportEarlyDeletions(isSelected func(*change) bool, format string) (out []finding) {
+	for _, c := range slice.Filter(w.changes, isSelected) {
 		var causes []*change
 		var names []plan.EffectObject
 		for _, o := range c.Handover.Successors {
@@ -24,8 +37,7 @@ func findEarlyStops(_ context.Context, w *world) (out []finding) {
 			}
 		}
 		if len(causes) > 0 {
-			out = append(out, warn(c.Ref, "stops before %s starts: %s",
-				wording.List(names, maxNames), c.Handover.Shared).causedBy(causes...))
+			out = append(out, warn(c.Ref, format, wording.List(names, maxNames), c.Handover.Shared).causedBy(causes...))
 		}
 	}
 	return out

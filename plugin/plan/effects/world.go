@@ -107,6 +107,8 @@ type world struct {
 	knownWorkloads func() map[string][]object.Ref
 	// workloadChanges has the workloads that run continuously, by namespace.
 	workloadChanges map[string][]*change
+	// outgoing has the result of plan.Plan.ListOutgoing, by namespace.
+	outgoing func() map[string][]*plan.Object
 	// reservedClaims are the claims that a volume of the plan refers to.
 	reservedClaims map[object.Ref]bool
 	changesPolicy  bool
@@ -196,6 +198,13 @@ func (w *world) buildIndexes() {
 		return index
 	})
 	_, w.workloadChanges = w.groupByNamespace(func(c *change) bool { return runsContinuously(c.Ref) })
+	w.outgoing = sync.OnceValue(func() map[string][]*plan.Object {
+		index := map[string][]*plan.Object{}
+		for _, o := range w.plan.ListOutgoing() {
+			index[o.Ref.Namespace] = append(index[o.Ref.Namespace], o)
+		}
+		return index
+	})
 	w.creators = newCreators(w)
 }
 

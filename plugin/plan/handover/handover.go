@@ -7,7 +7,9 @@ import (
 	"slices"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
@@ -19,13 +21,21 @@ import (
 // Planner adds handovers to plans.
 type Planner struct {
 	Pods *pods.Reader
-	// Staying has the workloads that have left the files, and that are no objects of the plan.
+	// Staying has the objects that have left the files, and that are no objects of the plan.
 	Staying []Departing
+	// Unselected has the objects of the manifests that aren't part of the run.
+	Unselected sets.Set[object.Ref]
+	// OtherRoutes are live Ingresses and routes outside the run.
+	OtherRoutes []*unstructured.Unstructured
+	Exchanges   []Exchange
+	// ExplainUnprunable returns why the run can't prune a workload that has left the files of its project. It
+	// returns "" for a workload outside the project, and may be nil.
+	ExplainUnprunable func(context.Context, object.Ref) (string, error)
 	// NoWait is set if the run doesn't wait until objects are ready.
 	NoWait bool
 }
 
-// Departing is a live workload that has left the files.
+// Departing is a live object that has left the files.
 type Departing struct {
 	Ref  object.Ref
 	Live map[string]any
@@ -40,13 +50,18 @@ type search struct {
 	Planner
 	plan *plan.Plan
 	// desired also has the omitted objects.
-	desired   map[object.Ref]*plan.Object
+	desired             map[object.Ref]*plan.Object
+	omitted             sets.Set[*plan.Object]
+	departing           map[object.Ref]*Departing
+	hasDepartingService bool
+	// obstacle is the first object whose refusal keeps all departing ones, or nil.
+	obstacle  *plan.Object
+	users     cluster.Cache[string, map[resource][]map[string]any]
 	lists     map[listKey]map[object.Ref]map[string]any
 	readyPods map[string]*kinds.LabelIndex[map[string]any]
 	// starting has the workloads that traffic can wait for, by namespace.
 	starting func() map[string]*kinds.LabelIndex[*plan.Object]
-	// deletedBackends has the Services of the deleted Ingresses and routes, by host.
-	deletedBackends func() map[listKey]map[string][]object.Ref
+	routes   func() (before, after routeTable)
 }
 
 type listKey struct {
@@ -54,32 +69,57 @@ type listKey struct {
 	namespace string
 }
 
-// Plan sets the handovers of a plan's objects, and refuses the workloads that would run beside a rival.
+// Plan sets the handovers of a plan's objects, and refuses the objects whose rival or giver stays.
 func (p Planner) Plan(ctx context.Context, current *plan.Plan) error {
+	for _, d := range p.Staying {
+		current.Lingering = append(current.Lingering, &plan.Object{Ref: d.Ref, Live: d.Live})
+	}
 	if !current.Writes() {
 		return nil
 	}
+	s := p.newSearch(current)
+	if err := s.planRivals(ctx); err != nil {
+		return err
+	}
+	s.planExchanges()
+	s.planTraffic(ctx)
+	return nil
+}
+
+func (p Planner) newSearch(current *plan.Plan) *search {
 	s := &search{
 		Planner:   p,
 		plan:      current,
 		desired:   map[object.Ref]*plan.Object{},
+		omitted:   sets.New(current.Omitted...),
+		departing: map[object.Ref]*Departing{},
 		lists:     map[listKey]map[object.Ref]map[string]any{},
 		readyPods: map[string]*kinds.LabelIndex[map[string]any]{},
 	}
 	s.starting = sync.OnceValue(func() map[string]*kinds.LabelIndex[*plan.Object] { return indexStarting(current) })
-	s.deletedBackends = sync.OnceValue(func() map[listKey]map[string][]object.Ref {
-		return indexDeletedBackends(current)
-	})
+	s.routes = sync.OnceValues(s.indexRoutes)
 	for _, o := range slices.Concat(current.Omitted, current.Objects) {
 		if !o.IsRemovedFromFiles() {
 			s.desired[o.Ref] = o
 		}
 	}
-	if err := s.planRivals(ctx); err != nil {
-		return err
+	for _, d := range p.Staying {
+		s.addDeparting(d)
 	}
-	s.planTraffic(ctx)
-	return nil
+	for _, o := range current.Objects {
+		if o.IsRemovedFromFiles() {
+			s.addDeparting(Departing{Ref: o.Ref, Live: o.Live, deletion: o})
+		}
+		if s.obstacle == nil && keepsDeletions(o) {
+			s.obstacle = o
+		}
+	}
+	return s
+}
+
+func (s *search) addDeparting(d Departing) {
+	s.departing[d.Ref] = &d
+	s.hasDepartingService = s.hasDepartingService || d.Ref.GroupKind() == kinds.Service
 }
 
 // tolerate turns a missing right into a warning, and returns any other error.

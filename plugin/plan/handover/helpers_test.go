@@ -85,6 +85,9 @@ func describe(o *plan.Object) (lines []string) {
 	for _, w := range h.Waits {
 		lines = append(lines, fmt.Sprintf("%s after %s %s is %s", name, w.For.Kind, w.For.Name, w.Until))
 	}
+	for _, other := range h.OtherWriters {
+		lines = append(lines, name+" starts beside "+other.Ref.Name)
+	}
 	switch {
 	case h.ReadErr != nil:
 		lines = append(lines, "unread: "+h.ReadErr.Error())

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -15,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -35,24 +38,13 @@ func (s *search) planRivals(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(all) == 0 {
-		return nil
-	}
-	obstacle := slices.IndexFunc(s.plan.Objects, keepsDeletions)
 	for _, r := range all {
-		why := r.old.explainStaying()
-		switch {
-		case why != "":
-			r.refuse("", "The old one stays: "+why+". Delete it or scale it to zero first.")
-		case r.old.deletion == nil:
-			r.refuse(plan.Prune, "Use --prune, which deletes the old one first.")
-		case obstacle >= 0:
-			r.refuse("", "The old one stays until "+s.plan.Objects[obstacle].Ref.Brief()+" can be applied.")
-		}
+		problem := fmt.Sprintf("it can't run beside %s, which is no longer wanted: %s", r.old.Ref.Brief(), r.shared)
+		s.refuseIfStaying(r.old, r.new, problem)
 	}
 	for _, r := range all {
 		if !r.new.HasRival {
-			addWait(r.new, plan.Wait{For: r.old.Ref, Until: plan.UntilDeleted})
+			addWait(r.new, plan.Wait{For: r.old.Ref, Until: plan.UntilDeleted, Purpose: plan.ForRival})
 			old := &r.old.deletion.Handover
 			old.Successors = append(old.Successors, r.new)
 			old.Shared = cmp.Or(old.Shared, r.shared)
@@ -66,10 +58,26 @@ func keepsDeletions(o *plan.Object) bool {
 	return !o.IsRemovedFromFiles() && !o.Strategy.FailureIgnored && (o.Op.IsRefusal() || o.Op == plan.OpError)
 }
 
-func (r rivalry) refuse(remedy plan.Remedy, wayOn string) {
-	r.new.RefuseUnless(remedy, fmt.Sprintf("it can't run beside %s, which is no longer wanted: %s.\n%s",
-		r.old.Ref.Brief(), r.shared, wayOn))
-	r.new.HasRival = true
+// refuseIfStaying refuses a successor unless the run can delete a departing object first.
+func (s *search) refuseIfStaying(old *Departing, successor *plan.Object, problem string) {
+	why := old.explainStaying()
+	switch {
+	case why != "" && rollsOut(old.Ref):
+		refuseSuccessor(successor, "", problem, "The old one stays: "+why+". Delete it or scale it to zero first.")
+	case why != "":
+		refuseSuccessor(successor, "", problem, "The old one stays: "+why+". Delete it first.")
+	case old.deletion == nil:
+		refuseSuccessor(successor, plan.Prune, problem, "Use --prune, which deletes the old one first.")
+	case s.obstacle != nil:
+		refuseSuccessor(successor, "", problem, "The old one stays until "+s.obstacle.Ref.Brief()+" can be applied.")
+	}
+}
+
+func refuseSuccessor(o *plan.Object, remedy plan.Remedy, problem, wayOn string) {
+	o.RefuseUnless(remedy, problem+".\n"+wayOn)
+	o.HasRival = true
+	o.Unverified = ""
+	o.Handover.Waits = nil
 }
 
 // explainStaying returns why --prune can't delete a workload first, or "".
@@ -80,7 +88,7 @@ func (d *Departing) explainStaying() string {
 		return d.WhyStays
 	case o.Op != plan.OpDelete:
 		return "its deletion is refused"
-	case o.Strategy.Propagation == metav1.DeletePropagationOrphan:
+	case kinds.IsWorkload(o.Ref) && o.Strategy.Propagation == metav1.DeletePropagationOrphan:
 		return "its deletion would leave its Pods running"
 	case len(o.ListLostClaims()) > 0:
 		return "its deletion would also delete the claim " + wording.List(o.NameLostClaims(), maxNames)
@@ -91,10 +99,11 @@ func (d *Departing) explainStaying() string {
 func (s *search) findRivalries(ctx context.Context) (all []rivalry, _ error) {
 	holders := s.indexDeparting()
 	for _, o := range s.plan.Objects {
-		if len(holders) == 0 || !rollsOut(o.Ref) || !o.Op.Writes() || o.IsRemovedFromFiles() {
+		if !rollsOut(o.Ref) || !o.Op.Writes() || o.IsRemovedFromFiles() {
 			continue
 		}
-		for _, old := range findCandidates(holders, o) {
+		candidates := findCandidates(holders, o)
+		for _, old := range candidates {
 			shared, err := s.describeShared(ctx, old, o)
 			if err := s.tolerate(o.Ref.Brief()+" can run beside "+old.Ref.Brief(), err); err != nil {
 				return nil, err
@@ -103,20 +112,29 @@ func (s *search) findRivalries(ctx context.Context) (all []rivalry, _ error) {
 				all = append(all, rivalry{old, o, shared})
 			}
 		}
+		live, err := s.findLiveRivals(ctx, o, candidates)
+		if err := s.tolerate("other Pods in namespace "+o.Ref.Namespace+" write to the volumes of new workloads", err); err != nil {
+			return nil, err
+		}
+		all = append(all, live...)
 	}
 	return all, nil
 }
 
-// resource is a claim or a host port.
+// resource is a claim, a directory outside the Pod, or a host port.
 type resource struct {
-	claim object.Ref
-	port  hostPort
+	claim     object.Ref
+	directory string
+	port      hostPort
 }
 
-// listResources returns the claims and the host ports of a workload's Pods. Ports have no address.
+// listResources returns the resources of a workload's Pods. Ports have no address.
 func listResources(ref object.Ref, body map[string]any) (all []resource) {
 	for _, use := range kinds.ListClaimUses(ref, body) {
 		all = append(all, resource{claim: newClaimRef(ref, use)})
+	}
+	for _, directory := range kinds.ListWrittenDirectories(kinds.PodSpec(ref, body)) {
+		all = append(all, resource{directory: directory})
 	}
 	for _, port := range listHostPorts(ref, body) {
 		all = append(all, resource{port: hostPort{number: port.number, protocol: port.protocol}})
@@ -125,37 +143,36 @@ func listResources(ref object.Ref, body map[string]any) (all []resource) {
 }
 
 func (s *search) indexDeparting() map[resource][]*Departing {
-	all := slices.Clone(s.Staying)
-	for _, o := range s.plan.Objects {
-		if o.IsRemovedFromFiles() {
-			all = append(all, Departing{Ref: o.Ref, Live: o.Live, deletion: o})
-		}
-	}
 	holders := map[resource][]*Departing{}
-	for i, d := range all {
-		if !rollsOut(d.Ref) {
+	for _, ref := range slices.SortedFunc(maps.Keys(s.departing), object.CompareRefs) {
+		if !rollsOut(ref) {
 			continue
 		}
-		for _, r := range listResources(d.Ref, d.Live) {
-			holders[r] = append(holders[r], &all[i])
+		for _, r := range listResources(ref, s.departing[ref].Live) {
+			holders[r] = append(holders[r], s.departing[ref])
 		}
 	}
 	return holders
 }
 
-// findCandidates returns the departing workloads with a claim or a host port that a workload starts to use.
-func findCandidates(holders map[resource][]*Departing, o *plan.Object) (found []*Departing) {
+// listNewResources returns the resources that a workload starts to use.
+func listNewResources(o *plan.Object) []resource {
 	after := o.PredictResult()
 	if countReplicas(after) == 0 {
 		return nil
 	}
-	var used []resource
+	used := sets.New[resource]()
 	if countReplicas(o.Live) > 0 {
-		used = listResources(o.Ref, o.Live)
+		used.Insert(listResources(o.Ref, o.Live)...)
 	}
-	for _, r := range listResources(o.Ref, after) {
+	return slice.Reject(listResources(o.Ref, after), used.Has)
+}
+
+// findCandidates returns the departing workloads whose templates have a resource that a workload starts to use.
+func findCandidates(holders map[resource][]*Departing, o *plan.Object) (found []*Departing) {
+	for _, r := range listNewResources(o) {
 		for _, old := range holders[r] {
-			if !slices.Contains(used, r) && !slices.Contains(found, old) {
+			if !slices.Contains(found, old) {
 				found = append(found, old)
 			}
 		}
@@ -171,7 +188,7 @@ func (s *search) describeShared(ctx context.Context, old *Departing, o *plan.Obj
 			return "", err
 		}
 	}
-	shared, err := s.describeSharedClaim(ctx, old, o)
+	shared, err := s.describeSharedVolume(ctx, volumeUser{old.Ref, old.Live, isRecreated(old.Live)}, o)
 	if err != nil {
 		return shared, err
 	}
@@ -187,8 +204,10 @@ func (s *search) listUnfinishedPods(ctx context.Context, d *Departing) ([]readin
 	if pods.IsListFailure(err) {
 		return nil, err
 	}
-	return slices.DeleteFunc(all, func(pod readiness.Pod) bool {
-		phase := fields.TextAt(pod.Object, "status", "phase")
-		return phase == "Succeeded" || phase == "Failed"
-	}), nil
+	return slices.DeleteFunc(all, func(pod readiness.Pod) bool { return hasFinished(pod.Object) }), nil
+}
+
+func hasFinished(pod map[string]any) bool {
+	phase := fields.TextAt(pod, "status", "phase")
+	return phase == "Succeeded" || phase == "Failed"
 }

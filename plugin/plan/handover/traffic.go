@@ -2,7 +2,6 @@ package handover
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -24,26 +23,42 @@ type move struct {
 	// to is the Service that gets it, and service is that Service after the run. It may be nil.
 	to      object.Ref
 	service map[string]any
+	// purpose is plan.ForAddress if only a name suggests the move.
+	purpose plan.Purpose
 }
 
 // planTraffic lets each write that moves traffic wait for the new target.
 func (s *search) planTraffic(ctx context.Context) {
 	for _, o := range s.plan.Objects {
-		var moves []move
-		var err error
-		kind := o.Ref.GroupKind()
-		switch {
-		case !o.Op.Writes() || o.IsRemovedFromFiles():
-		case kind == kinds.Service:
-			moves, err = s.findSelectorMove(ctx, o)
-		case links.HasBackends(kind):
-			moves, err = s.findBackendMoves(ctx, o)
+		if o.Op.Writes() && !o.IsRemovedFromFiles() {
+			o.Handover.ReadErr = s.tolerate(o.Ref.Brief()+" must wait for new Pods", s.addMoves(ctx, o))
 		}
-		for i := 0; i < len(moves) && err == nil; i++ {
-			err = s.addMove(ctx, o, moves[i])
-		}
-		o.Handover.ReadErr = s.tolerate(o.Ref.Brief()+" must wait for new Pods", err)
 	}
+	for _, o := range s.plan.Objects {
+		s.followSettings(o)
+	}
+}
+
+func (s *search) addMoves(ctx context.Context, o *plan.Object) error {
+	var finders []func(context.Context, *plan.Object) ([]move, error)
+	switch {
+	case o.Ref.GroupKind() == kinds.Service:
+		finders = append(finders, s.findSelectorMove, s.findNodePortMoves)
+	case links.HasBackends(o.Ref.GroupKind()):
+		finders = append(finders, s.findRouteMoves)
+	}
+	for _, find := range append(finders, s.findAddressMoves) {
+		moves, err := find(ctx, o)
+		if err != nil {
+			return err
+		}
+		for _, m := range moves {
+			if err := s.addMove(ctx, o, m); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // findSelectorMove returns a move if a Service stops selecting a ready Pod.
@@ -67,52 +82,24 @@ func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, 
 	return []move{{from: lost, to: o.Ref, service: after}}, nil
 }
 
-// findBackendMoves returns a move for each Service that gets requests of a host which other Services answer now.
-func (s *search) findBackendMoves(ctx context.Context, o *plan.Object) (moves []move, err error) {
-	before := s.listFormerBackends(o)
-	after := links.ListBackends(o.Ref, o.PredictResult())
-	for _, host := range slices.Sorted(maps.Keys(after)) {
-		for i, to := range after[host] {
-			if i < len(before[host]) && before[host][i] == to {
-				continue
-			}
-			m := move{to: to}
-			m.from, err = s.findServing(ctx, slice.Filter(before[host], func(ref object.Ref) bool { return ref != to }))
-			if err != nil {
-				return nil, err
-			}
-			if len(m.from) == 0 {
-				continue
-			}
-			m.service, err = s.findResult(ctx, to)
-			if err != nil {
-				return nil, err
-			}
-			moves = append(moves, m)
+// findMoves returns a move for each target that gets requests which ready Pods of other Services answer now.
+func (s *search) findMoves(ctx context.Context, sources []object.Ref, targets ...object.Ref) (moves []move, err error) {
+	for _, to := range targets {
+		m := move{to: to}
+		m.from, err = s.findServing(ctx, slice.Filter(sources, func(ref object.Ref) bool { return ref != to }))
+		if err != nil {
+			return nil, err
 		}
+		if len(m.from) == 0 {
+			continue
+		}
+		m.service, err = s.findResult(ctx, to)
+		if err != nil {
+			return nil, err
+		}
+		moves = append(moves, m)
 	}
 	return moves, nil
-}
-
-// listFormerBackends returns the backends that an object has now. A new one takes the place of the deleted ones of its kind.
-func (s *search) listFormerBackends(o *plan.Object) map[string][]object.Ref {
-	if o.Live != nil {
-		return links.ListBackends(o.Ref, o.Live)
-	}
-	return s.deletedBackends()[listKey{o.Ref.GroupKind(), o.Ref.Namespace}]
-}
-
-func indexDeletedBackends(p *plan.Plan) map[listKey]map[string][]object.Ref {
-	index := map[listKey]map[string][]object.Ref{}
-	for _, o := range p.Objects {
-		key := (listKey{o.Ref.GroupKind(), o.Ref.Namespace})
-		if o.Op == plan.OpDelete && links.HasBackends(key.kind) {
-			backends := links.ListBackends(o.Ref, o.Live)
-			maps.Copy(backends, index[key])
-			index[key] = backends
-		}
-	}
-	return index
 }
 
 // findServing returns the ready Pods behind live Services.
@@ -163,12 +150,13 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 	selector := links.FindSelector(m.to, m.service)
 	h.MovesTraffic = true
 	h.Lags = !s.NoWait
-	if selector != nil && len(ready) == 0 && !slices.Contains(h.Unserved, m.to) {
+	isUnserved := selector != nil && len(ready) == 0
+	if isUnserved && m.purpose == plan.ForTraffic && !slices.Contains(h.Unserved, m.to) {
 		h.Unserved = append(h.Unserved, m.to)
 	}
 	service := s.desired[m.to]
 	if service != nil && service != o && service.Op != plan.OpNone {
-		addWait(o, plan.Wait{For: m.to, Until: plan.UntilWritten})
+		addWait(o, plan.Wait{For: m.to, Until: plan.UntilWritten, Purpose: m.purpose})
 	}
 	backends := s.selectStarting(m.to.Namespace, selector)
 	why := s.explainTrafficFirst(o, m, backends)
@@ -177,7 +165,7 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 		return nil
 	}
 	for _, workload := range backends {
-		wait := plan.Wait{For: workload.Ref, Until: plan.UntilReady, Service: m.to}
+		wait := plan.Wait{For: workload.Ref, Until: plan.UntilReady, Service: m.to, Purpose: m.purpose}
 		switch {
 		case s.NoWait || workload.Strategy.NoWait:
 			wait.Until = plan.UntilWritten
@@ -190,8 +178,11 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 	return nil
 }
 
+// addWait keeps the purpose of an equal wait that the object already has for its traffic.
 func addWait(o *plan.Object, w plan.Wait) {
-	if !slices.Contains(o.Handover.Waits, w) {
+	forTraffic := w
+	forTraffic.Purpose = plan.ForTraffic
+	if !slices.Contains(o.Handover.Waits, w) && !slices.Contains(o.Handover.Waits, forTraffic) {
 		o.Handover.Waits = append(o.Handover.Waits, w)
 	}
 }
@@ -214,7 +205,7 @@ func indexStarting(p *plan.Plan) map[string]*kinds.LabelIndex[*plan.Object] {
 		if index[o.Ref.Namespace] == nil {
 			index[o.Ref.Namespace] = &kinds.LabelIndex[*plan.Object]{}
 		}
-		index[o.Ref.Namespace].Add(readLabels(kinds.Template(o.Ref, readResult(o))), o)
+		index[o.Ref.Namespace].Add(kinds.ReadPodLabels(o.Ref, readResult(o)), o)
 	}
 	return index
 }

@@ -2,7 +2,6 @@ package handover
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,10 +17,12 @@ func (s *search) explainTrafficFirst(o *plan.Object, m move, backends []*plan.Ob
 	hasGates := func(pod map[string]any) bool {
 		return len(fields.MapsAt(fields.MapAt(pod, "spec"), "readinessGates")) > 0
 	}
+	isClient := kinds.IsWorkload(o.Ref) || o.Ref.GroupKind() == kinds.ConfigMap || o.Ref.GroupKind() == kinds.Secret
 	isOwnSelector := o.Ref == m.to
 	for _, workload := range backends {
 		body := readResult(workload)
 		switch {
+		case isClient:
 		case slices.ContainsFunc(m.from, hasGates) || hasGates(kinds.Template(workload.Ref, body)):
 			return "the Pods have readiness gates"
 		case !isOwnSelector && mountsNewCertificate(workload.Ref, body, o):
@@ -33,7 +34,7 @@ func (s *search) explainTrafficFirst(o *plan.Object, m move, backends []*plan.Ob
 			return "it is headless"
 		case object.Field(m.service, "spec", "publishNotReadyAddresses") == true:
 			return "it publishes Pods that aren't ready"
-		case slices.ContainsFunc(s.listSettings(workload.Ref, body), newServicePattern(m.to.Name).MatchString):
+		case countServices(workload.Ref.Namespace, s.listSettings(workload.Ref, body))[m.to] > 0:
 			return "the new Pods name it"
 		}
 	}
@@ -94,10 +95,4 @@ func (s *search) listSettings(workload object.Ref, body map[string]any) (texts [
 		}
 	}
 	return texts
-}
-
-// newServicePattern matches the name of a Service as a host, and the variable with its address. A part of a path is no host.
-func newServicePattern(name string) *regexp.Regexp {
-	variable := strings.ToUpper(strings.ReplaceAll(name, "-", "_")) + "_SERVICE_HOST"
-	return regexp.MustCompile(`(^|//|[^\w/-])(` + regexp.QuoteMeta(name) + `|` + regexp.QuoteMeta(variable) + `)($|[^\w-])`)
 }

@@ -65,18 +65,21 @@ func TestServiceComesFirstIfThePodsMayNeedIt(t *testing.T) {
 	}
 	const first, named, awaits = "Service web doesn't wait: ", "Service web doesn't wait: the new Pods name it", "Service web after Deployment b is ready"
 	checkScenarios(t, map[string]scenario{
-		"headless":         rename("clusterIP: None", "", "", first+"it is headless"),
-		"unready Pods":     rename("publishNotReadyAddresses: true", "", "", first+"it publishes Pods that aren't ready"),
-		"readiness gates":  rename("", "", "readinessGates: [{conditionType: lb}]", first+"the Pods have readiness gates"),
-		"variable":         rename("", "env: [{name: PEER, value: web}]", "", named),
-		"address":          rename("", "env: [{name: URL, value: 'http://web.n.svc:80/x'}]", "", named),
-		"argument":         rename("", "args: [--join=web]", "", named),
-		"service variable": rename("", "command: [sh, -c, 'ping $WEB_SERVICE_HOST']", "", named),
-		"from a ConfigMap": rename("", "envFrom: [{configMapRef: {name: m}}]", "", named),
-		"another key":      rename("", "env: [{name: M, valueFrom: {configMapKeyRef: {name: m, key: MODE}}}]", "", awaits),
-		"another name":     rename("", "args: [web-db, my-web, webhook, /srv/web]", "", awaits),
-		"the program":      rename("", "command: [web]", "", awaits),
-		"telemetry":        rename("", "env: [{name: OTEL_SERVICE_NAME, value: web}]", "", awaits),
+		"headless":                rename("clusterIP: None", "", "", first+"it is headless"),
+		"unready Pods":            rename("publishNotReadyAddresses: true", "", "", first+"it publishes Pods that aren't ready"),
+		"readiness gates":         rename("", "", "readinessGates: [{conditionType: lb}]", first+"the Pods have readiness gates"),
+		"variable":                rename("", "env: [{name: PEER, value: web}]", "", named),
+		"address":                 rename("", "env: [{name: URL, value: 'http://web.x.svc:80/x'}]", "", named),
+		"argument":                rename("", "args: [--join=web]", "", named),
+		"service variable":        rename("", "command: [sh, -c, 'ping $WEB_SERVICE_HOST']", "", named),
+		"from a ConfigMap":        rename("", "envFrom: [{configMapRef: {name: m}}]", "", named),
+		"another key":             rename("", "env: [{name: M, valueFrom: {configMapKeyRef: {name: m, key: MODE}}}]", "", awaits),
+		"another name":            rename("", "args: [web-db, my-web, webhook, /srv/web]", "", awaits),
+		"public host":             rename("", "env: [{name: URL, value: 'https://web.example.com'}]", "", awaits),
+		"short public host":       rename("", "args: [web.io, www.web.io]", "", awaits),
+		"namespace in a variable": rename("", "args: ['web.$(NAMESPACE).svc']", "", named),
+		"the program":             rename("", "command: [web]", "", awaits),
+		"telemetry":               rename("", "env: [{name: OTEL_SERVICE_NAME, value: web}]", "", awaits),
 	})
 }
 

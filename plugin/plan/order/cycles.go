@@ -1,6 +1,10 @@
 package order
 
-import "slices"
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+)
 
 // breakCycles removes edges to break cycles. It removes preferred edges before the user's optional
 // rules, and edges of groups before edges of objects. A late object then leaves its group, and
@@ -129,4 +133,19 @@ func (g *Graph) reaches(from, to int) bool {
 		}
 	}
 	return false
+}
+
+// findNeeded returns a node and all nodes that it waits for, apart from mere preferences.
+func (g *Graph) findNeeded(start int) sets.Set[int] {
+	needed := sets.New(start)
+	for todo := []int{start}; len(todo) > 0; todo = todo[1:] {
+		n := g.Nodes[todo[0]]
+		for _, e := range n.After {
+			if !e.IsLoose() && !needed.Has(e.On) {
+				needed.Insert(e.On)
+				todo = append(todo, e.On)
+			}
+		}
+	}
+	return needed
 }

@@ -82,3 +82,11 @@ func TestRuleOfTheUserCannotStartBothRivals(t *testing.T) {
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
 }
+
+func TestAddressWaitsUnlessThatFormsACycle(t *testing.T) {
+	all, service, successor, _ := newRename(t)
+	waits := []plan.Wait{{For: successor.Ref, Until: plan.UntilReady, Purpose: plan.ForAddress}}
+	service.Handover.Waits = waits
+	all[2].Handover.Waits = waits // the successor mounts it
+	assert.Equal(t, []string{"ConfigMap settings", "Deployment new", "Service s"}, sequenceOf(t, all[:3]))
+}

@@ -131,7 +131,7 @@ func afterConfiguration(s *orderSide) {
 		ref := s.objects[i].Ref
 		name := "configuration of namespace " + ref.Namespace
 		switch {
-		case isConfiguration(ref) && len(s.objects[i].Handover.Waits) == 0:
+		case isConfiguration(ref) && !mayFollowWorkloads(s.objects[i].Handover):
 			s.link(s.group(name), Edge{On: i})
 		case ref.Group == "scheduling.k8s.io", ref.Group == "node.k8s.io":
 			s.link(s.group(wide), Edge{On: i})

@@ -2,6 +2,7 @@ package order
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -66,7 +67,9 @@ type Node struct {
 	Object int
 	// Group names a group; empty for objects.
 	Group string
-	After []Edge
+	// DryRunFor is nil unless the group stands for the repeated dry run of an object. It has the index of that object.
+	DryRunFor *int
+	After     []Edge
 }
 
 // Graph is the order of a run. Node i is object i, and groups follow the objects. A node
@@ -95,6 +98,8 @@ type Object struct {
 	// waits for them.
 	IsInOtherManifest bool
 	Handover          plan.Handover
+	// FollowsDryRuns is set for the settings of a workload whose dry run is repeated.
+	FollowsDryRuns bool
 }
 
 // isDeletedLast reports whether the run deletes an object after all writes.
@@ -155,7 +160,7 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 		g.Nodes[i].Object = i
 		switch {
 		case o.IsInOtherManifest: // others wait for the object of the other manifest
-		case o.Handover.StopsFirst(): // see handovers.go
+		case o.IsRemovedFromFiles && o.Handover.StopsFirst(): // see handovers.go
 		case o.IsRemovedFromFiles:
 			leave.add(i, o)
 		default:
@@ -170,6 +175,11 @@ func orderBy(objects []*Object, rules []orderRule, asked rules.ChangeOrder) (Gra
 	deletionsLast(g, stay, leave)
 	afterRivals(g, stay)
 	addChangeOrder(g, asked)
+	afterNewAddresses(stay)
+	addDryRuns(g, stay)
+	if slices.ContainsFunc(objects, hasWaits) && !g.isAcyclic() {
+		g.breakCycles()
+	}
 	g.stopRivalsLate()
 	sequence, err := g.sort()
 	if err != nil {
@@ -260,6 +270,14 @@ func (s *orderSide) linkRef(later int, ref object.Ref, e Edge) {
 	if at, ok := s.byRef[ref]; ok {
 		e.On = at
 		s.link(later, e)
+	}
+}
+
+// linkUnlessCyclic is linkRef, unless the object needs the node. Loose edges don't count, since they give way.
+func (s *orderSide) linkUnlessCyclic(later int, ref object.Ref, e Edge) {
+	at, found := s.byRef[ref]
+	if found && !s.graph.findNeeded(at).Has(later) {
+		s.linkRef(later, ref, e)
 	}
 }
 

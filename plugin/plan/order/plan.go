@@ -10,6 +10,7 @@ import (
 // ForPlan finds the order in which the objects of a plan are written and deleted. config has the
 // user's groups and rules, and may be nil.
 func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
+	settings := plan.FindOwnSettings(objects, func(o *plan.Object) bool { return o.Handover.HasWait(plan.ForAdmission) })
 	in := make([]*Object, len(objects))
 	for i, o := range objects {
 		in[i] = &Object{
@@ -20,6 +21,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 			Deleted:            o.Op == plan.OpDelete,
 			IsInOtherManifest:  o.IsInOtherManifest,
 			Handover:           o.Handover,
+			FollowsDryRuns:     settings[o] != nil,
 		}
 		if o.IsRemovedFromFiles() {
 			in[i].Body = o.Live

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
@@ -83,8 +85,9 @@ func (g Graph) WithStages(stages []Stage, testGates ...string) (Graph, error) {
 		deletedObjects: map[string][]int{},
 	}
 	s.addGates(stages)
+	s.early = s.linkDryRuns()
 	for i, o := range g.objects {
-		if !o.Deleted {
+		if !o.Deleted && !o.givesToOtherManifest() {
 			s.linkObject(i, o)
 		}
 	}
@@ -117,6 +120,8 @@ type stager struct {
 	start, before, written, behind, deletion, deleted, ended map[string]int
 	// deletedObjects are the deleted objects of each manifest.
 	deletedObjects map[string][]int
+	// early has the nodes that a dry run needs before the hooks.
+	early sets.Set[int]
 }
 
 // addGates adds the groups that something waits for.
@@ -211,7 +216,7 @@ func (s *stager) linkObject(i int, o *Object) {
 	if before, ok := s.before[o.Manifest]; ok {
 		if PrecedesHooks(o.Ref) {
 			s.link(before, i, "objects that hooks may need")
-		} else {
+		} else if !s.early.Has(i) {
 			s.link(i, before, "the hooks of its manifest")
 		}
 	}

@@ -40,6 +40,7 @@ func blockRejected(ctx context.Context, s *subject) error {
 		}
 	default:
 		s.Fail(newUpdateError(s, err))
+		s.refusalErr = err
 		s.IsDeniedUpdate = apierror.IsDenial(err)
 		s.IsInvalidUpdate = errors.As(s.Err, new(plan.LocatedError)) ||
 			(apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))

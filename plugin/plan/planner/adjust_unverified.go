@@ -5,7 +5,9 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -16,8 +18,11 @@ func markUnverified(_ context.Context, s *subject) error {
 	c := s.comparison
 	switch {
 	case c.dryRunErr == nil:
+	case errors.Is(c.dryRunErr, errDryRunDeferred):
+		markDeferred(s)
 	case needsNewDefinition(s, c.dryRunErr):
 		s.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
+		s.awaitDefinition()
 		s.Status = c.changedStatus()
 		c.dryRunErr = nil
 	default:
@@ -27,6 +32,26 @@ func markUnverified(_ context.Context, s *subject) error {
 		}
 	}
 	return nil
+}
+
+// awaitDefinition makes the run repeat the dry run after it has written the definition of the object's kind.
+func (s *subject) awaitDefinition() {
+	definition := object.RefOf(s.definition.definition)
+	s.Handover.Waits = []plan.Wait{{For: definition, Until: plan.UntilWritten, Purpose: plan.ForAdmission}}
+}
+
+// markDeferred lets the schema alone judge an update. blockRejected reports its faults.
+func markDeferred(s *subject) {
+	faults := findFaults(s)
+	if len(faults) > 0 && faults[0].Certain {
+		return
+	}
+	if s.served != nil {
+		s.awaitDefinition()
+	}
+	s.Unverified = s.whyDeferred
+	s.Status = s.comparison.changedStatus()
+	s.comparison.dryRunErr = nil
 }
 
 // needsNewDefinition reports whether the object fits only the definition of its kind that the run

@@ -21,8 +21,12 @@ import (
 //   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
 //   - holdBack: a change would break a link, because the other end is refused.
 //   - limitDeletions: there are more deletions than --max-prune allows.
-//   - planHandovers: a workload would run beside a departing one that has its claim or host port.
+//   - planHandovers: a workload would run beside a departing one that has its volume or host port, or the
+//     giver of a host or a node port stays.
 func complete(ctx context.Context, d *draft) error {
+	if err := deferDryRuns(ctx, d); err != nil { // it plans objects again, so no guard may come before it
+		return err
+	}
 	guards := newGuards(ctx, d) // they must know the omitted objects too
 	confinePreview(d)
 	pairPredecessors(ctx, d)

@@ -3,20 +3,29 @@ package planner
 import (
 	"cmp"
 	"context"
-	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 )
 
-// planHandovers orders the changes in which new Pods take over traffic, a claim or a host port.
+// planHandovers orders the changes in which objects take over traffic, a volume, a host or a port.
 func planHandovers(ctx context.Context, d *draft) error {
 	if !d.planner.HandsOver {
 		return nil
 	}
-	err := handover.Planner{Pods: d.pods, Staying: listStaying(d), NoWait: d.planner.NoWait}.Plan(ctx, d.plan)
-	if err != nil {
+	handovers := handover.Planner{
+		Pods:              d.pods,
+		Staying:           listStaying(d),
+		Unselected:        listUnselected(d),
+		OtherRoutes:       d.otherRoutes,
+		Exchanges:         d.exchanges,
+		ExplainUnprunable: d.planner.ExplainUnprunable,
+		NoWait:            d.planner.NoWait,
+	}
+	if err := handovers.Plan(ctx, d.plan); err != nil {
 		return err
 	}
 	return dryRunSuccessors(ctx, d)
@@ -52,20 +61,37 @@ func listStaying(d *draft) (all []handover.Departing) {
 
 // dryRunSuccessors asks the server about the new workloads for which old ones are deleted.
 func dryRunSuccessors(ctx context.Context, d *draft) error {
-	isSuccessor := func(w plan.Wait) bool { return w.Until == plan.UntilDeleted }
 	for _, s := range d.subjects {
-		needsDryRun := s.Op == plan.OpCreate && !d.planner.DryRunCreates && whyNoDryRun(s) == ""
-		if !needsDryRun || !slices.ContainsFunc(s.Handover.Waits, isSuccessor) {
+		if s.Op != plan.OpCreate || !s.Handover.HasWait(plan.ForRival) {
 			continue
 		}
-		_, err := dryRunCreate(ctx, s, s.Send)
-		switch {
-		case isInterrupted(err):
+		if err := dryRunUnchecked(ctx, s); err != nil {
 			return err
-		case err != nil:
-			handleRefusedCreate(s, nil, err)
-			s.HasRival = s.Op == plan.OpError
+		}
+		if s.Op != plan.OpError {
+			continue
+		}
+		waits := findWaitsAfterRefusal(ctx, d, s)
+		s.HasRival = len(waits) == 0
+		if len(waits) > 0 { // the guards have already accepted its creation
+			s.SetOp(plan.OpCreate, "")
+			s.Err = nil
+			s.Unverified = explainDeferral(s, waits)
+			s.Handover.Waits = append(s.Handover.Waits, waits...)
 		}
 	}
 	return nil
+}
+
+// listUnselected returns the objects of the manifests that aren't part of the run.
+func listUnselected(d *draft) sets.Set[object.Ref] {
+	all := sets.New[object.Ref]()
+	for _, in := range d.inputs {
+		if in.Unselected {
+			for _, o := range in.Objects {
+				all.Insert(o.Ref())
+			}
+		}
+	}
+	return all
 }

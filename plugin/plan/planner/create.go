@@ -51,6 +51,9 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 	case len(faults) > 0 && (noDryRun != "" || faults[0].Certain):
 		s.Fail(newSchemaError(s, faults))
 		return nil
+	case s.whyDeferred != "":
+		s.Unverified = s.whyDeferred
+		return nil
 	case noDryRun != "" && s.planner.DryRunCreates:
 		s.Unverified = noDryRun
 		s.AwaitsParent = true
@@ -71,6 +74,22 @@ func checkNew(ctx context.Context, s *subject, desired map[string]any) error {
 	return nil
 }
 
+// dryRunUnchecked asks the server about a new object, if checkNew hasn't done so.
+func dryRunUnchecked(ctx context.Context, s *subject) error {
+	isUnchecked := s.Op == plan.OpCreate && !s.planner.DryRunCreates && s.Unverified == ""
+	if !isUnchecked || whyNoDryRun(s) != "" {
+		return nil
+	}
+	_, err := dryRunCreate(ctx, s, s.Send)
+	if isInterrupted(err) {
+		return err
+	}
+	if err != nil {
+		handleRefusedCreate(s, nil, err)
+	}
+	return nil
+}
+
 // whyNoDryRun returns the reason why the server can't be asked about a new object yet, or "".
 func whyNoDryRun(s *subject) string {
 	switch {
@@ -87,6 +106,9 @@ func whyNoDryRun(s *subject) string {
 // from the schema check.
 func handleRefusedCreate(s *subject, faults []check.Fault, err error) {
 	unanswered := whyUnanswered(s, err)
+	if unanswered == "" {
+		s.refusalErr = err
+	}
 	switch {
 	case unanswered != "" && len(faults) > 0:
 		s.Fail(newSchemaError(s, faults))
@@ -94,7 +116,7 @@ func handleRefusedCreate(s *subject, faults []check.Fault, err error) {
 		s.Unverified = unanswered
 	case s.definition != nil && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
 		s.Unverified = "the server refuses it, but this run also applies its CustomResourceDefinition: " + quoteServer(s, apierror.Message(err))
-	case apierror.IsCurable(err):
+	case apierror.IsCurable(err): // a hook or a controller may create the missing object
 		s.Unverified = "the server refuses it for now, but may accept it after other objects are applied: " + quoteServer(s, apierror.Message(err))
 	default:
 		s.Fail(newCreateError(s, err))

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -31,8 +32,11 @@ type draft struct {
 	subjects []*subject
 	removed  []*removedEntry
 	// live has the existing objects of both.
-	live map[object.Ref]*unstructured.Unstructured
-	pods *pods.Reader
+	live      map[object.Ref]*unstructured.Unstructured
+	exchanges []handover.Exchange
+	// otherRoutes are the Ingresses and routes outside the run that the same lists have returned.
+	otherRoutes []*unstructured.Unstructured
+	pods        *pods.Reader
 }
 
 // subject is a desired object that is being planned.
@@ -72,6 +76,15 @@ type subject struct {
 	// collectRemarks.
 	repeats      []repeat
 	planFindings plan.Findings
+	// served is nil unless the object is read in another API version, because the run adds the desired one.
+	served *cluster.Mapping
+	// unplanned is the object before its planning. It is only set for a new or refused object.
+	unplanned *plan.Object
+	// refusalErr is the server's refusal of the dry run. givers have the exclusive values that cause it.
+	refusalErr error
+	givers     []giver
+	// whyDeferred is set if a dry run says nothing before the run has written other objects.
+	whyDeferred string
 	// comparison is set while an existing object is planned.
 	comparison *comparison
 }
@@ -201,7 +214,7 @@ func findMapping(ctx context.Context, s *subject) error {
 		s.MappingKnown = true
 		readSchemaVersion(ctx, s)
 	case s.definition != nil:
-		s.markNotServedYet()
+		return findServedVersion(ctx, s, err)
 	default:
 		return err
 	}

@@ -23,6 +23,9 @@ import (
 // ignores dryRun would write the object.
 var errDryRunSkipped = errors.New("the server doesn't declare dry-run support for updates of this kind")
 
+// errDryRunDeferred stands for the answer to a dry-run that isn't sent, see subject.whyDeferred.
+var errDryRunDeferred = errors.New("the dry run is deferred")
+
 // dryRunUpdate asks the server for the result of the write, if the object may differ. It leaves a
 // refusal to the adjustments.
 func dryRunUpdate(ctx context.Context, s *subject) error {
@@ -64,9 +67,12 @@ func isInterrupted(err error) bool {
 // owns. A refused request may be retried as a patch.
 func dryRunApply(ctx context.Context, s *subject) (result map[string]any, err error) {
 	c := s.comparison
-	if c.takesOver || c.sendsRepeats {
+	switch {
+	case c.takesOver || c.sendsRepeats:
 		result, err = dryRunPatch(ctx, s, newUpdate(s).Merge())
-	} else {
+	case s.whyDeferred != "":
+		err = errDryRunDeferred
+	default:
 		result, err = c.normalizeAnswer(s.planner.Cluster.Apply(ctx, s.Mapping, withPreconditions(s), cluster.ApplyOptions{
 			Force:      true,
 			DryRun:     true,
@@ -96,6 +102,9 @@ func dryRunPatch(ctx context.Context, s *subject, body map[string]any) (map[stri
 	for _, o := range c.obstacles {
 		patch.Removed = append(patch.Removed, o.path.String())
 	}
+	if s.whyDeferred != "" {
+		return nil, errDryRunDeferred
+	}
 	return c.normalizeAnswer(s.planner.Cluster.Patch(ctx, s.Mapping, s.Ref.Namespace, s.Ref.Name, types.JSONPatchType, patch.Data,
 		cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager, Validation: cluster.ValidateStrict}))
 }
@@ -104,6 +113,9 @@ func dryRunPatch(ctx context.Context, s *subject, body map[string]any) (map[stri
 // support, and so without server-side apply. An update of such a kind can't force conflicts or take
 // over fields.
 func dryRunPut(ctx context.Context, s *subject) (map[string]any, error) {
+	if s.whyDeferred != "" {
+		return nil, errDryRunDeferred
+	}
 	if err := checkDryRunSupport(ctx, s); err != nil {
 		return nil, err
 	}

@@ -48,13 +48,16 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 		err := planAgainstLive(ctx, s, live)
 		if !errors.Is(err, errChangedMeanwhile) {
 			addFacts(s.Object)
+			if s.Op == plan.OpCreate || s.refusalErr != nil {
+				s.unplanned = new(start)
+			}
 			return err
 		}
 		if tries == maxRereads {
 			s.failAtOrigin(err)
 			return nil
 		}
-		live, err = getOne(ctx, s.planner.Cluster, s.Mapping, s.Ref)
+		live, err = s.readAgain(ctx, s.Mapping)
 		if err != nil {
 			return fmt.Errorf("read %s again: %w", s.Ref, err)
 		}

@@ -59,6 +59,8 @@ type Planner struct {
 	CheckGeneratedSecrets, CheckNeededSecrets Check
 	// FindHeldBack returns the changes that must wait for a refused object, with their reasons. It may be nil.
 	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) (map[*plan.Object]plan.Hold, error)
+	// ExplainUnprunable is that of handover.Planner.
+	ExplainUnprunable func(context.Context, object.Ref) (string, error)
 	// PreviewClaims is that of deletion.Gate.
 	PreviewClaims deletion.PreviewClaims
 	// NewMoveCommand returns the command that moves a manifest's record from the default namespace. It may be nil.
@@ -114,7 +116,7 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 	case first == nil:
 		return nil, fmt.Errorf("plan %s again: it was not planned from files", old.Ref)
 	}
-	live, err := getOne(ctx, r.Planner.Cluster, old.Mapping, old.Ref)
+	live, err := first.readAgain(ctx, old.Mapping)
 	if err != nil {
 		return nil, fmt.Errorf("plan %s again: %w", old.Ref, err)
 	}
@@ -133,6 +135,7 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 		Strategy:     old.Strategy,
 		Masking:      old.Masking,
 		Awaited:      old.Awaited,
+		Handover:     old.Handover,
 	}
 	if err := planObject(ctx, &s, live); err != nil {
 		return nil, err

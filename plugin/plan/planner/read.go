@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
 
 // defaultConcurrency is used if Planner.Concurrency is 0.
@@ -102,11 +103,14 @@ func readLive(ctx context.Context, d *draft) error {
 			ref := newRef(u, r.mapping)
 			if r.refs[ref] {
 				d.live[ref] = u
+			} else if links.HasBackends(ref.GroupKind()) {
+				d.otherRoutes = append(d.otherRoutes, u)
 			}
 		}
 	}
 	for _, s := range d.subjects {
 		s.newNamespace = s.newNamespace && d.live[object.Ref{Kind: "Namespace", Name: s.Ref.Namespace}] == nil
+		s.prepareNewVersion(d.live[s.Ref] != nil)
 		s.proven = s.proven || isProven(s, d.live[s.Ref])
 		s.previous.live = d.live[s.previous.ref]
 	}

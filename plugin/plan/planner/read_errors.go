@@ -22,8 +22,8 @@ func (r *kindRead) handleError(ctx context.Context, err error) ([]*unstructured.
 	case plan.IsUnserved(err):
 		m, discoveryErr := rediscover(ctx, r.cluster, r.mapping.GVK)
 		r.markUnserved(err, discoveryErr)
-		if discoveryErr == nil && len(r.removed) > 0 {
-			return r.readRemoved(ctx, m)
+		if discoveryErr == nil {
+			return r.readInVersion(ctx, m)
 		}
 	default:
 		return nil, err
@@ -31,14 +31,20 @@ func (r *kindRead) handleError(ctx context.Context, err error) ([]*unstructured.
 	return nil, nil
 }
 
-// readRemoved reads the objects that were removed from the files, in the version that the cluster
-// serves now.
-func (r *kindRead) readRemoved(ctx context.Context, m cluster.Mapping) ([]*unstructured.Unstructured, error) {
+// readInVersion reads objects in the version that the cluster serves now. They were removed from the files, or
+// the run adds their version.
+func (r *kindRead) readInVersion(ctx context.Context, m cluster.Mapping) ([]*unstructured.Unstructured, error) {
 	again := newKindRead(r.cluster, m)
 	for _, e := range r.removed {
 		e.mapping = m
 		e.mappingKnown = true
 		again.add(e.ref, "", false)
+	}
+	for _, s := range r.subjects {
+		if s.definition != nil {
+			s.readThrough(m)
+			again.add(s.Ref, "", false)
+		}
 	}
 	return again.list(ctx, false)
 }

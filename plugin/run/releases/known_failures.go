@@ -7,7 +7,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -15,7 +14,7 @@ import (
 // A run doesn't start what is known to fail half-way. Otherwise a migration would run, and the old code would stay.
 
 // FindHolds returns the other writes of a release whose workload can't follow its pre-upgrade hook, and those of
-// a manifest with an invalid update.
+// a manifest with an invalid update. It also returns the settings that only refused workloads read.
 func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 	holds := map[*plan.Object]plan.Hold{}
 	add := func(hold plan.Hold, selects func(*plan.Object) bool) {
@@ -37,11 +36,18 @@ func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 	}
 	invalidManifests := sets.New[string]()
 	for _, o := range current.Objects {
-		if !invalidManifests.Has(o.Manifest) && isIncurable(current, o) {
+		if !invalidManifests.Has(o.Manifest) && o.IsInvalidUpdate {
 			invalidManifests.Insert(o.Manifest)
 			reason := fmt.Sprintf("apply writes nothing of manifest %s, because %s is invalid",
 				o.Manifest, o.Ref.Brief())
 			add(plan.Hold{By: o, Reason: reason}, func(other *plan.Object) bool { return holds[other].By == nil })
+		}
+	}
+	for settings, reader := range plan.FindOwnSettings(current.Objects, isRefused) {
+		if holds[settings].By == nil {
+			reason := fmt.Sprintf("apply doesn't write %s, because its reader %s can't be updated",
+				settings.Ref.Brief(), reader.Ref.Brief())
+			holds[settings] = plan.Hold{By: reader, Reason: reason}
 		}
 	}
 	return holds
@@ -72,7 +78,7 @@ func (s Set) ApplyHolds(current *plan.Plan) {
 
 // isHeld reports whether a known failure keeps a release from being deployed.
 func (s Set) isHeld(current *plan.Plan, r Hooked) bool {
-	isInvalid := func(o *plan.Object) bool { return o.Manifest == r.manifest && isIncurable(current, o) }
+	isInvalid := func(o *plan.Object) bool { return o.Manifest == r.manifest && o.IsInvalidUpdate }
 	return s.findBlockedWorkload(current, r) != nil || slices.ContainsFunc(current.Objects, isInvalid)
 }
 
@@ -83,7 +89,7 @@ func (s Set) findBlockedWorkload(current *plan.Plan, r Hooked) *plan.Object {
 		return nil
 	}
 	for _, o := range current.Objects {
-		isBlocked := o.Manifest == r.manifest && o.Op.IsRefusal() && !o.IsRemovedFromFiles() && kinds.IsWorkload(o.Ref)
+		isBlocked := o.Manifest == r.manifest && isRefused(o) && !o.IsRemovedFromFiles() && kinds.IsWorkload(o.Ref)
 		if isBlocked && contains(r.Release, o.Ref) && !s.mayHookDelete(r, o) {
 			return o
 		}
@@ -91,21 +97,6 @@ func (s Set) findBlockedWorkload(current *plan.Plan, r Hooked) *plan.Object {
 	return nil
 }
 
-// isIncurable reports whether the server calls an update invalid, and its manifest doesn't change the rules by
-// which the server judges it.
-func isIncurable(current *plan.Plan, update *plan.Object) bool {
-	return update.IsInvalidUpdate && !slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
-		return o.Manifest == update.Manifest && o != update && o.Op != plan.OpNone && judges(o, update.Ref)
-	})
-}
-
-// judges reports whether an object takes part in the server's decision about another one.
-func judges(o *plan.Object, ref object.Ref) bool {
-	switch {
-	case kinds.IsDefinition(o.Ref):
-		return kinds.ReadDefinition(o.Desired.Body).GroupKind == ref.GroupKind()
-	case o.Ref.Kind == kinds.LimitRange.Kind:
-		return o.Ref.Namespace == ref.Namespace
-	}
-	return o.Ref.Group == "admissionregistration.k8s.io"
+func isRefused(o *plan.Object) bool {
+	return o.Op.IsRefusal() || o.IsDeniedUpdate
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -63,7 +64,9 @@ func describeEarlier(o *plan.Object, files mask.Hasher) (e state.Entry, isKnown 
 	if err != nil {
 		return state.Entry{}, false
 	}
-	return state.Entry{Key: o.Key, ContentHash: hash, Body: keyed, Hidden: hasher.Hidden(body)}, true
+	key := o.Key
+	key.Version = object.GVKOf(body).Version // the run may add the desired version
+	return state.Entry{Key: key, ContentHash: hash, Body: keyed, Hidden: hasher.Hidden(body)}, true
 }
 
 // findEarlierFields returns the live values of the fields that the run applies or removes.

@@ -1,0 +1,107 @@
+package admission
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+)
+
+// newChange returns an update of the spec, or a creation if the text begins with +.
+func newChange(t *testing.T, text string) *plan.Object {
+	t.Helper()
+	text, isNew := strings.CutPrefix(text, "+")
+	words := strings.SplitN(text+" ", " ", 4)
+	namespace, name, _ := strings.Cut(words[2], "/")
+	desired := fixture.Objects(t, fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {namespace: %q, name: %s}, %s}",
+		words[0], words[1], namespace, name, words[3]))[0]
+	if isNew {
+		return &plan.Object{Ref: desired.Ref(), Desired: desired, Op: plan.OpCreate}
+	}
+	return &plan.Object{Ref: desired.Ref(), Desired: desired, Op: plan.OpUpdate, Live: desired.Body, Differences: []plan.Difference{{Path: ".spec.x"}}}
+}
+
+func forbid(text string) error {
+	return apierrors.NewForbidden(schema.GroupResource{Resource: "things"}, "web", errors.New(text))
+}
+
+func invalidate(texts ...string) error {
+	var all field.ErrorList
+	for _, text := range texts {
+		all = append(all, field.Invalid(field.NewPath("spec"), 1, text))
+	}
+	return apierrors.NewInvalid(kinds.Service, "web", all)
+}
+
+func TestRefusalMayDependOnAnotherChange(t *testing.T) {
+	const (
+		service    = "v1 Service x/web"
+		workload   = "apps/v1 Deployment x/web spec: {template: {spec: {volumes: [{configMap: {name: web}}]}}}"
+		ingress    = "networking.k8s.io/v1 Ingress x/web spec: {ingressClassName: edge, tls: [{secretName: tls}]}"
+		claim      = "v1 PersistentVolumeClaim x/web spec: {storageClassName: fast}"
+		definition = "apiextensions.k8s.io/v1 CustomResourceDefinition /things.a.b spec: {group: a.b, names: {kind: Thing}}"
+		webhooks   = "admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration /w webhooks: "
+	)
+	full := forbid("exceeded quota: ports, requested: 1")
+	denied := forbid(`admission webhook "check.a.b" denied the request: x/web is blocked by rule-7`)
+	byPolicy := forbid("ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no")
+	policy := newChange(t, "v1 Policy /p spec: {paramKind: {apiVersion: v1, kind: ConfigMap}, paramRef: {name: limits}}")
+	read := func(context.Context, object.Ref) (map[string]any, error) { return policy.Live, nil }
+	for name, c := range map[string]struct {
+		refused string
+		err     error
+		other   string
+		isCause bool
+	}{
+		"raised quota":           {service, full, "v1 ResourceQuota x/ports", true},
+		"another quota":          {service, full, "v1 ResourceQuota x/cpu", false},
+		"quota elsewhere":        {service, full, "v1 ResourceQuota z/ports", false},
+		"freed room":             {service, full, "v1 Service x/api", true},
+		"limits":                 {claim, forbid("maximum storage usage per PersistentVolumeClaim is 1Gi"), "v1 LimitRange x/l", true},
+		"storage class":          {claim, forbid("it must support resize"), "storage.k8s.io/v1 StorageClass /fast", true},
+		"new Secret":             {ingress, denied, "+v1 Secret x/tls", true},
+		"new class":              {ingress, denied, "+networking.k8s.io/v1 IngressClass /edge", true},
+		"unrelated Secret":       {ingress, denied, "+v1 Secret x/other", false},
+		"settings of a workload": {workload, denied, "+v1 ConfigMap x/web", false},
+		"named rule":             {workload, denied, "a.b/v1 Rule /rule-7", true},
+		"its webhook":            {workload, denied, webhooks + "[{name: check.a.b}]", true},
+		"another webhook":        {workload, denied, webhooks + "[{name: other.a.b}]", false},
+		"parameter":              {workload, byPolicy, "v1 ConfigMap x/limits", true},
+		"no parameter":           {workload, byPolicy, "v1 ConfigMap x/web", false},
+		"its definition":         {"a.b/v1 Thing x/web", invalidate("too large"), definition, true},
+		"invalid by itself":      {workload, invalidate("ports"), "v1 ResourceQuota x/ports", false},
+		"invalid beside limits":  {workload, invalidate("too large"), "v1 LimitRange x/l", false},
+		"failed request":         {ingress, errors.New("timeout"), "+v1 Secret x/tls", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			refused := newChange(t, c.refused)
+			causes := Refusal{refused, c.err}.FindCauses(t.Context(), []*plan.Object{refused, newChange(t, c.other)}, read)
+			assert.Equal(t, c.isCause, len(causes) > 0)
+		})
+	}
+}
+
+func TestOnlyACollisionMakesAGiverGoFirst(t *testing.T) {
+	const taken = "provided port is already allocated"
+	for err, want := range map[error]bool{
+		invalidate(taken):                     true,
+		invalidate(taken, "unknown protocol"): false,
+		forbid("this host is defined twice"):  true,
+		forbid("see ingress x/old"):           true,
+		forbid("the label team is required"):  false,
+		errors.New("already timed out"):       false,
+	} {
+		assert.Equal(t, want, Refusal{Err: err}.IsCollisionWith(object.Ref{Name: "old"}), err)
+	}
+}

@@ -1,0 +1,90 @@
+package handover
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// Exchange is a host or a node port that moves between two objects. The server refuses the taker while the giver has it.
+type Exchange struct {
+	Giver object.Ref
+	Taker *plan.Object
+	// Value is a text such as "the node port 30080".
+	Value string
+}
+
+// planExchanges puts each giver directly before its taker. If one of them isn't written, the other one is refused.
+func (s *search) planExchanges() {
+	for _, x := range s.Exchanges {
+		if s.isWritten(x.Taker) {
+			s.refuseIfGiverStays(x)
+		}
+	}
+	for again := true; again; { // a giver may be a taker too
+		again = false
+		for _, x := range s.Exchanges {
+			giver := s.findGiver(x)
+			if s.isWritten(giver) && !s.isWritten(x.Taker) {
+				reason := fmt.Sprintf("held back until %s can take %s", x.Taker.Ref.Brief(), x.Value)
+				giver.HoldBack(plan.Hold{By: x.Taker, Reason: x.scrub(reason)})
+				again = true
+			}
+		}
+	}
+	for _, x := range s.Exchanges {
+		giver := s.findGiver(x)
+		if giver == nil || !s.isWritten(x.Taker) {
+			continue
+		}
+		h := &giver.Handover
+		h.IsGiver = true
+		h.Successors = append(h.Successors, x.Taker)
+		h.Shared = cmp.Or(h.Shared, x.scrub("only one may have "+x.Value))
+	}
+}
+
+func (x Exchange) scrub(text string) string { return x.Taker.Scrub(text) }
+
+// isWritten reports whether the run writes or deletes an object, which may be nil.
+func (s *search) isWritten(o *plan.Object) bool {
+	return o != nil && o.Op.Writes() && !s.omitted.Has(o)
+}
+
+// findGiver returns nil if the giver has left the files, and the plan has no deletion for it.
+func (s *search) findGiver(x Exchange) *plan.Object {
+	old := s.departing[x.Giver]
+	if old != nil {
+		return old.deletion
+	}
+	return s.desired[x.Giver]
+}
+
+func (s *search) refuseIfGiverStays(x Exchange) {
+	problem := x.scrub(fmt.Sprintf("%s still has %s", x.Giver.Brief(), x.Value))
+	old := s.departing[x.Giver]
+	switch {
+	case old != nil:
+		s.refuseIfStaying(old, x.Taker, problem)
+	case !s.isWritten(s.desired[x.Giver]):
+		refuseSuccessor(x.Taker, "", problem, "Apply both in one run.")
+	}
+}
+
+// findNodePortMoves returns a move for each Service whose node port another one takes.
+func (s *search) findNodePortMoves(ctx context.Context, o *plan.Object) (moves []move, _ error) {
+	for _, w := range o.Handover.Waits {
+		if w.Purpose != plan.ForExclusive {
+			continue
+		}
+		found, err := s.findMoves(ctx, []object.Ref{w.For}, o.Ref)
+		if err != nil {
+			return nil, err
+		}
+		moves = append(moves, found...)
+	}
+	return moves, nil
+}

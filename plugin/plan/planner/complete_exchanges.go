@@ -1,0 +1,109 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/admission"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
+)
+
+// In an exchange, a giver gives up a host or a node port, and a taker gets it. The server refuses the taker until then.
+
+// giver is a live object that no longer has an exclusive value in the files.
+type giver struct {
+	ref   object.Ref
+	value admission.Exclusive
+	// subject is nil if the object has left the files.
+	subject *subject
+}
+
+// findGivers sets the givers of each object that the server refuses because of them. It sends no request unless
+// an exclusive value moves to a new object.
+func findGivers(ctx context.Context, d *draft) error {
+	index := indexGivers(d)
+	if len(index) == 0 || !d.planner.HandsOver {
+		return nil
+	}
+	for _, s := range d.subjects {
+		if s.Op != plan.OpCreate && s.refusalErr == nil {
+			continue
+		}
+		candidates := listGivers(index, s)
+		if len(candidates) == 0 {
+			continue
+		}
+		if err := dryRunUnchecked(ctx, s); err != nil {
+			return err
+		}
+		refusal := admission.Refusal{Object: s.Object, Err: s.refusalErr}
+		collides := func(g giver) bool { return refusal.IsCollisionWith(g.ref) }
+		if s.refusalErr == nil || !slices.ContainsFunc(candidates, collides) {
+			continue
+		}
+		s.givers = candidates
+		for _, g := range s.givers {
+			d.exchanges = append(d.exchanges, handover.Exchange{Giver: g.ref, Taker: s.Object, Value: g.value.String()})
+		}
+	}
+	return nil
+}
+
+func indexGivers(d *draft) map[admission.Exclusive][]giver {
+	index := map[admission.Exclusive][]giver{}
+	add := func(ref object.Ref, desired map[string]any, s *subject) {
+		if d.live[ref] == nil {
+			return
+		}
+		for _, value := range admission.ListAdded(ref, desired, d.live[ref].Object) {
+			index[value] = append(index[value], giver{ref: ref, value: value, subject: s})
+		}
+	}
+	for _, s := range d.subjects {
+		switch {
+		case s.Op.Writes():
+			add(s.Ref, s.PredictResult(), s)
+		case s.Op != plan.OpNone:
+			add(s.Ref, s.Desired.Body, s)
+		}
+	}
+	for _, e := range d.removed {
+		if e.movedTo == "" {
+			add(e.ref, nil, nil)
+		}
+	}
+	return index
+}
+
+// listGivers returns each object once that gives up a value which the taker gets.
+func listGivers(index map[admission.Exclusive][]giver, taker *subject) (givers []giver) {
+	seen := sets.New(taker.Ref)
+	for _, value := range admission.ListAdded(taker.Ref, taker.Live, taker.Desired.Body) {
+		for _, g := range index[value] {
+			if !seen.Has(g.ref) {
+				seen.Insert(g.ref)
+				givers = append(givers, g)
+			}
+		}
+	}
+	return givers
+}
+
+// listWaitsForGivers returns nothing while the server refuses a giver too.
+func listWaitsForGivers(taker *subject) (waits []plan.Wait) {
+	for _, g := range taker.givers {
+		wait := plan.Wait{For: g.ref, Until: plan.UntilWritten, Purpose: plan.ForExclusive}
+		switch {
+		case g.subject == nil:
+			wait.Until = plan.UntilDeleted
+		case g.subject.refusalErr != nil:
+			return nil
+		}
+		waits = append(waits, wait)
+	}
+	return waits
+}
