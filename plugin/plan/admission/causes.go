@@ -116,13 +116,14 @@ func (e evidence) affectsAdmission(o *plan.Object) bool {
 // limitWords matches the refusals by a LimitRange, and those by a quota that needs its defaults.
 var limitWords = regexp.MustCompile(` per (Container|Pod|PersistentVolumeClaim) is |failed quota`)
 
-// isNamed reports whether the refusal names an object. Many objects have the name of the refused one, which
-// some refusals repeat. That name needs the kind too.
+// isNamed reports whether the refusal names an object. The kind must appear too, unless the object may be a policy.
+// Other names are often ordinary words, or that of the refused object.
 func (e evidence) isNamed(ref object.Ref) bool {
 	if !e.words.Has(ref.Name) {
 		return false
 	}
-	if ref.Name != e.Object.Ref.Name && ref.Name != e.Object.Ref.Namespace {
+	mayBePolicy := ref.Namespace == "" || !kinds.IsBuiltIn(ref.Group)
+	if mayBePolicy && ref.Name != e.Object.Ref.Name && ref.Name != e.Object.Ref.Namespace {
 		return true
 	}
 	kind := strings.ToLower(strings.TrimPrefix(ref.Kind, "Resource"))

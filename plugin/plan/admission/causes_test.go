@@ -74,6 +74,8 @@ func TestRefusalMayDependOnAnotherChange(t *testing.T) {
 		"new class":              {ingress, denied, "+networking.k8s.io/v1 IngressClass /edge", true},
 		"unrelated Secret":       {ingress, denied, "+v1 Secret x/other", false},
 		"settings of a workload": {workload, denied, "+v1 ConfigMap x/web", false},
+		"an ordinary word":       {workload, denied, "v1 ConfigMap x/request", false},
+		"named Secret":           {workload, forbid("secret key not found"), "+v1 Secret x/key", true},
 		"named rule":             {workload, denied, "a.b/v1 Rule /rule-7", true},
 		"its webhook":            {workload, denied, webhooks + "[{name: check.a.b}]", true},
 		"another webhook":        {workload, denied, webhooks + "[{name: other.a.b}]", false},

@@ -36,6 +36,8 @@ type scenario struct {
 	replaces bool
 	// comparesFiles leaves out the cluster. isStuck gives workloads Pods of an earlier template.
 	comparesFiles, isStuck bool
+	// readyPods is the number in the status of each workload.
+	readyPods int64
 	// handsOver plans the handovers first, and noWait is --wait=false.
 	handsOver, noWait bool
 	// refusal answers the dry runs. forbidden is a kind that can't be listed.
@@ -141,7 +143,7 @@ func (s scenario) find(t *testing.T) ([]plan.Finding, []string) {
 	for _, o := range p.Objects {
 		if o.Live != nil && kinds.IsWorkload(o.Ref) {
 			o.UID, o.Live = "uid", object.Copy(o.Live)
-			o.Live["status"] = map[string]any{"readyReplicas": int64(1), "replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
+			o.Live["status"] = map[string]any{"readyReplicas": s.readyPods, "replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
 			if status := o.Live["status"].(map[string]any); !s.isStuck {
 				status["updatedReplicas"], status["updatedNumberScheduled"] = status["replicas"], int64(3)
 			}

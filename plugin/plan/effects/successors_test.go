@@ -16,12 +16,12 @@ func TestNetworkPolicyLeavesServingPods(t *testing.T) {
 	want := texts("warning NetworkPolicy n/p stops allowing the traffic of Deployment n/web while its old Pods still serve. " +
 		"Select the old and the new Pods for this release")
 	checkScenarios(t, "endpoints", map[string]scenario{
-		"renamed":            {files: app + allow, others: denyAll, edits: renamed, want: want},
-		"new labels":         {files: app + allow, others: denyAll, edits: renamed[2:], want: want},
-		"as a client":        {files: app + peer, edits: renamed, want: want},
-		"not isolated":       {files: app + allow, edits: renamed},
-		"allowed by another": {files: app + allow, others: denyAll + strings.Replace(allow, " p ", " q ", 1), edits: renamed},
-		"same labels":        {files: app + allow, others: denyAll, edits: texts("Deployment web", "Deployment store", "80", "81")},
+		"renamed":            {files: app + allow, readyPods: 1, others: denyAll, edits: renamed, want: want},
+		"new labels":         {files: app + allow, readyPods: 1, others: denyAll, edits: renamed[2:], want: want},
+		"as a client":        {files: app + peer, readyPods: 1, edits: renamed, want: want},
+		"not isolated":       {files: app + allow, readyPods: 1, edits: renamed},
+		"allowed by another": {files: app + allow, readyPods: 1, others: denyAll + strings.Replace(allow, " p ", " q ", 1), edits: renamed},
+		"same labels":        {files: app + allow, readyPods: 1, others: denyAll, edits: texts("Deployment web", "Deployment store", "80", "81")},
 	})
 }
 

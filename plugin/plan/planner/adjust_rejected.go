@@ -32,6 +32,9 @@ func blockRejected(ctx context.Context, s *subject) error {
 	case err == nil:
 	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, s, err):
 		s.SetOp(plan.OpBlocked, describeRefusal(s, err))
+		if isRuleDropped(s, err) {
+			s.refusalErr = err
+		}
 		if !markImmutable(s.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
 			s.AddFinding(plan.Note(plan.TypeComparison, "%s", updateRefusedNote))
 		}
@@ -46,6 +49,17 @@ func blockRejected(ctx context.Context, s *subject) error {
 			(apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err))
 	}
 	return nil
+}
+
+// isRuleDropped reports whether the definition in the files lacks the rules that refuse an update.
+func isRuleDropped(s *subject, err error) bool {
+	if s.definition == nil {
+		return false
+	}
+	text := fmt.Sprint(s.definition.definition)
+	return !slices.ContainsFunc(apierror.Causes(err), func(c metav1.StatusCause) bool {
+		return strings.Contains(text, strings.TrimPrefix(apierror.WithoutValue(c.Message), "failed rule: "))
+	})
 }
 
 // isOnlyRefusedAsUpdate reports whether the server refuses the body only as an update. A CEL rule

@@ -25,7 +25,7 @@ func deferDryRuns(ctx context.Context, d *draft) error {
 	for again := true; again; {
 		again = false
 		for _, s := range d.subjects {
-			if s.refusalErr == nil || s.whyDeferred != "" {
+			if s.refusalErr == nil || s.whyDeferred != "" || s.Op == plan.OpReplace {
 				continue
 			}
 			waits := findWaitsAfterRefusal(ctx, d, s)

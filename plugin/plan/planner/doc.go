@@ -15,6 +15,9 @@
 //
 // A new object is checked against its schema or by the server instead (create.go).
 //
+// An object is planned without a dry run if the run must first write other objects (complete_dry_runs.go), or add
+// its API version (new_version.go).
+//
 // An existing object is written with one server-side apply. In four cases that isn't enough, and the
 // plan has a patch instead:
 //
