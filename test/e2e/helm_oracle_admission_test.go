@@ -40,7 +40,7 @@ spec:
 `
 
 // ownersTemplate has an Ingress and a Service for each owner of numbers. A number is a host and a node port. The
-// quota has no spare room.
+// quota is full at first. The upgrade raises it, with room for the moved ports, which it counts twice for a while.
 const ownersTemplate = `{{- $count := 0 }}
 {{- range $name, $numbers := .Values.owners }}{{ $count = add $count (len $numbers) }}
 apiVersion: networking.k8s.io/v1
@@ -66,7 +66,7 @@ spec:
   {{- end }}
 ---
 {{- end }}
-{apiVersion: v1, kind: ResourceQuota, metadata: {name: ports}, spec: {hard: {services.nodeports: "{{ $count }}"}}}
+{apiVersion: v1, kind: ResourceQuota, metadata: {name: ports}, spec: {hard: {services.nodeports: "{{ mul $count (ternary 1 2 .Release.IsInstall) }}"}}}
 `
 
 // newRandomOwners returns two versions of the values. Numbers mostly move to later names, since Helm writes those last.

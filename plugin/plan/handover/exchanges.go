@@ -18,12 +18,22 @@ type Exchange struct {
 }
 
 // planExchanges puts each giver directly before its taker. If one of them isn't written, the other one is refused.
-func (s *search) planExchanges() {
+func (s *search) planExchanges(ctx context.Context) error {
 	for _, x := range s.Exchanges {
 		if s.isWritten(x.Taker) {
 			s.refuseIfGiverStays(x)
 		}
+		if err := s.refuseIfQuotaLags(ctx, x); err != nil {
+			return err
+		}
 	}
+	s.holdGivers()
+	s.linkGivers()
+	return nil
+}
+
+// holdGivers refuses the givers whose takers aren't written.
+func (s *search) holdGivers() {
 	for again := true; again; { // a giver may be a taker too
 		again = false
 		for _, x := range s.Exchanges {
@@ -35,6 +45,9 @@ func (s *search) planExchanges() {
 			}
 		}
 	}
+}
+
+func (s *search) linkGivers() {
 	for _, x := range s.Exchanges {
 		giver := s.findGiver(x)
 		if giver == nil || !s.isWritten(x.Taker) {

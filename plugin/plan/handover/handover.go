@@ -81,7 +81,9 @@ func (p Planner) Plan(ctx context.Context, current *plan.Plan) error {
 	if err := s.planRivals(ctx); err != nil {
 		return err
 	}
-	s.planExchanges()
+	if err := s.planExchanges(ctx); err != nil {
+		return err
+	}
 	s.planTraffic(ctx)
 	return nil
 }

@@ -1,0 +1,29 @@
+package handover_test
+
+import (
+	"testing"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
+)
+
+func TestNodePortOnlyMovesIfItsQuotaHasRoom(t *testing.T) {
+	service := func(name, ports string) string {
+		return newObject("v1", "Service", name, "spec: {type: NodePort, ports: ["+ports+"]}")
+	}
+	move := func(hard, want string) scenario {
+		return scenario{
+			before: service("a", "{port: 1}, {port: 2}"),
+			after:  service("a", "{port: 1}") + service("b", "{port: 2}"),
+			others: newObject("v1", "ResourceQuota", "q", "spec: {hard: {services.nodeports: '"+hard+"'}}, status: {used: {services.nodeports: '2'}}"),
+			adjust: func(p *plan.Plan, settings *handover.Planner) {
+				settings.Exchanges = []handover.Exchange{{Giver: p.Objects[0].Ref, Taker: p.Objects[1], Value: "the port"}}
+			},
+			want: lines(want),
+		}
+	}
+	checkScenarios(t, map[string]scenario{
+		"room": move("3", "Service a stops first: only one may have the port"),
+		"full": move("2", "Service b is refused. Raise its services.nodeports to 3, or move the port in two runs."),
+	})
+}
