@@ -89,6 +89,7 @@ krews:
     skip_upload: true
 
 release:
+  prerelease: auto # a tag such as v1.0.0-rc.1 must not become the latest release
   github:
     owner: kubectl-tazuna
     name: kubectl-tazuna

@@ -1,5 +1,6 @@
 # Plugins for k9s. They show the manifest that records the selected object or one of its owners,
-# and change nothing. Copy this file to ~/.config/k9s/plugins/tazuna.yaml.
+# and change nothing. Copy this file to ~/.config/k9s/plugins/tazuna.yaml, or on a Mac to
+# ~/Library/Application Support/k9s/plugins/tazuna.yaml.
 #
 # k9s replaces its variables in every argument, in any letter case. The script gets their values as
 # arguments, so that the shell never runs the name of an object. -f /dev/null ignores a tazuna.yaml

@@ -16,6 +16,11 @@ in_prod `
 git config user.name dev
 git config user.email dev@example.com
 `
+	// mainBranch commits the chart as origin/main.
+	mainBranch = gitUser + `git add chart
+git commit -qm first
+git update-ref refs/remotes/origin/main HEAD
+`
 	// webChart writes a chart with one Deployment.
 	webChart = `mkdir -p chart/templates
 echo '{apiVersion: v2, name: web, version: 1.0.0}' >chart/Chart.yaml
@@ -138,6 +143,17 @@ func guideReaders() map[string]reader {
 		"docs/guides/incidents.md": {
 			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
 			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
+		},
+		"docs/guides/production.md": {
+			env:     append(asOnTerminal(), "IMAGE=registry.example.com/shop/web:1.4.2", "TAZUNA_PLAN_KEY=0123456789abcdef"),
+			prepare: inProd + "market\n" + strings.ReplaceAll(stagingContext, "shop", "market") + webChart + mainBranch,
+			fill: []string{
+				"kubectl tazuna check", "KUBECONFIG=none kubectl tazuna check",
+				"apply -e prod --yes", "apply -e prod --yes && exit 9 || test $? = 3",
+				"--fail-on added", "--fail-on added || exit 9", // the nightly job must find no difference
+				// The pipeline must work again after the hotfixes.
+				"--remove-added", `--remove-added --yes; kubectl tazuna apply -e prod --image "$IMAGE" --set timeout=5s --atomic --yes`,
+			},
 		},
 		"docs/recipes.md": {
 			env: asOnTerminal(), prepare: inProd + "store\n" + strings.ReplaceAll(stagingContext, "shop", "store") + webChart + overlayWithSettings,

@@ -15,7 +15,7 @@ echo 'resources: [settings.yaml]' >overlays/prod/kustomization.yaml
 			skip: map[string]string{
 				"kubectl krew": "needs krew",
 				"make ":        "the binary under test is already built",
-				"cp bin/":      "writes outside the sandbox",
+				"install bin/": "writes outside the sandbox",
 				"kubectl tazuna completion kubectl --install": "see completion.txtar and release-check",
 			},
 		},

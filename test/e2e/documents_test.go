@@ -161,7 +161,7 @@ func (b *sandbox) runCommand(t *testing.T, r reader, command string, want *strin
 		out, code = b.shell(t, command)
 	}
 	allowed := []int{0}
-	if compares.MatchString(command) {
+	if compares.MatchString(command) && !strings.Contains(command, "--exit-code=false") {
 		allowed = append(allowed, 1) // exit code 1 reports differences
 	}
 	require.Contains(t, allowed, code, "%s\n%s", command, out)
@@ -178,7 +178,7 @@ func shows(out, want string) bool {
 var (
 	// asks matches commands of the plugin that ask for confirmation.
 	asks     = regexp.MustCompile(`^((?:\w+=\w+ )?kubectl tazuna (?:apply|rollback|destroy|state (?:adopt|forget|rebuild|sync))\b[^#|]*)`)
-	compares = regexp.MustCompile(`^kubectl tazuna (diff|plan)\b`)
+	compares = regexp.MustCompile(`^kubectl tazuna diff\b`)
 )
 
 // withYes adds --yes to a command that asks for confirmation.

@@ -31,7 +31,7 @@ func differencesFromHelm() []string {
 }
 
 func TestDocsListTheDifferencesFromHelm(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "helm.md"))
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "comparison.md"))
 	require.NoError(t, err)
 	for _, difference := range differencesFromHelm() {
 		assert.Contains(t, string(text), "\n| "+difference+" | ")

@@ -100,6 +100,7 @@ type goReleaser struct {
 		ShortDescription string `json:"short_description"`
 		Description      string `json:"description"`
 	} `json:"krews"`
+	Release struct{ Prerelease string } `json:"release"`
 }
 
 // TestGoReleaser checks that goreleaser's configuration matches the krew manifest. `make
@@ -111,6 +112,7 @@ func TestGoReleaser(t *testing.T) {
 	require.NoError(t, yaml.Unmarshal(content, &config))
 	assert.Equal(t, 2, config.Version)
 	assert.Equal(t, "kubectl-tazuna", config.ProjectName)
+	assert.Equal(t, "auto", config.Release.Prerelease, "a release candidate isn't the latest release")
 	require.Len(t, config.Builds, 1)
 	build := config.Builds[0]
 	assert.Equal(t, "kubectl-tazuna", build.Binary)
