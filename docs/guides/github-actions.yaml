@@ -49,7 +49,7 @@ jobs:
           echo "$ARCHIVE_SHA256  $RUNNER_TEMP/tazuna.tgz" | sha256sum -c -
           sudo tar -xzf "$RUNNER_TEMP/tazuna.tgz" -C /usr/local/bin kubectl-tazuna
       - run: |
-          kubectl-tazuna diff -e prod --against-ref "origin/$GITHUB_BASE_REF..." --exit-code=false --fail-on none -o markdown >comment.md
+          kubectl-tazuna diff -e prod --against-ref "origin/$GITHUB_BASE_REF..." --exit-code=false -o markdown >comment.md
           cat comment.md >>"$GITHUB_STEP_SUMMARY"
       - if: github.event.pull_request.head.repo.full_name == github.repository # a fork can't comment
         run: |

@@ -27,7 +27,7 @@ diff:
   variables:
     GIT_DEPTH: "0"
   script:
-    - kubectl-tazuna diff -e prod --against-ref "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --exit-code=false --fail-on none -o html >diff.html
+    - kubectl-tazuna diff -e prod --against-ref "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --exit-code=false -o html >diff.html
   artifacts:
     expose_as: diff
     paths: [diff.html]

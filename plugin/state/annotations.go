@@ -68,7 +68,7 @@ const (
 // killed.
 const ResultRunning = "running"
 
-// currentFormat is the number of the stored format in docs/reference/upgrading.md.
+// currentFormat is the last format of docs/reference/upgrading.md that needs a conversion.
 const currentFormat = 4
 
 // Run describes the last run that wrote a record.

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// model says which objects exist and who owns them, by name. It follows "Objects of several
-// manifests" in docs/concepts/ownership.md, and shares no code with the program.
+// model says which objects exist and who owns them, by name. It follows "Shared objects"
+// in docs/concepts/ownership.md, and shares no code with the program.
 type model map[string]modelled
 
 // modelled is one object.
