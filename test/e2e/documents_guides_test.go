@@ -152,7 +152,7 @@ func guideReaders() map[string]reader {
 				"apply -e prod --yes", "apply -e prod --yes && exit 9 || test $? = 3",
 				"--fail-on added", "--fail-on added || exit 9", // the nightly job must find no difference
 				// After a hotfix, a release can change the same field, and drift doesn't stop a rollback.
-				"kubectl set image", "kubectl tazuna apply -e prod --set timeout=5s --dry-run; kubectl set image",
+				"kubectl set image", "kubectl tazuna apply -e prod --set timeout=5s --dry-run --yes; kubectl set image",
 				"--remove-added", `--remove-added --yes
 kubectl tazuna apply -e prod --image "$IMAGE" --atomic --yes
 kubectl scale deployment/web --replicas 2
