@@ -23,7 +23,7 @@ type Masker struct {
 // Default returns a Masker that knows only the built-in rules. Prefer the masker of the run.
 func Default() Masker { return Masker{} }
 
-func (m Masker) listRules() []Rule { return append(builtInRules(), m.Rules...) }
+func (m Masker) listRules() []Rule { return append(slices.Clip(builtInRules), m.Rules...) }
 
 // Pair returns masked copies of two versions of an object. Either may be nil. Keys stay
 // visible.

@@ -20,11 +20,9 @@ type Rule struct {
 	Open []string
 }
 
-// builtInRules returns the rules that always apply. They mask the content of Secrets,
+// builtInRules always apply. They mask the content of Secrets,
 // and annotations in which tools store a previous version of the whole object.
-func builtInRules() []Rule {
-	return append(secretRules(), Rule{Paths: formerObjects()})
-}
+var builtInRules = append(secretRules(), Rule{Paths: formerObjects()})
 
 // secretRules returns the rules for the kind Secret. For the built-in kind, they mask
 // everything except the fields that describe the object. For kinds named Secret in

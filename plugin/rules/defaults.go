@@ -1,6 +1,9 @@
 package rules
 
-import _ "embed"
+import (
+	_ "embed"
+	"sync"
+)
 
 // defaultsName is the file name in the Place of built-in rules.
 const defaultsName = "built-in rules"
@@ -9,10 +12,10 @@ const defaultsName = "built-in rules"
 var defaultsText string
 
 // Defaults returns the built-in rules. They are a document like that of a user. An error is a bug
-// that the tests of this package would find.
-func Defaults() (Config, error) {
-	return Parse([]byte(defaultsText), defaultsName)
-}
+// that the tests of this package would find. All callers share the lists of rules, and must not change them.
+func Defaults() (Config, error) { return parseDefaults() }
+
+var parseDefaults = sync.OnceValues(func() (Config, error) { return Parse([]byte(defaultsText), defaultsName) })
 
 // DefaultsText returns the document with the built-in rules and its comments.
 func DefaultsText() string { return defaultsText }

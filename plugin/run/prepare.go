@@ -96,6 +96,7 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 		return nil, err
 	}
 	f.keepInstallOnly()
+	go f.rules.Digest() // the planner needs it before its first request
 	if err := f.makeInputs(ctx, b.started); err != nil {
 		return nil, err
 	}
