@@ -93,10 +93,22 @@ func (p *Planned) warnAboutMissingOverrides() {
 		if p.loaded.UsesDeployedImages() { // deployedImages.check has explained each image
 			missing = slices.DeleteFunc(missing, isImageOverride)
 		}
+		missing = slice.Reject(missing, func(name string) bool { return p.files.hasCaughtUp(m.Name, name) })
 		if len(missing) > 0 {
 			p.Plan.Findings.Add(plan.Warning(plan.TypeDroppedOverride, "%s", describeMissingOverrides(m.Name, missing)).In(m.Name))
 		}
 	}
+}
+
+// hasCaughtUp reports whether the files now have the image that an override has deployed.
+func (f *builtFiles) hasCaughtUp(manifest, name string) bool {
+	if !isImageOverride(name) {
+		return false
+	}
+	project := images.NewProject(f.records, nil)
+	return slices.ContainsFunc(f.results, func(r build.Result) bool {
+		return r.Manifest == manifest && project.HasRecordedVersions(r, override.ParseName(name).Key)
+	})
 }
 
 func describeMissingOverrides(manifest string, missing []string) string {

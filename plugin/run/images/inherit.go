@@ -149,6 +149,17 @@ func (p Project) dropRepeated(manifests []string, name string) []string {
 	return distinct
 }
 
+// HasRecordedVersions reports whether a manifest builds exactly the images of a name that its record has.
+func (p Project) HasRecordedVersions(r build.Result, name string) bool {
+	built := sets.New[string]()
+	for _, image := range build.ListImages([]build.Result{r}) {
+		if override.ParseImageName(image) == name {
+			built.Insert(image)
+		}
+	}
+	return len(built) > 0 && slices.Equal(sets.List(built), p.listVersions(r.Manifest, name))
+}
+
 // listVersions returns the recorded images of a name.
 func (p Project) listVersions(manifest, name string) []string {
 	versions := sets.New[string]()

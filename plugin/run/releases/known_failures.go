@@ -2,6 +2,7 @@ package releases
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -55,11 +56,14 @@ func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 
 // AnnounceHolds warns about the result of FindHolds. The plan still shows the changes of the held objects.
 func (s Set) AnnounceHolds(current *plan.Plan) {
-	reasons := sets.New[string]()
+	causes := map[string]*plan.Object{}
 	for _, hold := range s.FindHolds(current) {
-		reasons.Insert(hold.Reason)
+		causes[hold.Reason] = hold.By
 	}
-	current.Findings.AddEach(plan.SeverityCaution, plan.TypeOrder, sets.List(reasons))
+	for _, reason := range slices.Sorted(maps.Keys(causes)) {
+		cause := causes[reason]
+		current.Findings.Add(plan.Caution(plan.TypeOrder, "%s", reason).In(cause.Manifest).About(cause.Ref))
+	}
 }
 
 // ApplyHolds refuses the objects of FindHolds. Their records are only written for other objects.
