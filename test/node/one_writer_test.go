@@ -100,7 +100,7 @@ func renameRecreated(s *scenario, source string) {
 	apply(0, former, "a")
 	apply(0, former, "b")
 	apply(3, s.namespace, "c")
-	s.tazuna(0, "state", "rename", former, s.namespace, "-f", file, "-n", s.namespace, "--yes")
+	s.tazuna(0, "state", "rename", former, s.namespace, "-n", s.namespace, "--yes")
 	apply(0, s.namespace, "c")
 	log := s.kubectl("exec", "deployment/c", "--", "cat", "/data/log")
 	assert.Equal(s, []string{"a", "b", "c"}, slices.Compact(strings.Fields(log)))
