@@ -3,6 +3,7 @@ package apply
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -18,6 +20,8 @@ import (
 const (
 	// manyNamespaces is the minimum number of namespaces for using one cluster-wide watch.
 	manyNamespaces = 6
+	// manyManifests is the minimum number of written manifests for watching their objects together.
+	manyManifests = 10
 	// unseenAfter is how long a watch may take to show an object. After that the object is read
 	// directly, since it may not exist.
 	unseenAfter = 3 * time.Second
@@ -35,6 +39,7 @@ type tracker struct {
 	wide     map[schema.GroupVersionResource]bool // kinds to watch in all namespaces at once
 	narrow   map[schema.GroupVersionResource]bool // kinds that the user may not watch in all namespaces
 	expected map[schema.GroupVersionResource]int  // number of objects not written yet
+	copies   map[object.Ref]int                   // number of manifests that have an object
 }
 
 // scopeKey selects the objects of one watch.
@@ -61,9 +66,11 @@ func newTracker(r *run) *tracker {
 		wide:     map[schema.GroupVersionResource]bool{},
 		narrow:   map[schema.GroupVersionResource]bool{},
 		expected: map[schema.GroupVersionResource]int{},
+		copies:   map[object.Ref]int{},
 	}
 	namespaces := map[schema.GroupVersionResource]map[string]bool{}
 	for _, o := range r.plan.Objects {
+		t.copies[o.Ref]++
 		if o.Op.Writes() {
 			t.expected[o.Mapping.GVR]++
 		}
@@ -84,6 +91,9 @@ func (t *tracker) findScopeKey(n *node) scopeKey {
 		resource:  o.Mapping.GVR,
 		namespace: o.Ref.Namespace,
 		selector:  newSelector(o, t.run.exec.Policy.OwnerLabel),
+	}
+	if len(t.run.exec.Sessions) >= manyManifests && t.copies[o.Ref] == 1 { // a scope has one node for each name
+		key.selector, _, _ = strings.Cut(key.selector, "=")
 	}
 	if t.wide[key.resource] && !t.narrow[key.resource] {
 		key.namespace = ""

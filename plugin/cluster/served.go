@@ -52,3 +52,12 @@ func (c *Client) ForgetCachedKinds(ctx context.Context) {
 	}
 	c.ForgetKinds(ctx)
 }
+
+// SkipCachedKinds makes the first discovery ignore the cache on disk. ForgetCachedKinds then needs no second one.
+func (c *Client) SkipCachedKinds(ctx context.Context) {
+	c.discovery.mu.Lock()
+	defer c.discovery.mu.Unlock()
+	if c.discovery.groups == nil {
+		c.discovery.client.InvalidateWithContext(ctx)
+	}
+}

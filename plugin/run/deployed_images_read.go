@@ -80,7 +80,7 @@ type imageSource struct {
 // on disk, and charts would then need a second discovery, since they trust no cache.
 func (conn *connection) readImageSourceAhead(ctx context.Context) {
 	if slices.ContainsFunc(conn.loaded.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
-		conn.client.ForgetKinds(ctx)
+		conn.client.SkipCachedKinds(ctx)
 	}
 	conn.openImageSource(ctx)
 }
