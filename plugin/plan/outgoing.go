@@ -26,7 +26,8 @@ func (p *Plan) NewStopCommand(workload object.Ref) shell.Command {
 		command = shell.NewCommand("kubectl delete", name)
 	}
 	command = append(command, "-n", workload.Namespace)
-	if p.Context.Context != "" {
+	command = append(command, p.ClusterFlags...)
+	if p.Context.Context != "" && !slices.Contains(p.ClusterFlags, "--context") {
 		command = append(command, "--context", p.Context.Context)
 	}
 	return command

@@ -25,9 +25,11 @@ const DefaultFieldManager = "tazuna"
 // marshalled. Use package report for any output.
 type Plan struct {
 	// Actor has read the cluster for the plan.
-	Actor     Actor
-	Context   cluster.ContextInfo
-	Manifests []Manifest
+	Actor   Actor
+	Context cluster.ContextInfo
+	// ClusterFlags select the same cluster and user in a printed command.
+	ClusterFlags []string
+	Manifests    []Manifest
 	// Objects are in input order, with deletions last.
 	Objects []*Object
 	// Omitted are the objects that the user didn't select. They and their entries stay unchanged.

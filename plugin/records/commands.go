@@ -27,6 +27,9 @@ func newInvocation(loader *input.Loader, l *input.Loaded) target.Invocation {
 	return in
 }
 
+// ClusterFlags returns the flags with which kubectl reaches the same cluster as the same user.
+func (k *Lookup) ClusterFlags() []string { return k.request.Invocation.ClusterFlags }
+
 func canReadAgain(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && (info.IsDir() || info.Mode().IsRegular())

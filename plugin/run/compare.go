@@ -66,6 +66,7 @@ func (ws *workspace) compare(
 	if err != nil {
 		return nil, err
 	}
+	result.Plan.ClusterFlags = ws.lookup.ClusterFlags()
 	wantsPruning := settings.Prune || settings.WhyUnpruned != ""
 	ws.announceStrays(result.Plan, wantsPruning)
 	announceKilledRenames(result.Plan)
