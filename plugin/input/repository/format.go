@@ -58,6 +58,9 @@ func (l Layout) formatCondition(e Entry) string {
 }
 
 func (e Entry) format() string {
+	if e.buildsWithoutEnvironment {
+		e.Path = requireEnvironment(e.Path)
+	}
 	text := fmt.Sprintf("{name: %q, type: %s, path: %s", e.Name, e.Type, formatPath(e.Path))
 	if e.ValuesFile != "" {
 		text += ", helm: {valueFiles: [" + formatPath(e.ValuesFile) + "]}"
@@ -68,7 +71,11 @@ func (e Entry) format() string {
 // formatPath names a missing folder for a run without -e, if the rest of the path could be that of a base.
 func formatPath(template string) string {
 	if template == environmentTemplate || strings.Contains(template, environmentTemplate+"/") {
-		template = strings.Replace(template, environmentTemplate, "{{ or .Environment `ENVIRONMENT` }}", 1)
+		template = requireEnvironment(template)
 	}
 	return strconv.Quote(template)
+}
+
+func requireEnvironment(template string) string {
+	return strings.Replace(template, environmentTemplate, "{{ or .Environment `ENVIRONMENT` }}", 1)
 }

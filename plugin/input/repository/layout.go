@@ -28,6 +28,8 @@ type Entry struct {
 	ValuesFile string
 	// Environments has those with their own files. It is empty if all environments get the same ones.
 	Environments []string
+	// buildsWithoutEnvironment is set if Path leads to another manifest when the environment is empty.
+	buildsWithoutEnvironment bool
 }
 
 // Omission is an entry that stays a comment.
@@ -45,6 +47,7 @@ func FindLayout(dir fs.FS, found []Manifest, rootName string) Layout {
 	entries := groupOverlays(found)
 	known := chooseEnvironments(entries)
 	for _, e := range entries {
+		e.buildsWithoutEnvironment = hasManifestFile(dir, e.expand("").Path)
 		if e.Type == "helm" && len(e.Environments) == 0 {
 			e.ValuesFile, e.Environments = findValues(dir, e.Path, known)
 		}
@@ -59,6 +62,15 @@ func FindLayout(dir fs.FS, found []Manifest, rootName string) Layout {
 	l.omitAlternatives(rootName)
 	l.chooseNames(rootName)
 	return l
+}
+
+func hasManifestFile(dir fs.FS, folder string) bool {
+	for name := range types {
+		if _, err := fs.Stat(dir, path.Join(folder, name)); err == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // groupOverlays joins the manifests with the same template.

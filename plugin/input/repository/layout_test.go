@@ -56,6 +56,16 @@ func TestUsualLayoutsHaveEnvironments(t *testing.T) {
 	}
 }
 
+func TestPathWithoutEnvironmentIsNoManifest(t *testing.T) {
+	for paths, want := range map[string]string{
+		"k8s/dev k8s/prod":     "k8s/{{ .Environment }}",
+		"k8s k8s/dev k8s/prod": "k8s/{{ or .Environment `ENVIRONMENT` }}",
+		"dev/web prod/web":     "{{ or .Environment `ENVIRONMENT` }}/web",
+	} {
+		assert.Contains(t, findLayout(t, paths).Format(), fmt.Sprintf("path: %q", want), paths)
+	}
+}
+
 func TestVerifyOmitsOnlyTheBrokenEntries(t *testing.T) {
 	broken := []string{"b/envs/dev", "b/envs/qa", "dns"}
 	l := findLayout(t, "a/envs/dev a/envs/prod b/envs/dev b/envs/prod b/envs/qa dns mail")
