@@ -61,12 +61,17 @@ type Inheritance struct {
 	Donors   []string
 	// isInUse is set if the manifest already runs that image without an override.
 	isInUse bool
+	// mayHaveMoved is set if the donors have lost a workload, or had one of the new objects.
+	mayHaveMoved bool
+	// fileImages are the images that the files give to the new objects.
+	fileImages []string
 }
 
 // ListInheritances returns an item for each image that a new object would get from the files, and for which another
 // manifest may have an override.
 func (p Project) ListInheritances(r build.Result) []Inheritance {
 	arrivals := map[string][]object.Ref{}
+	fileImages := map[string][]string{}
 	for _, o := range r.Objects {
 		e, _ := p.records[r.Manifest].Find(o.Ref())
 		if e.ContentHash != "" {
@@ -76,13 +81,15 @@ func (p Project) ListInheritances(r build.Result) []Inheritance {
 			if !isOverridden(image, r.Overrides) {
 				name := override.ParseImageName(image)
 				arrivals[name] = append(arrivals[name], o.Ref())
+				fileImages[name] = append(fileImages[name], image)
 			}
 		}
 	}
 	var all []Inheritance
 	for _, name := range slices.Sorted(maps.Keys(arrivals)) {
 		in := Inheritance{Manifest: r.Manifest, Name: name, isInUse: len(p.listVersions(r.Manifest, name)) > 0}
-		in.Donors = p.findDonors(in, arrivals[name])
+		in.fileImages = fileImages[name]
+		in.Donors, in.mayHaveMoved = p.findDonors(in, arrivals[name])
 		if len(in.Donors) > 0 {
 			all = append(all, in)
 		}
@@ -91,7 +98,7 @@ func (p Project) ListInheritances(r build.Result) []Inheritance {
 }
 
 // findDonors prefers the manifests that had the new objects, and then those that have lost a workload.
-func (p Project) findDonors(in Inheritance, arrivals []object.Ref) []string {
+func (p Project) findDonors(in Inheritance, arrivals []object.Ref) (donors []string, mayHaveMoved bool) {
 	var owners, candidates []string
 	for manifest, rec := range p.records {
 		if manifest == in.Manifest || !rec.Exists {
@@ -111,13 +118,13 @@ func (p Project) findDonors(in Inheritance, arrivals []object.Ref) []string {
 	slices.Sort(owners)
 	slices.Sort(candidates)
 	if len(owners) > 0 {
-		return owners
+		return owners, true
 	}
 	shrunk := slice.Filter(candidates, p.hasLostWorkload)
 	if len(shrunk) > 0 || in.isInUse {
-		return shrunk
+		return shrunk, true
 	}
-	return p.dropRepeated(candidates, in.Name)
+	return p.dropRepeated(candidates, in.Name), false
 }
 
 func mayHaveOverride(rec *state.Record, name string) bool {
@@ -200,6 +207,16 @@ func (c Choice) Inherit(in Inheritance, known map[string]Overrides) {
 	c.Own[in.Manifest] = own
 }
 
+// isUnrelated reports whether a new workload asks for another version than the one that an override has replaced. For
+// example, a new postgres:13 must not get the override of a postgres:16 that stays in its manifest.
+func (in Inheritance) isUnrelated(found Deployed) bool {
+	keepsTag := override.ParseImageName(found.Image) == found.Image
+	if in.mayHaveMoved || keepsTag || len(found.FileImages) == 0 {
+		return false
+	}
+	return !sets.New(found.FileImages...).HasAny(in.fileImages...)
+}
+
 // choose returns a zero value if no donor has an override.
 func (in Inheritance) choose(known map[string]Overrides) Deployed {
 	var chosen Deployed
@@ -209,7 +226,7 @@ func (in Inheritance) choose(known map[string]Overrides) Deployed {
 		case found.ReadErr != nil:
 			found.ReadErr = fmt.Errorf("manifest %s had an override for it: %w", donor, found.ReadErr)
 			return found
-		case found.Image == "":
+		case found.Image == "", in.isUnrelated(found):
 		case in.isInUse:
 			err := fmt.Errorf("a new workload may come from manifest %s, which runs %s, but the other workloads have no override",
 				donor, found.Image)

@@ -44,7 +44,7 @@ func inheritWeb(manifests []string) Deployed {
 		_, image, _ := strings.Cut(recorded, "=")
 		if image != "" && image != "web:base" {
 			all[name].LastRun.Overrides = []string{"--image web"}
-			known[name] = Overrides{ByName: map[string]Deployed{"web": {Image: image}}}
+			known[name] = Overrides{ByName: map[string]Deployed{"web": {Image: image, FileImages: []string{"web:base"}}}}
 		}
 		results = append(results, build.Result{Manifest: name, Objects: parsePods(built)})
 	}
@@ -66,6 +66,9 @@ func TestNewWorkloadsInheritOverrides(t *testing.T) {
 		"moved and renamed":                   {manifests: []string{">b=web:base", "a=web:7>", staying}, image: "web:7"},
 		"moved without an override":           {manifests: []string{">a=web:base", "a=web:base>", staying}},
 		"copied":                              {manifests: []string{">b=web:base", staying}, image: "web:9"},
+		"new with another tag":                {manifests: []string{">b=web:3", staying}},
+		"moved with another tag":              {manifests: []string{">b=web:3", "a=web:7>"}, image: "web:7"},
+		"new with another tag, and a mirror":  {manifests: []string{">b=web:3", "c=mirror/web>c=web:base"}, image: "mirror/web"},
 		"not new":                             {manifests: []string{"b=web:base>b=web:base", "a=web:7>"}},
 		"new beside the image of the files":   {manifests: []string{"b=web:base>b=web:base d=web:base", staying}},
 		"moved beside the image of the files": {manifests: []string{"b=web:base>b=web:base d=web:base", "a=web:7>"}, isRefused: true},
