@@ -104,6 +104,7 @@ func (ws *workspace) newHookRunner(manifest string, policy apply.Policy) hooks.R
 		Policy:    policy,
 		Logs:      ws.client,
 		Hasher:    ws.hasher,
+		Labels:    ws.findOwnLabels(ws.records[manifest]),
 	}
 }
 

@@ -18,7 +18,7 @@ func (f *builtFiles) setOwnLabels() {
 
 // findOwnLabels returns the labels for the objects of a record. A run without files keeps them.
 func (conn *connection) findOwnLabels(rec *state.Record) state.Labels {
-	if conn.hasLabels {
+	if conn.hasLabels || rec == nil {
 		return conn.labels
 	}
 	return rec.Labels

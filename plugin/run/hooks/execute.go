@@ -36,6 +36,7 @@ func (h *hook) writeAndWait(ctx context.Context) error {
 func (h *hook) planWrite(
 	ctx context.Context, o object.Object, live map[object.Ref]*unstructured.Unstructured,
 ) (*plan.Plan, error) {
+	labeled := rules.WithAdditionalLabels(&rules.Config{AdditionalLabels: h.Labels}, []object.Object{o})
 	policy := planner.ManifestPolicy()
 	policy.FieldManager = h.Policy.FieldManager
 	policy.ForceConflicts = true
@@ -45,7 +46,7 @@ func (h *hook) planWrite(
 		Policy:  policy,
 		Hasher:  h.Hasher,
 		Live:    live,
-	}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{o}}})
+	}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: labeled}})
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,8 @@ type Runner struct {
 	Record *state.Record
 	// Namespace is the default namespace of hooks.
 	Namespace string
+	// Labels are added when a hook is written, so a new label is no reason to run it.
+	Labels state.Labels
 	// Spared is plan.Plan.SparedHooks.
 	Spared []object.Ref
 	// Policy is the run's policy. Its ObjectTimeout limits the wait for each hook.
