@@ -23,6 +23,8 @@ type Planner struct {
 	Pods *pods.Reader
 	// Staying has the objects that have left the files, and that are no objects of the plan.
 	Staying []Departing
+	// Missing has the recorded objects that have left the files, and that no longer exist.
+	Missing sets.Set[object.Ref]
 	// Unselected has the objects of the manifests that aren't part of the run.
 	Unselected sets.Set[object.Ref]
 	// OtherRoutes are live Ingresses and routes outside the run.
@@ -41,6 +43,8 @@ type Departing struct {
 	Live map[string]any
 	// WhyStays is empty if only the lack of --prune keeps it.
 	WhyStays string
+	// isMissing is set for a deleted workload whose Pods still exist. Live is nil then.
+	isMissing bool
 	// deletion is nil unless the plan deletes it, or refuses to.
 	deletion *plan.Object
 }

@@ -62,6 +62,8 @@ func keepsDeletions(o *plan.Object) bool {
 func (s *search) refuseIfStaying(old *Departing, successor *plan.Object, problem string) {
 	why := old.explainStaying()
 	switch {
+	case old.isMissing:
+		refuseSuccessor(successor, "", problem, "The old one is deleted, but its Pods still run. Apply again after they have ended.")
 	case why != "" && rollsOut(old.Ref):
 		refuseSuccessor(successor, "", problem, "The old one stays: "+why+". Delete it or scale it to zero first.")
 	case why != "":

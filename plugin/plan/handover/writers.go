@@ -101,6 +101,10 @@ func (s *search) judgeUser(ctx context.Context, o *plan.Object, pod map[string]a
 	// Different programs often share a volume on purpose.
 	isSameProgram := slices.Equal(kinds.ListImageNames(old.Ref, old.Live), kinds.ListImageNames(o.Ref, o.Desired.Body))
 	user.runsAlone = isRecreated(old.Live) && (hasLeft || isSameProgram)
+	if old.isMissing && kinds.HasEnded(pod) { // kubectl delete doesn't wait for the Pods
+		hasLeft = hasLeft || s.Missing.Has(old.Ref)
+		user.runsAlone = hasLeft && isRecreated(o.Desired.Body) // the old strategy is unknown
+	}
 	shared, err := s.describeSharedVolume(ctx, user, o)
 	switch {
 	case err != nil:
@@ -122,6 +126,7 @@ func (s *search) findWorkload(ctx context.Context, ref object.Ref) (old *Departi
 	old = &Departing{Ref: ref}
 	if rollsOut(ref) {
 		old.Live, err = s.findLive(ctx, ref)
+		old.isMissing = err == nil && old.Live == nil
 		if err := s.tolerate(ref.Brief()+" can run twice", err); err != nil {
 			return nil, false, err
 		}

@@ -43,6 +43,31 @@ func TestRecreatedWorkloadStopsFirstOnAnyVolume(t *testing.T) {
 	})
 }
 
+func TestPodsOfADeletedWorkloadMustEndFirst(t *testing.T) {
+	orphan := newWritingPod("a", dataClaim)
+	ending := strings.Replace(orphan, "namespace: x", "namespace: x, deletionTimestamp: '2026-01-01T00:00:00Z'", 1)
+	once := newClaim("ReadWriteOnce")
+	many := newClaim("ReadWriteMany")
+	rolling := newWriter("b", "")
+	recreated := newRecreated("b", dataClaim)
+	isRecorded := func(_ *plan.Plan, p *handover.Planner) {
+		p.Missing = sets.New(object.Ref{Group: "apps", Kind: "Deployment", Namespace: "x", Name: "a"})
+	}
+	hasLeft := func(_ *plan.Plan, p *handover.Planner) {
+		p.ExplainUnprunable = func(context.Context, object.Ref) (string, error) { return "why", nil }
+	}
+	warns := lines("Deployment b starts beside a")
+	refuses := lines("Deployment b is refused. The old one is deleted, but its Pods still run. Apply again after they have ended.")
+	checkScenarios(t, map[string]scenario{
+		"exclusive claim":     {after: rolling, others: ending + once, adjust: isRecorded, want: refuses},
+		"shared claim":        {after: recreated, others: ending + many, adjust: isRecorded, want: refuses},
+		"removed manifest":    {after: recreated, others: ending + many, adjust: hasLeft, want: refuses},
+		"may run twice":       {after: rolling, others: ending + many, adjust: isRecorded},
+		"orphaned on purpose": {after: rolling, others: orphan + once, adjust: isRecorded, want: warns},
+		"outside the project": {after: rolling, others: ending + once, want: warns},
+	})
+}
+
 func TestLivePodsSayWhoWrites(t *testing.T) {
 	pod := newWritingPod("a", dataClaim)
 	once := newClaim("ReadWriteOnce")

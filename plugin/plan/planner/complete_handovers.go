@@ -19,6 +19,7 @@ func planHandovers(ctx context.Context, d *draft) error {
 	handovers := handover.Planner{
 		Pods:              d.pods,
 		Staying:           listStaying(d),
+		Missing:           listMissing(d),
 		Unselected:        listUnselected(d),
 		OtherRoutes:       d.otherRoutes,
 		Exchanges:         d.exchanges,
@@ -54,6 +55,22 @@ func listStaying(d *draft) (all []handover.Departing) {
 	for _, o := range d.plan.Omitted {
 		if o.IsRemovedFromFiles() && o.Live != nil {
 			all = append(all, handover.Departing{Ref: o.Ref, Live: o.Live, WhyStays: "it isn't selected"})
+		}
+	}
+	return all
+}
+
+// listMissing returns the recorded objects that have left the files, and that no longer exist.
+func listMissing(d *draft) sets.Set[object.Ref] {
+	all := sets.New[object.Ref]()
+	for _, e := range d.removed {
+		if d.live[e.ref] == nil {
+			all.Insert(e.ref)
+		}
+	}
+	for _, o := range d.plan.Omitted {
+		if o.IsRemovedFromFiles() && o.Live == nil {
+			all.Insert(o.Ref)
 		}
 	}
 	return all
