@@ -31,7 +31,7 @@ func (r *run) nameObstacles(o *plan.Object, err error) string {
 		}
 	}
 	for _, other := range r.plan.Objects {
-		if other.IsRemovedFromFiles() {
+		if other.IsRemovedFromFiles() && !other.Handover.StopsFirst() {
 			add(other.Ref, other.Live)
 		}
 	}

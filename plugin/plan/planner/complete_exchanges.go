@@ -3,12 +3,17 @@ package planner
 import (
 	"context"
 	"slices"
+	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/admission"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 )
 
@@ -45,12 +50,49 @@ func findGivers(ctx context.Context, d *draft) error {
 		if s.refusalErr == nil || !slices.ContainsFunc(candidates, collides) {
 			continue
 		}
+		if err := validateNewService(ctx, s); err != nil {
+			return err
+		}
 		s.givers = candidates
 		for _, g := range s.givers {
 			d.exchanges = append(d.exchanges, handover.Exchange{Giver: g.ref, Taker: s.Object, Value: g.value.String()})
 		}
 	}
 	return nil
+}
+
+// validateNewService makes the refusal of a new Service final if it is also invalid without its node ports.
+// The server allocates ports before it validates, so a collision hides all other faults.
+func validateNewService(ctx context.Context, s *subject) error {
+	if s.Ref.GroupKind() != kinds.Service || s.Live != nil {
+		return nil
+	}
+	_, err := dryRunCreate(ctx, s, removeNodePorts(s.Send))
+	if isInterrupted(err) {
+		return err
+	}
+	isInvalid := apierrors.IsInvalid(err) && !apierror.IsAdmissionDenied(err)
+	if isInvalid && !strings.Contains(err.Error(), "already allocated") { // the giver may have its address too
+		s.Fail(newCreateError(s, err))
+		s.refusalErr = nil
+	}
+	return nil
+}
+
+// removeNodePorts returns a copy of a Service for which the server chooses the node ports.
+func removeNodePorts(service map[string]any) map[string]any {
+	spec := fields.Copy(fields.MapAt(service, "spec"))
+	var ports []any
+	for _, port := range fields.MapsAt(spec, "ports") {
+		port = fields.Copy(port)
+		delete(port, "nodePort")
+		ports = append(ports, port)
+	}
+	spec["ports"] = ports
+	delete(spec, "healthCheckNodePort")
+	service = fields.Copy(service)
+	service["spec"] = spec
+	return service
 }
 
 func indexGivers(d *draft) map[admission.Exclusive][]giver {

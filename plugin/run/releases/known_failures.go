@@ -51,7 +51,26 @@ func (s Set) FindHolds(current *plan.Plan) map[*plan.Object]plan.Hold {
 			holds[settings] = plan.Hold{By: reader, Reason: reason}
 		}
 	}
+	holdGivers(current, holds)
 	return holds
+}
+
+// holdGivers adds the objects that would give up a host or a node port for a held object.
+func holdGivers(current *plan.Plan, holds map[*plan.Object]plan.Hold) {
+	isHeld := func(o *plan.Object) bool { return holds[o].By != nil }
+	for again := len(holds) > 0; again; { // a giver may be a taker too
+		again = false
+		for _, o := range current.Objects {
+			i := slices.IndexFunc(o.Handover.Successors, isHeld)
+			if i < 0 || !o.Handover.IsGiver || isHeld(o) {
+				continue
+			}
+			taker := o.Handover.Successors[i]
+			reason := fmt.Sprintf("apply doesn't change %s, because %s can't take over", o.Ref.Brief(), taker.Ref.Brief())
+			holds[o] = plan.Hold{By: holds[taker].By, Reason: reason}
+			again = true
+		}
+	}
 }
 
 // AnnounceHolds warns about the result of FindHolds. The plan still shows the changes of the held objects.
