@@ -2,6 +2,7 @@ package deletion
 
 import (
 	"context"
+	"regexp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,10 +36,13 @@ func (c *check) isByproduct(ctx context.Context, namespace *plan.Object, m membe
 	return holder == "" && !cluster.IsFailedRead(err) // without the right to list records, the label has answered
 }
 
+// deployer matches the field managers of the tools with which people deploy. Terraform also writes as HashiCorp.
+var deployer = regexp.MustCompile(`(?i)^(helm(\.exe)?|kapp|hashicorp|(terraform|pulumi).*)$`)
+
 // isPersonsTool also counts the tools with which people deploy, and a server-side apply of kubectl.
 func (c *check) isPersonsTool(entry metav1.ManagedFieldsEntry) bool {
-	deployers := []string{c.FieldManager, plan.DefaultFieldManager, "helm", "Helm", "helm.exe", "kapp"}
-	return slices.Contains(deployers, entry.Manager) ||
+	return entry.Manager == c.FieldManager || entry.Manager == plan.DefaultFieldManager ||
+		deployer.MatchString(entry.Manager) ||
 		c.IsByHand(entry.Manager, string(metav1.ManagedFieldsOperationUpdate))
 }
 
