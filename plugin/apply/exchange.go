@@ -94,6 +94,7 @@ func (r *run) handleRestored(n *node, restored *unstructured.Unstructured, why s
 		r.warn(n, "not completely restored after "+why+": "+errorText(err))
 		return
 	}
+	n.isRestored = true
 	n.written = false
 	n.ready = false
 	n.entry = nil

@@ -108,7 +108,9 @@ type node struct {
 	unready bool // the object failed during the wait
 	// isUndone is set if another user has overwritten the run's change of the Pod template.
 	isUndone bool
-	arrived  bool // see tracker.markArrived
+	// isRestored is set if the run has restored the object after a failed exchange.
+	isRestored bool
+	arrived    bool // see tracker.markArrived
 	// interrupted is set if an interrupt or failFast ended the wait.
 	interrupted bool
 	explanation explanation

@@ -111,21 +111,22 @@ func (r *run) result(others ...ObjectResult) Result {
 			continue
 		}
 		out.Objects = append(out.Objects, ObjectResult{
-			Manifest:  o.Manifest,
-			Ref:       o.Ref,
-			Op:        o.Op,
-			Outcome:   n.outcome,
-			Ready:     n.ready,
-			Written:   n.written,
-			Unready:   n.unready,
-			HasLog:    n.explanation.hasLog,
-			Reason:    n.explanation.reason,
-			Details:   n.explanation.details,
-			Notes:     n.notes,
-			Elapsed:   n.elapsed,
-			Err:       n.explanation.err,
-			IsUndone:  n.isUndone,
-			IsOutside: n.isOutside,
+			Manifest:   o.Manifest,
+			Ref:        o.Ref,
+			Op:         o.Op,
+			Outcome:    n.outcome,
+			Ready:      n.ready,
+			Written:    n.written,
+			Unready:    n.unready,
+			HasLog:     n.explanation.hasLog,
+			Reason:     n.explanation.reason,
+			Details:    n.explanation.details,
+			Notes:      n.notes,
+			Elapsed:    n.elapsed,
+			Err:        n.explanation.err,
+			IsUndone:   n.isUndone,
+			IsRestored: n.isRestored,
+			IsOutside:  n.isOutside,
 		})
 	}
 	out.Objects = append(out.Objects, others...)

@@ -37,6 +37,8 @@ type ObjectResult struct {
 	Unready bool `json:"unready,omitempty"`
 	// IsUndone is set if another user has overwritten the run's change of the Pod template.
 	IsUndone bool `json:"-"`
+	// IsRestored is set for a skipped object that the run had changed or deleted for a moment.
+	IsRestored bool `json:"-"`
 	// IsOutside is set for a workload outside the plan that has failed after a reload.
 	IsOutside bool `json:"-"`
 	// HasLog is set if the object failed, and the container in trouble has a log.

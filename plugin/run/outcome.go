@@ -113,7 +113,7 @@ func describeSkippedDeletions(result apply.Result) string {
 	text := ""
 	for _, o := range result.Objects {
 		switch {
-		case o.Op == plan.OpDelete && o.Outcome == apply.OutcomeSkipped:
+		case o.Op == plan.OpDelete && o.Outcome == apply.OutcomeSkipped && !o.IsRestored:
 			text = ". Nothing was deleted"
 		case o.Op == plan.OpDelete, o.Op == plan.OpReplace && o.Outcome != apply.OutcomeSkipped:
 			return ""

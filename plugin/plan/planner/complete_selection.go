@@ -39,6 +39,7 @@ func omitUnselected(d *draft) error {
 	d.subjects = slices.DeleteFunc(d.subjects, func(s *subject) bool { return omitted[s.Ref] })
 	d.removed = slices.DeleteFunc(d.removed, func(e *removedEntry) bool { return omitted[e.ref] })
 	refuseWithoutParent(d.plan)
+	refuseWithoutCause(d.plan, omitted)
 	return nil
 }
 
@@ -67,6 +68,19 @@ func refuseWithoutParent(p *plan.Plan) {
 			if o.Op == plan.OpCreate && deletion.Contains(home.Ref, home.Desired.Body, o.Ref) {
 				o.SetOp(plan.OpRefuse, fmt.Sprintf("it needs %s, which doesn't exist and isn't selected", home.Ref))
 			}
+		}
+	}
+}
+
+// refuseWithoutCause refuses the objects whose deferred dry run only waits for omitted objects.
+func refuseWithoutCause(p *plan.Plan, omitted map[object.Ref]bool) {
+	canHelp := func(w plan.Wait) bool { return w.Purpose != plan.ForAdmission || !omitted[w.For] }
+	for _, o := range p.Objects {
+		waits := o.Handover.Waits
+		if len(waits) > 0 && !slices.ContainsFunc(waits, canHelp) {
+			o.Handover.Waits = nil
+			o.Unverified = ""
+			o.SetOp(plan.OpRefuse, fmt.Sprintf("the server refuses it without the change of %s, which isn't selected", waits[0].For))
 		}
 	}
 }
