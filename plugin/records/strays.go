@@ -114,3 +114,12 @@ func (k *Lookup) FindRemoved(ctx context.Context) (found []state.Address, err er
 	}
 	return found, err
 }
+
+// IsOfOtherInstallation reports whether the command means another installation of the record's project.
+func (k *Lookup) IsOfOtherInstallation(ctx context.Context, rec *state.Record) (bool, error) {
+	headers, err := k.Reader.List(ctx)
+	if err != nil {
+		return false, err
+	}
+	return k.NewRequest(target.Build, rec.Manifest).IsOfOtherInstallation(rec.Header(), headers), nil
+}

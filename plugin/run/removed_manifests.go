@@ -41,8 +41,14 @@ func (f *builtFiles) findRemovedManifests(ctx context.Context) {
 	for _, at := range found {
 		rec, readErr := f.lookup.Reader.Find(ctx, at.Manifest, at.Qualifier)
 		err = errors.Join(err, readErr)
-		if readErr == nil && rec.Exists {
-			f.removed = append(f.removed, findHeir(rec, f.results))
+		if readErr != nil || !rec.Exists {
+			continue
+		}
+		m := findHeir(rec, f.results)
+		isOfOther, listErr := f.lookup.IsOfOtherInstallation(ctx, rec)
+		err = errors.Join(err, listErr)
+		if m.isRenamed() || !isOfOther {
+			f.removed = append(f.removed, m)
 		}
 	}
 	f.searchErr = err

@@ -109,3 +109,29 @@ func (q Request) findEnvironmentInNamespace(records []state.Header) string {
 	}
 	return ""
 }
+
+// IsOfOtherInstallation reports whether the project of h is installed several times, and -n or the context selects
+// an installation that h doesn't belong to. all has the records of every manifest.
+func (q Request) IsOfOtherInstallation(h state.Header, all []state.Header) bool {
+	namespace := cmp.Or(q.Namespace, q.ContextNamespace)
+	if q.Qualifier != nil {
+		namespace = *q.Qualifier
+	}
+	usesNamespace := h.DefaultNamespace == namespace || slices.Contains(h.Namespaces, namespace)
+	if q.Environment != "" || !q.isInstallation(h) || usesNamespace {
+		return false
+	}
+	project := filter(all, func(other state.Header) bool { return other.Project == h.Project && q.isInstallation(other) })
+	selected := findInNamespace(project, namespace)
+	if len(selected) == 0 {
+		return false
+	}
+	hasFirst := slices.ContainsFunc(selected, func(own state.Header) bool { return own.Qualifier == "" })
+	if h.Qualifier != "" || !hasFirst {
+		return true
+	}
+	// One installation may span both namespaces, unless a manifest is installed in each.
+	return slices.ContainsFunc(findInNamespace(project, h.DefaultNamespace), func(other state.Header) bool {
+		return slices.ContainsFunc(selected, func(own state.Header) bool { return own.Manifest == other.Manifest })
+	})
+}
