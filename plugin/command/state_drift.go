@@ -75,7 +75,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	result.LeftOut = covered.leftOut
 	printText := result.Print
 	switch {
-	case covered.hasGap && len(result.Manifests) == 0: // "no drift" would be wrong
+	case covered.hasGap && result.IsClean(): // "no drift" would be wrong
 		printText = func(printers.Options) error { return nil }
 	case showsChanges:
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }

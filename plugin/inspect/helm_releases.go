@@ -68,6 +68,10 @@ func (r *Set) openReleases(ctx context.Context, words []string) (*helmrecords.So
 		if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
 			return nil, fmt.Errorf("wanted the name of a Helm release, found %q", word)
 		}
+		contradictsFlag := namespace != "" && r.namespace != "" && namespace != r.namespace
+		if contradictsFlag && !r.scope.FiltersObjects {
+			return nil, fmt.Errorf("release %s isn't in namespace %s: check -n, or omit it", word, r.namespace)
+		}
 		o.Names = append(o.Names, name)
 		namespaces.Insert(cmp.Or(namespace, r.namespace))
 	}
@@ -117,6 +121,6 @@ func (r *Set) selectReleases(all []state.Address, words []string, searched strin
 
 // IsHelmRelease reports whether an argument A/B is RELEASE/NAMESPACE, and not KIND/NAME. It reads no revision.
 func IsHelmRelease(ctx context.Context, loader *input.Loader, word string) bool {
-	r, err := FindInHelm(ctx, loader, []string{word}, Scope{HasOnlyHistories: true})
+	r, err := FindInHelm(ctx, loader, []string{word}, Scope{HasOnlyHistories: true, IgnoresNamespace: true})
 	return err == nil && len(r.Records) > 0 // the search for an object reports the errors of the cluster
 }

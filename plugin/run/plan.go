@@ -199,6 +199,9 @@ func (p *Planned) warnAboutMistakes(ctx context.Context) {
 	p.warnAboutMissingOverrides()
 	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, warnAboutIgnoredNamespace(p.inputs, p.targets))
 	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, p.describeOtherSources())
+	if p.checkMoves() != nil { // the earlier notes have the details
+		p.Plan.Findings.Add(plan.Caution(plan.TypeTarget, "apply refuses this plan because of its namespace"))
+	}
 	hasConflict := slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
 	if hasConflict && len(p.records) == 0 {
 		p.remarks.Add(plan.Note(plan.TypeComparison,

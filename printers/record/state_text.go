@@ -138,14 +138,14 @@ func (d *StateDrift) Print(o printers.Options) error {
 	for _, line := range printers.AddedLines(d.Added, printers.RemoveAddedElsewhere) {
 		p.Line(line)
 	}
-	if d.empty() {
+	if d.IsClean() {
 		p.Line("No drift detected.")
 	}
 	return p.Flush()
 }
 
-// empty reports whether all objects were compared and none has drifted.
-func (d *StateDrift) empty() bool {
+// IsClean reports whether all objects were compared and none has drifted.
+func (d *StateDrift) IsClean() bool {
 	return len(d.Added) == 0 &&
 		!slices.ContainsFunc(d.Manifests, func(m facts.ManifestDrift) bool { return m.Failed || len(m.Objects) > 0 })
 }
