@@ -67,6 +67,14 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	o.addSelectFlags(cmd)
 	o.addUpdateFlags(cmd)
 	o.addHistoryFlags(cmd)
+	addRollbackFlags(cmd, &back)
+	addRecordNamespaceFlag(cmd, env)
+	setDaily(cmd, "manifest environment to prune dry-run yes interrupt restore-secrets keep-current-secrets force-conflicts")
+	return cmd
+}
+
+// addRollbackFlags adds the flags that only rollback has, and adapts the shared ones.
+func addRollbackFlags(cmd *cobra.Command, back *run.RollbackOptions) {
 	f := cmd.Flags()
 	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
 	f.BoolVar(&back.Interrupts, "interrupt", false,
@@ -83,9 +91,6 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		cmd.Flag(name).Usage = usage
 	}
 	hideFlags(cmd, "tags", "refresh")
-	addRecordNamespaceFlag(cmd, env)
-	setDaily(cmd, "manifest environment to prune dry-run yes interrupt restore-secrets keep-current-secrets force-conflicts")
-	return cmd
 }
 
 // readRollbackArguments reads [MANIFEST] [REVISION]. A single number is a revision if a flag or a file can

@@ -74,6 +74,21 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or MANIFEST or -n
 		Args: readObjectArguments(&o.object),
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
+	o.addFlags(cmd)
+	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
+		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
+			own := *o
+			own.records.source.Environment = name
+			return own.run(ctx, env)
+		})
+	}, "watch", "follow")
+	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	addRecordNamespaceFlag(cmd, env)
+	addFromFlag(cmd, &o.records.from)
+	return cmd
+}
+
+func (o *statusOptions) addFlags(cmd *cobra.Command) {
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
 	o.output.AddFlag(cmd, &record.Status{}, outputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
@@ -87,17 +102,6 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or MANIFEST or -n
 	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
 	f.BoolVar(&o.follow, "follow", false, "Keep watching, also when everything is ready")
 	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch and --follow; 0 is no limit")
-	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
-		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
-			own := *o
-			own.records.source.Environment = name
-			return own.run(ctx, env)
-		})
-	}, "watch", "follow")
-	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
-	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, &o.records.from)
-	return cmd
 }
 
 func (o *statusOptions) keepsRunning() bool { return o.watch || o.follow }

@@ -126,18 +126,11 @@ func (b builder) object(o *plan.Object) Object {
 	out.setFindings(o.Findings.Remarks())
 	out.awaitsParent = o.AwaitsParent
 	out.WaitsFor = listWaits(o)
-	labelled := o.Live
+	out.names = o.Mapping.Names
 	if o.Desired.Body != nil {
 		out.Origin = o.Desired.Origin.String()
-		labelled = o.Desired.Body
 	}
-	out.names = o.Mapping.Names
-	out.allLabels = readLabels(labelled)
-	out.Labels = visibleLabels(labelled, masker)
-	if o.IsRemovedFromFiles() && len(o.Added) > 0 {
-		shown := readLabels(hideAdded(o.Live, o, masker))
-		maps.DeleteFunc(out.Labels, func(key, value string) bool { return shown[key] != value })
-	}
+	setLabels(&out, o, masker)
 	if o.Op.IsRefusal() {
 		out.Reason = o.DescribeRefusal()
 	}
@@ -165,6 +158,20 @@ func (b builder) object(o *plan.Object) Object {
 	out.Predecessor = b.predecessor(o)
 	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
 	return out
+}
+
+// setLabels copies the labels of the desired object, or else of the live one.
+func setLabels(out *Object, o *plan.Object, masker mask.Masker) {
+	labelled := o.Live
+	if o.Desired.Body != nil {
+		labelled = o.Desired.Body
+	}
+	out.allLabels = readLabels(labelled)
+	out.Labels = visibleLabels(labelled, masker)
+	if o.IsRemovedFromFiles() && len(o.Added) > 0 {
+		shown := readLabels(hideAdded(o.Live, o, masker))
+		maps.DeleteFunc(out.Labels, func(key, value string) bool { return shown[key] != value })
+	}
 }
 
 // listWaits returns each wait of a handover once.
