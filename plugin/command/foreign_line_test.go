@@ -75,3 +75,13 @@ func TestLineWithUnknownFlagGetsNoCommand(t *testing.T) {
 	assert.Contains(t, answer, `did you mean "--dry-run"`)
 	assert.NotContains(t, answer, "Use:")
 }
+
+func TestEachSecretJSONValueGetsItsOwnVariable(t *testing.T) {
+	for value, want := range map[string]string{
+		`db={"password":"hunter2"}`: `"${SET_JSON_DB:?}"`,
+		`mail={"token":"hunter2"}`:  `"${SET_JSON_MAIL:?}"`,
+		`{"password":"hunter2=="}`:  `"${SET_JSON:?}"`,
+	} {
+		assert.Equal(t, want, quoteWithoutSecrets("set-json", value))
+	}
+}

@@ -12,7 +12,9 @@ import (
 
 var (
 	// assignment matches one KEY=VALUE of --set. A value may have escaped commas, and lists in braces.
-	assignment    = regexp.MustCompile(`(?s)(?:\\.|\{[^}]*\}|[^,])+`)
+	assignment = regexp.MustCompile(`(?s)(?:\\.|\{[^}]*\}|[^,])+`)
+	// firstKey tells the variables of repeated flags apart.
+	firstKey      = regexp.MustCompile(`^[\w.\[\]-]+=`)
 	notInVariable = regexp.MustCompile(`[^A-Z0-9]+`)
 )
 
@@ -28,7 +30,7 @@ func quoteWithoutSecrets(flag, value string) string {
 		return quoteAssignments([]string{value})
 	case override.FlagSetJSON:
 		if mask.MayAssignSecret(value, value) { // its keys may be anywhere
-			return requireVariable(flag)
+			return requireVariable(strings.TrimRight(flag+"_"+firstKey.FindString(value), "_="))
 		}
 	}
 	if strings.Contains(value, "://") && mask.BareURL(value) != value {
