@@ -133,7 +133,7 @@ jobs:
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --yes
+          kubectl-tazuna apply -e staging --prune --image "$IMAGE:$GITHUB_SHA" --atomic --fail-fast --lock-timeout 10m --yes
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
 
@@ -175,7 +175,7 @@ jobs:
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna apply --plan plan.json --yes --lock-timeout 10m
+          kubectl-tazuna apply --plan plan.json --atomic --fail-fast --lock-timeout 10m --yes
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
@@ -192,6 +192,6 @@ jobs:
       - run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           printenv KUBECONFIG_TEXT >"$KUBECONFIG"
-          kubectl-tazuna diff -e prod --prune --keep-images
+          kubectl-tazuna diff -e prod --prune --keep-images --fail-on added
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}

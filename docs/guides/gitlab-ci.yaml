@@ -38,7 +38,7 @@ plan:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE != "schedule"
   resource_group: staging # no other pipeline changes staging between the two commands
   script:
-    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --yes
+    - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --fail-fast --lock-timeout 10m --yes
     - kubectl-tazuna plan -e prod --prune --images-from staging --exit-code=false --save plan.json --color=always
     - kubectl-tazuna apply --plan plan.json --dry-run >/dev/null # fails if the plan has a refusal
   artifacts:
@@ -53,11 +53,11 @@ apply:
   environment: prod
   resource_group: prod
   script:
-    - kubectl-tazuna apply --plan plan.json --yes --lock-timeout 10m
+    - kubectl-tazuna apply --plan plan.json --atomic --fail-fast --lock-timeout 10m --yes
 
 drift:
   stage: plan
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-    - kubectl-tazuna diff -e prod --prune --keep-images
+    - kubectl-tazuna diff -e prod --prune --keep-images --fail-on added
