@@ -60,7 +60,7 @@ spec:
   type: {{ if $numbers }}NodePort{{ else }}ClusterIP{{ end }}
   ports:
   {{- range $i, $number := $numbers }}
-  - {name: p{{ $i }}, port: {{ add 80 $i }}, nodePort: {{ add 30070 $number }} }
+  - {name: p{{ $i }}, port: {{ add 80 $i }}, nodePort: {{ add 30040 $number }} }
   {{- else }}
   - {name: p0, port: 80}
   {{- end }}
@@ -105,7 +105,7 @@ func TestHelmOracleUnderAdmission(t *testing.T) {
 		}
 		for _, kept := range slices.Concat(slices.Collect(maps.Values(before))...) {
 			assert.Contains(t, got, fmt.Sprintf("host-%d.", kept), ours.stderr)
-			assert.Contains(t, got, strconv.Itoa(30070+kept), ours.stderr)
+			assert.Contains(t, got, strconv.Itoa(30040+kept), ours.stderr)
 		}
 	}
 }
