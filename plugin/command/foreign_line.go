@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"os"
 	"slices"
 	"strings"
 
@@ -26,6 +27,10 @@ type typedFlag struct {
 
 // longName returns the name for the table of habits.
 func (f typedFlag) longName() string { return "--" + strings.TrimLeft(f.name, "-") }
+
+func (f typedFlag) keepsDependents() bool {
+	return f.name == "--cascade" && (f.value == "orphan" || f.value == "false")
+}
 
 // parseForeignLine returns false unless the words lead to one of our commands.
 func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
@@ -114,7 +119,15 @@ func (l foreignLine) hasChartArgument() bool {
 	if len(l.arguments) == 1 {
 		return len(l.renamed) > 0 && strings.ContainsAny(l.arguments[0], "./")
 	}
-	return len(l.arguments) == 2
+	if len(l.arguments) != 2 {
+		return false
+	}
+	last := l.arguments[1]
+	if mayBeChart(last) || l.hasFlag("--repo") {
+		return true
+	}
+	_, err := os.Stat(last) // a shell expands -f *.yaml to arguments that exist
+	return err != nil && len(l.renamed) > 0
 }
 
 func (l foreignLine) hasFlag(names ...string) bool {

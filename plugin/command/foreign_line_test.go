@@ -2,11 +2,13 @@ package command
 
 import (
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
@@ -76,12 +78,44 @@ func TestLineWithUnknownFlagGetsNoCommand(t *testing.T) {
 	assert.NotContains(t, answer, "Use:")
 }
 
+func TestFurtherFilesAndManifestsAreNoChart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("c.yaml", nil, 0o600))
+	for _, line := range []string{
+		"apply -f a.yaml b.yaml c.yaml",
+		"diff web -f a.yaml ./c.yaml",
+		"deploy -a web -f a.yaml b.yaml c.yaml",
+		"apply api web -l team=a",
+	} {
+		answer := answerLine(t, line)
+		assert.Contains(t, answer, "argument", line)
+		assert.NotContains(t, answer, "Use:", line)
+	}
+}
+
+func TestLineThatKeepsDependentsGetsNoCommand(t *testing.T) {
+	assert.NotContains(t, answerLine(t, "uninstall web --cascade orphan"), "Use:")
+	assert.Contains(t, answerLine(t, "uninstall web --cascade foreground"), "Use:")
+}
+
+func TestSecretsOfOneLineShareNoVariable(t *testing.T) {
+	for _, tt := range []struct{ flags, want string }{
+		{`--set-json {"password":"a"} --set-json {"token":"b"}`, `"${SET_JSON:?}" --set-json "${SET_JSON_2:?}"`},
+		{"-f https://host?sig=a -f https://host?sig=b", `"${VALUES_URL:?}" --values "${VALUES_URL_2:?}"`},
+		{"--set db.token=a,db_token=b", `"${DB_TOKEN:?}",db_token="${DB_TOKEN_2:?}"`},
+		{"--set token=a --kube-token b", `"${TOKEN_2:?}" --token "$TOKEN"`},
+		{"--set pwd=a", `"${PWD_2:?}"`},
+	} {
+		assert.Contains(t, answerLine(t, "upgrade web ./chart "+tt.flags), tt.want)
+	}
+}
+
 func TestEachSecretJSONValueGetsItsOwnVariable(t *testing.T) {
 	for value, want := range map[string]string{
 		`db={"password":"hunter2"}`: `"${SET_JSON_DB:?}"`,
 		`mail={"token":"hunter2"}`:  `"${SET_JSON_MAIL:?}"`,
 		`{"password":"hunter2=="}`:  `"${SET_JSON:?}"`,
 	} {
-		assert.Equal(t, want, quoteWithoutSecrets("set-json", value))
+		assert.Equal(t, want, newSecretVariables().quoteWithoutSecrets("set-json", value))
 	}
 }

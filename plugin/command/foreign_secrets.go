@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -13,41 +14,49 @@ import (
 var (
 	// assignment matches one KEY=VALUE of --set. A value may have escaped commas, and lists in braces.
 	assignment = regexp.MustCompile(`(?s)(?:\\.|\{[^}]*\}|[^,])+`)
-	// firstKey tells the variables of repeated flags apart.
+	// firstKey names the variable of a --set-json.
 	firstKey      = regexp.MustCompile(`^[\w.\[\]-]+=`)
 	notInVariable = regexp.MustCompile(`[^A-Z0-9]+`)
 )
 
+// secretVariables has the names of the shell variables that are taken.
+type secretVariables map[string]bool
+
+// newSecretVariables reserves the variable of --token, and those that a shell sets itself.
+func newSecretVariables() secretVariables {
+	return secretVariables{"TOKEN": true, "PWD": true, "OLDPWD": true, "PATH": true, "HOME": true, "USER": true}
+}
+
 // quoteWithoutSecrets quotes the value of a flag for a shell, with variables in place of its secrets. The shell
 // refuses the command until they are set, so no placeholder is ever deployed.
-func quoteWithoutSecrets(flag, value string) string {
+func (v secretVariables) quoteWithoutSecrets(flag, value string) string {
 	switch flag {
 	case "token":
 		return shell.TokenVariable
 	case override.FlagSet, override.FlagSetString:
-		return quoteAssignments(assignment.FindAllString(value, -1))
+		return v.quoteAssignments(assignment.FindAllString(value, -1))
 	case override.FlagSetLiteral, override.FlagVar:
-		return quoteAssignments([]string{value})
+		return v.quoteAssignments([]string{value})
 	case override.FlagSetJSON:
 		if mask.MayAssignSecret(value, value) { // its keys may be anywhere
-			return requireVariable(strings.TrimRight(flag+"_"+firstKey.FindString(value), "_="))
+			return v.require(strings.TrimRight(flag+"_"+firstKey.FindString(value), "_="))
 		}
 	}
 	if strings.Contains(value, "://") && mask.BareURL(value) != value {
-		return requireVariable(flag + "_URL")
+		return v.require(flag + "_URL")
 	}
 	return shell.Quote(value)
 }
 
-func quoteAssignments(all []string) string {
+func (v secretVariables) quoteAssignments(all []string) string {
 	var parts []string
 	for _, text := range all {
 		key, value, hasKey := strings.Cut(text, "=")
 		switch {
 		case !hasKey: // it may be the rest of a password with a comma
-			parts = append(parts, requireVariable("VALUE"))
+			parts = append(parts, v.require("VALUE"))
 		case mask.MayAssignSecret(key, value):
-			parts = append(parts, shell.Quote(key)+"="+requireVariable(key))
+			parts = append(parts, shell.Quote(key)+"="+v.require(key))
 		default:
 			parts = append(parts, shell.Quote(key)+"="+shell.Quote(value))
 		}
@@ -55,7 +64,14 @@ func quoteAssignments(all []string) string {
 	return cmp.Or(strings.Join(parts, ","), shell.Quote(""))
 }
 
-func requireVariable(name string) string {
+// require returns a variable that no other secret of the line has.
+func (v secretVariables) require(name string) string {
 	name = notInVariable.ReplaceAllString(strings.ToUpper(name), "_")
-	return `"${` + strings.TrimLeft(name, "_0123456789") + `:?}"`
+	name = cmp.Or(strings.TrimLeft(name, "_0123456789"), "VALUE")
+	unique := name
+	for n := 2; v[unique]; n++ {
+		unique = fmt.Sprintf("%s_%d", name, n)
+	}
+	v[unique] = true
+	return `"${` + unique + `:?}"`
 }

@@ -45,6 +45,7 @@ type translation struct {
 	// omitted are the flags that words lacks. isUnclear is set if the line can't be translated.
 	omitted   []string
 	isUnclear bool
+	variables secretVariables
 }
 
 // translateLine returns the error for a command line with several foreign words, or with a chart as an argument.
@@ -54,7 +55,12 @@ func translateLine(root *cobra.Command, words []string) string {
 	if !isCommand || slices.Contains(line.arguments, "") {
 		return ""
 	}
-	t := translation{foreignLine: line, answers: line.renamed, words: []string{line.cmd.CommandPath()}}
+	t := translation{
+		foreignLine: line,
+		answers:     line.renamed,
+		words:       []string{line.cmd.CommandPath()},
+		variables:   newSecretVariables(),
+	}
 	t.addArguments()
 	for _, f := range line.flags {
 		t.addFlag(f)
@@ -112,10 +118,10 @@ func (t *translation) addArguments() {
 	if t.hasChartArgument() {
 		last := len(t.arguments) - 1
 		for _, name := range t.arguments[:last] {
-			t.words = append(t.words, quoteWithoutSecrets("", name))
+			t.words = append(t.words, t.variables.quoteWithoutSecrets("", name))
 		}
 		t.answer("the chart", "name it with --chart")
-		t.words = append(t.words, "--chart", quoteWithoutSecrets("chart", t.arguments[last]))
+		t.words = append(t.words, "--chart", t.variables.quoteWithoutSecrets("chart", t.arguments[last]))
 		return
 	}
 	maxArguments := 2
@@ -127,7 +133,7 @@ func (t *translation) addArguments() {
 		t.isUnclear = true
 	}
 	for _, word := range t.arguments {
-		t.words = append(t.words, quoteWithoutSecrets("", word))
+		t.words = append(t.words, t.variables.quoteWithoutSecrets("", word))
 	}
 }
 
@@ -144,6 +150,9 @@ func (t *translation) addFlag(f typedFlag) {
 	case equivalent != "":
 		t.answer(f.name, "use "+equivalent)
 		t.keep(equivalent, f)
+	case advice != "" && f.keepsDependents(): // the command would delete them
+		t.omit(f, advice)
+		t.isUnclear = true
 	case advice != "":
 		t.omit(f, advice)
 	default:
@@ -175,7 +184,7 @@ func (t *translation) addFalseFriend(f typedFlag) bool {
 // keep adds a flag under one of our names.
 func (t *translation) keep(name string, f typedFlag) {
 	ours := findFlag(t.cmd, name)
-	value := quoteWithoutSecrets(ours.Name, f.value)
+	value := t.variables.quoteWithoutSecrets(ours.Name, f.value)
 	switch {
 	case !f.hasValue:
 		t.words = append(t.words, name)
