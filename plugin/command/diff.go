@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -141,7 +142,8 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Selection) (*plan.Plan, error) {
 	o.source.FindUnusedValues = true
 	if o.against.IsSet() {
-		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
+		namesFindings := slices.ContainsFunc(o.plan.FailOn, func(value string) bool { return value != failOnNone })
+		if o.plan.RemoveAdded != nil || namesFindings {
 			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
 		}
 		if o.source.UsesDeployedImages() {
