@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
 const fromFlag = "from"
@@ -26,6 +27,14 @@ func (s *recordSource) Set(text string) error {
 	}
 	*s = sourceHelm
 	return nil
+}
+
+// suggestStatus returns the command that lists the records of the source.
+func (s *recordSource) suggestStatus(program string) shell.Command {
+	if *s == "" {
+		return shell.NewCommand(program, "status")
+	}
+	return shell.NewCommand(program, "status", "--"+fromFlag, string(*s))
 }
 
 // addFromFlag adds --from to a command that only reads records.

@@ -127,7 +127,7 @@ func (o *logsOptions) printLogs(ctx context.Context, env *cli.Env, set *inspect.
 		o.selection.Object == "" &&
 		env.Loader().TypedNamespace == ""
 	if len(set.Records) > 1 && selectsNothing {
-		return fmt.Errorf("the cluster has several manifests: name one. `%s status` lists them", env.Name)
+		return fmt.Errorf("the cluster has several manifests: name one. `%s` lists them", o.from.suggestStatus(env.Name))
 	}
 	leftOut := set.CountLeftOut(ctx)
 	if leftOut > 0 {

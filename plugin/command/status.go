@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -186,10 +185,7 @@ func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, 
 	if !strings.Contains(o.object, "/") {
 		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
 	}
-	overview := shell.NewCommand(env.Name + " status")
-	if o.records.from != "" {
-		overview = append(overview, "--"+fromFlag, string(o.records.from))
-	}
+	overview := o.records.from.suggestStatus(env.Name)
 	err := fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s` shows", o.object, overview)
 	return errors.Join(append(set.CheckNamed(ctx), err)...)
 }

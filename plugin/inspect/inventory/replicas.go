@@ -60,7 +60,7 @@ func (c Comparison) FindScaled(ctx context.Context, rec *state.Record, live map[
 			how = "by hand or by an autoscaler"
 		}
 		if !isAutoscaled {
-			notes[k] = fmt.Sprintf("scaled to %s %s: the files have no count, so apply keeps it",
+			notes[k] = fmt.Sprintf("scaled to %s %s: the files have no count, so the next run keeps it",
 				wording.Count(int(count), "replica"), how)
 		}
 	}
