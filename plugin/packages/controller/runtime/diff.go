@@ -67,7 +67,12 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 		}
 		return c, err
 	}
-	p := c.Plan
+	r.addFindings(c.Plan, name, seen, v, w)
+	return c, nil
+}
+
+// addFindings adds the remarks about the templates, requirements and hooks of a preview.
+func (r *Runtime) addFindings(p *plan.Plan, name string, seen *instance.Preview, v view, w debug.Wanted) {
 	for _, warning := range seen.Result.Warnings {
 		p.Findings.Add(plan.NewInputFinding(warning))
 	}
@@ -78,7 +83,6 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debu
 			w.Version, d.Message))
 	}
 	p.Findings.AddEach(plan.SeverityInfo, plan.TypeHook, hookNotes(seen, v, w))
-	return c, nil
 }
 
 // previewer renders the requested version and settings in a mode.
