@@ -27,8 +27,6 @@ func newStateLock(env *cli.Env) *cobra.Command {
 with 3, and print who locked it, when and why. rollback still works, and keeps the mark.
 The mark takes effect at once. A run that is underway continues, and keeps the mark.
 
-Older versions of the plugin ignore the mark.
-
 MANIFEST may be a list, such as api,web. Without it, the command locks all recorded manifests
 of ./tazuna.yaml. In both cases it keeps the marks of other users or with another message,
 and prints the unlock command for its own.`,

@@ -21,7 +21,7 @@ func newStateMigrate(env *cli.Env) *cobra.Command {
 	o := &migrateOptions{}
 	cmd := &cobra.Command{
 		Use:   "migrate [MANIFEST...]",
-		Short: "Convert the records of older versions and of the original tool",
+		Short: "Convert records to the current format, also those of the original tool",
 		Long: `If several environments of a manifest share the objects of one record, the command moves
 all but the first into objects of their own, with a lock of their own. It changes only the
 record's label on their live objects, and prints the rules that a limited Role needs.
