@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -46,8 +47,8 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, findings Fi
 			wording.Count(added, "field")))
 	}
 	if len(drifted) > 0 && slices.Contains(failOn, FailOnDrift) {
-		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on none",
-			wording.List(drifted, maxNamedFindings)))
+		all = append(all, fmt.Errorf("--fail-on drift refuses to overwrite the changes in the cluster to %s: copy them into the files, or use --fail-on %s",
+			wording.List(drifted, maxNamedFindings), formatWithoutDrift(failOn)))
 	}
 	i := slices.IndexFunc(findings, func(f Finding) bool { return f.HasFailed && f.isRefusedBy(failOn) })
 	if i >= 0 {
@@ -56,6 +57,16 @@ func CheckFindings(failOn []string, added int, drifted []object.Ref, findings Fi
 	}
 	all = append(all, checkEffects(failOn, findings.Effects()), checkRemarks(failOn, findings.Remarks()))
 	return errors.Join(all...)
+}
+
+// formatWithoutDrift returns the value of --fail-on that allows drift and keeps the other checks.
+func formatWithoutDrift(failOn []string) string {
+	others := slice.Reject(failOn, func(value string) bool { return value == FailOnDrift })
+	isCheck := func(value string) bool { return !strings.HasPrefix(value, AcceptPrefix) }
+	if !slices.ContainsFunc(others, isCheck) { // exceptions alone would keep spec.failOn
+		return "none"
+	}
+	return strings.Join(others, ",")
 }
 
 func checkEffects(failOn []string, effects Findings) error {
