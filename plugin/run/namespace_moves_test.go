@@ -44,5 +44,5 @@ func TestEnvironmentWarnsAboutAnotherContextNamespace(t *testing.T) {
 	var remarks plan.Findings
 	environment := target.Target{Manifest: "web", Qualifier: "live", Name: "web/live", Namespace: "shop"}
 	announceNamespace(&remarks, environment, &state.Record{Exists: true}, "other")
-	assert.NotEqual(t, plan.Findings{}, remarks)
+	assert.Len(t, remarks, 1)
 }
