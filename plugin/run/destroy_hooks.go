@@ -71,8 +71,10 @@ func renderDeletionHooks(ctx context.Context, ws *workspace) (deletionHooks, err
 	if err != nil {
 		return hooks, explainUnknownHooks(err)
 	}
-	if err := deployed.check(ws.loaded, results, &ws.remarks); err != nil {
-		return hooks, err
+	if slices.ContainsFunc(results, releases.HasDeletionHooks) { // only hooks run an image
+		if err := deployed.check(ws.loaded, results, &ws.remarks); err != nil {
+			return hooks, err
+		}
 	}
 	for _, r := range results {
 		hooks.charts = append(hooks.charts, build.Result{Manifest: r.Manifest, Releases: r.Releases})

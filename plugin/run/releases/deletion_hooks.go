@@ -26,6 +26,11 @@ func (s Set) releasesWithDeletionHooks(manifest string) []Hooked {
 	return withDeletionHooks(manifest, r.Releases)
 }
 
+// HasDeletionHooks reports whether a release of a manifest has hooks around its deletion.
+func HasDeletionHooks(r build.Result) bool {
+	return len(withDeletionHooks(r.Manifest, r.Releases)) > 0
+}
+
 func withDeletionHooks(manifest string, releases []build.Release) []Hooked {
 	var out []Hooked
 	for _, r := range releases {
