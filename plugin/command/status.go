@@ -187,6 +187,10 @@ func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, 
 	}
 	overview := o.records.from.suggestStatus(env.Name)
 	err := fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s` shows", o.object, overview)
+	if o.records.from == "" { // the argument may be RELEASE/NAMESPACE
+		release, _, _ := strings.Cut(o.object, "/")
+		err = fmt.Errorf("%w%s", err, set.SuggestHelm(ctx, release))
+	}
 	return errors.Join(append(set.CheckNamed(ctx), err)...)
 }
 
