@@ -72,7 +72,8 @@ func (r Refusal) affectsValidation(o *plan.Object) bool {
 	case o.Ref.GroupKind() == kinds.LimitRange:
 		return refused.GroupKind() == kinds.Pod && o.Ref.Namespace == refused.Namespace
 	}
-	return mayMutate(o, r.Object.Mapping.GVR.Resource)
+	changesRules := changesField(o, "webhooks") || changesField(o, "spec") // its labels change with each version of a chart
+	return changesRules && mayMutate(o, r.Object.Mapping.GVR.Resource)
 }
 
 // evidence has the facts that connect a refusal by admission with other objects.

@@ -102,8 +102,20 @@ func TestOnlyACollisionMakesAGiverGoFirst(t *testing.T) {
 		forbid("this host is defined twice"):  true,
 		forbid("see ingress x/old"):           true,
 		forbid("the label team is required"):  false,
+		forbid("each host needs TLS"):         false,
+		forbid("Ingress/old/new is blocked"):  false,
+		forbid("x/old-2 is blocked"):          false,
 		errors.New("already timed out"):       false,
 	} {
-		assert.Equal(t, want, Refusal{Err: err}.IsCollisionWith(object.Ref{Name: "old"}), err)
+		assert.Equal(t, want, Refusal{Err: err}.IsCollisionWith(object.Ref{Namespace: "x", Name: "old"}), err)
+	}
+}
+
+func TestNewLabelsOfAWebhookExcuseNoInvalidObject(t *testing.T) {
+	refusal := Refusal{newChange(t, "v1 Service x/web"), invalidate("too large")}
+	webhook := newChange(t, "admissionregistration.k8s.io/v1 MutatingWebhookConfiguration /w webhooks: [{rules: [{resources: ['*']}]}]")
+	for path, want := range map[string]int{".metadata.labels.version": 0, `.webhooks[name="a"].rules`: 1} {
+		webhook.Differences[0].Path = path
+		assert.Len(t, refusal.FindCauses(t.Context(), []*plan.Object{webhook}, nil), want, path)
 	}
 }

@@ -60,8 +60,9 @@ func listExclusives(ref object.Ref, body map[string]any) (all []Exclusive) {
 	return all
 }
 
-// collisionWords matches the refusals of a value that another object has.
-var collisionWords = regexp.MustCompile(`(?i)\bhost|already|conflict|duplicate|unique|in use|used by|taken|collid|overlap|only once`)
+// collisionWords matches the refusals of a value that another object has. It must match no other rule about hosts,
+// since that rule would also refuse the restoration of the giver.
+var collisionWords = regexp.MustCompile(`(?i)already|conflict|duplicate|unique|in use|used by|taken|claimed|colli[ds]|overlap|only once|twice`)
 
 // IsCollisionWith reports whether the server refuses the object because another one has a value.
 func (r Refusal) IsCollisionWith(holder object.Ref) bool {
@@ -74,5 +75,10 @@ func (r Refusal) IsCollisionWith(holder object.Ref) bool {
 		return len(causes) > 0 && !slices.ContainsFunc(causes, isOtherFault)
 	}
 	text := apierror.Message(r.Err)
-	return collisionWords.MatchString(text) || listWords(text).Has(holder.Name)
+	// A name alone may be that of the namespace, or an ordinary word.
+	namesHolder := slices.Contains(qualifiedWord.FindAllString(text, -1), holder.Namespace+"/"+holder.Name)
+	return namesHolder || collisionWords.MatchString(text)
 }
+
+// qualifiedWord matches a word with its slashes, such as shop/web.
+var qualifiedWord = regexp.MustCompile(`\w[\w./-]*\w`)
