@@ -220,6 +220,9 @@ func withKind(body map[string]any, o *plan.Object) map[string]any {
 // dropNewerFields keeps the format of the file, since older versions refuse an unknown field.
 func dropNewerFields(r *report.Plan) {
 	r.Remarks = nil
+	for i := range r.Hooks {
+		r.Hooks[i].HookEvents = nil
+	}
 	for i := range r.Effects {
 		r.Effects[i].IsOptional = false
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -26,4 +27,12 @@ func TestOlderPlanMayLackTheDefaultsOfANewPort(t *testing.T) {
 	assert.True(t, now.hasShownValues(object.Ref{}, showing(written), current))
 	assert.False(t, now.hasShownValues(object.Ref{}, showing(map[string]any{"port": int64(90)}), current))
 	assert.False(t, now.hasShownValues(object.Ref{}, showing(map[string]any{"name": "http", "port": int64(90), "targetPort": int64(80)}), current))
+}
+
+func TestSavedHookHasNoFieldThatOlderVersionsRefuse(t *testing.T) {
+	hook := &plan.Object{Op: plan.OpUpdate, HookEvents: []string{"pre-upgrade"}}
+	file, err := Make(&plan.Plan{Hooks: []*plan.Object{hook}}, Digester{}, About{})
+	require.NoError(t, err)
+	require.Len(t, file.Report.Hooks, 1)
+	assert.Empty(t, file.Report.Hooks[0].HookEvents)
 }
