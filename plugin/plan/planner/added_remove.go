@@ -104,7 +104,7 @@ func findAcceptedRemoval(ctx context.Context, s *subject, candidates []*plan.Add
 	return accepted
 }
 
-// dryRunRemoval asks the server about the update without these fields. It leaves t unchanged.
+// dryRunRemoval asks the server about the update without these fields. It leaves s unchanged.
 func dryRunRemoval(ctx context.Context, s *subject, list []*plan.AddedField) removal {
 	var paths []fieldpath.Path
 	for _, f := range list {

@@ -89,7 +89,7 @@ type subject struct {
 	comparison *comparison
 }
 
-// planContext are shared by the subjects of one plan.
+// planContext is shared by the subjects of one plan.
 type planContext struct {
 	// labels has the ApplySet labels of all manifests.
 	labels      map[string]bool

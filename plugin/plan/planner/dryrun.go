@@ -89,7 +89,7 @@ func dryRunApply(ctx context.Context, s *subject) (result map[string]any, err er
 	return result, nil
 }
 
-// dryRunPatch sets t.Patch to the patch from the live object to body, and returns the result of
+// dryRunPatch sets s.Patch to the patch from the live object to body, and returns the result of
 // its dry-run.
 func dryRunPatch(ctx context.Context, s *subject, body map[string]any) (map[string]any, error) {
 	c := s.comparison

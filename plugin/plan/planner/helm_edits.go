@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
@@ -48,7 +50,9 @@ func isEditSinceHelm(s *subject, f compare.Finding, isHelm func(compare.Author) 
 	c := s.comparison
 	owners := c.ownership.Filter(f, func(compare.Author) bool { return true })
 	switch {
-	case f.Guessed, !f.Live.OK && isUndeclared(c.schema, f.Path):
+	case f.Guessed:
+		return !slices.ContainsFunc(owners, isHelm) && isStoredZero(c.desired, f)
+	case !f.Live.OK && isUndeclared(c.schema, f.Path):
 		return false
 	case !f.Live.OK && s.Ref.GroupKind() == kinds.Secret: // Helm keeps owning stringData
 		return true
@@ -56,6 +60,23 @@ func isEditSinceHelm(s *subject, f compare.Finding, isHelm func(compare.Author) 
 		return !isDefaulted(f)
 	}
 	return len(slice.Reject(owners, isHelm)) > 0
+}
+
+// isStoredZero reports whether the server stores a desired false or 0. The Go type of a built-in kind decides that.
+// For example, it keeps allowPrivilegeEscalation: false, and drops hostNetwork: false.
+func isStoredZero(desired map[string]any, f compare.Finding) bool {
+	if f.Desired.V != false && f.Desired.V != int64(0) {
+		return false
+	}
+	typed, err := scheme.Scheme.New(object.GVKOf(desired))
+	if err != nil {
+		return false
+	}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(desired, typed); err != nil {
+		return false
+	}
+	stored, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
+	return err == nil && fields.Lookup(stored, f.Path).OK
 }
 
 // newHelmMatcher also accepts the manager that set Helm's marks, since programs such as Flux use Helm as a library.
