@@ -226,6 +226,8 @@ func (in Inheritance) choose(known map[string]Overrides) Deployed {
 		case found.ReadErr != nil:
 			found.ReadErr = fmt.Errorf("manifest %s had an override for it: %w", donor, found.ReadErr)
 			return found
+		case found.Image == "" && in.mayHaveMoved && known[donor].ReadErr != nil:
+			return Deployed{ReadErr: fmt.Errorf("manifest %s may have an override for it: %w", donor, known[donor].ReadErr)}
 		case found.Image == "", in.isUnrelated(found):
 		case in.isInUse:
 			err := fmt.Errorf("a new workload may come from manifest %s, which runs %s, but the other workloads have no override",

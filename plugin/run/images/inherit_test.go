@@ -79,3 +79,11 @@ func TestNewWorkloadsInheritOverrides(t *testing.T) {
 		assert.Equal(t, c.isRefused, found.ReadErr != nil, name)
 	}
 }
+
+func TestMovedWorkloadNeedsTheHistoryOfItsLastManifest(t *testing.T) {
+	known := map[string]Overrides{"old": {ReadErr: assert.AnError}}
+	for _, mayHaveMoved := range []bool{true, false} {
+		in := Inheritance{Name: "web", Donors: []string{"old"}, mayHaveMoved: mayHaveMoved}
+		assert.Equal(t, mayHaveMoved, in.choose(known).ReadErr != nil)
+	}
+}
