@@ -64,10 +64,26 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 	}
 	start.Report(u.journal.remarks)
 	p.noteOutliving(start.Outliving, u.journal.remarks)
+	u.noteUnfinishedTakeovers()
 	if err == nil && slices.ContainsFunc(p.Plan.Manifests, u.keepsInterruptedRollback) {
 		return failWith("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", runErr)
 	}
 	return describeRollback(runErr, err, start)
+}
+
+// noteUnfinishedTakeovers names the way back to Helm. A rollback restores the values of fields, but not their owners.
+func (u *undo) noteUnfinishedTakeovers() {
+	written := findWrittenObjects(u.journal.outcome)
+	for _, t := range u.applied.takeovers {
+		if !t.ConflictsWithHelm(written) {
+			continue
+		}
+		command := u.applied.targets[t.Manifest].Command("state forget", "--keep-objects", "--hand-over", "helm")
+		u.journal.remarks.Add(plan.Note(plan.TypeHelmRelease,
+			"Helm still lists release %s, but helm upgrade now conflicts with the fields of manifest %s. "+
+				"Apply again to finish the takeover. To hand the manifest back to Helm, run: %s",
+			t.Name, t.Manifest, command).In(t.Manifest))
+	}
 }
 
 func (u *undo) describeFailedRun() rollback.FailedRun {

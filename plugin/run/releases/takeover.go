@@ -307,6 +307,11 @@ func (s Set) WarnAboutOthers(current *plan.Plan) {
 	}
 }
 
+// ConflictsWithHelm reports whether the written objects have fields that Helm's server-side apply can no longer change.
+func (t Takeover) ConflictsWithHelm(written map[object.Ref]bool) bool {
+	return t.stored.ServerSide && slices.ContainsFunc(t.deployed, func(o object.Object) bool { return written[o.Ref()] })
+}
+
 func (t Takeover) hasFormer(ref object.Ref) bool {
 	return slices.ContainsFunc(t.former, func(f formerObject) bool { return f.entry.Key.Ref() == ref })
 }

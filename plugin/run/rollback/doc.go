@@ -24,7 +24,7 @@
 //   - An existing CustomResourceDefinition gets at most an earlier caBundle.
 //   - A recorded object returns to its recorded state, without the changes that others had made to it.
 //   - An object that a run took over returns to its live values from before that run, and isn't deleted.
-//     That includes an object that the run applies in a new version of its definition (new_versions.go).
+//     That includes an object that the run applies in a new version of its definition.
 //   - Consent to a replacement covers undoing it, except for the kinds that --prune-protected guards.
 //   - The start of a run only covers the objects that it has written, or interrupted runs just before it.
 package rollback
