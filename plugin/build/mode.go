@@ -124,6 +124,7 @@ func (m modes) renderExisting(ctx context.Context, revision int, inputs string) 
 		install.releases[0].Exists = true
 		if upgradeErr == nil { // a chart can refuse to be upgraded with these values
 			install.leaveInstallOnly(upgrade)
+			install.releases[0].UpgradeImages = ListImageNames([]Result{{Objects: upgrade.Objects, Releases: upgrade.releases}})
 		}
 	}
 	if revision == 1 {

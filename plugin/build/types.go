@@ -235,6 +235,9 @@ type Release struct {
 	FindRevisionUsers func(ctx context.Context) ([]object.Ref, error)
 	// UpgradeHooks are the hooks as an upgrade renders them. They are only set for a comparison of files.
 	UpgradeHooks []helm.Hook
+	// UpgradeImages are the names of the images in an upgrade. They are only set for an installed release that is
+	// still rendered as an installation.
+	UpgradeImages []string
 	// InstallOnly are the parts that the chart renders only for an installation.
 	InstallOnly []InstallOnly
 	// HookSamples has each of Hooks with constants instead of generated values. See HasHookSamples.

@@ -102,7 +102,7 @@ func (loader *Loader) checkOverrides(l *Loaded, results []build.Result) error {
 	}
 	for _, item := range l.Overrides.Items() {
 		switch {
-		case slices.ContainsFunc(results, func(r build.Result) bool { return slices.Contains(r.Overrides, item) }):
+		case isMatched(item, results), isForUpgrade(item, results):
 		case item.Flag == override.FlagImage:
 			errs = append(errs, explainUnmatchedImage(item, build.ListImageNames(results)))
 		case len(charts) == 0:
@@ -115,6 +115,34 @@ func (loader *Loader) checkOverrides(l *Loaded, results []build.Result) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+func isMatched(item override.Item, results []build.Result) bool {
+	return slices.ContainsFunc(results, func(r build.Result) bool { return slices.Contains(r.Overrides, item) })
+}
+
+// isForUpgrade reports whether an override names an image of a release's first upgrade.
+func isForUpgrade(item override.Item, results []build.Result) bool {
+	for _, r := range results {
+		for _, release := range r.Releases {
+			if item.Flag == override.FlagImage && slices.Contains(release.UpgradeImages, item.Key) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// ListUnmatchedImages returns the names of --image that no selected manifest has used. After a successful build, only
+// an upgrade has these images.
+func (l *Loaded) ListUnmatchedImages(results []build.Result) (names []string) {
+	results = slice.Filter(results, func(r build.Result) bool { return l.Selected[r.Manifest] })
+	for _, item := range l.Overrides.Images.Items() {
+		if !isMatched(item, results) {
+			names = append(names, item.Key)
+		}
+	}
+	return names
 }
 
 // checkUnusedKey only makes a note with --lenient, since a shared pipeline passes the same keys to every chart.

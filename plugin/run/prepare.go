@@ -86,6 +86,9 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 	if err := buildForTargets(ctx, f, o); err != nil {
 		return nil, err
 	}
+	if err := f.upgradeForImages(ctx); err != nil {
+		return nil, err
+	}
 	if err := f.completeImages(ctx); err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
@@ -33,4 +34,14 @@ func planFiles(
 		return nil, err
 	}
 	return p, nil
+}
+
+// upgradeForImages builds again if --image names an image that a chart only renders for an upgrade.
+func (f *builtFiles) upgradeForImages(ctx context.Context) error {
+	unmatched := f.loaded.ListUnmatchedImages(f.results)
+	if len(unmatched) == 0 {
+		return nil
+	}
+	f.upgrades.Releases = slices.Concat(f.upgrades.Releases, f.releases().FindUpgradesWithImages(unmatched))
+	return f.loader.WithoutNotices(func() error { return f.build(ctx) })
 }

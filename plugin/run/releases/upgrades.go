@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -31,6 +33,16 @@ func (s Set) mustUpgrade(manifest string, r build.Release) bool {
 func (s Set) FindUnrenderedUpgrades(current *plan.Plan) (found []ID) {
 	for _, r := range s.toDeploy(current) {
 		if r.ReadsMode && s.isRepeated(r) {
+			found = append(found, ID{r.manifest, r.Name, r.Namespace})
+		}
+	}
+	return found
+}
+
+// FindUpgradesWithImages returns the releases whose first upgrade has one of the named images.
+func (s Set) FindUpgradesWithImages(names []string) (found []ID) {
+	for _, r := range s.listApplied() {
+		if sets.New(r.UpgradeImages...).HasAny(names...) {
 			found = append(found, ID{r.manifest, r.Name, r.Namespace})
 		}
 	}
