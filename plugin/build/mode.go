@@ -94,6 +94,10 @@ func (m modes) renderWithoutHistory(ctx context.Context, inputs string) (content
 	if !m.Constants || !m.asksForMode() {
 		return install, nil
 	}
+	mayHaveHooks := len(install.releases[0].Hooks) > 0 || m.mentionsAny(helm.HookAnnotation)
+	if !mayHaveHooks {
+		return install, nil
+	}
 	upgrade, upgradeErr := m.renderAs(ctx, 2, true, inputs)
 	if upgradeErr != nil { // many charts need lookup to find their passwords
 		install.Warnings = append(install.Warnings, object.Warning{

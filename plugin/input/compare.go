@@ -70,7 +70,8 @@ func (loader *Loader) Compare(
 	if b.Environment != "" { // no run changes one environment into another
 		return p, nil
 	}
-	p.Findings.Add(effects.Finder{ComparesFiles: true}.Find(ctx, report.SelectObjects(p, only))...)
+	selected := report.SelectObjects(dropNamesakes(p), only)
+	p.Findings.Add(effects.Finder{ComparesFiles: true}.Find(ctx, selected)...)
 	return p, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // listComparedEvents returns all events except that of tests.
@@ -66,7 +67,48 @@ func compareHooks(desired, old side, pairs planner.Pairs) (all []*plan.Object) {
 			}
 		}
 	}
-	return all
+	return joinChangedEvents(all)
+}
+
+// joinChangedEvents lists a hook that gains or loses an event as one update, without a creation or a deletion.
+func joinChangedEvents(all []*plan.Object) (joined []*plan.Object) {
+	for _, o := range all {
+		i := slices.IndexFunc(all, func(update *plan.Object) bool { return isShownBy(o, update) })
+		switch {
+		case i < 0:
+			joined = append(joined, o)
+		case o.Op == plan.OpCreate:
+			all[i].HookEvents = append(all[i].HookEvents, o.HookEvents...)
+		}
+	}
+	return joined
+}
+
+// isShownBy reports whether an update of a hook's events explains its creation or deletion at one event.
+func isShownBy(o, update *plan.Object) bool {
+	events := object.Path{"metadata", "annotations", helm.HookAnnotation}
+	if update.Op != plan.OpUpdate || object.Equal(events.In(update.Diff.Before), events.In(update.Diff.After)) {
+		return false
+	}
+	if o.Op == plan.OpCreate {
+		return object.Equal(o.Diff.After, update.Diff.After)
+	}
+	return o.Op == plan.OpDelete && object.Equal(o.Diff.Before, update.Diff.Before)
+}
+
+// dropNamesakes returns a plan with one object of each name, which the search for effects needs. The first
+// object that stays in the files wins. Hooks follow the ordinary objects in p.
+func dropNamesakes(p *plan.Plan) *plan.Plan {
+	chosen := map[object.Ref]*plan.Object{}
+	for _, o := range p.Objects {
+		first := chosen[o.Ref]
+		if first == nil || (first.IsRemovedFromFiles() && !o.IsRemovedFromFiles()) {
+			chosen[o.Ref] = o
+		}
+	}
+	unique := *p
+	unique.Objects = slice.Filter(p.Objects, func(o *plan.Object) bool { return chosen[o.Ref] == o })
+	return &unique
 }
 
 // splitNamesakes groups objects by the number of earlier ones with the same name.
