@@ -16,7 +16,7 @@
 //   - A plan in which no traffic moves, and no workload starts to use an existing volume or a taken host port,
 //     causes no request.
 //   - A missing right gives a note and no handover. Any other failed read is an error: of the plan for
-//     rivals, and in plan.Handover.Unread for traffic.
+//     rivals, and in plan.Handover.ReadErr for traffic.
 //   - A new workload is refused if its rival isn't deleted first.
 //   - The package only reads.
 package handover

@@ -27,24 +27,35 @@ func (s *search) planExchanges(ctx context.Context) error {
 			return err
 		}
 	}
-	s.holdGivers()
+	s.holdPartners()
 	s.linkGivers()
 	return nil
 }
 
-// holdGivers refuses the givers whose takers aren't written.
-func (s *search) holdGivers() {
-	for again := true; again; { // a giver may be a taker too
+// holdPartners refuses the givers whose takers aren't written, and the takers whose givers aren't.
+func (s *search) holdPartners() {
+	for again := true; again; { // an object may be part of several exchanges
 		again = false
 		for _, x := range s.Exchanges {
 			giver := s.findGiver(x)
-			if s.isWritten(giver) && !s.isWritten(x.Taker) {
-				reason := fmt.Sprintf("held back until %s can take %s", x.Taker.Ref.Brief(), x.Value)
-				giver.HoldBack(plan.Hold{By: x.Taker, Reason: x.scrub(reason)})
-				again = true
+			if giver == nil || s.isWritten(giver) == s.isWritten(x.Taker) {
+				continue
 			}
+			if s.isWritten(giver) {
+				x.holdBack(giver, x.Taker, "take")
+			} else {
+				x.holdBack(x.Taker, giver, "give up")
+			}
+			again = true
 		}
 	}
+}
+
+func (x Exchange) holdBack(o, partner *plan.Object, verb string) {
+	reason := fmt.Sprintf("held back until %s can %s %s", partner.Ref.Brief(), verb, x.Value)
+	o.HoldBack(plan.Hold{By: partner, Reason: x.scrub(reason)})
+	o.Unverified = ""
+	o.Handover.Waits = nil
 }
 
 func (s *search) linkGivers() {

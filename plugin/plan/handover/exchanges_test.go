@@ -3,6 +3,8 @@ package handover_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 )
@@ -26,4 +28,26 @@ func TestNodePortOnlyMovesIfItsQuotaHasRoom(t *testing.T) {
 		"room": move("3", "Service a stops first: only one may have the port"),
 		"full": move("2", "Service b is refused. Raise its services.nodeports to 3, or move the port in two runs."),
 	})
+}
+
+func TestRefusalHoldsAWholeChainOfExchanges(t *testing.T) {
+	var s scenario
+	for _, name := range []string{"a", "b", "c", "d"} {
+		s.before += newObject("v1", "Service", name, "spec: {ports: [{port: 1}]}")
+		s.after += newObject("v1", "Service", name, "spec: {ports: [{port: 2}]}")
+	}
+	var all []*plan.Object
+	s.adjust = func(p *plan.Plan, settings *handover.Planner) {
+		all = p.Objects
+		all[2].SetOp(plan.OpRefuse, "conflict")
+		settings.Exchanges = []handover.Exchange{
+			{Giver: all[1].Ref, Taker: all[0]},
+			{Giver: all[3].Ref, Taker: all[0]},
+			{Giver: all[2].Ref, Taker: all[1]},
+		}
+	}
+	s.run(t)
+	for _, o := range all {
+		assert.Equal(t, plan.OpRefuse, o.Op, o.Ref.Name)
+	}
 }

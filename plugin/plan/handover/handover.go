@@ -128,7 +128,7 @@ func (s *search) addDeparting(d Departing) {
 	s.hasDepartingService = s.hasDepartingService || d.Ref.GroupKind() == kinds.Service
 }
 
-// tolerate turns a missing right into a warning, and returns any other error.
+// tolerate turns a missing right into a note, and returns any other error.
 func (s *search) tolerate(question string, err error) error {
 	if cluster.IsFailedRead(err) {
 		return fmt.Errorf("check whether %s: %w", question, err)
