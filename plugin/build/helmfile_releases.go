@@ -105,9 +105,9 @@ func inEveryCluster(namespace string) bool {
 // with equal content. Two releases of one chart have the same CRDs.
 func withoutKnownCRDs(known, objects []object.Object) []object.Object {
 	return slices.DeleteFunc(objects, func(o object.Object) bool {
-		isCopyForOtherContext := func(k object.Object) bool {
+		isEqual := func(k object.Object) bool {
 			return k.Ref() == o.Ref() && object.Equal(k.Body, o.Body)
 		}
-		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isCopyForOtherContext)
+		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, isEqual)
 	})
 }

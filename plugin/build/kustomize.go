@@ -61,7 +61,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		case read.texts[path]:
 			return b.readPlainText(ctx, m, data, path)
 		}
-		w := (object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted})
+		w := object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted}
 		if secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {
 			encrypted = append(encrypted, w)
 		}

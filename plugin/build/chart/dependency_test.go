@@ -182,7 +182,7 @@ func TestNewRefuses(t *testing.T) {
 			_, err := New([]File{{Name: test.name, Data: []byte(test.text)}})
 			require.Error(t, err)
 			if test.name == "values.yaml" && test.want == "values.yaml" {
-				_, err = New(append(findLocalFiles(""), File{Name: test.name, Data: []byte(test.text)}))
+				_, err = New(append(parseFiles(""), File{Name: test.name, Data: []byte(test.text)}))
 			}
 			assert.ErrorContains(t, err, test.want)
 		})
@@ -267,7 +267,7 @@ func TestPackedSubChart(t *testing.T) {
 		"sub/Chart.yaml":       "{apiVersion: v2, name: sub, version: 0.1.0}",
 		"sub/templates/s.yaml": configMap,
 	})
-	c, err := New(append(findLocalFiles(""),
+	c, err := New(append(parseFiles(""),
 		File{Name: "charts/sub-0.1.0.tgz", Data: packed},
 		File{Name: "charts/_notes/readme", Data: []byte("x")},
 	))

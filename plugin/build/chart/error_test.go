@@ -74,7 +74,7 @@ func FuzzTemplate(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		files := append(findLocalFiles(""), File{Name: "templates/a.yaml", Data: []byte(text)})
+		files := append(parseFiles(""), File{Name: "templates/a.yaml", Data: []byte(text)})
 		c, err := New(files)
 		require.NoError(t, err)
 		r := request()

@@ -15,12 +15,12 @@ import (
 // "demo".
 func chartOf(t testing.TB, archive string) *Chart {
 	t.Helper()
-	c, err := New(findLocalFiles(archive))
+	c, err := New(parseFiles(archive))
 	require.NoError(t, err)
 	return c
 }
 
-func findLocalFiles(archive string) []File {
+func parseFiles(archive string) []File {
 	var files []File
 	named := false
 	for _, f := range txtar.Parse([]byte(archive)).Files {

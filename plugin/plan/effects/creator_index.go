@@ -28,7 +28,7 @@ func newCreatorIndex(all, hooks bodies) creatorIndex {
 		index.reflected[findReflected(ref, body)] = true
 		add := func(namespace string, value any) {
 			visitWords(value, func(text string) {
-				key := (word{namespace, text})
+				key := word{namespace, text}
 				if len(index.byWord[key]) == 0 || index.byWord[key][len(index.byWord[key])-1] != ref {
 					index.byWord[key] = append(index.byWord[key], ref)
 				}

@@ -51,7 +51,7 @@ type departed struct {
 func (w *world) indexDeparted() map[place][]object.Ref {
 	index := map[place][]object.Ref{}
 	add := func(manifest string, ref object.Ref) {
-		at := (place{manifest, ref.Namespace})
+		at := place{manifest, ref.Namespace}
 		if runsContinuously(ref) {
 			index[at] = append(index[at], ref)
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	podsecurity "k8s.io/pod-security-admission/api"
@@ -104,28 +103,11 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 			out = append(out, warn(c.Ref, "refuses new Pods: %s", b.describe("the namespace", b.used)))
 		}
 		for _, ref := range sortRefs(residents) {
-			if !wasLimited && readErr == nil && b.isUndeclared(fields.MapAt(residents[ref].after, "spec")) {
+			if !wasLimited && readErr == nil && b.isUnspecifiedIn(fields.MapAt(residents[ref].after, "spec")) {
 				out = append(out, cannotStart(ref, fmt.Sprintf("ResourceQuota %s requires %s in each container",
 					quota.Name, name)).causedBy(c))
 			}
 		}
 	}
 	return out
-}
-
-// isUndeclared reports whether the quota counts the CPU or memory of a Pod, and a container has no amount.
-func (b budget) isUndeclared(spec map[string]any) bool {
-	pod, isCounted := b.completePod(spec)
-	name, isLimit := strings.CutPrefix(strings.TrimPrefix(string(b.name), "requests."), "limits.")
-	if !isCounted || pod.Spec.Resources != nil || (name != "cpu" && name != "memory") {
-		return false
-	}
-	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
-		amounts := c.Resources.Requests
-		if isLimit {
-			amounts = c.Resources.Limits
-		}
-		_, isDeclared := amounts[corev1.ResourceName(name)]
-		return !isDeclared
-	})
 }
