@@ -35,7 +35,8 @@ func (p Pending) CanMerge(other Pending) bool {
 // its order. Merge doesn't change runs of other hooks, and it stops at a task that isn't a run
 // of a hook.
 //
-// Merge drops no trigger, so the result of a run counts for each of its bindings.
+// A failed run is merged again for each retry, so Merge drops the repeated triggers of the first run.
+// It drops no binding, because the result of a run counts for each of its bindings.
 //
 // The queue must not be empty. Merge doesn't change it.
 func Merge(queue []Pending) (next Pending, rest []Pending) {
@@ -43,7 +44,7 @@ func Merge(queue []Pending) (next Pending, rest []Pending) {
 	if next.Hook == nil {
 		return next, queue[1:]
 	}
-	triggers := append([]Trigger(nil), next.Triggers...)
+	triggers := next.Hook.compactEachBinding(next.Triggers)
 	for i, p := range queue[1:] {
 		if p.Hook == nil {
 			rest = append(rest, queue[i+1:]...)
@@ -57,4 +58,21 @@ func Merge(queue []Pending) (next Pending, rest []Pending) {
 	}
 	next.Triggers = triggers
 	return next, rest
+}
+
+// compactEachBinding is like Compact, but keeps the last trigger of each binding in a group.
+func (h *Hook) compactEachBinding(triggers []Trigger) []Trigger {
+	var kept, ofGroup []Trigger
+	previousGroup := ""
+	for _, t := range triggers {
+		group := h.group(t)
+		if group == "" || group != previousGroup {
+			kept = append(kept, ofGroup...)
+			ofGroup = nil
+		}
+		ofGroup = slices.DeleteFunc(ofGroup, t.HasSameBinding)
+		ofGroup = append(ofGroup, t)
+		previousGroup = group
+	}
+	return append(kept, ofGroup...)
 }

@@ -61,6 +61,11 @@ func TestMerge(t *testing.T) {
 			assert.Equal(t, before, tt.queue, "the queue doesn't change")
 		})
 	}
+	t.Run("a retry keeps one earlier trigger for each binding of a group", func(t *testing.T) {
+		failed := run(a, "g1", "g2", "g1", "g1", "h1", "g1", "s1", "s1")
+		next, _ := Merge([]Pending{failed, run(a, "g1", "g1")})
+		assert.Equal(t, run(a, "g2", "g1", "h1", "g1", "s1", "s1", "g1", "g1"), next)
+	})
 	t.Run("a schedule takes no events", func(t *testing.T) {
 		event := Pending{Hook: a, Triggers: []Trigger{Changed("k", snapshot.Change{})}}
 		next, rest := Merge([]Pending{run(a, "g1"), event, run(a, "g2")})

@@ -134,11 +134,11 @@ func (q *fifo) merge(head *entry) any {
 	merged, taken := head.Merge(head.Payload, waiting)
 	rest := []*entry{head}
 	for i, e := range behind {
-		if slices.Contains(taken, i) {
+		if !slices.Contains(taken, i) {
+			rest = append(rest, e)
+		} else if e.Done != nil {
 			head.merged = append(head.merged, e)
-			continue
 		}
-		rest = append(rest, e)
 	}
 	head.Payload = merged
 	q.entries = rest

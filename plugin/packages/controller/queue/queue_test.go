@@ -193,6 +193,15 @@ func TestMerge(t *testing.T) {
 	assert.Equal(t, []string{"a1a2a3", "end a1", "end a2", "end a3", "b1b2", "end b1", "end b2"}, done.get())
 }
 
+func TestMergedTaskWithoutDoneIsForgotten(t *testing.T) {
+	task := Task{Merge: func(any, []any) (any, []int) { return nil, []int{0} }}
+	head := &entry{Task: task}
+	q := &fifo{entries: []*entry{head, {Task: task}}}
+	q.merge(head)
+	assert.Len(t, q.entries, 1)
+	assert.Empty(t, head.merged)
+}
+
 func TestDelayBeforeMerge(t *testing.T) {
 	s, clock := newSet(t)
 	begin := clock.Now().Add(5 * time.Second)

@@ -77,7 +77,8 @@ type entry struct {
 	failures int
 	err      error
 	next     time.Time // time of the next attempt; zero means at once
-	// merged are tasks that run as part of this one.
+	// merged are the tasks with a Done function that run as part of this one. Other merged tasks aren't
+	// kept, because their payloads would pile up while this task fails.
 	merged []*entry
 	// activity is set while the task runs.
 	activity atomic.Pointer[report.Activity]
