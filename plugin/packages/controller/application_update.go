@@ -82,7 +82,7 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 }
 
 // skipRefusing removes the versions that an automatic update must not choose, because they refuse
-// the settings. refusalErr is about the first of them, or "".
+// the settings. refusal is about the first of them, or "".
 func (r *applications) skipRefusing(
 	ctx context.Context, app *api.Application, all update.Versions,
 ) (_ update.Versions, refusal string, err error) {

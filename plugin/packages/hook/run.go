@@ -88,7 +88,7 @@ type Result struct {
 	// Stdout and Stderr are the output of the hook, without values of Secrets.
 	Stdout, Stderr string
 	Took           time.Duration
-	// Panic is set if module-sdk has recovered from a panic. Run returns no error for it.
+	// Panic is set if module-sdk has recovered from a panic. It is an error only with FailsOnPanic.
 	Panic *hooklog.PanicError
 	// Secrets are all secrets that the hook received or wrote, as bodies for Masker.
 	Secrets []map[string]any

@@ -44,13 +44,13 @@ func (s *stream) add(l Line) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.waiting = append(s.waiting, l)
-	s.size = s.size + len(l.Text)
+	s.size += len(l.Text)
 	for len(s.waiting) > maxLines || s.size > maxLineBytes {
 		s.dropped++
 		if s.dropped == 1 {
 			s.since = s.waiting[0].Time
 		}
-		s.size = s.size - len(s.waiting[0].Text)
+		s.size -= len(s.waiting[0].Text)
 		s.waiting = s.waiting[1:]
 	}
 }

@@ -137,7 +137,7 @@ func get(
 	if err == nil {
 		live, err = c.Get(ctx, m, namespace, name)
 	}
-	none := (*cluster.ErrNoKind)(nil)
+	var none *cluster.ErrNoKind
 	if err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &none) {
 		return nil, fmt.Errorf("get %s %s: %w", kind.Kind, name, err)
 	}

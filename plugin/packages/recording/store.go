@@ -62,8 +62,8 @@ func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
 		return run.Number, err
 	}
 	h.runs = append(h.runs, kept{run.Number, run.Hook, run.Began, run.Result.Failure() != "", data})
-	h.size = h.size + len(data)
-	s.size = s.size + len(data)
+	h.size += len(data)
+	s.size += len(data)
 	s.trim(h, run.Began)
 	for s.size > maxStoreBytes {
 		s.drop(s.largest(), 0)
@@ -98,8 +98,8 @@ func (s *Store) largest() *history {
 }
 
 func (s *Store) drop(h *history, i int) {
-	h.size = h.size - len(h.runs[i].data)
-	s.size = s.size - len(h.runs[i].data)
+	h.size -= len(h.runs[i].data)
+	s.size -= len(h.runs[i].data)
 	h.runs = slices.Delete(h.runs, i, i+1)
 }
 

@@ -111,7 +111,7 @@ func (u *upgrade) leaveUnchanged(objects map[object.Ref]object.Object, reasonErr
 func (r *Revision) listKept() []drift.Object {
 	var out []drift.Object
 	for _, k := range r.rendering.Kept {
-		ref := (object.Ref{Kind: k.Kind, Namespace: r.Namespace, Name: k.Name})
+		ref := object.Ref{Kind: k.Kind, Namespace: r.Namespace, Name: k.Name}
 		if isClaimOrSecret(ref) {
 			out = append(out, drift.Object{Ref: ref, Version: "v1"})
 		}

@@ -109,8 +109,7 @@ func (fs files) metadata(version string) (files, error) {
 	for _, f := range fs {
 		isDescription := f.name == bundle.DefinitionFile || f.name == bundle.ChangelogFile
 		isInDescribingFolder := strings.HasPrefix(f.name, "openapi/") || strings.HasPrefix(f.name, "docs/")
-		if isDescription ||
-			isInDescribingFolder {
+		if isDescription || isInDescribingFolder {
 			some = append(some, f)
 		}
 	}

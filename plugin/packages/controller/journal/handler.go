@@ -155,7 +155,7 @@ func (j *Journal) Scrub(name string, since time.Time, scrub func(string) string)
 		}
 		p.lines[i].Fields = fields
 		grown := p.lines[i].size() - l.size()
-		p.bytes = p.bytes + grown
-		j.bytes = j.bytes + grown
+		p.bytes += grown
+		j.bytes += grown
 	}
 }

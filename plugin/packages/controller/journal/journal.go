@@ -89,7 +89,7 @@ func (j *Journal) add(name string, l Line) {
 		j.all[name] = p
 	}
 	p.lines = append(p.lines, l)
-	p.bytes = p.bytes + l.size()
+	p.bytes += l.size()
 	j.bytes += l.size()
 	j.trim(p, j.limits.Bytes)
 	if j.bytes > totalBytes {

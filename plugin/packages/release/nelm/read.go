@@ -198,7 +198,7 @@ func (a *annotations) readDeployOn() []Moment {
 		if action == "delete" {
 			action = string(Uninstall)
 		}
-		m := (Moment{Action(action), stage})
+		m := Moment{Action(action), stage}
 		switch m.Action {
 		case Install, Upgrade, Rollback, Uninstall, Test:
 			if !slices.Contains(out, m) {
