@@ -46,3 +46,18 @@ func TestReplacementOutlivesItsRevision(t *testing.T) {
 	require.Equal(t, []string{"1 done", "3 failed"}, w.describe())
 	assert.Equal(t, replaced, w.read().Revisions[1].Settings.Replaced)
 }
+
+func TestRejectedRunsLeaveGoodRevisionsInTheHistory(t *testing.T) {
+	w := newWorld(t)
+	w.options.MaxRevisions = 3
+	first := configMap("a", map[string]any{"v": "first"})
+	w.apply(Done, first)
+	w.apply(Done, configMap("a", map[string]any{"v": "second"}))
+	for range 3 {
+		writer, err := Open(t.Context(), w.server, w, w.options)
+		require.NoError(t, err)
+		require.NoError(t, writer.Reject(t.Context(), Revision{}, 1))
+	}
+	require.Equal(t, []string{"1 done", "2 done", "5 failed"}, w.describe())
+	assert.Equal(t, []map[string]any{first}, w.bodies(1))
+}

@@ -79,10 +79,14 @@ func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []c
 	return slices.Collect(maps.Keys(selected))
 }
 
-// dropOldest drops the oldest revision that isn't protected, and reports whether there was one.
+// dropOldest drops the oldest revision that isn't protected, and reports whether there was one. It drops rejected
+// revisions first, so that the retries of a pipeline don't replace the revisions that a rollback can restore.
 func (h *History) dropOldest() bool {
 	protected := findProtected(h.Revisions, h.HasRun)
-	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return !protected[r.Number] })
+	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return r.Settings.IsRejected && !protected[r.Number] })
+	if i < 0 {
+		i = slices.IndexFunc(h.Revisions, func(r Revision) bool { return !protected[r.Number] })
+	}
 	if i < 0 {
 		return false
 	}
