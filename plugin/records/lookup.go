@@ -155,6 +155,7 @@ func newStore(loader *input.Loader, c *cluster.Client, l *input.Loaded, home sta
 		Home:        home,
 		FindMapping: c.Mapping,
 		IsPreview:   l.File.IsPreview,
+		FileLabels:  state.NewLabels(l.File.Tazuna.Spec.Rules.AdditionalLabels),
 		Clock:       loader.Clock,
 		Identity:    loader.Identity,
 		LazyBodies:  true,

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -95,25 +96,36 @@ func (r *Reader) listManifest(ctx context.Context, manifest, qualifier string) (
 		return []Header{g.open(at).Header()}, nil
 	}
 	exists := false
-	if apierrors.IsForbidden(err) { // RBAC can't limit create to names
-		probe := map[string]any{
-			"apiVersion": "v1",
-			"kind":       "ConfigMap",
-			"metadata":   map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()},
-		}
-		_, err = r.store.Client.Create(ctx, configMaps(), probe, cluster.WriteOptions{
-			Manager: fieldManager,
-			DryRun:  true,
-		})
-		exists = apierrors.IsAlreadyExists(err)
-		if exists || apierrors.IsForbidden(err) {
-			err = nil
-		}
+	if apierrors.IsForbidden(err) {
+		exists, err = r.probeName(ctx, at)
 	}
 	if !exists {
 		return nil, err
 	}
 	return []Header{{Address: at}}, nil
+}
+
+// probeName looks for an unreadable record with a dry run, since RBAC can't limit create to names. A policy may
+// demand labels before the server checks the name.
+func (r *Reader) probeName(ctx context.Context, at Address) (exists bool, err error) {
+	labels := Labels{}
+	plain, err := r.readGroup(ctx, at.Manifest)
+	if err == nil { // Find reports the error
+		maps.Copy(labels, plain.blank.Labels)
+	}
+	maps.Copy(labels, r.store.FileLabels)
+	probe := map[string]any{
+		"apiVersion": "v1",
+		"kind":       "ConfigMap",
+		"metadata":   map[string]any{"name": StateName(at.name), "namespace": r.store.Home.String()},
+	}
+	client := labels.wrap(r.store.Client, nil)
+	_, err = client.Create(ctx, configMaps(), probe, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
+	exists = apierrors.IsAlreadyExists(err)
+	if exists || apierrors.IsForbidden(err) {
+		return exists, nil
+	}
+	return false, err
 }
 
 // correctHeaders replaces the headers of the plain name by the records that it really has. g may be nil.

@@ -51,6 +51,7 @@ func (s *Store) At(home Home) *Store {
 		LazyBodies:   s.LazyBodies,
 		OnWait:       s.OnWait,
 		DescribeLock: s.DescribeLock,
+		FileLabels:   s.FileLabels,
 		Namespaces:   s.Namespaces,
 		IsPreview:    s.IsPreview,
 	}

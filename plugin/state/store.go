@@ -42,6 +42,8 @@ type Store struct {
 	// DescribeLock, if set, adds the names for messages to the lock of another run.
 	DescribeLock func(context.Context, Lock) Lock
 
+	// FileLabels come from the rules of the tazuna.yaml. They stand in for those of a missing or unreadable record.
+	FileLabels Labels
 	// Namespaces has the environments of the tazuna.yaml, each with its namespace or "". They assign the
 	// entries that older versions have stored without an environment.
 	Namespaces map[string]string

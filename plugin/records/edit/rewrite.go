@@ -26,7 +26,11 @@ func Rewrite(
 	change func(s *state.Session) error,
 ) error {
 	loader := lookup.Loader
-	store := lookup.Store.WithLabels(rec.Labels)
+	labels := rec.Labels
+	if !rec.Exists && lookup.Loaded.HasManifest(rec.Manifest) {
+		labels = lookup.Store.FileLabels
+	}
+	store := lookup.Store.WithLabels(labels)
 	s, err := store.Begin(ctx, rec.Address(), operation)
 	if err != nil {
 		return err
