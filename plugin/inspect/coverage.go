@@ -26,6 +26,12 @@ func (r *Set) CheckNamed(ctx context.Context) []error {
 	return missing
 }
 
+// IsEnvironmentEmpty reports whether -e selects no existing record. Call it after the records were read.
+func (r *Set) IsEnvironmentEmpty() bool {
+	exists := func(at state.Address) bool { return !r.unrecorded.Has(at.Manifest) }
+	return r.environment != "" && !slices.ContainsFunc(r.Records, exists)
+}
+
 // CountLeftOut returns the number of recorded objects that -n has filtered out. It omits the records that the user
 // may not read.
 func (r *Set) CountLeftOut(ctx context.Context) int {
@@ -50,6 +56,9 @@ func (r *Set) DescribeEmpty(ctx context.Context) string {
 	name := r.Client.Context().Context
 	if r.isOfHelm {
 		return fmt.Sprintf("No Helm releases in context %q.", name)
+	}
+	if r.IsEnvironmentEmpty() {
+		return fmt.Sprintf("No records of environment %s in context %q.", r.environment, name)
 	}
 	return fmt.Sprintf("No records in context %q. `%s apply` creates one%s.", name, r.Loader.Program, r.SuggestHelm(ctx))
 }
