@@ -178,7 +178,7 @@ func TestNotes(t *testing.T) {
 
 // TestCatalogueIsDocumented: the documentation lists every annotation that has an effect.
 func TestCatalogueIsDocumented(t *testing.T) {
-	data, err := os.ReadFile("../../../../docs/packages/reference.md")
+	data, err := os.ReadFile("../../../../docs/packages/annotations.md")
 	require.NoError(t, err)
 	for _, e := range Catalogue() {
 		if e.Without != "" {
