@@ -54,4 +54,6 @@
 //   - Beyond kstatus, the report of an operator only holds or fails an object that a run wrote, and that was
 //     healthy before (wait_operator.go).
 //   - Nothing is printed. Texts in events and results contain no secret values.
+//   - The failing Pods of an unchanged workload only count when no other object is in progress.
+//   - At the time limit of a confirmation, a container fails the run if it is down or has restarted three times.
 package apply

@@ -64,4 +64,8 @@
 //     most a few times per second.
 //   - Credentials of repositories never appear in a status or a log.
 //   - The controller refuses to start in a cluster that runs Deckhouse.
+//   - If an Application with automatic updates is restored without its status, its release has the installed version.
+//   - If templates check for an API that doesn't answer, an unattended update waits. A user's update deletes nothing.
+//   - If the version of a required component is unknown, installed applications keep running, and updates wait.
+//   - If two runs of a hook write one object, the later started one wins, unless it uses JSONPatch or JQPatch.
 package controller

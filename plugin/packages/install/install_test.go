@@ -19,7 +19,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// documented is the file that docs/packages/reference.md refers to.
+// documented is the file that docs/packages/controller.md refers to.
 const documented = "../../../docs/rbac/packages-controller.yaml"
 
 func golden(t *testing.T, path string, got []byte) {

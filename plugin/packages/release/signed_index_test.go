@@ -157,7 +157,7 @@ func TestLeaderNoticesChangesOfTheIndexAtItsNextPatch(t *testing.T) {
 	}
 }
 
-// docs/packages/reference.md states the number. The name of a release is a label, so it has at most 63 bytes.
+// docs/packages/controller.md states the number. The name of a release is a label, so it has at most 63 bytes.
 func TestIndexHoldsTheDocumentedNumberOfReleases(t *testing.T) {
 	w := newWorld(t)
 	data := map[string]any{keyData: base64.StdEncoding.EncodeToString(make([]byte, keySize))}

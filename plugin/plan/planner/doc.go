@@ -37,4 +37,5 @@
 //     exceptions are fields that this tool owns, fields that people added,
 //     fields that the dry-run changes, and fields that
 //     make the server refuse the desired values.
+//   - Until the next run, the writes of a killed run and its missing objects don't count as drift.
 package planner

@@ -23,4 +23,5 @@
 //   - A Secret of the same name with another type is neither read, written nor deleted.
 //   - The requests are get, patch and delete, which every role for deployers has.
 //   - A run that changes no secret value sends no request, unless the history has an earlier value.
+//   - If one of the last two good revisions is a rollback, the values of its destination count too.
 package secrethistory
