@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -106,6 +107,10 @@ func (e example) check(t *testing.T) string {
 		return "GenesisSecret"
 	case kind == "" && top["data"] != nil: // part of a ConfigMap
 		return "part"
+	case kind == "" && top["vars"] != nil:
+		_, err := helmfile.ParseHint([]byte(e.text), e.name, false)
+		require.NoError(t, err, "%s:\n%s", e.name, e.text)
+		return "hint"
 	case kind == "":
 		e.text = "apiVersion: kapp.k14s.io/v1alpha1\nkind: Config\n" + e.text
 		kind = "Config"
