@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 )
 
 // Exchange is a host or a node port that moves between two objects. The server refuses the taker while the giver has it.
@@ -15,6 +16,8 @@ type Exchange struct {
 	Taker *plan.Object
 	// Value is a text such as "the node port 30080".
 	Value string
+	// WhyUnrestorable is the unmasked message of a policy that refuses to recreate the giver. It may be empty.
+	WhyUnrestorable string
 }
 
 // planExchanges puts each giver directly before its taker. If one of them isn't written, the other one is refused.
@@ -23,6 +26,7 @@ func (s *search) planExchanges(ctx context.Context) error {
 		if s.isWritten(x.Taker) {
 			s.refuseIfGiverStays(x)
 		}
+		s.refuseIfUnrestorable(x)
 		if err := s.refuseIfQuotaLags(ctx, x); err != nil {
 			return err
 		}
@@ -96,6 +100,17 @@ func (s *search) refuseIfGiverStays(x Exchange) {
 	case !s.isWritten(s.desired[x.Giver]):
 		refuseSuccessor(x.Taker, "", problem, "Apply both in one run.")
 	}
+}
+
+// refuseIfUnrestorable keeps a giver that a policy refuses. The collision may hide that it refuses the taker too.
+func (s *search) refuseIfUnrestorable(x Exchange) {
+	giver := s.findGiver(x)
+	if x.WhyUnrestorable == "" || !s.isWritten(giver) || !s.isWritten(x.Taker) {
+		return
+	}
+	denial := apierror.Shorten(x.scrub(giver.Scrub(x.WhyUnrestorable)))
+	problem := fmt.Sprintf("%s still has %s, and couldn't be restored after its deletion: %s", x.Giver.Brief(), x.Value, denial)
+	refuseSuccessor(x.Taker, "", x.scrub(problem), "First change the old object so that the policy accepts it, or delete it with kubectl.")
 }
 
 // findNodePortMoves returns a move for each Service whose node port another one takes.

@@ -8,13 +8,16 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 )
 
 // In an exchange, a giver gives up a host or a node port, and a taker gets it. The server refuses the taker until then.
@@ -23,8 +26,9 @@ import (
 type giver struct {
 	ref   object.Ref
 	value admission.Exclusive
-	// subject is nil if the object has left the files.
+	// subject is nil if the object has left the files. removed is nil otherwise.
 	subject *subject
+	removed *removedEntry
 }
 
 // findGivers sets the givers of each object that the server refuses because of them. It sends no request unless
@@ -55,10 +59,39 @@ func findGivers(ctx context.Context, d *draft) error {
 		}
 		s.givers = candidates
 		for _, g := range s.givers {
-			d.exchanges = append(d.exchanges, handover.Exchange{Giver: g.ref, Taker: s.Object, Value: g.value.String()})
+			denial, err := dryRunRestoration(ctx, d, g)
+			if err != nil {
+				return err
+			}
+			d.exchanges = append(d.exchanges, handover.Exchange{
+				Giver:           g.ref,
+				Taker:           s.Object,
+				Value:           g.value.String(),
+				WhyUnrestorable: denial,
+			})
 		}
 	}
 	return nil
+}
+
+// dryRunRestoration returns the message of a policy that would refuse to recreate a deleted giver, or "". The server
+// runs admission before it finds that the name exists. Other refusals prove nothing, since the live giver still has
+// its host, its ports and its share of a quota.
+func dryRunRestoration(ctx context.Context, d *draft, g giver) (denial string, _ error) {
+	if g.removed == nil {
+		return "", nil
+	}
+	body := object.StripServerFields(compare.WithoutStatus(d.live[g.ref].Object))
+	options := cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager}
+	_, err := d.planner.Cluster.Create(ctx, g.removed.mapping, body, options)
+	if err == nil || isInterrupted(err) {
+		return "", err
+	}
+	refusal := admission.Refusal{Err: err}
+	if !apierror.IsAdmissionDenied(err) || refusal.IsCollisionWith(g.ref) {
+		return "", nil
+	}
+	return apierror.Message(err), nil
 }
 
 // validateNewService makes the refusal of a new Service final if it is also invalid without its node ports.
@@ -97,25 +130,26 @@ func removeNodePorts(service map[string]any) map[string]any {
 
 func indexGivers(d *draft) map[admission.Exclusive][]giver {
 	index := map[admission.Exclusive][]giver{}
-	add := func(ref object.Ref, desired map[string]any, s *subject) {
-		if d.live[ref] == nil {
+	add := func(g giver, desired map[string]any) {
+		if d.live[g.ref] == nil {
 			return
 		}
-		for _, value := range admission.ListAdded(ref, desired, d.live[ref].Object) {
-			index[value] = append(index[value], giver{ref: ref, value: value, subject: s})
+		for _, value := range admission.ListAdded(g.ref, desired, d.live[g.ref].Object) {
+			g.value = value
+			index[value] = append(index[value], g)
 		}
 	}
 	for _, s := range d.subjects {
 		switch {
 		case s.Op.Writes():
-			add(s.Ref, s.PredictResult(), s)
+			add(giver{ref: s.Ref, subject: s}, s.PredictResult())
 		case s.Op != plan.OpNone:
-			add(s.Ref, s.Desired.Body, s)
+			add(giver{ref: s.Ref, subject: s}, s.Desired.Body)
 		}
 	}
 	for _, e := range d.removed {
 		if e.movedTo == "" {
-			add(e.ref, nil, nil)
+			add(giver{ref: e.ref, removed: e}, nil)
 		}
 	}
 	return index
