@@ -62,10 +62,11 @@ func isEditSinceHelm(s *subject, f compare.Finding, isHelm func(compare.Author) 
 	return len(slice.Reject(owners, isHelm)) > 0
 }
 
-// isStoredZero reports whether the server stores a desired false or 0. The Go type of a built-in kind decides that.
+// isStoredZero reports whether the server stores a desired empty value. The Go type of a built-in kind decides that.
 // For example, it keeps allowPrivilegeEscalation: false, and drops hostNetwork: false.
 func isStoredZero(desired map[string]any, f compare.Finding) bool {
-	if f.Desired.V != false && f.Desired.V != int64(0) {
+	isZeroScalar := f.Desired.V == false || f.Desired.V == int64(0) || f.Desired.V == ""
+	if !isZeroScalar && !isSelectorOrEmptyDir(f) {
 		return false
 	}
 	typed, err := scheme.Scheme.New(object.GVKOf(desired))
@@ -77,6 +78,16 @@ func isStoredZero(desired map[string]any, f compare.Finding) bool {
 	}
 	stored, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
 	return err == nil && fields.Lookup(stored, f.Path).OK
+}
+
+// isSelectorOrEmptyDir reports whether a desired {} has a meaning. The server's defaulting removes some other
+// structs, such as sessionAffinityConfig.
+func isSelectorOrEmptyDir(f compare.Finding) bool {
+	name := f.Path[len(f.Path)-1].FieldName
+	if name == nil || f.Desired.V == nil {
+		return false
+	}
+	return *name == "emptyDir" || strings.HasSuffix(strings.ToLower(*name), "selector")
 }
 
 // newHelmMatcher also accepts the manager that set Helm's marks, since programs such as Flux use Helm as a library.
