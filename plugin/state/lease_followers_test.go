@@ -3,6 +3,7 @@ package state
 import (
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -139,5 +140,28 @@ func TestFollowerRenewsItselfWithoutTheRightToList(t *testing.T) {
 		time.Sleep(time.Minute)
 		r.assertLastIsHeld(t)
 		assert.Equal(t, lockTTL, leaseTTL(f.get("Lease", LockName(r.last().Record().Manifest))))
+	})
+}
+
+func TestFollowerIsRunningForAUserWhoCannotReadItsLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t).withNamespace()
+		var isHidden atomic.Bool
+		f.before = func(verb, _, name string) error {
+			if isHidden.Load() && verb == "get" && name == LockName("m00") {
+				return apierrors.NewForbidden(resource(leases()), name, errors.New("no right"))
+			}
+			return nil
+		}
+		r := startLargeRun(t, f)
+		isHidden.Store(true)
+		at := r.last().Record().Address()
+		for range 2 * renewFollowerEvery / renewEvery {
+			time.Sleep(renewEvery)
+			require.True(t, r.newStore().IsRunning(t.Context(), at))
+		}
+		r.kill()
+		time.Sleep(renewFollowerEvery + lockTTL)
+		assert.False(t, r.newStore().IsRunning(t.Context(), at))
 	})
 }

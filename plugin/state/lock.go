@@ -41,6 +41,8 @@ type Lock struct {
 	// Store.DescribeLock sets these. Neighbour names the holder's record if it is another one.
 	Neighbour     string
 	UnlockCommand shell.Command
+	// hasUnreadableLeader is set if Renewed only shows the rare renewals of a follower.
+	hasUnreadableLeader bool
 }
 
 // isOfNeighbour reports whether the holder writes another installation or environment.

@@ -24,6 +24,7 @@ func (s *Store) Holder(ctx context.Context, at Address) (Lock, bool, error) {
 	}
 	lock := readLock(at, u)
 	leader := s.readLeader(ctx, u)
+	lock.hasUnreadableLeader = isFollower(u) && !leader.isKnown
 	if leader.renewed.After(lock.Renewed) {
 		lock.Renewed = leader.renewed
 	}
@@ -34,7 +35,11 @@ func (s *Store) Holder(ctx context.Context, at Address) (Lock, bool, error) {
 // of two machines, so it is for messages only. It is false if the lock can't be read.
 func (s *Store) IsRunning(ctx context.Context, at Address) bool {
 	lock, held, _ := s.Holder(ctx, at)
-	return held && s.clock().Since(lock.Renewed) < lockTTL
+	maxAge := lockTTL
+	if lock.hasUnreadableLeader {
+		maxAge += renewFollowerEvery
+	}
+	return held && s.clock().Since(lock.Renewed) < maxAge
 }
 
 // Unlock removes the lock of a manifest from its holder. Call Holder first to show the holder to
