@@ -46,3 +46,16 @@ func TestJobThatWasReplacedUnfinished(t *testing.T) {
 		"failure is deleted":    {hourly("Allow", "01:00", "10:05"), running, "Job b follows a run without a success"},
 	})
 }
+
+// At UTC-8, the runs of 18:00 and 4:00 are at 2:00 and 12:00 UTC, and none lies between them.
+func TestCronJobWithoutAZoneMayRunOutsideUTC(t *testing.T) {
+	newCronJob := func(zone string) string {
+		const rest = "spec: {schedule: '0 4,5,12,18 * * *', timeZone: '%s'}, status: {lastScheduleTime: %s, lastSuccessfulTime: %s}"
+		return newObject("batch/v1", "CronJob", "c", "", fmt.Sprintf(rest, zone, at("12:00"), at("02:05")))
+	}
+	running := newRunningJob("b", "12:00")
+	checkScenarios(t, map[string]scenario{
+		"no zone": {newCronJob(""), running, ""},
+		"UTC":     {newCronJob("UTC"), running, "Job b follows a run without a success"},
+	})
+}

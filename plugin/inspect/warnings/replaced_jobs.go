@@ -43,8 +43,8 @@ func (s *search) findReplacedJob(
 // wasDueTwice reports whether the schedule had another run between a time and the last run. Runs before the last
 // edit don't count, since the CronJob may have been suspended, or have had another schedule.
 func wasDueTwice(cronJob *unstructured.Unstructured, since time.Time) bool {
-	zone := cmp.Or(fields.TextAt(cronJob.Object, "spec", "timeZone"), "UTC")
-	schedule, err := cron.ParseStandard("TZ=" + zone + " " + fields.TextAt(cronJob.Object, "spec", "schedule"))
+	zone := fields.TextAt(cronJob.Object, "spec", "timeZone")
+	schedule, err := cron.ParseStandard("TZ=" + cmp.Or(zone, "UTC") + " " + fields.TextAt(cronJob.Object, "spec", "schedule"))
 	if err != nil {
 		return false // the events still show the last hour
 	}
@@ -54,9 +54,31 @@ func wasDueTwice(cronJob *unstructured.Unstructured, since time.Time) bool {
 			starts = append(starts, entry.Time.Time)
 		}
 	}
-	first := schedule.Next(slices.MaxFunc(starts, time.Time.Compare))
+	start := slices.MaxFunc(starts, time.Time.Compare)
+	last := readTime(cronJob, "lastScheduleTime")
+	if !hasTwoRuns(schedule, start, last) {
+		return false
+	}
+	return zone != "" || hasTwoRunsInAllZones(schedule, start, last)
+}
+
+func hasTwoRuns(schedule cron.Schedule, start, last time.Time) bool {
+	first := schedule.Next(start)
 	second := schedule.Next(first)
-	return !first.IsZero() && !second.After(readTime(cronJob, "lastScheduleTime"))
+	return !first.IsZero() && !second.After(last)
+}
+
+// hasTwoRunsInAllZones checks each offset from UTC that fits the last run. A CronJob without timeZone uses the zone
+// of the controller manager, which the API doesn't show.
+func hasTwoRunsInAllZones(schedule cron.Schedule, start, last time.Time) bool {
+	for offset := -12 * time.Hour; offset <= 14*time.Hour; offset += 15 * time.Minute {
+		localLast := last.Add(offset)
+		isPossible := schedule.Next(localLast.Add(-time.Second)).Equal(localLast)
+		if isPossible && !hasTwoRuns(schedule, start.Add(offset), localLast) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasDeletedJob reports whether the controller deleted a Job that was due after a time. The name of a Job ends
