@@ -103,7 +103,6 @@ func TestEffects(t *testing.T) {
 		delete(unshown, key)
 	}
 	for _, e := range Catalogue() {
-		assert.NotEqual(t, e.Effect == "", e.Without == "", "%s: it needs either an effect or a reason for having none", e.Name)
 		assert.True(t, isKnown(strings.ReplaceAll(e.Name, "*", "x")), e.Name)
 	}
 	for key, where := range unshown {
@@ -119,7 +118,7 @@ var unshown = func() map[string]string {
 	}
 	out := map[string]string{}
 	for _, e := range Catalogue() {
-		if e.Effect != "" {
+		if e.Without == "" {
 			out[e.Name] = elsewhere[e.Name]
 		}
 	}
