@@ -59,7 +59,7 @@ and keep /hooks/ in the source path, or the SDK panics. Don't use app.WithReadin
 a Module object, so the application never becomes ready. Hooks of shell-operator, which
 answer --config, work too, but Deckhouse ignores them.
 
-Reference: ` + manual.PackageReference
+Reference: ` + manual.PackageHooks
 
 func newHooks(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{

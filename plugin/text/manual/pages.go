@@ -15,4 +15,6 @@ const (
 	RunPackages      = base + "packages/run.md"
 	ImageForHooks    = base + "packages/run.md#an-image-for-hooks"
 	PackageReference = base + "packages/reference.md"
+	PackageHooks     = base + "packages/hooks.md"
+	ControllerRights = base + "packages/controller.md#rights"
 )

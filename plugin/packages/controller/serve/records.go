@@ -19,7 +19,7 @@ func (w *worker) signRecords(ctx context.Context) error {
 	case err == nil:
 	case ctx.Err() != nil: // the process ends before it has started
 	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
-		w.options.Log.Warn("release records are not signed, so their hooks don't run on uninstall. Allow this controller to get, create and patch the Secret, then restart it. See "+manual.PackageReference+"#rights-of-the-controller",
+		w.options.Log.Warn("release records are not signed, so their hooks don't run on uninstall. Allow this controller to get, create and patch the Secret, then restart it. See "+manual.ControllerRights,
 			"error", err.Error())
 	default:
 		return err
