@@ -40,6 +40,14 @@
 //	controller  100 and then 1,000 Applications (-applications) in ten namespaces (bench-all)
 //	start       start-up and size
 //
+// The apply of the group everyday has these round trips:
+//
+//	1 to 3     read the record, the kinds, the admission webhooks and the list of schemas
+//	4 to 6     read the live objects and their schemas, send a dry run, check effects and rights
+//	7 to 10    lock, read the record again, store the planned changes in the history and the record
+//	11 and 12  write and wait
+//	13 to 16   save the record's Secret and ConfigMap and the history, then unlock
+//
 // The package of the group controller has a hook that prints 16 kB, and 100 MB for one application.
 // At each size the group waits until all applications are ready, and stays idle for -idle. It fails
 // on any request beyond watches, Lease renewals and one search for missing objects per
