@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
@@ -60,8 +61,8 @@ func (e *episode) applyArgs(s applyStep) []string {
 	return append(args, e.source(s)...)
 }
 
-// listRefused returns the objects that a stream of events announces or reports as refused.
-func (e *episode) listRefused(output string) []string {
+// listObjects returns the names of the objects that have a matching event.
+func (e *episode) listObjects(output string, matches func(progress.Event) bool) []string {
 	var names []string
 	for line := range strings.Lines(output) {
 		if !strings.HasPrefix(line, "{") {
@@ -69,12 +70,24 @@ func (e *episode) listRefused(output string) []string {
 		}
 		var event progress.Event
 		require.NoError(e.t, json.Unmarshal([]byte(line), &event))
-		if event.Object != nil && (event.Op.IsRefusal() || event.Type == progress.EventRefused) {
+		if event.Object != nil && matches(event) {
 			names = append(names, event.Object.Name)
 		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+func isRefused(event progress.Event) bool {
+	return event.Op.IsRefusal() || event.Type == progress.EventRefused
+}
+
+// listAnnouncedRefusals reads a dry run. A plan keeps the deletions that a refusal holds back, and has a note about them.
+func (e *episode) listAnnouncedRefusals(output string) []string {
+	holdsDeletions := strings.Contains(output, "no object is deleted")
+	return e.listObjects(output, func(event progress.Event) bool {
+		return isRefused(event) || (holdsDeletions && event.Op == plan.OpDelete)
+	})
 }
 
 // finish performs a run. Its exit code must be that of the model, and its dry run must have the same refusals.
@@ -87,8 +100,9 @@ func (e *episode) finish(s applyStep, args []string) {
 	e.log("%s", o.text)
 	require.Equal(e.t, map[bool]int{true: 3}[refused], o.code, "exit code")
 	require.Equal(e.t, o.code, dry.code, "exit code of the dry run: %s", dry.text)
-	require.Equal(e.t, refused, len(e.listRefused(dry.text)) > 0, "the dry run names a refusal")
-	require.Equal(e.t, e.listRefused(o.text), e.listRefused(dry.text), "refusals of the dry run")
+	announced := e.listAnnouncedRefusals(dry.text)
+	require.Equal(e.t, refused, len(announced) > 0, "the dry run names a refusal")
+	require.Equal(e.t, e.listObjects(o.text, isRefused), announced, "refusals of the dry run")
 	e.model = next
 }
 
