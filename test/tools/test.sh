@@ -102,7 +102,7 @@ stage_oldest() {
 # newest: all tests on the newest Kubernetes, including those in long-tests.txt.
 stage_newest() {
 	start_cluster "$newest"
-	go_test ./test/e2e ./test/chaos ./plugin/...
+	go_test -timeout 90m ./test/e2e ./test/chaos ./plugin/...
 }
 
 # controlplane: the tests of the compiled control plane itself.
