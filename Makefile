@@ -97,7 +97,7 @@ test-promises: build ## Run a short, seeded form of the long tests of masking, d
 	@sh test/tools/test.sh promises
 
 .PHONY: test-node
-test-node: build ## Run real containers in the test cluster of KUBECONFIG, see test/node/doc.go
+test-node: build build-helm ## Run real containers in the test cluster of KUBECONFIG, see test/node/doc.go
 	PATH="$(CURDIR)/bin:$$PATH" TAZUNA_TEST_NODE=1 go test -vet=off -count 1 -v -parallel 12 -timeout 30m ./test/node
 
 .PHONY: test-script
