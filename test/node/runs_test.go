@@ -21,7 +21,7 @@ func TestCrashAfterReadyIsRolledBack(t *testing.T) {
 		"readinessProbe: {exec: {command: [cat, /tmp/up]}, periodSeconds: 1}") + ", volumes: [{name: v, emptyDir: {}}]"
 	slow := newWorkload("Job", "slow", runs("sleep 45")+", restartPolicy: Never")
 	out := s.apply(1, newWorkload("Deployment", "worker", crashes)+slow, "--atomic", "--prune")
-	assert.Regexp(t, `(?s)it was ready, but its new Pods keep crashing.*no such queue`, out)
+	assert.Regexp(t, `(?s)ready +Deployment.*failed +Deployment.*its new Pods keep crashing.*no such queue`, out)
 	assert.NotRegexp(t, `delete +ConfigMap`, out)
 	assert.Contains(t, s.kubectl("get", "deployment/worker", "-o", "yaml"), forever)
 }
