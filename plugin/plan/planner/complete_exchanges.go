@@ -2,6 +2,7 @@ package planner
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -84,14 +85,19 @@ func dryRunRestoration(ctx context.Context, d *draft, g giver) (denial string, _
 	body := object.StripServerFields(compare.WithoutStatus(d.live[g.ref].Object))
 	options := cluster.WriteOptions{DryRun: true, Manager: takeover.PatchManager}
 	_, err := d.planner.Cluster.Create(ctx, g.removed.mapping, body, options)
-	if err == nil || isInterrupted(err) {
+	refusal := admission.Refusal{Err: err}
+	switch {
+	case err == nil, apierrors.IsAlreadyExists(err):
+		return "", nil
+	case apierror.IsAdmissionDenied(err) && !refusal.IsCollisionWith(g.ref):
+		return apierror.Message(err), nil
+	case apierror.IsAdmissionDenied(err), apierrors.IsInvalid(err), apierrors.IsForbidden(err):
+		return "", nil
+	case isInterrupted(err):
 		return "", err
 	}
-	refusal := admission.Refusal{Err: err}
-	if !apierror.IsAdmissionDenied(err) || refusal.IsCollisionWith(g.ref) {
-		return "", nil
-	}
-	return apierror.Message(err), nil
+	// The server's message may quote a secret value of the giver.
+	return "", fmt.Errorf("check whether %s can be restored: its dry run failed. Try again, or use -v 6 to see the requests", g.ref)
 }
 
 // validateNewService makes the refusal of a new Service final if it is also invalid without its node ports.
