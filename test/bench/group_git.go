@@ -22,14 +22,12 @@ func (w *world) compareWithRevision(t *table) error {
 		return fmt.Errorf("create a repository: %w: %s", err, end(string(out)))
 	}
 	files := filepath.Join(dir, "web")
-	ours, err := w.bestOf(5, tazuna("diff", "-Rf", files, "--against-ref", "HEAD"))
+	best, err := w.bestOf(5, tazuna("diff", "-Rf", files, "--against-ref", "HEAD"), tazuna("build", "-Rf", files, "--offline"))
 	if err != nil {
 		return err
 	}
-	build, err := w.bestOf(5, tazuna("build", "-Rf", files, "--offline"))
-	if err != nil {
-		return err
-	}
+	ours := best[0]
+	build := best[1]
 	r := newRow("diff --against-ref among 30,000 files, best of 5", ours)
 	r.against(line{program: "kubectl tazuna build", outcome: build}, 0)
 	r.note(ours.seconds <= 4*build.seconds, false, "≤ 2 × two builds")

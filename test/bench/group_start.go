@@ -8,21 +8,13 @@ import (
 
 // startUp compares the time until the first output.
 func (w *world) startUp(t *table) error {
-	ours, err := w.bestOf(10, tazuna("version", "--client"))
+	best, err := w.bestOf(10, tazuna("version", "--client"), kubectl("version", "--client"), helm("version"))
 	if err != nil {
 		return err
 	}
-	theirs, err := w.bestOf(10, kubectl("version", "--client"))
-	if err != nil {
-		return err
-	}
-	others, err := w.bestOf(10, helm("version"))
-	if err != nil {
-		return err
-	}
-	r := newRow("start-up (version --client), best of 10", ours)
-	r.against(line{program: "kubectl version --client", outcome: theirs}, 1)
-	r.against(line{program: "helm version", outcome: others}, 0)
+	r := newRow("start-up (version --client), best of 10", best[0])
+	r.against(line{program: "kubectl version --client", outcome: best[1]}, 1)
+	r.against(line{program: "helm version", outcome: best[2]}, 0)
 	t.add(r)
 	return nil
 }

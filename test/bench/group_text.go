@@ -24,10 +24,11 @@ func (w *world) text(t *table) error {
 		if err != nil {
 			return err
 		}
-		got, err := w.bestOf(3, tazuna("diff", "-f", after, "--against", before))
+		best, err := w.bestOf(3, tazuna("diff", "-f", after, "--against", before))
 		if err != nil {
 			return err
 		}
+		got := best[0]
 		if got.code != 1 {
 			return fmt.Errorf("text diff, %s: exit code %d, wanted 1", what.name, got.code)
 		}

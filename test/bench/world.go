@@ -150,18 +150,25 @@ func (w *world) all(commands ...command) error {
 	return nil
 }
 
-// bestOf returns the fastest of n calls.
-func (w *world) bestOf(n int, c command) (out outcome, err error) {
-	for i := range n {
-		got, err := w.run(c)
-		if err != nil || got.stopped {
-			return got, err
-		}
-		if i == 0 || got.seconds < out.seconds {
-			out = got
+// bestOf returns the fastest of n calls for each command. The commands take turns, so a slow moment
+// of the machine affects them all. A command that was stopped isn't called again.
+func (w *world) bestOf(n int, commands ...command) ([]outcome, error) {
+	best := make([]outcome, len(commands))
+	for round := range n {
+		for i, c := range commands {
+			if best[i].stopped {
+				continue
+			}
+			got, err := w.run(c)
+			if err != nil {
+				return nil, err
+			}
+			if round == 0 || got.stopped || got.seconds < best[i].seconds {
+				best[i] = got
+			}
 		}
 	}
-	return out, nil
+	return best, nil
 }
 
 // counted runs a program and counts the requests of all clients. It ignores renewals of locks,
