@@ -35,7 +35,11 @@ func Index(list []any, i int) Value {
 
 // Keys returns the sorted keys of all maps without duplicates.
 func Keys(maps ...map[string]any) []string {
-	all := map[string]struct{}{}
+	size := 0
+	for _, m := range maps {
+		size = max(size, len(m))
+	}
+	all := make(map[string]struct{}, size)
 	for _, m := range maps {
 		for k := range m {
 			all[k] = struct{}{}

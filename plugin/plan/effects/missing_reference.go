@@ -133,7 +133,7 @@ func (w *world) describeMissing(
 func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding {
 	isRemoved := func(n need) bool { return n.isMetBy(config.before) && !n.isMetBy(config.after) }
 	isRemovedKey := func(key string) bool { return isRemoved(need{config.Ref, key}) }
-	if !slices.ContainsFunc(findChangedKeys(config).UnsortedList(), isRemovedKey) {
+	if !slices.ContainsFunc(config.changedKeys().UnsortedList(), isRemovedKey) {
 		return nil
 	}
 	var out []finding

@@ -87,7 +87,7 @@ func findReloads(ctx context.Context, w *world) (out []finding) {
 
 func (w *world) listReloads(ctx context.Context) map[object.Ref]reload {
 	found := map[object.Ref]reload{}
-	_, groups := w.groupByNamespace(func(c *change) bool { return isConfigEdit(c.Object) && len(findChangedKeys(c)) > 0 })
+	_, groups := w.groupByNamespace(func(c *change) bool { return isConfigEdit(c.Object) && len(c.changedKeys()) > 0 })
 	for namespace, configs := range groups {
 		for ref, used := range w.listConfigUsers(ctx, namespace, configs) {
 			if !kinds.FindWorkload(ref.GroupKind()).RollsOut {

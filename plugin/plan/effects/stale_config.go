@@ -23,7 +23,7 @@ func findStaleConfig(ctx context.Context, w *world) []finding {
 		if !c.is(kinds.ConfigMap, kinds.Secret) || !c.isEdit() {
 			continue
 		}
-		changed := findChangedKeys(c)
+		changed := c.changedKeys()
 		if len(changed) == 0 {
 			continue
 		}

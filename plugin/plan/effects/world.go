@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
@@ -32,6 +33,8 @@ type change struct {
 	before, after map[string]any
 	// widensRole keeps its answer, since each binding of a role asks.
 	widensRole func() bool
+	// changedKeys returns the keys of a ConfigMap or Secret that differ. All checks share the set.
+	changedKeys func() sets.Set[string]
 }
 
 func (c *change) is(oneOf ...schema.GroupKind) bool { return slices.Contains(oneOf, c.Ref.GroupKind()) }
@@ -67,6 +70,7 @@ func newChange(o *plan.Object) *change {
 	c.widensRole = sync.OnceValue(func() bool {
 		return len(indexRules(readRules(c.before)).findUncovered(readRules(c.after))) > 0
 	})
+	c.changedKeys = sync.OnceValue(func() sets.Set[string] { return findChangedKeys(c) })
 	if kinds.IsWorkload(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
 		c.before = nil
 	}

@@ -61,6 +61,9 @@ func (o Object) Changes() []Change {
 	if o.Before != nil && o.After != nil {
 		out = walkMaps(nil, o.Before, o.After)
 	}
+	if len(o.Differences) == 0 {
+		return out
+	}
 	index := newChangeIndex(out)
 	paths := pathNamer{lists: map[[2]*any]namedLists{}}
 	for _, d := range o.Differences {

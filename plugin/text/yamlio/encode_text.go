@@ -116,11 +116,13 @@ func printableText(text string) bool {
 // because words and emoji need them.
 func printable(r rune) bool {
 	switch {
+	case 0x20 <= r && r <= 0x7e: // most characters need no search in the tables of Unicode
+		return true
 	case r == '\u200C', r == '\u200D':
 		return true
 	case r == '\u2028', r == '\u2029', unicode.Is(unicode.Cf, r):
 		return false
-	case 0x20 <= r && r <= 0x7e, 0xa0 <= r && r <= 0xd7ff, 0xe000 <= r && r <= 0xfffd:
+	case 0xa0 <= r && r <= 0xd7ff, 0xe000 <= r && r <= 0xfffd:
 		return true
 	default:
 		return r >= 0x10000

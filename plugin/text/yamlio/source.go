@@ -80,17 +80,21 @@ func (t *SourceText) addObjects(n *Node) {
 
 // child returns a field of a mapping with its key, or an item of a list.
 func (t *SourceText) child(n *Node, step string) (key, value *Node) {
-	i, err := strconv.Atoi(step)
-	if err == nil && n.Kind == SequenceNode && i >= 0 && i < len(n.Content) {
+	if n.Kind == SequenceNode {
+		i, err := strconv.Atoi(step)
+		if err != nil || i < 0 || i >= len(n.Content) {
+			return nil, nil
+		}
 		return n.Content[i], Resolve(n.Content[i])
 	}
 	if t.pairs[n] == nil && n.Kind == MappingNode {
-		t.pairs[n] = map[string]Pair{}
+		t.pairs[n] = make(map[string]Pair, len(n.Content)/2)
 		for _, p := range (&Reader{Dialect: Objects}).pairs(n, nil) {
 			t.pairs[n][p.Key.Value] = p
 		}
 	}
-	return t.pairs[n][step].Key, t.pairs[n][step].Value
+	pair := t.pairs[n][step]
+	return pair.Key, pair.Value
 }
 
 // writes reports whether a node may stand for a value.
