@@ -22,7 +22,7 @@ func (w *world) compareWithRevision(t *table) error {
 		return fmt.Errorf("create a repository: %w: %s", err, end(string(out)))
 	}
 	files := filepath.Join(dir, "web")
-	best, err := w.bestOf(5, tazuna("diff", "-Rf", files, "--against-ref", "HEAD"), tazuna("build", "-Rf", files, "--offline"))
+	best, err := w.measureFastest(5, tazuna("diff", "-Rf", files, "--against-ref", "HEAD"), tazuna("build", "-Rf", files, "--offline"))
 	if err != nil {
 		return err
 	}

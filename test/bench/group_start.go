@@ -8,7 +8,7 @@ import (
 
 // startUp compares the time until the first output.
 func (w *world) startUp(t *table) error {
-	best, err := w.bestOf(10, tazuna("version", "--client"), kubectl("version", "--client"), helm("version"))
+	best, err := w.measureFastest(10, tazuna("version", "--client"), kubectl("version", "--client"), helm("version"))
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ func (w *world) text(t *table) error {
 		if err != nil {
 			return err
 		}
-		best, err := w.bestOf(3, tazuna("diff", "-f", after, "--against", before))
+		best, err := w.measureFastest(3, tazuna("diff", "-f", after, "--against", before))
 		if err != nil {
 			return err
 		}

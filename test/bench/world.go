@@ -150,9 +150,9 @@ func (w *world) all(commands ...command) error {
 	return nil
 }
 
-// bestOf returns the fastest of n calls for each command. The commands take turns, so a slow moment
+// measureFastest returns the fastest of n calls for each command. The commands take turns, so a slow moment
 // of the machine affects them all. A command that was stopped isn't called again.
-func (w *world) bestOf(n int, commands ...command) ([]outcome, error) {
+func (w *world) measureFastest(n int, commands ...command) ([]outcome, error) {
 	best := make([]outcome, len(commands))
 	for round := range n {
 		for i, c := range commands {
