@@ -274,7 +274,7 @@ func TestRetriesAcrossAServerRestart(t *testing.T) {
 func TestCancelEndsBackOff(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	server := play(func(w http.ResponseWriter, r *http.Request) {
-		time.AfterFunc(50*time.Millisecond, cancel)
+		time.AfterFunc(time.Second, cancel) // the response must arrive first, also on a busy machine
 		after("20", refuse(429, metav1.StatusReasonTooManyRequests, "later"))(w, r)
 	})
 	c := connectTo(t, server)

@@ -327,7 +327,7 @@ func TestReadInFlightIsDropped(t *testing.T) {
 }
 
 func TestDeadlineEndsAWrite(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second) // the request must be sent first, also on a busy machine
 	defer cancel()
 	_, err := connectTo(t, http.HandlerFunc(hang)).Apply(ctx, configMaps, configMap("a", nil), ApplyOptions{})
 	require.ErrorIs(t, err, context.DeadlineExceeded)

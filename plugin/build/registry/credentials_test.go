@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -78,19 +79,23 @@ func TestLatest(t *testing.T) {
 // TestRetriesEndWithTheirContext checks that a pause ends when the context ends.
 func TestRetriesEndWithTheirContext(t *testing.T) {
 	c := newClient(t, Options{Retry: Retry{Attempts: 5, MinWait: time.Hour, MaxWait: time.Hour}})
-	ctx, cancel := context.WithCancel(t.Context())
-	tries := 0
-	err := c.retryTransfer(ctx, func(context.Context) error {
-		tries++
-		time.AfterFunc(time.Millisecond, cancel)
-		return errStalled
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		begun := time.Now()
+		tries := 0
+		err := c.retryTransfer(ctx, func(context.Context) error {
+			tries++
+			time.AfterFunc(time.Minute, cancel)
+			return errStalled
+		})
+		require.ErrorIs(t, err, errStalled)
+		require.ErrorIs(t, err, context.Canceled)
+		assert.Equal(t, 1, tries)
+		assert.Equal(t, time.Minute, time.Since(begun))
 	})
-	require.ErrorIs(t, err, errStalled)
-	require.ErrorIs(t, err, context.Canceled)
-	assert.Equal(t, 1, tries)
 	disk := &os.PathError{Op: "write", Path: "x", Err: os.ErrPermission}
-	tries = 0
-	err = c.retryTransfer(t.Context(), func(context.Context) error { tries++; return disk })
+	tries := 0
+	err := c.retryTransfer(t.Context(), func(context.Context) error { tries++; return disk })
 	require.ErrorIs(t, err, os.ErrPermission)
 	assert.Equal(t, 1, tries, "a full disk isn't retried")
 }
