@@ -39,21 +39,9 @@ type Observer struct {
 
 // Observe returns the current verdict.
 func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
-	before, err := o.Runtime.Queues(ctx, o.Name)
+	instance, queues, err := o.readState(ctx)
 	if err != nil {
 		return o.last, err
-	}
-	instance, err := o.Runtime.Instance(ctx, o.Name)
-	if err != nil {
-		return o.last, err
-	}
-	queues, err := o.Runtime.Queues(ctx, o.Name)
-	if err != nil {
-		return o.last, err
-	}
-	// A task that has ended meanwhile may be missing from the conditions, so it still counts.
-	if queues.Queues[o.Name].Length == 0 {
-		queues = before
 	}
 	app, err := overview.NewDevApplication(instance, o.Clock.Now())
 	if err != nil {
@@ -79,6 +67,23 @@ func (o *Observer) Observe(ctx context.Context) (report.SaveResult, error) {
 	}
 	o.last = v
 	return v, err
+}
+
+// readState reads the queues before the instance, so the instance has the results of all tasks that
+// have failed or ended. An empty main queue is read again, because a task may have started meanwhile.
+func (o *Observer) readState(ctx context.Context) (*report.Instance, *report.Queues, error) {
+	queues, err := o.Runtime.Queues(ctx, o.Name)
+	if err != nil {
+		return nil, nil, err
+	}
+	instance, err := o.Runtime.Instance(ctx, o.Name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if queues.Queues[o.Name].Length == 0 {
+		queues, err = o.Runtime.Queues(ctx, o.Name)
+	}
+	return instance, queues, err
 }
 
 // awaitWorkloads keeps a failure of the last step open for a moment. The watch of the workloads can lag
