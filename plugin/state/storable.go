@@ -20,7 +20,7 @@ const hashedValue = "hmac:"
 func IsStorable(body map[string]any, hidden []object.Path) bool {
 	masker := mask.Default()
 	masker.Rules = append(masker.Rules, mask.HidePaths(object.RefOf(body), hidden)...)
-	if hiddenByAnnotation(body) || !hashedWhereMasked(body, masker.One(body)) {
+	if IsHiddenByAnnotation(body) || !hashedWhereMasked(body, masker.One(body)) {
 		return false
 	}
 	if !strings.EqualFold(object.RefOf(body).Kind, "Secret") {
@@ -42,8 +42,8 @@ func IsStorable(body map[string]any, hidden []object.Path) bool {
 	return true
 }
 
-// hiddenByAnnotation reports whether an annotation declares values of the object as secret.
-func hiddenByAnnotation(body map[string]any) bool {
+// IsHiddenByAnnotation reports whether an annotation declares values of the object as secret.
+func IsHiddenByAnnotation(body map[string]any) bool {
 	for name := range readAnnotations(body) {
 		if isHidingAnnotation(name) {
 			return true

@@ -69,12 +69,16 @@ func (x hider) findPaths(ref object.Ref, body map[string]any) (paths []object.Pa
 }
 
 // hide returns the body of an entry with hashes in all hidden places. It returns nil if the body is
-// unknown, or if a value needs a hash and the key is missing.
+// unknown, or if a value needs a hash and the key is missing. Like the record, it also keeps no body of
+// an object that an annotation in the files declares as secret.
 func (x hider) hide(e state.Entry) map[string]any {
 	body := e.LastApplied()
 	ref := e.Key.Ref()
 	current := x.history.hasher
 	if body == nil {
+		return nil
+	}
+	if slices.ContainsFunc(x.history.desired[findFamily(ref)], state.IsHiddenByAnnotation) {
 		return nil
 	}
 	paths := append(x.findPaths(ref, body), current.Hidden(body)...)
