@@ -30,7 +30,9 @@ func ReadinessRules(s Strategy, rules []WaitRule) []readiness.Rule {
 	if s.ReadyWhen != nil || s.FailedWhen != nil {
 		own := WaitRule{At: Place{Rule: "annotations of the object"}, Ready: s.ReadyWhen, Failed: s.FailedWhen}
 		out = append(out, func(live *unstructured.Unstructured) (readiness.Verdict, bool) {
-			return own.judge(live.Object), true
+			verdict := own.judge(live.Object)
+			// Without ready-when, the next rules decide about an object that hasn't failed.
+			return verdict, s.ReadyWhen != nil || verdict.State == readiness.Failed
 		})
 	}
 	if len(rules) > 0 {

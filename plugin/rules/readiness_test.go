@@ -57,6 +57,19 @@ func TestReadiness(t *testing.T) {
 	assert.Equal(t, readiness.Waiting, readiness.Of(nil, ReadinessRules(own, rules)...).State)
 }
 
+func TestFailedWhenAloneLeavesReadinessToOtherRules(t *testing.T) {
+	judge := Judge{Strategy: strategyWith(t, "tazuna.pepabo.com/failed-when: self.status.level < 0")}
+	const widget = "{apiVersion: example.org/v1, kind: Widget, metadata: {name: a, namespace: x}, status: %s}"
+	for status, want := range map[string]readiness.State{
+		"{level: 1, conditions: [{type: Ready, status: 'True'}]}":  readiness.Ready,
+		"{level: 1, conditions: [{type: Ready, status: 'False'}]}": readiness.Waiting,
+		"{level: -1, conditions: [{type: Ready, status: 'True'}]}": readiness.Failed,
+	} {
+		live := &unstructured.Unstructured{Object: fixture.Body(t, fmt.Sprintf(widget, status))}
+		assert.Equal(t, want, judge.Decide(live).State, status)
+	}
+}
+
 func TestReadinessWithMinimumReplicas(t *testing.T) {
 	s := strategyWith(t, "kapp.k14s.io/apps-v1-deployment-wait-minimum-replicas-available: '30%'")
 	live := &unstructured.Unstructured{Object: fixture.Body(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: x, generation: 1}, spec: {replicas: 10},
