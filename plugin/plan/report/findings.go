@@ -46,7 +46,7 @@ func (r *Plan) WithoutDetails() *Plan {
 	out := *r
 	remarks := r.Remarks.WithoutDetails()
 	if !r.Differs() { // the origin of an image only matters for a change
-		remarks = slice.Reject(remarks, func(f plan.Finding) bool { return f.Type == plan.TypeImage })
+		remarks = slice.Reject(remarks, isImageOrigin)
 	}
 	out.SetRemarks(remarks)
 	out.Hooks = slices.Clone(r.Hooks)
@@ -64,6 +64,11 @@ func (r *Plan) WithoutDetails() *Plan {
 		}
 	}
 	return &out
+}
+
+// isImageOrigin reports whether a remark only says where an image comes from.
+func isImageOrigin(f plan.Finding) bool {
+	return f.Type == plan.TypeImage && f.Severity == plan.SeverityInfo
 }
 
 func (o *Object) setFindings(findings plan.Findings) {
