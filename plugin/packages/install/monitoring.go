@@ -18,8 +18,9 @@ func monitoring(o Options) []Object {
 			Body: map[string]any{
 				"apiVersion": MonitoringGroup + "/" + MonitoringVersion, "kind": KindMonitor, "metadata": metadata(o.Namespace, name),
 				"spec": map[string]any{
-					"selector":  map[string]any{"matchLabels": selector()},
-					"endpoints": []any{map[string]any{"port": "metrics", "interval": "60s"}},
+					"selector": map[string]any{"matchLabels": selector()},
+					// Without honorLabels, Prometheus replaces an Application's namespace with the controller's.
+					"endpoints": []any{map[string]any{"port": "metrics", "interval": "60s", "honorLabels": true}},
 				},
 			},
 		})

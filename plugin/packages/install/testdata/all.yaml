@@ -550,7 +550,8 @@ metadata:
   namespace: elsewhere
 spec:
   endpoints:
-  - interval: 60s
+  - honorLabels: true
+    interval: 60s
     port: metrics
   selector:
     matchLabels:
