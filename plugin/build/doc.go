@@ -23,7 +23,7 @@
 //     lines, so an object whose source is ambiguous only has the path of the
 //     kustomization.
 //   - kustomize fetches nothing and starts no program, unless Builder.Remote allows
-//     remote bases. Exec plugins and Helm charts in a kustomization are always refused.
+//     remote bases. Exec plugins are always refused. This package renders the helmCharts.
 //   - A chart sees an upgrade if its release exists and the chart or its values have changed. An
 //     unchanged release keeps the mode of its last apply, see History.
 //   - A manifest builds completely or fails. A manifest without objects fails too,

@@ -60,7 +60,7 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	o.progress.addFlags(cmd, &o.view.output)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
-	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for the whole run; 0 is no limit")
+	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for all writes and waits; 0 is no limit")
 	f.BoolVar(&r.Apply.CollectLogs, "logs", true,
 		"Show the last log lines of a failing Pod, whatever they contain. On a terminal, or if you type the flag, also follow the logs of hooks")
 	o.logs = f.Lookup("logs")

@@ -28,8 +28,8 @@ type Strategy struct {
 	Create        CreateStrategy
 	Update        UpdateStrategy
 	Delete        DeleteStrategy
-	// NoWait: a run doesn't wait until the object is ready. NoAssociatedWait does the same for the
-	// children of an object in kapp. It has no effect here, since a run never waits for children.
+	// NoWait: a run doesn't wait until the object is ready. NoAssociatedWait: a run doesn't look at
+	// the object's Pods.
 	NoWait, NoAssociatedWait bool
 	// RunsOnce means that a Pod is ready when it has succeeded, not already while it runs.
 	RunsOnce bool

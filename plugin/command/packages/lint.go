@@ -56,7 +56,8 @@ impact is error, warn or ignored. It never raises a severity. The linters have t
 
   templates  instance-prefix, instance-namespace, name-length, workload,
              pdb, service-port, annotations, keep-data, orphans, endpoint,
-             undeclared-value, "null" (in quotes), tpl-settings, defaults
+             undeclared-value, "null" (in quotes), tpl-settings, defaults,
+             generated-value
   images     images, unbuilt
   hooks      portable-hooks, blind-hook, unbuilt
   openapi    conversions
