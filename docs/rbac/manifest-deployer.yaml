@@ -4,7 +4,7 @@
 #
 # A record over 900 KiB has more parts, named tazuna-state-APP.1, tazuna-record-APP.1,
 # tazuna-history-APP.1 and so on. Add these names. RBAC can't limit create to names. list is
-# for --prune. It reveals the object names and hashes of other manifests, but no content.
+# for --prune and destroy. It reveals the object names and hashes of other manifests, but no content.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-manifest-deployer, namespace: tazuna}
