@@ -106,7 +106,7 @@ func isChangesView(env *cli.Env, view string) (bool, error) {
 type coverage struct {
 	// leftOut counts the objects that -n has filtered out.
 	leftOut int
-	// hasGap is set if the result lacks a named manifest, or if -n or -e selects nothing. A check then doesn't pass.
+	// hasGap is set if the result lacks a named manifest, or has no record at all. A check then doesn't pass.
 	hasGap bool
 }
 
@@ -117,12 +117,12 @@ func reportCoverage(ctx context.Context, env *cli.Env, set *inspect.Set, shown i
 		env.Warn(err.Error() + ".")
 	}
 	leftOut := set.CountLeftOut(ctx)
-	selectsNothing := set.IsEnvironmentEmpty() || (shown == 0 && set.Filter.Namespace != "")
+	selectsNothing := shown == 0 || set.IsEmpty()
 	switch {
 	case leftOut > 0:
 		env.Note("note: -n %s leaves out %s. Use -A for all namespaces, or name a manifest",
 			set.Filter.Namespace, wording.Count(leftOut, "recorded object"))
-	case (shown == 0 || selectsNothing) && len(missing) == 0:
+	case selectsNothing && len(missing) == 0:
 		noteNoRecords(ctx, env, set)
 	}
 	return coverage{leftOut: leftOut, hasGap: len(missing) > 0 || selectsNothing}

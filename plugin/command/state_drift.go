@@ -41,7 +41,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	o.records.addFlags(cmd)
 	o.output.AddFlag(cmd, &record.StateDrift{})
 	f := cmd.Flags()
-	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or MANIFEST, -e or -n finds nothing")
+	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or no record to check")
 	f.StringVar(&o.view, "view", "",
 		"Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)

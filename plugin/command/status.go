@@ -58,7 +58,7 @@ what to do next. If several objects match, it prefers the namespace of the conte
 --watch continues until everything is ready, and --follow until you end it. Both redraw a
 terminal, where Enter shows the log of a problem and q quits. Elsewhere they print changes.
 
-Exit codes: 0, or 1 with --exit-code if an object isn't ready, or MANIFEST, -e or -n finds nothing.`,
+Exit codes: 0, or 1 with --exit-code if an object isn't ready, or there is no record to check.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -13,12 +14,12 @@ import (
 func (r *Set) CheckNamed(ctx context.Context) []error {
 	missing := slices.Clone(r.gaps)
 	for _, name := range r.Loaded.Source.Manifests {
-		isSelected := slices.ContainsFunc(r.Records, func(at state.Address) bool { return at.Manifest == name })
+		selected := slice.Filter(r.Records, func(at state.Address) bool { return at.Manifest == name })
 		switch {
-		case !isSelected:
+		case len(selected) == 0:
 			missing = append(missing, fmt.Errorf("manifest %s has no record in namespace %s: check -n, or omit it%s",
 				name, r.namespace, r.SuggestHelm(ctx, name)))
-		case r.unrecorded.Has(name):
+		case r.unrecorded.HasAny(selected...):
 			missing = append(missing, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests%s",
 				name, r.Loader.Program, r.SuggestHelm(ctx, name)))
 		}
@@ -26,11 +27,8 @@ func (r *Set) CheckNamed(ctx context.Context) []error {
 	return missing
 }
 
-// IsEnvironmentEmpty reports whether -e selects no existing record. Call it after the records were read.
-func (r *Set) IsEnvironmentEmpty() bool {
-	exists := func(at state.Address) bool { return !r.unrecorded.Has(at.Manifest) }
-	return r.environment != "" && !slices.ContainsFunc(r.Records, exists)
-}
+// IsEmpty reports whether no selected record exists. Call it after the records were read.
+func (r *Set) IsEmpty() bool { return r.unrecorded.HasAll(r.Records...) }
 
 // CountLeftOut returns the number of recorded objects that -n has filtered out. It omits the records that the user
 // may not read.
@@ -54,11 +52,13 @@ func (r *Set) CountLeftOut(ctx context.Context) int {
 // DescribeEmpty explains a result without any record.
 func (r *Set) DescribeEmpty(ctx context.Context) string {
 	name := r.Client.Context().Context
-	if r.isOfHelm {
+	switch {
+	case r.isOfHelm:
 		return fmt.Sprintf("No Helm releases in context %q.", name)
-	}
-	if r.IsEnvironmentEmpty() {
+	case r.environment != "":
 		return fmt.Sprintf("No records of environment %s in context %q.", r.environment, name)
+	case len(r.Records) > 0: // the cluster may have records of other projects
+		return fmt.Sprintf("No records of these manifests in context %q.", name)
 	}
 	return fmt.Sprintf("No records in context %q. `%s apply` creates one%s.", name, r.Loader.Program, r.SuggestHelm(ctx))
 }

@@ -46,8 +46,8 @@ type Set struct {
 	gaps     []error
 	// environment is the value of -e. namespace is that of -n, unless the scope ignores it.
 	environment, namespace string
-	// unrecorded has the manifests for which Read has found no record.
-	unrecorded sets.Set[string]
+	// unrecorded has the addresses at which Read has found no record.
+	unrecorded sets.Set[state.Address]
 	// skipped has the installations without an object in the namespace of the Filter.
 	skipped []state.Address
 	// environments maps each manifest to the qualifiers of its records.
@@ -157,7 +157,7 @@ func newSet(ctx context.Context, loader *input.Loader, l *input.Loaded) (*Set, e
 		environment:   l.Source.Environment,
 		environments:  map[string][]string{},
 		targets:       map[state.Address]target.Target{},
-		unrecorded:    sets.New[string](),
+		unrecorded:    sets.New[state.Address](),
 		wasRead:       map[state.Address]bool{},
 		changes:       map[state.Key]foundChange{},
 		drifts:        map[state.Address]*foundDrift{},
@@ -269,7 +269,7 @@ func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, e
 		r.Loader.Warn("%s", d)
 	}
 	if !rec.Exists {
-		r.unrecorded.Insert(at.Manifest)
+		r.unrecorded.Insert(at)
 	}
 	r.secretEntries[at] = slice.Filter(rec.Entries, func(e state.Entry) bool { return inventory.HasHashedValues(e) })
 	return rec, nil
