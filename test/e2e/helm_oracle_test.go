@@ -25,7 +25,7 @@ func differencesFromHelm() []string {
 		"An object that is also a hook exists after `apply`, even if the hook's policy deletes it last.",         // the charts only share pre hooks, and none runs before a failure
 		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.", // the same
 		"`destroy` needs the chart and the values of its deletion hooks.",                                        // it gets them
-		"A rollback that changes no object stores no revision, so `destroy` needs the values of the last apply.", // an object changes with each deletion hook
+		"After a rollback that changed no object, `destroy` still needs the values of the last `apply`.",         // an object changes with each deletion hook
 		"A failed installation is installed again.",                                                              // only upgrades fail
 	}
 }
