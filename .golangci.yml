@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  timeout: 10m
+  timeout: 20m # the first run also compiles all dependencies
 
 linters:
   default: none

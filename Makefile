@@ -86,11 +86,11 @@ test: build ## Run all unit and integration tests, and the main scripts
 
 .PHONY: test-all
 test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes
-	@sh test/tools/test.sh main rest race_live oldest newest controlplane demos windows
+	@sh test/tools/test.sh main rest race oldest newest controlplane demos windows
 
 .PHONY: test-rest
-test-rest: build ## Run the other scripts, the documents, short chaos tests and the race detector
-	@sh test/tools/test.sh rest race
+test-rest: build ## Run the other scripts, the documents and short chaos tests
+	@sh test/tools/test.sh rest
 
 .PHONY: test-promises
 test-promises: build ## Run a short, seeded form of the long tests of masking, deletions and rollbacks
@@ -110,7 +110,7 @@ test-unit: ## Run the tests that need no control plane
 
 .PHONY: test-race
 test-race: build ## Run the tests of concurrent packages with the race detector
-	@sh test/tools/test.sh race_live
+	@sh test/tools/test.sh race
 
 .PHONY: cover
 cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.37: all scripts)

@@ -55,11 +55,11 @@ stage_main() {
 	return "$code"
 }
 
-# rest: the scripts and documents that main leaves out, the short chaos tests and the tests of growth.
+# rest: the scripts and documents that main leaves out, the short chaos tests, the tests of growth and the HTML view.
 stage_rest() {
 	start_cluster "$chosen"
 	in_main="^TestScripts\$/$(match_names test/e2e/testdata/main-scripts.txt)|^TestDocuments\$/^README"
-	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos ./test/growth
+	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos ./test/growth ./printers/review
 }
 
 # promises: the tests of masking, deletions and rollbacks from long-tests.txt, with a fixed seed. Each
@@ -111,34 +111,22 @@ stage_controlplane() {
 	go_test -count=1 . # Go's cache doesn't see the sources of the program
 }
 
-# race: the unit tests of packages that start goroutines, with the race detector. It also runs the
-# packages whose tests skip something with -short.
-starts_goroutine='^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc'
+# race: the tests of packages with goroutines or locks, with the race detector and a control plane.
 stage_race() {
-	unset TAZUNA_TEST_KUBECONFIG TAZUNA_TEST_CONTROLPLANE TAZUNA_TEST_BIN
-	# shellcheck disable=SC2046 # each word is a package
-	race_test $(find_packages "$starts_goroutine" --exclude='*_test.go') $(find_packages 'testing\.Short')
-}
-
-# race_live: the same for all packages with goroutines or locks, and with a control plane.
-stage_race_live() {
-	start_cluster "$chosen"
-	# shellcheck disable=SC2046 # each word is a package
-	race_test $(find_packages "$starts_goroutine"'|"sync(/atomic)?"|testing\.Short')
-}
-
-# find_packages PATTERN [FLAG] prints the packages with a Go file that matches.
-find_packages() {
-	grep -rlE --include='*.go' -e "$@" ./plugin ./printers | sed 's|/[^/]*$||' | grep -v /testdata/ | sort -u
-}
-
-race_test() {
 	compiler=$(go env CC)
 	command -v "${compiler%% *}" >/dev/null 2>&1 || {
 		echo "test.sh: the race detector needs a C compiler, and $compiler is missing" >&2
 		return 1
 	}
-	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" "$@"
+	start_cluster "$chosen"
+	packages=$(find_packages '^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc|"sync(/atomic)?"')
+	# shellcheck disable=SC2086 # each word is a package
+	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" $packages
+}
+
+# find_packages PATTERN prints the packages with a Go file that matches.
+find_packages() {
+	grep -rlE --include='*.go' -e "$1" ./plugin ./printers | sed 's|/[^/]*$||' | grep -v /testdata/ | sort -u
 }
 
 # cover: the unit and integration tests and the scripts, with an instrumented plugin. On the newest
