@@ -38,6 +38,15 @@ func (s site) stop() error {
 	return nil
 }
 
+// ensureRecordNamespace creates the namespace tazuna, unless another test has done so.
+func (s site) ensureRecordNamespace() error {
+	out, err := exec.Command(filepath.Join(s.bin, "kubectl"), "create", "namespace", "tazuna", "--kubeconfig", s.kubeconfig).CombinedOutput()
+	if err != nil && !strings.Contains(string(out), "AlreadyExists") {
+		return fmt.Errorf("create the namespace tazuna: %w\n%s", err, out)
+	}
+	return nil
+}
+
 // startOwn starts a control plane for this test alone.
 func (s site) startOwn(t *testing.T) site {
 	t.Helper()
@@ -66,7 +75,8 @@ func newSharedSites(t *testing.T, given site) *sharedSites {
 	return shared
 }
 
-// take returns the site for a script, which must release it.
+// take returns the site for a script, which must release it. The site has the namespace tazuna, so
+// that no script depends on which one runs first.
 func (s *sharedSites) take() (site, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,6 +87,11 @@ func (s *sharedSites) take() (site, error) {
 		}
 		s.stopIfUnused(s.current)
 		s.current, s.scripts = next, 0
+	}
+	if s.scripts == 0 {
+		if err := s.current.ensureRecordNamespace(); err != nil {
+			return site{}, err
+		}
 	}
 	s.scripts++
 	s.users[s.current]++

@@ -19,7 +19,8 @@
 //
 // Scripts run concurrently, and fifty of them share a control plane. Each has its own name $ID, which
 // consists of the script's name and four random characters. Everything outside its namespace $NS must
-// have a name that starts with $ID. Both words are also replaced in the files of the script.
+// have a name that starts with $ID. Both words are also replaced in the files of the script. The
+// namespace tazuna exists. A script that needs a cluster without it uses own-controlplane.
 //
 // $KUBECONFIG is a copy of the administrator's kubeconfig with the default namespace $NS. $CONTEXT,
 // $CLUSTER and $USER are the names in it. $CONTROLPLANE is the directory of the control plane, and

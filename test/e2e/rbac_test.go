@@ -95,13 +95,13 @@ func TestDocumentedRolesAreSufficient(t *testing.T) {
 	t.Run("deployer", func(t *testing.T) {
 		t.Parallel()
 		b := s.newSandbox(t, "deployer")
-		b.ensureRecords(t)
+		require.NoError(t, s.ensureRecordNamespace()) // the role can't create it
 		b.as(t, "deployer").applyAndDestroy(t)
 	})
 	t.Run("manifest-deployer", func(t *testing.T) {
 		t.Parallel()
 		b := s.newSandbox(t, "deployer")
-		b.ensureRecords(t)
+		require.NoError(t, s.ensureRecordNamespace()) // the role can't create it
 		other := b.namespace + "-other"
 		b.must(t, "apply", "--yes", "-f", b.file(t, "other.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: other}}"), "--manifest", other)
 		one := b.as(t, "manifest-deployer")
@@ -130,13 +130,6 @@ rules: [{apiGroups: [""], resources: [nodes], verbs: [deletecollection]}]
 		cluster.must(t, "apply", "--yes", "-f", file, "--manifest", namespace)
 		cluster.must(t, "destroy", "--yes", "--manifest", namespace, "--prune-protected")
 	})
-}
-
-// ensureRecords creates the namespace tazuna, which a user without permission to do so needs.
-func (b *sandbox) ensureRecords(t *testing.T) {
-	t.Helper()
-	out := b.run(t, b.env(), "kubectl", "create", "namespace", "tazuna")
-	require.True(t, out.code == 0 || strings.Contains(out.stderr, "AlreadyExists"), out.stderr)
 }
 
 // applyAndDestroy runs all commands of a deployer.
