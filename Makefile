@@ -29,7 +29,7 @@ LAUNCHER_PACKAGES := . ./cmd/launcher $$(ls -d ./internal/* | grep -v /linked)
 # GOGC trades memory for time, also in the compilers that the linter starts.
 LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.golangci.yml"
 
-# The version of Kubernetes for demo, test, test-rest, test-promises, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
+# The version of Kubernetes for demo, test, test-rest, test-promises, test-stress, test-race, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
 export KUBERNETES ?= any
 
 # Where `make cluster` keeps its control plane.
@@ -86,11 +86,15 @@ test: build ## Run all unit and integration tests, and the main scripts
 
 .PHONY: test-all
 test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes
-	@sh test/tools/test.sh main rest race oldest newest controlplane demos windows
+	@sh test/tools/test.sh main rest stress race oldest newest controlplane demos windows
 
 .PHONY: test-rest
-test-rest: build ## Run the other scripts, the documents and short chaos tests
+test-rest: build ## Run the other scripts and the documents
 	@sh test/tools/test.sh rest
+
+.PHONY: test-stress
+test-stress: build ## Run the short chaos tests and the tests of growth
+	@sh test/tools/test.sh stress
 
 .PHONY: test-promises
 test-promises: build ## Run a short, seeded form of the long tests of masking, deletions and rollbacks

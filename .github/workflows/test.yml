@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, bench-requests, test-rest, test-promises, test-race]
+        target: [lint, test, bench-requests, test-rest, test-promises, test-stress, test-race]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -23,11 +23,11 @@ type plane struct {
 func startPlane(t *testing.T, flags ...string) plane {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("runs in make test-rest")
+		t.Skip("runs in make test-stress")
 	}
 	bin := os.Getenv("TAZUNA_TEST_BIN")
 	if bin == "" || os.Getenv("TAZUNA_TEST_KUBECONFIG") == "" {
-		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test-rest` or `make chaos`")
+		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test-stress` or `make chaos`")
 	}
 	dir := fixture.SocketDir(t)
 	p := plane{bin: bin, dir: dir}

@@ -23,13 +23,13 @@
 // deletes. They compare each Application with its desired version, and check that no objects are
 // left when one disappears.
 //
-// `make test-rest` runs a sample of the kills and all storms. `make test-promises` runs 50 steps of the
+// `make test-stress` runs a sample of the kills and all storms. `make test-promises` runs 50 steps of the
 // models of owners, deletions and rollbacks. `make test-all` adds five rounds with the controller.
 // `make chaos` kills at every request, causes random faults for TAZUNA_TEST_CHAOS (a duration, 30m by
 // default), and runs 50 rounds with the controller. TAZUNA_TEST_ROUNDS changes the number of rounds,
 // TAZUNA_TEST_STEPS the steps of each model (at most 100 in `make test-all`, 2,000 in `make chaos`),
 // and TAZUNA_TEST_SEED the seed, which is printed. Without TAZUNA_TEST_BIN and
-// TAZUNA_TEST_KUBECONFIG, which `make test-rest` sets, the tests are skipped.
+// TAZUNA_TEST_KUBECONFIG, which `make test-stress` sets, the tests are skipped.
 //
 // No test depends on durations or on the number of requests in a run. If a run ends before its kill,
 // it must have succeeded. Waits have limits of several minutes.

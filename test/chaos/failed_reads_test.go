@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 )
 
-// sampleReads is the number of failed reads for each command in `make test-rest`.
+// sampleReads is the number of failed reads for each command in `make test-stress`.
 const sampleReads = 6
 
 // sweep is a command whose reads fail in turn.

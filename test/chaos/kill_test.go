@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// sampleKills is the number of kills in `make test-rest`.
+// sampleKills is the number of kills in `make test-stress`.
 const sampleKills = 10
 
 // TestKillAtEveryRequest kills a run at its k-th request. The run creates, updates and prunes

@@ -49,7 +49,7 @@ func checkGrowth(t *testing.T, size int, cost func(size int) float64) {
 
 func TestComparingFilesAllocatesInProportion(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs in make test-rest")
+		t.Skip("runs in make test-stress")
 	}
 	t.Setenv("KUBECONFIG", os.DevNull)
 	for _, s := range append(LargeObjects(), ManyObjects()...) {
@@ -65,7 +65,7 @@ func TestComparingFilesAllocatesInProportion(t *testing.T) {
 
 func TestPlanningAllocatesInProportion(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs in make test-rest")
+		t.Skip("runs in make test-stress")
 	}
 	t.Setenv("KUBECONFIG", fixture.StartEmptyCluster(t)) // the CRDs of other tests would cause downloads
 	t.Setenv("HOME", t.TempDir())

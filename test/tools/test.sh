@@ -55,11 +55,17 @@ stage_main() {
 	return "$code"
 }
 
-# rest: the scripts and documents that main leaves out, the short chaos tests, the tests of growth and the HTML view.
+# rest: the scripts and documents that main leaves out, and the HTML view.
 stage_rest() {
 	start_cluster "$chosen"
 	in_main="^TestScripts\$/$(match_names test/e2e/testdata/main-scripts.txt)|^TestDocuments\$/^README"
-	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos ./test/growth ./printers/review
+	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./printers/review
+}
+
+# stress: the short chaos tests and the tests of growth.
+stage_stress() {
+	start_cluster "$chosen"
+	go_test -skip "$(match_names test/tools/long-tests.txt)" ./test/chaos ./test/growth
 }
 
 # promises: the tests of masking, deletions and rollbacks from long-tests.txt, with a fixed seed. Each
