@@ -9,6 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// gzipMagic is the start of compressed data.
+const gzipMagic = "\x1f\x8b"
+
 // gunzip unpacks the bodies in a record.
 func gunzip(t *testing.T, packed []byte) string {
 	t.Helper()
