@@ -27,6 +27,9 @@ const (
 
 	// execLimit bounds a command run as a local process.
 	execLimit = 10 * time.Minute
+
+	// inputLimit bounds the wait for the end of a finished command's input.
+	inputLimit = 5 * time.Second
 )
 
 // executor runs commands in, and attaches to, the containers of one Pod.
@@ -46,6 +49,7 @@ func (e *executor) ExecInContainer(
 		return err
 	}
 	streams := newStreams(stdin, stdout, stderr)
+	defer discardInput(streams.in)
 	if wish.ExecProcess {
 		return e.runProcess(ctx, container, command, streams)
 	}
@@ -53,6 +57,20 @@ func (e *executor) ExecInContainer(
 		return exitError(code)
 	}
 	return nil
+}
+
+// discardInput reads the input that a command left unread. Input that arrives at a closed connection
+// resets it. The API server then loses the command's result, and reports a success.
+func discardInput(in io.Reader) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		_, _ = io.Copy(io.Discard, in) // ends with the connection at the latest
+	}()
+	select {
+	case <-done:
+	case <-time.After(inputLimit):
+	}
 }
 
 // AttachContainer prints the container's log from the beginning and follows it. A real kubelet

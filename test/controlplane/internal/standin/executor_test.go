@@ -5,7 +5,22 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	corev1 "k8s.io/api/core/v1"
 )
+
+func TestExecReadsAllInputBeforeItReportsAFailure(t *testing.T) {
+	input := strings.NewReader("question\n")
+	e := &executor{pod: &corev1.Pod{}}
+
+	err := e.ExecInContainer(t.Context(), "", "", "app", []string{"false"}, input, nil, nil, false, nil, 0)
+	if err == nil {
+		t.Error("the command succeeded")
+	}
+	if input.Len() != 0 {
+		t.Errorf("%d bytes of input are unread", input.Len())
+	}
+}
 
 // The container's PATH is searched, not the control plane's.
 func TestLookPathUsesContainerPath(t *testing.T) {
