@@ -108,6 +108,10 @@ test-node: build build-helm ## Run real containers in the test cluster of KUBECO
 test-script: build ## Run one script of test/e2e (SCRIPT=drift), or a folder of them (SCRIPT=rollbacks)
 	@SCRIPT='$(SCRIPT)' sh test/tools/test.sh script
 
+.PHONY: test-released
+test-released: build ## Run the scripts of a released commit (RELEASE=COMMIT) against this program
+	@RELEASE='$(RELEASE)' SCRIPT='$(SCRIPT)' sh test/tools/test.sh released
+
 .PHONY: test-unit
 test-unit: ## Run the tests that need no control plane
 	go test -short -vet=off ./plugin/... ./printers/...

@@ -3,6 +3,7 @@ package e2e
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// scriptRoot has a folder of scripts for each subject.
-const scriptRoot = "testdata/script"
+// scriptRoot has a folder of scripts for each subject. make test-released replaces it.
+var scriptRoot = cmp.Or(os.Getenv("TAZUNA_TEST_SCRIPTS"), "testdata/script")
 
 // listScripts returns the paths of all scripts, sorted by name.
 func listScripts(t *testing.T) []string {
