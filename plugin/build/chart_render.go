@@ -40,7 +40,8 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	r.values, err = b.overrideValues(ctx, r.values)
+	var overriddenKeys map[string][]string
+	r.values, overriddenKeys, err = b.overrideValues(ctx, r.values)
 	if err != nil {
 		return content{}, err
 	}
@@ -89,7 +90,13 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		request.Release.Upgrade = of.Revision > 1
 		unused = c.FindUnusedKeys(ctx, request, rendered, r.sharedValues)
 	}
-	for _, key := range b.matchValues(unused) {
+	usedKeys, otherUnused := b.matchValues(unused)
+	for _, key := range usedKeys {
+		overriddenKeys[key.String()] = []string{key.Key}
+	}
+	of.OverriddenKeys = overriddenKeys
+	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
+	for _, key := range otherUnused {
 		if b.FindUnusedValues {
 			of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", r.name, key))
 		}

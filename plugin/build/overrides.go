@@ -13,29 +13,35 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// overrideValues returns the values of a release with --values, --set and --set-string.
-func (b Builder) overrideValues(ctx context.Context, values map[string]any) (map[string]any, error) {
+// overrideValues returns the values of a release with --values, --set and its variants. fileKeys has the keys of
+// each values file, by the name of its override.
+func (b Builder) overrideValues(
+	ctx context.Context, values map[string]any,
+) (merged map[string]any, fileKeys map[string][]string, err error) {
 	given := b.Overrides.Values
+	fileKeys = map[string][]string{}
 	if len(given.Items()) == 0 {
-		return values, nil
+		return values, fileKeys, nil
 	}
 	for _, file := range given.Files {
 		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		more, err := chart.ReadValues(data, file.Path)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
+		fileKeys[override.Item{Flag: override.FlagValues, Key: file.Path}.String()] = override.ListKeys(more)
 		values = chart.MergeValues(values, more)
 	}
-	return given.Apply(values)
+	merged, err = given.Apply(values)
+	return merged, fileKeys, err
 }
 
 // matchValues records the overrides that a chart uses. Any chart uses a values file. It returns the
-// unused keys that don't come from --set or --set-string.
-func (b Builder) matchValues(unused []chart.UnusedKey) (others []chart.UnusedKey) {
+// used keys of --set and its variants, and the unused keys that don't come from these flags.
+func (b Builder) matchValues(unused []chart.UnusedKey) (used []override.Key, others []chart.UnusedKey) {
 	b.collected.mu.Lock()
 	defer b.collected.mu.Unlock()
 	given := b.Overrides.Values
@@ -56,7 +62,7 @@ func (b Builder) matchValues(unused []chart.UnusedKey) (others []chart.UnusedKey
 	}
 	b.collected.matched = append(b.collected.matched, given.Items()...)
 	b.collected.hasCharts = true
-	return others
+	return given.Keys, others
 }
 
 // overrideImages replaces the images of the objects and hooks.

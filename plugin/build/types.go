@@ -214,6 +214,10 @@ type Release struct {
 	SkipsCRDs   bool
 	// Values are those that the user has given. They are nil if the program helmfile has rendered the release.
 	Values map[string]any
+	// OverriddenKeys has the keys of the values that each override sets, by its name.
+	OverriddenKeys map[string][]string
+	// FindFinalValues returns Values merged over the defaults of the chart. It is nil if Values is.
+	FindFinalValues func() (map[string]any, error)
 	// Unanswered are sentences about questions of the chart that the cluster couldn't
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.

@@ -22,11 +22,12 @@ func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *
 		charts := p.files.releases()
 		it := p.newIntent(m)
 		it.setCommit(findCommit())
-		it.setCharts(charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.setCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
 		it.record.PlanDigest = planDigest
 		if it.record.DefaultNamespace != "" {
 			it.record.NamespaceOrigin = p.targets[m.Name].NamespaceOrigin
 		}
+		it.record.IgnoredNamespace = p.findIgnoredNamespace(m.Name)
 		it.record.Source = p.loaded.IdentifySource(m.Name)
 		it.record.DeleteHooks = charts.HooksToRecord(p.Plan, m.Name)
 		it.revision.FilesDigest = p.filesDigest(m.Name)

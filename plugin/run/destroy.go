@@ -185,7 +185,7 @@ func describeDestroy(c *comparison, results []build.Result, head commit) describ
 	return func(m plan.Manifest) intent {
 		it := c.newIntent(m)
 		it.setCommit(head)
-		it.setCharts(charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.setCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
 		it.earlierOverrides = m.Record.LastRun.Overrides
 		if m.OnlyNamespace != "" { // the record stays for the other installation
 			it.record.DefaultNamespace = chooseRemainingNamespace(m)

@@ -33,10 +33,10 @@ func (ws *workspace) awaitHashKey(ctx context.Context) ([]byte, error) {
 }
 
 func hasKeyedHashes(rec *state.Record) bool {
-	hasHooks := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool {
-		return r.Hooks != nil && len(r.Hooks.Hashes) > 0
+	hasHashes := slices.ContainsFunc(rec.Renderings, func(r state.Rendering) bool {
+		return r.Overrides != nil || (r.Hooks != nil && len(r.Hooks.Hashes) > 0)
 	})
-	return hasHooks || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
+	return hasHashes || slices.ContainsFunc(rec.Entries, inventory.HasHashedValues)
 }
 
 // ensureHashKey creates the cluster's key for hashes, if the plan has secret values.
@@ -58,14 +58,14 @@ func (c *comparison) createHashKey(ctx context.Context) error {
 	return c.Plan.Rehash(c.hasher)
 }
 
-// ensureHashKeyForFiles also creates the key for the hashes of hooks, of --set and of Helm's values. A run can do
-// without these.
+// ensureHashKeyForFiles also creates the key for the hashes of hooks, of overrides and of Helm's values. A run can
+// do without these.
 func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Findings) error {
 	if err := p.ensureHashKey(ctx); err != nil {
 		return err
 	}
 	hasHooks := p.files.releases().HasHooksToHash()
-	hasValues := len(p.loaded.Overrides.Values.Keys)+len(p.loaded.Overrides.Vars) > 0 || p.liveSecrets != nil
+	hasValues := len(p.loaded.Overrides.Values.Items())+len(p.loaded.Overrides.Vars) > 0 || p.liveSecrets != nil
 	if len(p.hasher.Key) > 0 || (!hasHooks && !hasValues) {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (p *Planned) ensureHashKeyForFiles(ctx context.Context, remarks *plan.Findi
 		remarks.Add(plan.Note(plan.TypeSecret,
 			"the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err))
 	default:
-		remarks.Add(plan.Note(plan.TypeSecret, "the revision gets no hashes of the values of --set: %v", err))
+		remarks.Add(plan.Note(plan.TypeSecret, "the revision gets no hashes of the values of --set and --values: %v", err))
 	}
 	return nil
 }

@@ -63,12 +63,14 @@ func (c *comparison) newIntent(m plan.Manifest) intent {
 	return it
 }
 
-// setCharts describes the charts of the run. The record keeps its renderings if the run leaves objects out.
-func (it *intent) setCharts(charts []history.Chart, renderings []state.Rendering) {
+// setCharts describes the charts of the run. If the run leaves objects out, the record keeps its renderings, and
+// only gains the overrides.
+func (it *intent) setCharts(rec *state.Record, charts []history.Chart, renderings []state.Rendering) {
 	it.revision.Charts = charts
 	it.revision.Settings.Renderings = state.WithoutHookBodies(renderings)
-	if it.record.Result != state.ResultPartial {
-		it.record.Renderings = renderings
+	it.record.Renderings = renderings
+	if it.record.Result == state.ResultPartial {
+		it.record.Renderings = rec.AddOverrides(renderings)
 	}
 }
 

@@ -25,11 +25,21 @@ func (p *Planned) checkNamespaceChoice() error {
 	for _, o := range p.Plan.Objects {
 		changesRecorded := o.Op.Writes() && isRecorded(p.records[o.Manifest], o.Ref)
 		if changesRecorded && p.targets[o.Manifest].HasNewFlag && p.hasPlainFiles(o.Manifest) {
-			return fmt.Errorf("%s. The run would change %s, and its last apply didn't have this -n: omit -n, or change the namespace in the files",
+			return fmt.Errorf("%s. The run would change %s, and no earlier apply had this -n: omit -n, or change the namespace in the files",
 				ignored[0], o.Ref)
 		}
 	}
 	return nil
+}
+
+// findIgnoredNamespace returns the value of -n if the files put all objects of a manifest elsewhere. Otherwise it returns "".
+func (p *Planned) findIgnoredNamespace(manifest string) string {
+	typed := p.targets[manifest].TypedNamespace
+	used := collectNamespaces(p.findInput(manifest).Objects)
+	if len(used) == 0 || used.Has(typed) {
+		return ""
+	}
+	return typed
 }
 
 // hasPlainFiles reports whether kubectl could apply a manifest. Unlike kubectl, Helm accepts any -n.

@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"k8s.io/klog/v2"
 
@@ -20,13 +19,7 @@ const shortCommitDigits = 12
 func (p *Planned) warnAboutOlderCommit(ctx context.Context) {
 	known := map[git.Commit]string{}
 	for _, m := range p.Plan.Manifests {
-		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
-		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
-		if m.Record == nil {
-			continue
-		}
-		hasChanges := slices.ContainsFunc(p.Plan.Objects, differs) || slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
-		if !hasChanges {
+		if m.Record == nil || !p.hasChanges(m.Name) {
 			continue
 		}
 		deployed := findDeployedCommit(m.Record)

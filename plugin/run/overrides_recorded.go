@@ -1,7 +1,6 @@
 package run
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,15 +9,13 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// A revision has the overrides of its run. The record has only their names, so that the next run can
-// warn without a request for the history.
+// A revision has the overrides of its run. The record has their names, and hashes of the values of charts. So
+// the next run can warn without a request for the history.
 
 const (
 	// maxRecordedOverrides limits the size of the record's annotation.
@@ -69,58 +66,6 @@ func (f *builtFiles) describeFileImages(manifest string) map[string][]string {
 	}
 	return byName
 }
-
-// warnAboutMissingOverrides adds a warning for each manifest that changes and lacks an override of its
-// last run. An unchanged manifest gets none, since its files now have the same values.
-func (p *Planned) warnAboutMissingOverrides() {
-	for _, m := range p.Plan.Manifests {
-		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
-		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
-		if m.Record == nil {
-			continue
-		}
-		hasChanges := m.Repair != "" ||
-			slices.ContainsFunc(p.Plan.Objects, differs) ||
-			slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
-		if !hasChanges {
-			continue
-		}
-		var given []string
-		for _, item := range p.files.listOverrides(m.Name) {
-			given = append(given, item.String())
-		}
-		missing := findMissingOverrides(m.Record.LastRun.Overrides, given)
-		if p.loaded.UsesDeployedImages() { // deployedImages.check has explained each image
-			missing = slices.DeleteFunc(missing, isImageOverride)
-		}
-		missing = slice.Reject(missing, func(name string) bool { return p.files.hasCaughtUp(m.Name, name) })
-		if len(missing) > 0 {
-			p.Plan.Findings.Add(plan.Warning(plan.TypeDroppedOverride, "%s", describeMissingOverrides(m.Name, missing)).In(m.Name))
-		}
-	}
-}
-
-// hasCaughtUp reports whether the files now have the image that an override has deployed.
-func (f *builtFiles) hasCaughtUp(manifest, name string) bool {
-	if !isImageOverride(name) {
-		return false
-	}
-	project := images.NewProject(f.records, nil)
-	return slices.ContainsFunc(f.results, func(r build.Result) bool {
-		return r.Manifest == manifest && project.HasRecordedVersions(r, override.ParseName(name).Key)
-	})
-}
-
-func describeMissingOverrides(manifest string, missing []string) string {
-	text := fmt.Sprintf("manifest %s: the last run had %s, and this run doesn't. Overrides aren't reused, so the values of the files apply",
-		manifest, wording.List(missing, maxOverridesInText))
-	if slices.ContainsFunc(missing, isImageOverride) {
-		text += ". To keep the deployed images, use --keep-images"
-	}
-	return text
-}
-
-func isImageOverride(name string) bool { return override.ParseName(name).Flag == override.FlagImage }
 
 // findMissingOverrides returns the names in last that aren't given.
 func findMissingOverrides(last, given []string) []string {

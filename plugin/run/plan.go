@@ -196,7 +196,7 @@ func (p *Planned) warnAboutMistakes(ctx context.Context) {
 	p.Plan.Findings.Add(input.ListUnusedValues(p.files.results)...)
 	p.warnAboutRolledBackFiles(ctx)
 	p.warnAboutOlderCommit(ctx)
-	p.warnAboutMissingOverrides()
+	p.warnAboutDroppedOverrides()
 	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, warnAboutIgnoredNamespace(p.inputs, p.targets))
 	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, p.describeOtherSources())
 	if p.checkMoves() != nil { // the earlier notes have the details
@@ -207,6 +207,15 @@ func (p *Planned) warnAboutMistakes(ctx context.Context) {
 		p.remarks.Add(plan.Note(plan.TypeComparison,
 			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
 	}
+}
+
+// hasChanges reports whether an object or a hook of a manifest differs from the files.
+func (p *Planned) hasChanges(manifest string) bool {
+	differs := func(o *plan.Object) bool { return o.Manifest == manifest && o.Op != plan.OpNone }
+	isLeftOver := func(l plan.Leftover) bool { return l.Manifest == manifest }
+	return slices.ContainsFunc(p.Plan.Objects, differs) ||
+		slices.ContainsFunc(p.Plan.Hooks, differs) ||
+		slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
 }
 
 // areAllWritesHeld reports whether known failures leave nothing of a plan's writes.

@@ -251,7 +251,7 @@ func (p *revisionPlan) describe(m plan.Manifest) intent {
 	to := p.steps[i].To
 	it := p.newIntent(m)
 	it.setCommit(commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, hasChanges: to.Uncommitted})
-	it.setCharts(to.Charts, to.Settings.Renderings)
+	it.setCharts(m.Record, to.Charts, to.Settings.Renderings)
 	it.revision.RollbackFrom = p.steps[i].From.Number
 	it.revision.RollbackTo = to.Number
 	it.revision.FilesDigest = to.FilesDigest

@@ -64,6 +64,9 @@ const (
 	FromContext NamespaceOrigin = "context"
 )
 
+// MayBeFlag reports whether the last apply may have had -n.
+func (o NamespaceOrigin) MayBeFlag() bool { return o == FromFlag || o == "" }
+
 // ResultRunning is the Result of a run between its write-ahead and its end. It stays if the run is
 // killed.
 const ResultRunning = "running"
@@ -90,6 +93,8 @@ type Run struct {
 	OldCopy     *OldCopy `json:"oldCopy,omitempty"`
 	// OutdatedUIDs has the first digits of the recorded UIDs whose objects a run has begun to create again.
 	OutdatedUIDs []string `json:"outdatedUIDs,omitempty"`
+	// TypedNamespaces are the values of -n that successful runs had, and that no object used. Older versions drop them.
+	TypedNamespaces []string `json:"typedNamespaces,omitempty"`
 	// Format is currentFormat if the annotations about environments are up to date. Older versions keep
 	// those annotations, but drop this field.
 	Format int `json:"format,omitempty"`
@@ -125,6 +130,8 @@ type RunInfo struct {
 	NamespaceOrigin NamespaceOrigin
 	Source          string
 	IsInstallation  *bool
+	// IgnoredNamespace is the value of -n, if no object of the manifest uses it.
+	IgnoredNamespace string
 	// DeleteHooks replaces the recorded hooks; nil doesn't change them.
 	DeleteHooks []ReleaseHooks
 	// CreatedNamespaces and ChartDefinitions replace the recorded ones; nil doesn't change them.
@@ -158,7 +165,7 @@ func (r Run) Effective() Run {
 	n := len(r.Earlier)
 	if n > 0 && r.RecordOnly && r.Result == ResultDone {
 		previous := r.Earlier[n-1]
-		if previous.Result == ResultDone || previous.Result == ResultPartial {
+		if isSuccess(previous.Result) {
 			return previous
 		}
 	}

@@ -26,6 +26,8 @@ type Header struct {
 	DefaultNamespace          string
 	NamespaceOrigin           NamespaceOrigin
 	Namespaces                []string
+	// TypedNamespaces are those of the record's last run.
+	TypedNamespaces []string
 }
 
 // Header returns the facts that select the record.
@@ -38,6 +40,7 @@ func (r *Record) Header() Header {
 		DefaultNamespace: r.DefaultNamespace,
 		NamespaceOrigin:  r.NamespaceOrigin,
 		Namespaces:       r.Namespaces(),
+		TypedNamespaces:  r.LastRun.TypedNamespaces,
 	}
 }
 
@@ -101,6 +104,7 @@ func newHeader(at Address, first *unstructured.Unstructured) Header {
 		IsInstallation:   annotations[AnnotationInstallation] == "true",
 		DefaultNamespace: annotations[AnnotationDefaultNamespace],
 		NamespaceOrigin:  NamespaceOrigin(annotations[AnnotationNamespaceOrigin]),
+		TypedNamespaces:  lastRun(first).TypedNamespaces,
 	}
 	text := annotations[NamespacesAnnotation]
 	if text != "" {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -35,6 +36,8 @@ type Rendering struct {
 	// HookBodies has a result of PackHook for each hook of that apply. Older versions ignore and drop it. A run
 	// keeps the recorded ones with nil, and removes them with an empty list.
 	HookBodies [][]byte `json:"hookBodies,omitempty"`
+	// Overrides is nil if no flag has set a value, or if the values are unknown. Older versions ignore and drop it.
+	Overrides *OverrideHashes `json:"overrides,omitempty"`
 	// IsBorrowed is set if format 3 has replaced the rendering by that of another environment. It then
 	// doesn't show whether hooks have changed.
 	IsBorrowed bool `json:"borrowed,omitempty"`
@@ -53,6 +56,14 @@ type HookHashes struct {
 	Hashes []string `json:"hashes,omitempty"`
 }
 
+// OverrideHashes has keyed hashes of the values that --values, --set and its variants have given a release.
+type OverrideHashes struct {
+	// KeyID identifies the key of the hashes.
+	KeyID string `json:"keyID"`
+	// Hashes maps the name of an override, such as "--values hotfix.yaml", to the hash for each of its keys.
+	Hashes map[string]map[string]string `json:"hashes"`
+}
+
 // Rendering returns how a release was rendered. ok is false if that isn't recorded.
 func (r *Record) Rendering(release, namespace string) (last Rendering, ok bool) {
 	i := slices.IndexFunc(r.Renderings, func(x Rendering) bool {
@@ -62,6 +73,25 @@ func (r *Record) Rendering(release, namespace string) (last Rendering, ok bool) 
 		return Rendering{}, false
 	}
 	return r.Renderings[i], true
+}
+
+// AddOverrides returns the renderings of the record, with the overrides of newer renderings added.
+func (r *Record) AddOverrides(newer []Rendering) []Rendering {
+	out := slices.Clone(r.Renderings)
+	others := Record{Renderings: newer, DefaultNamespace: r.DefaultNamespace}
+	for i, own := range out {
+		other, _ := others.Rendering(own.Release, own.Namespace)
+		if other.Overrides == nil {
+			continue
+		}
+		joined := &OverrideHashes{KeyID: other.Overrides.KeyID, Hashes: map[string]map[string]string{}}
+		if own.Overrides != nil && own.Overrides.KeyID == joined.KeyID {
+			maps.Copy(joined.Hashes, own.Overrides.Hashes)
+		}
+		maps.Copy(joined.Hashes, other.Overrides.Hashes)
+		out[i].Overrides = joined
+	}
+	return out
 }
 
 // renderings reads the data key. A damaged one counts as missing.

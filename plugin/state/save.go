@@ -369,6 +369,7 @@ func (s *Session) run(result string) Run {
 	run.Environment = s.record.Qualifier
 	run.Format = currentFormat
 	run.OldCopy = s.oldCopy
+	run.TypedNamespaces = s.record.listTypedNamespaces(s.info.IgnoredNamespace, result)
 	run.OutdatedUIDs = s.listOutdatedUIDs()
 	return run
 }

@@ -23,6 +23,17 @@ type prepared struct {
 	warnings []object.Warning
 }
 
+// FindFinalValues returns .Values as the templates get it, with the defaults of the chart and its sub-charts.
+func (c *Chart) FindFinalValues(r Request) (map[string]any, error) {
+	r.SkipSchema = true
+	p, err := c.prepare(r)
+	if err != nil {
+		return nil, err
+	}
+	final, _ := p.values["Values"].(common.Values)
+	return final, nil
+}
+
 func (c *Chart) prepare(r Request) (*prepared, error) {
 	loaded := copyChart(c.loaded)
 	capabilities, err := r.Capabilities.toHelm()

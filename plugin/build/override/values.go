@@ -114,7 +114,7 @@ func appendKeys(all []Key, at Key, value any, inList bool) []Key {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
 			next := at
-			next.Key = strings.TrimPrefix(at.Key+"."+strings.ReplaceAll(name, ".", `\.`), ".")
+			next.Key = joinKey(at.Key, name)
 			if !inList {
 				next.Path = append(slices.Clip(at.Path), name)
 			}

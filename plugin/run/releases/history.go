@@ -130,6 +130,7 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 			EmptyFiles: baseNames(result.EmptyValues),
 			Hooks:      s.hashHooks(r),
 			HookBodies: packer.pack(r.Hooks),
+			Overrides:  s.hashOverrides(r),
 			Chart:      r.Chart.Name,
 			Version:    r.Chart.Version,
 		}

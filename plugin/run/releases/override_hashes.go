@@ -1,0 +1,100 @@
+package releases
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+const (
+	// maxHashedValues limits the size of a rendering, which shares a Secret with the bodies of its record.
+	maxHashedValues = 2000
+	// valueHashDigits is enough to tell two values of one key apart.
+	valueHashDigits = 12
+)
+
+// hashOverrides returns the hashes for the record, or nil if the release has no overrides or they can't be hashed.
+func (s Set) hashOverrides(r build.Release) *state.OverrideHashes {
+	count := len(listOverriddenKeys(r))
+	if len(r.OverriddenKeys) == 0 || count > maxHashedValues {
+		return nil
+	}
+	hash, isKnown := s.newValueHasher(r)
+	if !isKnown {
+		return nil
+	}
+	stored := &state.OverrideHashes{KeyID: s.hash(nil), Hashes: map[string]map[string]string{}}
+	for name, keys := range r.OverriddenKeys {
+		stored.Hashes[name] = map[string]string{}
+		for _, key := range keys {
+			stored.Hashes[name][key] = hash(key)
+		}
+	}
+	return stored
+}
+
+func listOverriddenKeys(r build.Release) []string {
+	return slices.Concat(slices.Collect(maps.Values(r.OverriddenKeys))...)
+}
+
+// newValueHasher returns a function that hashes the value that the templates of a release get for a key.
+func (s Set) newValueHasher(r build.Release) (hash func(key string) string, isKnown bool) {
+	if len(s.Hasher.Key) == 0 || r.FindFinalValues == nil {
+		return nil, false
+	}
+	final, err := r.FindFinalValues()
+	if err != nil {
+		klog.V(2).InfoS("the values of a release are unknown", "release", r.Name, "error", err)
+		return nil, false
+	}
+	values := override.Flatten(final)
+	return func(key string) string {
+		value, exists := values[key]
+		return s.hash(fmt.Appendf(nil, "value %q %t %q", key, exists, value))[:valueHashDigits]
+	}, true
+}
+
+// FindDroppedValues judges the overrides of a manifest's recorded releases for which isMissing is true. For each
+// name, it returns the keys that no flag sets now and whose values change. The result lacks the names that can't
+// be judged.
+func (s Set) FindDroppedValues(manifest string, isMissing func(name string) bool) map[string][]string {
+	dropped := map[string][]string{}
+	result, _ := s.findResult(manifest)
+	for _, r := range result.Releases {
+		last, _ := findRendering(s.Records[manifest], r)
+		if last.Overrides == nil || last.Overrides.KeyID != s.hash(nil) {
+			continue
+		}
+		missing := slice.Filter(slices.Collect(maps.Keys(last.Overrides.Hashes)), isMissing)
+		if len(missing) == 0 {
+			continue
+		}
+		hash, isKnown := s.newValueHasher(r)
+		if !isKnown {
+			continue
+		}
+		for _, name := range missing {
+			changed := listChangedKeys(last.Overrides.Hashes[name], hash, listOverriddenKeys(r))
+			dropped[name] = append(dropped[name], changed...)
+		}
+	}
+	return dropped
+}
+
+// listChangedKeys returns the sorted keys whose hash differs from the recorded one, except those that a flag sets.
+func listChangedKeys(recorded map[string]string, hash func(key string) string, overridden []string) (changed []string) {
+	for _, key := range slices.Sorted(maps.Keys(recorded)) {
+		setsKey := func(other string) bool { return override.Overlap(key, other) }
+		if hash(key) != recorded[key] && !slices.ContainsFunc(overridden, setsKey) {
+			changed = append(changed, key)
+		}
+	}
+	return changed
+}
