@@ -26,13 +26,13 @@ func (q Request) chooseOrigin(h state.Header, namespace string) state.NamespaceO
 	return h.NamespaceOrigin
 }
 
-// mayRepeatFlag reports whether the last apply of a record may have had the -n of the request.
+// mayRepeatFlag reports whether the last apply of a record, or an earlier successful one, may have had the -n of the request.
 func (q Request) mayRepeatFlag(h state.Header) bool {
-	mayHaveFlag := h.NamespaceOrigin == state.FromFlag || h.NamespaceOrigin == ""
-	return mayHaveFlag && h.DefaultNamespace == q.Namespace
+	mayBeLast := h.NamespaceOrigin.MayBeFlag() && h.DefaultNamespace == q.Namespace
+	return mayBeLast || slices.Contains(h.TypedNamespaces, q.Namespace)
 }
 
-// hasNewFlag reports whether the last apply of a record is known to have had another -n, or none.
+// hasNewFlag reports whether the earlier applies of a record are known to have had another -n, or none.
 func (q Request) hasNewFlag(h state.Header) bool {
 	m, _ := q.File.FindManifest(q.Manifest)
 	if h.DefaultNamespace == "" || m.DefaultNamespace != "" { // the record doesn't have the value of -n

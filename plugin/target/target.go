@@ -74,7 +74,7 @@ type Target struct {
 	Namespace, FormerNamespace string
 	// NamespaceOrigin is that of the record after the command.
 	NamespaceOrigin state.NamespaceOrigin
-	// TypedNamespace is the value of -n. HasNewFlag is set if the last apply of the record didn't have it.
+	// TypedNamespace is the value of -n. HasNewFlag is set if no earlier apply of the record had it.
 	TypedNamespace string
 	HasNewFlag     bool
 	// ContextErr is the reason why an apply from this context must not change the target. It is usually nil.
