@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -97,7 +98,8 @@ func (p Project) ListInheritances(r build.Result) []Inheritance {
 	return all
 }
 
-// findDonors prefers the manifests that had the new objects, and then those that have lost a workload.
+// findDonors prefers the manifests that had the new objects, and then those that have lost a workload. It finds none
+// for an additional workload whose image is still running.
 func (p Project) findDonors(in Inheritance, arrivals []object.Ref) (donors []string, mayHaveMoved bool) {
 	var owners, candidates []string
 	for manifest, rec := range p.records {
@@ -120,7 +122,11 @@ func (p Project) findDonors(in Inheritance, arrivals []object.Ref) (donors []str
 	if len(owners) > 0 {
 		return owners, true
 	}
-	shrunk := slice.Filter(candidates, p.hasLostWorkload)
+	hasLostUser := func(manifest string) bool { return slices.Contains(p.listLostNames(manifest), in.Name) }
+	if p.isRunning(in.fileImages) && !slices.ContainsFunc(candidates, hasLostUser) {
+		return nil, false
+	}
+	shrunk := slice.Filter(candidates, func(manifest string) bool { return len(p.listLostNames(manifest)) > 0 })
 	if len(shrunk) > 0 || in.isInUse {
 		return shrunk, true
 	}
@@ -133,10 +139,25 @@ func mayHaveOverride(rec *state.Record, name string) bool {
 	return !isDone || slices.Contains(rec.LastRun.Overrides, item.String())
 }
 
-func (p Project) hasLostWorkload(manifest string) bool {
-	for at := range p.listRecorded(manifest) {
+// listLostNames returns the names of the images in the recorded objects that a manifest no longer builds.
+func (p Project) listLostNames(manifest string) (names []string) {
+	for at, image := range p.listRecorded(manifest) {
 		if !p.built[manifest].Has(at.ref) {
-			return true
+			names = append(names, override.ParseImageName(image))
+		}
+	}
+	return names
+}
+
+// isRunning reports whether a recorded workload has one of the images. A Job or a bare Pod doesn't count, since it may
+// have ended long ago.
+func (p Project) isRunning(images []string) bool {
+	for manifest := range p.records {
+		for at, image := range p.listRecorded(manifest) {
+			kind := at.ref.GroupKind()
+			if kind != kinds.Job && kind != kinds.Pod && slices.Contains(images, image) {
+				return true
+			}
 		}
 	}
 	return false
