@@ -40,5 +40,9 @@ func HeadingWord(o report.Object) string {
 
 // DescribeHook returns a text such as "pre-upgrade hook".
 func DescribeHook(o report.Object) string {
-	return CleanCell(strings.Join(o.HookEvents, " and ")) + " hook"
+	text := CleanCell(strings.Join(o.HookEvents, " and ")) + " hook"
+	if o.HookRuns != nil && !*o.HookRuns {
+		text += " that doesn't run now"
+	}
+	return text
 }

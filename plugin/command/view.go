@@ -162,7 +162,7 @@ func (o *viewOptions) showsHookEvents(env *cli.Env) bool {
 	if !o.isForPeople() || o.usesExternalDiff(env) {
 		return false
 	}
-	return o.reviews(env) || (!o.brief(env) && o.view != viewFields)
+	return o.reviews(env) || !o.brief(env)
 }
 
 func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {

@@ -76,6 +76,8 @@ type Object struct {
 	Predecessor *Object
 	// HookEvents are the events at which the object runs as a hook of a chart.
 	HookEvents []string
+	// HookRuns says whether the run runs the hook. It is only set for Plan.Hooks.
+	HookRuns *bool
 	// Added has the fields that people added to the live object.
 	Added []AddedField
 

@@ -42,9 +42,7 @@ func (p *printer) block(o report.Object) error {
 		}
 	}
 	p.printExplanations(o)
-	if len(o.HookEvents) > 0 {
-		p.Note("a " + printers.DescribeHook(o))
-	}
+	p.noteHook(o)
 	if o.Missing {
 		p.Note(printers.MissingNote)
 	}
@@ -55,6 +53,12 @@ func (p *printer) block(o report.Object) error {
 		p.Note("not verified by the server: " + printers.CleanParagraph(o.Unverified, "    "))
 	}
 	return nil
+}
+
+func (p *printer) noteHook(o report.Object) {
+	if len(o.HookEvents) > 0 {
+		p.Note("a " + printers.DescribeHook(o))
+	}
 }
 
 // predecessor prints the changes since the predecessor of an object, below the object's own block.

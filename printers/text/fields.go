@@ -25,6 +25,7 @@ func Fields(r *report.Plan, o printers.Options) error {
 			p.fieldLine(d)
 		}
 		p.printExplanations(obj)
+		p.noteHook(obj)
 		if err := p.predecessor(obj); err != nil {
 			return fmt.Errorf("print %s: %w", printers.ObjectTitle(obj), err)
 		}

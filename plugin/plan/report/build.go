@@ -120,6 +120,7 @@ func (b builder) object(o *plan.Object) Object {
 		Reason:     o.Reason,
 		Dependents: o.Dependents,
 		HookEvents: o.HookEvents,
+		HookRuns:   o.HookRuns,
 		LostClaims: o.NameLostClaims(),
 		orphans:    o.Strategy.Propagation == metav1.DeletePropagationOrphan,
 	}

@@ -93,6 +93,8 @@ type Object struct {
 	Predecessor *Predecessor `json:"predecessor,omitempty"`
 	// HookEvents are the events at which the object runs as a hook of a chart.
 	HookEvents []string `json:"hookEvents,omitempty"`
+	// HookRuns says whether the run runs the hook. It is only set for Plan.Hooks.
+	HookRuns *bool `json:"runs,omitempty"`
 	// findings are the source of Notes, and awaitsParent is that of plan.Object. A report from JSON has neither.
 	findings     plan.Findings
 	awaitsParent bool

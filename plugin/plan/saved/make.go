@@ -222,6 +222,7 @@ func dropNewerFields(r *report.Plan) {
 	r.Remarks = nil
 	for i := range r.Hooks {
 		r.Hooks[i].HookEvents = nil
+		r.Hooks[i].HookRuns = nil
 	}
 	for i := range r.Effects {
 		r.Effects[i].IsOptional = false

@@ -17,30 +17,47 @@ import (
 // HookComparer returns the diff of a hook, or nil if it has none. last is nil unless the record has the hook.
 type HookComparer func(manifest, release string, h helm.Hook, last *state.HookBody) *plan.Object
 
-// showHooks names the hooks that a release runs, and adds the diffs of the changed ones. It returns their number.
+// showHooks names the hooks that a release runs, and adds the diffs of all changed hooks. It returns their number.
 func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
 	changed, _ := s.findChangedHooks(r)
 	last, _ := findRendering(s.Records[r.manifest], r.Release)
 	stored := last.UnpackHooks()
-	diffs := make([]*plan.Object, len(changed))
+	var shown []helm.Hook
+	for _, h := range changed {
+		diff := compare(r.manifest, r.Name, h, findStoredHook(stored, h, r.Hooks))
+		if diff == nil {
+			continue
+		}
+		events, runs := r.listEvents(h)
+		diff.HookEvents = events
+		diff.HookRuns = &runs
+		current.Hooks = append(current.Hooks, diff)
+		shown = append(shown, h)
+	}
 	for _, event := range []helm.Event{r.before, r.after} {
 		for _, h := range r.hooksAt(event) {
-			i := slices.IndexFunc(changed, func(c helm.Hook) bool { return object.Equal(c.Object.Body, h.Object.Body) })
-			if i >= 0 && diffs[i] == nil {
-				diffs[i] = compare(r.manifest, r.Name, h, findStoredHook(stored, h, r.Hooks))
-			}
 			note := plan.Note(plan.TypeHook, "manifest %s: apply runs the %s hook %s of release %s",
 				r.manifest, event, nameHook(h), r.Name)
-			if i >= 0 && diffs[i] != nil {
-				diffs[i].HookEvents = append(diffs[i].HookEvents, string(event))
-				note.HasHookDiff = true
-			}
+			note.HasHookDiff = slices.ContainsFunc(shown, func(other helm.Hook) bool {
+				return object.Equal(other.Object.Body, h.Object.Body)
+			})
 			current.Findings.Add(note.In(r.manifest))
 		}
 	}
-	diffs = slice.Filter(diffs, func(o *plan.Object) bool { return o != nil })
-	current.Hooks = append(current.Hooks, diffs...)
-	return len(diffs)
+	return len(shown)
+}
+
+// listEvents returns the events at which the run runs a hook. If there are none, it returns all events of the hook.
+func (r Hooked) listEvents(h helm.Hook) (names []string, runs bool) {
+	events := slice.Filter([]helm.Event{r.before, r.after}, func(e helm.Event) bool { return slices.Contains(h.Events, e) })
+	runs = len(events) > 0
+	if !runs {
+		events = h.Events
+	}
+	for _, e := range events {
+		names = append(names, string(e))
+	}
+	return names, runs
 }
 
 // findStoredHook returns the earlier version of a hook, or nil. all are the current hooks of its release. Many hooks
@@ -79,12 +96,12 @@ type hookPacker struct {
 }
 
 // pack leaves out the hooks that can't be masked or don't fit. A diff compares those with their live objects.
+// Deletion hooks are the last to get room.
 func (p *hookPacker) pack(hooks []helm.Hook) [][]byte {
 	all := [][]byte{}
-	for _, h := range hooks {
-		if !h.IsForInstallation() && !h.IsForUpgrade() {
-			continue
-		}
+	isForApply := func(h helm.Hook) bool { return h.IsForInstallation() || h.IsForUpgrade() }
+	forDeletion := slice.Filter(slice.Reject(hooks, isForApply), canRun)
+	for _, h := range append(slice.Filter(hooks, isForApply), forDeletion...) {
 		packed, err := state.PackHook(h.Object.Body, nameTemplate(h), p.hasher)
 		if err != nil {
 			klog.V(2).InfoS("the record doesn't store a hook", "hook", nameHook(h), "error", err)
