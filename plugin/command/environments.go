@@ -52,10 +52,6 @@ func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string
 	if i >= 0 {
 		return nil, fmt.Errorf("--environments can't be used with --%s", conflicts[i])
 	}
-	values, _ := cmd.Flags().GetStringSlice("values")
-	if slices.ContainsFunc(values, input.IsStream) { // empty without the flag
-		return nil, errors.New("--environments reads --values once for each environment: use a file instead of standard input or a pipe")
-	}
 	output := cmd.Flag("output").Value.String()
 	switch output {
 	case "", outputMarkdown, outputEvents, outputWide:

@@ -19,6 +19,8 @@ type Host struct {
 	// applied.
 	In  io.Reader
 	Out io.Writer
+	// Streams has the content of In and of pipes.
+	Streams *Streams
 	// Notify receives messages for the user.
 	Notify func(Notice)
 	// Hide receives secret values before any message about their objects; may be nil.

@@ -35,8 +35,6 @@ type Loader struct {
 	NewClaimsPreview func(host.Defaults) deletion.PreviewClaims
 	// Findings are the remarks about the files, for the plan. The user has already seen them, except the details.
 	Findings plan.Findings
-	// streams has the content of files that can only be read once.
-	streams map[string][]byte
 	// repositories has the indexes of the chart repositories that the Loader has read.
 	repositories *chartsource.Repositories
 }
@@ -315,28 +313,12 @@ func IsStream(path string) bool {
 	return err == nil && !info.IsDir() && !info.Mode().IsRegular()
 }
 
-// readStream keeps the content, because a run may plan twice. It stops after maxBytes.
+// readStream stops after maxBytes.
 func (loader *Loader) readStream(path string, maxBytes int64) ([]byte, error) {
-	if data, ok := loader.streams[path]; ok {
-		return data, nil
-	}
-	in := loader.In
-	if path != "-" {
-		file, err := os.Open(path)
-		if err != nil {
-			return nil, fmt.Errorf("read %s: %w", path, err)
-		}
-		defer file.Close()
-		in = file
-	}
-	data, err := io.ReadAll(io.LimitReader(in, maxBytes))
+	data, err := loader.Streams.Read(path, loader.In, maxBytes)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", streamName(path), err)
 	}
-	if loader.streams == nil {
-		loader.streams = map[string][]byte{}
-	}
-	loader.streams[path] = data
 	return data, nil
 }
 

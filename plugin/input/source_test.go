@@ -13,7 +13,7 @@ import (
 )
 
 func TestStandardInputCanBeLoadedTwice(t *testing.T) {
-	loader := &Loader{Host: host.Host{In: strings.NewReader("kind: A")}}
+	loader := &Loader{Host: host.Host{In: strings.NewReader("kind: A"), Streams: &host.Streams{}}}
 	for range 2 {
 		l, err := loader.Load(Source{Files: []string{"-"}})
 		require.NoError(t, err)

@@ -61,6 +61,8 @@ type Env struct {
 	secrets atomic.Pointer[mask.Secrets]
 	// names knows the kinds of the run. It is nil before AddKinds.
 	names atomic.Pointer[printers.Names]
+	// streams has the content of standard input and of pipes.
+	streams host.Streams
 	// remarks has the lines that Remark has printed.
 	remarks sync.Map
 	// unconfigured is set if no kubeconfig or flag names a server.
@@ -117,6 +119,7 @@ func (e *Env) Loader() *input.Loader {
 func (e *Env) Host() *host.Host {
 	return &host.Host{
 		In:              e.In,
+		Streams:         &e.process().streams,
 		Out:             e.Text(),
 		Notify:          e.notify,
 		Hide:            e.hide,

@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
+	"math"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -78,8 +79,8 @@ func readInput(env *cli.Env, flag, path string) ([]byte, error) {
 
 // readFile reads a file, or standard input for "-".
 func readFile(env *cli.Env, path string) ([]byte, error) {
-	if path == "-" {
-		return io.ReadAll(env.In)
+	if input.IsStream(path) {
+		return env.Host().Streams.Read(path, env.In, math.MaxInt64)
 	}
 	return os.ReadFile(path)
 }
