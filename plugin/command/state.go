@@ -178,6 +178,7 @@ func newStateSync(env *cli.Env) *cobra.Command {
 		Short: "Run apply, and prune with --prune or TAZUNA_STATE_SYNC_DELETE=true",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			o.run.Plan.SyncsHashes = true // state diff compares only hashes, and must be empty afterwards
 			if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
 				o.run.Plan.Prune = true
 			}

@@ -137,7 +137,7 @@ func hasStaleEntry(s *subject) bool {
 	if hasNewUID && slices.Contains(s.record.ListApplySetIDs(), applySetLabel(s.Live)) {
 		return true // it was restored from a backup
 	}
-	if s.entry.ContentHash == s.ContentHash {
+	if s.entry.ContentHash == s.ContentHash || (s.differsOnlyByRules && !s.planner.SyncsHashes) {
 		return false
 	}
 	same, err := s.entry.Has(s.Desired, s.planner.Hasher)

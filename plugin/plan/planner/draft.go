@@ -59,6 +59,8 @@ type subject struct {
 	claim Claim
 	// proven is set if the metadata alone showed that the object is unchanged.
 	proven bool
+	// differsOnlyByRules is set if the files differ from the entry only in values that rules keep from the cluster.
+	differsOnlyByRules bool
 	// scaled is set if an autoscaler in the input targets the object.
 	scaled bool
 	// newNamespace is set if the same run creates the object's namespace.

@@ -76,6 +76,8 @@ type Policy struct {
 	Explain bool
 	// WriteUnchanged also writes the compared objects that are unchanged.
 	WriteUnchanged bool
+	// SyncsHashes updates an entry even if the files have only changed values that rules keep from the cluster.
+	SyncsHashes bool
 	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
 	// they are only compared with the schema of their kind.
 	DryRunCreates bool

@@ -2,9 +2,15 @@ package planner
 
 import (
 	"context"
+	"slices"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // applyRebaseRules removes the fields that rules remove, and leaves others to the cluster. It first
@@ -19,5 +25,18 @@ func applyRebaseRules(_ context.Context, s *subject) error {
 		s.rewrite(func(body map[string]any) map[string]any { return fields.Remove(body, removed...) })
 	}
 	c.left = append(c.left, c.byRules.Left...)
+	s.differsOnlyByRules = c.differsOnlyByRules()
 	return nil
+}
+
+// differsOnlyByRules reports whether the files have only changed values that rules keep from the cluster.
+func (c *comparison) differsOnlyByRules() bool {
+	isLive := func(p fieldpath.Path) bool {
+		return object.Equal(fields.Lookup(c.files, p).V, fields.Lookup(c.live, p).V)
+	}
+	unused := slices.Concat(slice.Reject(c.byRules.Left, isLive), c.byRules.Removed)
+	if len(unused) == 0 || c.basis != plan.BasisRecord {
+		return false
+	}
+	return object.Equal(fields.Remove(c.files, unused...), fields.Remove(c.last, unused...))
 }
