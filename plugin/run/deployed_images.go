@@ -51,7 +51,7 @@ func (d deployedImages) check(l *input.Loaded, results []build.Result, remarks *
 	for _, r := range results {
 		d.warnAboutHiddenTags(r, remarks)
 		for _, text := range d.describe(r, l.Overrides.Images) {
-			remarks.Add(plan.Note(plan.TypeImage, "manifest %s: %s", r.Manifest, text).In(r.Manifest))
+			remarks.Add(plan.Detail(plan.TypeImage, "manifest %s: %s", r.Manifest, text).In(r.Manifest))
 		}
 	}
 	return nil

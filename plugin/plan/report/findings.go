@@ -44,11 +44,7 @@ func (r *Plan) CountWarnings() int {
 // WithoutDetails returns the report for a reader who hasn't asked for explanations.
 func (r *Plan) WithoutDetails() *Plan {
 	out := *r
-	remarks := r.Remarks.WithoutDetails()
-	if !r.Differs() { // the origin of an image only matters for a change
-		remarks = slice.Reject(remarks, isImageOrigin)
-	}
-	out.SetRemarks(remarks)
+	out.SetRemarks(r.Remarks.WithoutDetails())
 	out.Hooks = slices.Clone(r.Hooks)
 	for i, hook := range out.Hooks {
 		out.Hooks[i].setFindings(hook.findings.WithoutDetails())
@@ -64,11 +60,6 @@ func (r *Plan) WithoutDetails() *Plan {
 		}
 	}
 	return &out
-}
-
-// isImageOrigin reports whether a remark only says where an image comes from.
-func isImageOrigin(f plan.Finding) bool {
-	return f.Type == plan.TypeImage && f.Severity == plan.SeverityInfo
 }
 
 func (o *Object) setFindings(findings plan.Findings) {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestUnchangedPlanStillReportsAnIgnoredTag(t *testing.T) {
-	origin := plan.Note(plan.TypeImage, "keeps web:v3")
+	origin := plan.Detail(plan.TypeImage, "keeps web:v3")
 	ignoredTag := plan.Caution(plan.TypeImage, "the files have changed to web:v9")
 	var unchanged Plan
 	unchanged.SetRemarks(plan.Findings{origin, ignoredTag})
