@@ -32,7 +32,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ~/.cache/kubectl-tazuna
           key: tools-${{ matrix.target }}-${{ hashFiles('Makefile', 'test/tools/*', 'test/controlplane/**', 'test/helm/**') }}

@@ -69,7 +69,8 @@ jobs:
           NUMBER: ${{ github.event.number }}
 
   preview: # needs the environment "pr-*" in the tazuna.yaml
-    if: github.event.pull_request.head.repo.full_name == github.repository
+    # The pull requests of forks and of Dependabot get no secrets.
+    if: github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: ubuntu-latest
     environment: preview
     steps:
@@ -155,7 +156,7 @@ jobs:
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
           TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: plan
           path: plan.json
@@ -168,7 +169,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: plan
       - *install

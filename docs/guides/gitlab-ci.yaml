@@ -3,6 +3,9 @@
 # Add two protected variables to the project: KUBECONFIG of the type File, and TAZUNA_PLAN_KEY.
 # The merge request links to the diff. A maintainer starts apply after reading the log of plan.
 # The kubeconfig needs the contexts of staging and prod. The job drift needs a pipeline schedule.
+# By default, GitLab starts waiting jobs in any order. Set the process mode of the resource group staging
+# to oldest_first. Only its API can do that:
+#   glab api --method PUT projects/:id/resource_groups/staging -f process_mode=oldest_first
 # Copy ARCHIVE_SHA256 from the file checksums.txt of the release.
 stages: [plan, apply]
 
@@ -36,6 +39,7 @@ plan:
   stage: plan
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE != "schedule"
+  environment: staging # GitLab can then refuse an outdated deployment
   resource_group: staging # no other pipeline changes staging between the two commands
   script:
     - kubectl-tazuna apply -e staging --prune --image "$IMAGE:$CI_COMMIT_SHA" --atomic --fail-fast --lock-timeout 10m --yes
