@@ -32,7 +32,7 @@ func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText strin
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
 	cmd.Flags().Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
-		"drift (overwritten live changes), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
+		"drift (overwritten live changes), older-commit (files older than the deployed ones), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
 		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (-NAME accepts one), or none"+defaultText)
 }
 

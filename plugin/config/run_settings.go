@@ -8,6 +8,7 @@ func FailOnValues() []string {
 		"added", "drift", "warning", "data", "endpoints", "missing-reference", "pods-refused",
 		"broken-link", "host", "no-node", "address", "no-eviction", "stored-objects", "rights", "takeover", "new-object", "stale-config", "restart",
 		"undone-rollback", "dropped-override", "helm-values", "-undone-rollback", "-dropped-override", "-helm-values",
+		"older-commit", "-older-commit",
 	}
 }
 

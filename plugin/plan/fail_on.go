@@ -118,7 +118,7 @@ func (f Finding) isRefusedBy(failOn []string) bool {
 	return slices.Contains(failOn, f.Type) || (mayWarn && slices.Contains(failOn, FailOnWarning))
 }
 
-// AcceptPrefix begins a value of --fail-on that accepts one of ListWarningTypes.
+// AcceptPrefix begins a value of --fail-on that accepts one of ListWarningTypes, or TypeOlderCommit.
 const AcceptPrefix = "-"
 
 // Accept returns the findings with the exceptions of --fail-on applied. An accepted warning becomes a caution.

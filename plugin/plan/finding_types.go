@@ -16,7 +16,10 @@ const (
 	TypeHelmValues      = "helm-values"
 )
 
-// ListWarningTypes returns the types of the remarks that --fail-on can name.
+// TypeOlderCommit is the type of a note that only stops a run if --fail-on names it.
+const TypeOlderCommit = "older-commit"
+
+// ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
 func ListWarningTypes() []string {
 	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues}
 }
@@ -33,7 +36,6 @@ const (
 	TypeImage           = "image"
 	TypeInput           = "input"
 	TypeLock            = "lock"
-	TypeOlderCommit     = "older-commit"
 	TypeOrder           = "order"
 	TypeOwnership       = "ownership"
 	TypePermission      = "permission"
