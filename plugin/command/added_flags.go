@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
@@ -26,20 +27,22 @@ func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 }
 
 func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
-	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "",
-		"Remove the fields that people added to recorded objects"+defaultText).NoOptDefVal = "true"
+	flags.For(cmd).Var(optionalBool{&o.RemoveAdded}, "remove-added",
+		"Remove the fields that people added to recorded objects"+defaultText,
+		flags.Changes, flags.SavedInPlan, flags.NotInUndo)
 }
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
-	cmd.Flags().Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
+	flags.For(cmd).Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
 		"drift (overwritten live changes), older-commit (files older than the deployed ones), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
-		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (-NAME accepts one), or none"+defaultText)
+		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (-NAME accepts one), or none"+defaultText,
+		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))
 }
 
 // addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
 func addFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
-	cmd.Flags().Var(failOnValue{values, []string{plan.FailOnAdded, failOnNone}}, failOnFlag,
-		"Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)")
+	flags.For(cmd).Var(failOnValue{values, []string{plan.FailOnAdded, failOnNone}}, failOnFlag,
+		"Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)", flags.Changes)
 }
 
 // optionalBool is a boolean flag that is nil unless it is given.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
@@ -13,13 +14,16 @@ const againstFlags = "--against, --against-ref or --against-environment"
 
 // addBaselineFlags adds the flags that compare with another build instead of a cluster.
 func addBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringSliceVar(&b.Files, "against", nil,
-		"Compare with these files, a kustomization or a tazuna.yaml instead of a cluster")
+		"Compare with these files, a kustomization or a tazuna.yaml instead of a cluster",
+		flags.Input, flags.NotInPlan, flags.NotWithEnvironments)
 	f.Var((*requiredText)(&b.Ref), "against-ref",
-		"Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD")
+		"Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD",
+		flags.Input, flags.NotInPlan, flags.InShortHelp("diff"))
 	f.Var((*requiredText)(&b.Environment), "against-environment",
-		"Compare with this environment of the tazuna.yaml instead of a cluster")
+		"Compare with this environment of the tazuna.yaml instead of a cluster",
+		flags.Input, flags.NotInPlan, flags.NotWithEnvironments)
 }
 
 // requiredText is a flag that refuses an empty value. Otherwise an unset variable in a pipeline would

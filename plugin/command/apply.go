@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 )
 
 func newApply(env *cli.Env) *cobra.Command {
@@ -55,13 +56,14 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		},
 	}
 	o.addApplyFlags(cmd)
-	cmd.Flags().StringVar(&planFile, "plan", "", "Apply exactly this plan, written by plan --save")
+	flags.For(cmd).StringVar(&planFile, "plan", "", "Apply exactly this plan, written by plan --save",
+		flags.Common, flags.NotInUndo, flags.NotWithEnvironments, flags.InShortHelp("apply"))
 	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
 		return o.applyEach(ctx, env, names)
-	}, "plan")
+	})
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	setDaily(cmd, dailyInputFlags+" chart-version create-namespace atomic dry-run plan yes force-conflicts timeout")
+	shortenHelp(cmd)
 	return cmd
 }
 
@@ -72,27 +74,33 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	o.view.addFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
 	addOverrideFlags(cmd, &o.run.Plan)
+	o.addUpdateFlags(cmd)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	o.addHistoryFlags(cmd)
-	o.addUpdateFlags(cmd)
 	addValidateFlag(cmd, &o.run.Source)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.BoolVar(&o.apply.Atomic, "atomic", false,
-		"Refuse a plan that can't be applied completely, and roll back a failed run")
-	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects")
-	f.Bool("sync", false, "Accepted for old scripts: apply always writes only changes")
-	hideFlags(cmd, "sync")
+		"Refuse a plan that can't be applied completely, and roll back a failed run",
+		flags.Common, flags.NotInUndo, flags.InShortHelp("apply"))
+	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects",
+		flags.Changes, flags.NotInUndo)
+	f.BoolVar(new(bool), "sync", false, "Accepted for old scripts: apply always writes only changes",
+		flags.Hidden, flags.NotInUndo)
 }
 
 // addUpdateFlags adds the flags that rollback has too.
 func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	o.undoFlags = cmd.Flags()
+	f := flags.For(cmd)
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
-	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
+	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready", flags.Waiting, flags.KeptInUndo)
 	f.BoolVar(&o.failFast, "fail-fast", false,
-		"End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap")
-	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
-	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
+		"End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap",
+		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
+	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff",
+		flags.Changes, flags.KeptInUndo)
+	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)",
+		flags.Deletion, flags.NotInUndo)
 	addChangeNamespaceFlag(cmd, &o.run.Plan)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -50,8 +51,9 @@ func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 
 // acceptManifestFlag lets --manifest stand for the first argument of a command.
 func acceptManifestFlag(cmd *cobra.Command) {
-	name := cmd.Flags().String("manifest", "", "Name of the manifest, instead of the first argument")
-	prependManifest(cmd, func() string { return *name })
+	var name string
+	flags.For(cmd).StringVar(&name, "manifest", "", "Name of the manifest, instead of the first argument", flags.Common)
+	prependManifest(cmd, func() string { return name })
 }
 
 // prependManifest passes the value of --manifest as the first argument.
@@ -87,8 +89,7 @@ func acceptManifestArgument(cmd *cobra.Command) {
 
 // isForgottenFlag reports whether an argument is a path, and no name of a manifest.
 func isForgottenFlag(cmd *cobra.Command, word string) bool {
-	name, _, _ := strings.Cut(word, "/")
-	if !isManifestName(cmd, name) {
+	if !isManifestList(cmd, word) {
 		return true
 	}
 	kustomize := cmd.Flag("kustomize")
@@ -113,13 +114,18 @@ func readObjectArguments(object *string) cobra.PositionalArgs {
 		if len(args) == 2 && !strings.Contains(args[1], "/") {
 			return fmt.Errorf("wanted KIND/NAME, found %q: for an object, write %s/%[1]s", args[1], args[0])
 		}
-		if len(args) == 2 || (len(args) == 1 && isManifestName(cmd, args[0]) && !cmd.Flags().Changed("manifest")) {
+		if len(args) == 2 || (len(args) == 1 && namesOnlyManifests(cmd, args[0]) && !cmd.Flags().Changed("manifest")) {
 			*object = strings.Join(args[1:], "")
 			return setFromArgument(cmd, "manifest", args[0])
 		}
 		*object = strings.Join(args, "")
 		return nil
 	})
+}
+
+// namesOnlyManifests reports whether an argument is a name without a slash, or a list. Neither can be KIND/NAME.
+func namesOnlyManifests(cmd *cobra.Command, word string) bool {
+	return isManifestName(cmd, word) || (strings.Contains(word, ",") && isManifestList(cmd, word))
 }
 
 // refuseEmptyArguments makes a command fail for an empty argument.

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
@@ -36,11 +37,10 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 	}
 	addSourceFlags(cmd, &o.source)
 	addBuildOverrideFlags(cmd, &o.source)
-	cmd.Flags().String("cluster-name", "", "Accepted for old scripts")
-	hideFlags(cmd, "cluster-name")
-	cmd.Flags().BoolVar(&o.print.IncludeHooks, "include-hooks", false,
-		"Also print the hooks of charts, after the other objects")
-	cmd.Flags().BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets")
+	flags.For(cmd).StringVar(new(string), "cluster-name", "", "Accepted for old scripts", flags.Hidden)
+	flags.For(cmd).BoolVar(&o.print.IncludeHooks, "include-hooks", false,
+		"Also print the hooks of charts, after the other objects", flags.Input)
+	flags.For(cmd).BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
 	acceptManifestArgument(cmd)
 	return cmd
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -49,14 +50,15 @@ Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	f := cmd.Flags()
-	f.StringSliceVarP(&o.source.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)")
-	f.StringSliceVar(&o.source.Manifests, "manifest", nil, "Manifests to list")
-	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags")
+	f := flags.For(cmd)
+	f.StringSliceVarP(&o.source.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)", flags.Common)
+	f.Var((*manifestNames)(&o.source.Manifests), "manifest", "Manifests to list", flags.Common)
+	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags", flags.Selection)
 	addFileFlags(cmd, &o.source)
-	f.BoolVar(&o.source.Offline, "offline", false, "Use only cached indexes and artifacts")
-	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts without using the cache")
-	f.BoolVar(&o.checkLatest, "check-latest", false, "Ask repositories and registries for the highest version")
+	f.BoolVar(&o.source.Offline, "offline", false, "Use only cached indexes and artifacts", flags.Input)
+	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts without using the cache", flags.Input)
+	f.BoolVar(&o.checkLatest, "check-latest", false, "Ask repositories and registries for the highest version",
+		flags.Input)
 	o.output.AddFlag(cmd, &info.ChartList{}).Usage += "; name lists the outdated charts with --check-latest"
 	acceptManifestArgument(cmd)
 	return cmd

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -50,7 +51,7 @@ unchanged.`,
 	addSourceFlags(cmd, &o.source)
 	addBuildOverrideFlags(cmd, &o.source)
 	addKeepImagesFlag(cmd, &o.source).Usage += ". Needs --dry-run"
-	cmd.Flags().BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml")
+	flags.For(cmd).BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml", flags.Input)
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Also check the objects with a cluster: none, client or server")
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)

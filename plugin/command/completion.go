@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 )
 
 const (
@@ -57,8 +58,8 @@ For kubectl itself, see "kubectl completion --help".`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&o.install, "install", false, "Install on PATH next to "+pluginName)
-	cmd.Flags().BoolVar(&o.force, "force", false, "With --install, overwrite an existing file")
+	flags.For(cmd).BoolVar(&o.install, "install", false, "Install on PATH next to "+pluginName, flags.Common)
+	flags.For(cmd).BoolVar(&o.force, "force", false, "With --install, overwrite an existing file", flags.Common)
 	return cmd
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -64,7 +65,7 @@ func newConfigExplain(env *cli.Env) *cobra.Command {
 	addClusterOverrideFlags(cmd, &o.source)
 	addPlanFlags(cmd, &o.plan)
 	o.output.AddFlag(cmd, &text.ExplanationList{})
-	cmd.Flags().BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
+	flags.For(cmd).BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
 	addRecordNamespaceFlag(cmd, env)
 	return cmd
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -58,16 +59,16 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the deletions)")
 	addDeletionFlags(cmd, &o.run.Plan)
 	addChangeNamespaceFlag(cmd, &o.run.Plan)
 	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
-	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks")
-	f.BoolVar(&force, "force", false, "Accepted for old scripts: the same as --yes")
-	hideFlags(cmd, "force")
+	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks",
+		flags.Changes, flags.InShortHelp("destroy"))
+	f.BoolVar(&force, "force", false, "Accepted for old scripts: the same as --yes", flags.Hidden)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	setDaily(cmd, "filename manifest environment dry-run yes prune-protected no-hooks timeout")
+	shortenHelp(cmd)
 	return cmd
 }

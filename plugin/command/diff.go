@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -54,10 +55,10 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	}
 	o.addFlags(cmd)
 	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
-	addEnvironmentsFlag(cmd, several, "against", "against-environment")
+	addEnvironmentsFlag(cmd, several)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	setDaily(cmd, dailyInputFlags+" against-ref fail-on output summary exit-code")
+	shortenHelp(cmd)
 	return cmd
 }
 
@@ -77,14 +78,16 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fai
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.view.table = true
-			o.flags = func() map[string][]string { return planFlagsOf(cmd) }
+			o.flags = func() map[string][]string { return listFlagsToSave(cmd) }
 			return o.run(cmd.Context(), env)
 		},
 	}
 	o.addFlags(cmd)
-	cmd.Flags().StringVar(&o.save, "save", "", "Save the plan in this file, for apply --plan")
+	flags.For(cmd).StringVar(&o.save, "save", "", "Save the plan in this file, for apply --plan",
+		flags.Common, flags.NotInPlan, flags.InShortHelp("plan"))
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
+	shortenHelp(cmd)
 	return cmd
 }
 
@@ -99,7 +102,8 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	addOverrideFlags(cmd, &o.plan)
 	addClusterOverrideFlags(cmd, &o.source)
 	addBaselineFlags(cmd, &o.against)
-	cmd.Flags().BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences")
+	flags.For(cmd).BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences",
+		flags.Output, flags.NotInPlan, flags.InShortHelp("plan", "diff"))
 	cli.AddDryRunFlag(cmd, &o.dryRun, "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
 }
 
@@ -195,29 +199,38 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 }
 
 func addDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
-	cmd.Flags().BoolVar(&p.PruneProtected, "prune-protected", false,
-		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims")
-	cmd.Flags().BoolVar(&p.PruneDependents, "prune-dependents", false,
-		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps")
+	flags.For(cmd).BoolVar(&p.PruneProtected, "prune-protected", false,
+		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims",
+		flags.Deletion, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
+	flags.For(cmd).BoolVar(&p.PruneDependents, "prune-dependents", false,
+		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps",
+		flags.Deletion, flags.SavedInPlan, flags.KeptInUndo)
 }
 
 // addPlanFlags adds the flags that decide what a plan may change.
 func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
-	f := cmd.Flags()
-	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
+	f := flags.For(cmd)
+	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers",
+		flags.Changes, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("rollback"))
 	f.BoolVar(&p.Recreate, "recreate", false,
-		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions")
-	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files")
+		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions",
+		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
+	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
+		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
 	addDeletionFlags(cmd, p)
-	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
+	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged",
+		flags.Input, flags.NotInPlan, flags.NotInUndo)
 	f.BoolVar(&p.AdoptApplied, "adopt", false,
-		"Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
+		"Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed",
+		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
-		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
+		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them",
+		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
 	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }
 
 func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
-	cmd.Flags().BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
-		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment")
+	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
+		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",
+		flags.Deletion, flags.SavedInNewerPlans, flags.NotInUndo)
 }

@@ -7,8 +7,8 @@
 //	flags ─→ run.Options ─→ run.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
 //	                                       └─ display: shows the plan and the progress ─┘
 //
-// Package cli below has the process that the commands run in, and package packages has the
-// commands for application packages. Package startup has
+// Package cli below has the process that the commands run in, package flags declares their flags, and
+// package packages has the commands for application packages. Package startup has
 // settings that must apply before other packages are initialized.
 //
 // # Invariants

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -27,18 +28,17 @@ const (
 )
 
 // addEnvironmentsFlag adds --environments to a command. With the flag, the command calls several
-// instead of its own function. conflicts are the flags that need a single environment.
-func addEnvironmentsFlag(
-	cmd *cobra.Command, several func(ctx context.Context, names []string) error, conflicts ...string,
-) {
+// instead of its own function.
+func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, names []string) error) {
 	var asked []string
-	cmd.Flags().StringSliceVar(&asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all")
+	flags.For(cmd).StringSliceVar(&asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all",
+		flags.Selection, flags.NotInUndo, flags.NotWithHelm)
 	single := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !cmd.Flags().Changed(environmentsFlag) {
 			return single(cmd, args)
 		}
-		names, err := selectEnvironments(cmd, asked, append(conflicts, "environment", "chart"))
+		names, err := selectEnvironments(cmd, asked)
 		if err != nil {
 			return cmd.FlagErrorFunc()(cmd, err)
 		}
@@ -47,10 +47,9 @@ func addEnvironmentsFlag(
 }
 
 // selectEnvironments returns the names for --environments, and refuses the flags that don't suit it.
-func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string, error) {
-	i := slices.IndexFunc(conflicts, cmd.Flags().Changed)
-	if i >= 0 {
-		return nil, fmt.Errorf("--environments can't be used with --%s", conflicts[i])
+func selectEnvironments(cmd *cobra.Command, asked []string) ([]string, error) {
+	if conflict := flags.FindGiven(cmd.Flags(), flags.NotWithEnvironments); conflict != nil {
+		return nil, fmt.Errorf("--environments can't be used with --%s", conflict.Name)
 	}
 	output := cmd.Flag("output").Value.String()
 	switch output {

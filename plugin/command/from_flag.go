@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
@@ -39,14 +40,15 @@ func (s *recordSource) suggestStatus(program string) shell.Command {
 
 // addFromFlag adds --from to a command that only reads records.
 func addFromFlag(cmd *cobra.Command, source *recordSource) {
-	cmd.Flags().Var(source, fromFlag, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE")
+	flags.For(cmd).Var(source, fromFlag, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE",
+		flags.Common)
 	_ = cmd.RegisterFlagCompletionFunc(fromFlag, cobra.FixedCompletions([]string{string(sourceHelm)}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		for _, flag := range []string{"filename", "kustomize", "chart", "tags", "environment", environmentsFlag, recordNamespaceFlag} {
-			if *source == sourceHelm && cmd.Flags().Changed(flag) {
-				return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n", flag)
-			}
+		conflict := flags.FindGiven(cmd.Flags(), flags.NotWithHelm)
+		if *source == sourceHelm && conflict != nil {
+			return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n",
+				conflict.Name)
 		}
 		return run(cmd, args)
 	}

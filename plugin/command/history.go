@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -54,13 +55,13 @@ stay masked, because revisions have only their hashes. The command builds and wr
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	o.view.addTextFlags(cmd)
 	o.selected.addFlags(cmd)
 	f.IntVar(&o.against, "against-revision", 0,
-		"Compare --revision with this revision, instead of showing its own changes")
-	f.VisitAll(func(flag *pflag.Flag) { o.diffFlags = append(o.diffFlags, flag.Name) })
-	f.IntVar(&o.revision, "revision", 0, "Show the changes of this revision")
+		"Compare --revision with this revision, instead of showing its own changes", flags.Common)
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) { o.diffFlags = append(o.diffFlags, flag.Name) })
+	f.IntVar(&o.revision, "revision", 0, "Show the changes of this revision", flags.Common, flags.NotWithEnvironments)
 	o.view.output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
 	addRecordFlags(cmd, &o.source)
 	hideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
@@ -70,7 +71,7 @@ stay masked, because revisions have only their hashes. The command builds and wr
 			own.source.Environment = name
 			return own.run(ctx, env)
 		})
-	}, "revision")
+	})
 	addRecordNamespaceFlag(cmd, env)
 	addFromFlag(cmd, &o.from)
 	acceptManifestArgument(cmd)

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -109,8 +110,8 @@ cluster, or if one of them doesn't build. You then choose among them.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	cmd.Flags().StringVarP(&o.file, "filename", "f", input.DefaultFile, "The file to write")
-	cmd.Flags().BoolVar(&o.force, "force", false, "Overwrite an existing file")
+	flags.For(cmd).StringVarP(&o.file, "filename", "f", input.DefaultFile, "The file to write", flags.Common)
+	flags.For(cmd).BoolVar(&o.force, "force", false, "Overwrite an existing file", flags.Common)
 	return cmd
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/logs"
@@ -55,21 +56,24 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 			return printers.IgnoreClosed(o.run(cmd.Context(), env))
 		},
 	}
-	f := cmd.Flags()
-	f.StringSliceVar(&o.source.Manifests, "manifest", nil, "Manifests to select")
-	f.StringSliceVar(&o.source.Files, "filename", nil, "Path of the tazuna.yaml (default ./tazuna.yaml)")
-	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags")
+	f := flags.For(cmd)
+	f.Var((*manifestNames)(&o.source.Manifests), "manifest", "Manifests to select", flags.Common)
+	f.StringSliceVar(&o.source.Files, "filename", nil, "Path of the tazuna.yaml (default ./tazuna.yaml)",
+		flags.Selection, flags.NotWithHelm)
+	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags",
+		flags.Selection, flags.NotWithHelm)
 	addFileFlags(cmd, &o.source)
-	f.StringVarP(&o.selection.Container, "container", "c", "", "Select the containers with this name")
+	f.StringVarP(&o.selection.Container, "container", "c", "", "Select the containers with this name", flags.Selection)
 	f.BoolVarP(&o.follow, "follow", "f", false,
-		"Print new lines until Ctrl-C, also of new Pods and restarted containers")
+		"Print new lines until Ctrl-C, also of new Pods and restarted containers", flags.Common)
 	f.BoolVarP(&o.selection.Log.Previous, "previous", "p", false,
-		"Print the logs of restarted containers from before their last restart")
-	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m; 0 is no limit")
-	f.Int64Var(&o.selection.Log.Tail, "tail", -1, "Number of last lines of each container, or -1 for all")
-	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time")
-	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow")
-	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
+		"Print the logs of restarted containers from before their last restart", flags.Common)
+	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m; 0 is no limit", flags.Common)
+	f.Int64Var(&o.selection.Log.Tail, "tail", -1, "Number of last lines of each container, or -1 for all",
+		flags.Selection)
+	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time", flags.Output)
+	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow", flags.Output)
+	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
 	addRecordNamespaceFlag(cmd, env)
 	addFromFlag(cmd, &o.from)
 	return cmd

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 )
 
 // These are flags of the original tool that scripts may still use. They are hidden from
@@ -50,10 +51,9 @@ func addOldLevelLetter(cmd *cobra.Command) {
 			return
 		}
 	}
-	f := cmd.Flags()
-	if f.ShorthandLookup(oldLevelLetter) == nil {
-		f.VarP(new(oldLevel), oldLevelLetter, oldLevelLetter, "Accepted for old scripts: -l debug is -v 6")
-		_ = f.MarkHidden(oldLevelLetter)
+	if cmd.Flags().ShorthandLookup(oldLevelLetter) == nil {
+		flags.For(cmd).VarP(new(oldLevel), oldLevelLetter, oldLevelLetter, "Accepted for old scripts: -l debug is -v 6",
+			flags.Hidden, flags.NotInPlan, flags.NotInUndo)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -29,10 +30,11 @@ func newPackagesApplier(env *cli.Env) *packagesApplier {
 func (a *packagesApplier) AddFlags(cmd *cobra.Command) {
 	a.view.addTextFlags(cmd)
 	a.addFlags(cmd)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	cli.AddDryRunFlag(cmd, &a.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
-	f.BoolVar(&a.wait, "wait", true, "Wait for the controller to be ready")
-	f.BoolVar(&a.run.Plan.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
+	f.BoolVar(&a.wait, "wait", true, "Wait for the controller to be ready", flags.Waiting)
+	f.BoolVar(&a.run.Plan.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers",
+		flags.Changes)
 }
 
 // DryRun returns the value of --dry-run.

@@ -11,51 +11,26 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
-const (
-	namespaceFlag       = "namespace"
-	changeNamespaceFlag = "change-namespace"
-)
+const changeNamespaceFlag = "change-namespace"
 
-// newerPlanFlags are missing in the plans of older versions, even if the user has set them.
-var newerPlanFlags = []string{namespaceFlag, recordNamespaceFlag, changeNamespaceFlag}
-
-// planFlagNames returns the flags that a saved plan depends on. They decide what is
-// built and what may be changed.
-func planFlagNames() []string {
-	c := &cobra.Command{}
-	addSourceFlags(c, &input.Source{})
-	addPlanFlags(c, &planner.Policy{})
-	addOverrideFlags(c, &planner.Policy{})
-	names := append(slices.Clone(newerPlanFlags), override.FlagImage, keepImagesFlag, imagesFromFlag, override.FlagValues) // values of --set may be secret
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Name != "refresh" { // refresh doesn't change the resulting plan
-			names = append(names, f.Name)
-		}
-	})
-	return names
-}
-
-// planFlagsOf returns the flags for a saved plan that the user has set, without the secrets in URLs.
-func planFlagsOf(cmd *cobra.Command) map[string][]string {
-	out := map[string][]string{}
-	for _, name := range planFlagNames() {
-		f := cmd.Flags().Lookup(name)
-		if f != nil && f.Changed {
-			out[name] = maskURLs(flagValue(f))
-		}
+// listFlagsToSave returns the flags for a saved plan that the user has set, without the secrets in URLs.
+func listFlagsToSave(cmd *cobra.Command) map[string][]string {
+	values := map[string][]string{}
+	for _, f := range slice.Filter(flags.ListGiven(cmd.Flags()), flags.IsSaved) {
+		values[f.Name] = maskURLs(flags.ReadValue(f))
 	}
-	return out
+	return values
 }
 
 func maskURLs(values []string) []string {
@@ -64,13 +39,6 @@ func maskURLs(values []string) []string {
 		masked[i] = filepath.ToSlash(mask.URL(value)) // another system may apply the plan
 	}
 	return masked
-}
-
-func flagValue(f *pflag.Flag) []string {
-	if list, ok := f.Value.(pflag.SliceValue); ok {
-		return list.GetSlice()
-	}
-	return []string{f.Value.String()}
 }
 
 // describeSavedPlan says how to go on. It prints no value of a flag, since that may be secret.
@@ -89,30 +57,21 @@ func describeSavedPlan(env *cli.Env, planned *run.Planned, path string) string {
 	return fmt.Sprintf("Saved the plan. To apply it, %s: %s", advice, command)
 }
 
-// readPlan reads a saved plan and sets the flags with which it was created. If the user
-// sets one of these flags too, the value must be equal.
+// readPlan reads a saved plan and sets the flags with which it was created.
 func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
-	f, err := saved.Read(path)
+	file, err := saved.Read(path)
 	if err != nil {
 		return nil, err
 	}
-	given := planFlagsOf(cmd)
+	given := listFlagsToSave(cmd)
 	for name, value := range given {
-		_, was := f.Flags[name]
-		if (!was && slices.Contains(newerPlanFlags, name)) || name == failOnFlag { // --fail-on doesn't change the plan
-			continue
-		} else if !was {
-			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))
-		}
-		// Plans of older versions have complete URLs.
-		if was := maskURLs(f.Flags[name]); !slices.Equal(value, was) {
-			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan",
-				name, value, was))
+		if err := checkAgainstPlan(cmd.Flag(name), value, file.Flags); err != nil {
+			return nil, cli.Exit(cli.ExitRefused, err)
 		}
 	}
-	known := planFlagNames()
-	for name, value := range f.Flags {
-		if !slices.Contains(known, name) {
+	for name, value := range file.Flags {
+		f := cmd.Flag(name)
+		if f == nil || !flags.IsSaved(f) {
 			return nil, fmt.Errorf("%s: flag %s isn't allowed in a saved plan", path, name)
 		}
 		if isReplaced(name, given) {
@@ -122,11 +81,27 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 			return nil, fmt.Errorf("%s doesn't store the login or the query of a URL: pass --%s again, with the complete form of %q",
 				path, name, value)
 		}
-		if err := setFlag(cmd.Flags().Lookup(name), value); err != nil {
+		if err := flags.WriteValue(f, value); err != nil {
 			return nil, fmt.Errorf("%s: flag %s: %w", path, name, err)
 		}
 	}
-	return &run.SavedPlan{File: f, Path: path}, nil
+	return &run.SavedPlan{File: file, Path: path}, nil
+}
+
+// checkAgainstPlan refuses a value of the command line that differs from that in a saved plan.
+func checkAgainstPlan(f *pflag.Flag, value []string, stored map[string][]string) error {
+	was, isStored := stored[f.Name]
+	was = maskURLs(was) // plans of older versions have complete URLs
+	switch {
+	case flags.Has(f, flags.DefaultFromPlan), !isStored && flags.Has(f, flags.SavedInNewerPlans):
+		return nil
+	case !isStored:
+		return fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", f.Name)
+	case !slices.Equal(value, was):
+		return fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan",
+			f.Name, value, was)
+	}
+	return nil
 }
 
 // isReplaced reports whether the command line replaces a flag of a saved plan. A --fail-on that only accepts
@@ -157,15 +132,4 @@ func isSavedPlan(path string) bool {
 	}
 	_, err := saved.Read(path)
 	return err == nil
-}
-
-func setFlag(f *pflag.Flag, value []string) error {
-	if f == nil {
-		return errors.New("this command has no such flag")
-	}
-	f.Changed = true
-	if list, ok := f.Value.(pflag.SliceValue); ok {
-		return list.Replace(value)
-	}
-	return f.Value.Set(strings.Join(value, ","))
 }

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,20 @@ func savedWith(t *testing.T, flags map[string][]string) string {
 	path := t.TempDir() + "/plan.json"
 	require.NoError(t, saved.Write(path, f))
 	return path
+}
+
+func TestSavedPlanGivesValidateItsDefault(t *testing.T) {
+	path := savedWith(t, map[string][]string{"validate": {"warn"}})
+	for args, wanted := range map[string]string{"": "warn", "--validate=ignore": "ignore"} {
+		o := newWriteOptions("apply")
+		cmd := &cobra.Command{}
+		o.addApplyFlags(cmd)
+		require.NoError(t, cmd.ParseFlags(strings.Fields(args)))
+		_, err := readPlan(cmd, path)
+		require.NoError(t, err)
+		assert.Equal(t, wanted, o.run.Source.Validate)
+		assert.Equal(t, []string{wanted}, listFlagsToSave(cmd)["validate"])
+	}
 }
 
 func TestSavedPlanRestoresFlags(t *testing.T) {
@@ -50,7 +65,7 @@ func TestSavedPlanRestoresFlags(t *testing.T) {
 			assert.Equal(t, []string{"m"}, o.run.Source.Manifests)
 			assert.True(t, o.run.Plan.Prune)
 			assert.False(t, o.run.Agreed)
-			assert.Equal(t, c.saved, planFlagsOf(cmd), "the flags are the same after another save")
+			assert.Equal(t, c.saved, listFlagsToSave(cmd), "the flags are the same after another save")
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
@@ -20,7 +21,7 @@ type planView struct {
 func (v *planView) AddFlags(cmd *cobra.Command) {
 	v.diff.view.addFlags(cmd)
 	addFailOnFlag(cmd, &v.failOn, "")
-	cmd.Flags().BoolVar(&v.diff.exitCode, "exit-code", true, "Exit with 1 when there are differences")
+	flags.For(cmd).BoolVar(&v.diff.exitCode, "exit-code", true, "Exit with 1 when there are differences", flags.Output)
 }
 
 // Validate checks the values of the flags.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -34,8 +35,9 @@ type progressOptions struct {
 }
 
 func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
-	cmd.Flags().StringVar(&o.progress, "progress", progressAuto,
-		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)")
+	flags.For(cmd).StringVar(&o.progress, "progress", progressAuto,
+		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)",
+		flags.Output, flags.NotInUndo)
 	flag := cmd.Flags().Lookup("output")
 	if flag != nil {
 		output.Accept(outputEvents)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
@@ -37,8 +38,8 @@ func (o *recordOptions) addFlags(cmd *cobra.Command) {
 }
 
 func addAllNamespaces(cmd *cobra.Command, all *bool) {
-	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false,
-		"Show the objects of all namespaces, even with -n. This is the default without -n")
+	flags.For(cmd).BoolVarP(all, "all-namespaces", "A", false,
+		"Show the objects of all namespaces, even with -n. This is the default without -n", flags.Selection)
 }
 
 func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*inspect.Set, error) {
@@ -146,8 +147,8 @@ type stateOptions struct {
 }
 
 func addEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
-	cmd.Flags().VarP(environmentValue{s}, "environment", "e",
-		"Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace")
+	flags.For(cmd).VarP(environmentValue{s}, "environment", "e",
+		"Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace", flags.Common)
 }
 
 // connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
@@ -198,6 +199,7 @@ const recordNamespaceFlag = "record-namespace"
 
 // addRecordNamespaceFlag adds the flag of a command that uses records.
 func addRecordNamespaceFlag(cmd *cobra.Command, env *cli.Env) {
-	cmd.Flags().StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
-		"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)")
+	flags.For(cmd).StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
+		"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)",
+		flags.Input, flags.SavedInNewerPlans, flags.NotInUndo, flags.NotWithHelm)
 }

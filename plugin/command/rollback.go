@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -63,26 +64,30 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	addPlanFlags(cmd, &o.run.Plan)
 	addRemoveAddedFlag(cmd, &o.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
 	addFailOnFlag(cmd, &o.run.Plan.FailOn, "")
+	o.addUpdateFlags(cmd)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
-	o.addUpdateFlags(cmd)
 	o.addHistoryFlags(cmd)
 	addRollbackFlags(cmd, &back)
 	addRecordNamespaceFlag(cmd, env)
-	setDaily(cmd, "manifest environment to prune dry-run yes interrupt restore-secrets keep-current-secrets force-conflicts")
+	shortenHelp(cmd)
 	return cmd
 }
 
 // addRollbackFlags adds the flags that only rollback has, and adapts the shared ones.
 func addRollbackFlags(cmd *cobra.Command, back *run.RollbackOptions) {
-	f := cmd.Flags()
-	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
+	f := flags.For(cmd)
+	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)",
+		flags.Common, flags.NotInUndo, flags.InShortHelp("rollback"))
 	f.BoolVar(&back.Interrupts, "interrupt", false,
-		"Stop a run that holds the lock, if it only waits for its objects to be ready")
+		"Stop a run that holds the lock, if it only waits for its objects to be ready",
+		flags.Waiting, flags.NotInUndo, flags.InShortHelp("rollback"))
 	f.BoolVar(&back.RestoreSecrets, "restore-secrets", false,
-		"Also restore the secret values of the revision. Check first that they weren't revoked")
+		"Also restore the secret values of the revision. Check first that they weren't revoked",
+		flags.Changes, flags.NotInUndo, flags.InShortHelp("rollback"))
 	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false,
-		"Keep the secret values that differ from the revision, and roll back everything else")
+		"Keep the secret values that differ from the revision, and roll back everything else",
+		flags.Changes, flags.NotInUndo, flags.InShortHelp("rollback"))
 	for name, usage := range map[string]string{
 		"manifest": "Manifests to roll back", "environment": "Environment to roll back, if the manifest has several",
 		"filename": "Path of a tazuna.yaml that selects and limits the context (default ./tazuna.yaml, if it exists)",

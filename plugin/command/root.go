@@ -5,6 +5,7 @@ import (
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // turns off the log of libraries
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
@@ -70,6 +71,7 @@ Manual: ` + manual.Start,
 	root.SetOut(env.Out)
 	root.SetErr(env.ErrOut)
 	env.AddFlags(root)
+	flags.Declare(root.PersistentFlags().Lookup("namespace"), flags.Common, flags.SavedInNewerPlans)
 	addOldFlags(root)
 	startDiagnostics := root.PersistentPreRunE // AddFlags has set it
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
@@ -80,7 +82,9 @@ Manual: ` + manual.Start,
 		return startDiagnostics(cmd, args)
 	}
 	setHelp(root, env)
-	setDaily(root, "diff plan status logs history build check apply rollback destroy state packages init version")
+	shortenHelp(root,
+		"diff", "plan", "status", "logs", "history", "build", "check",
+		"apply", "rollback", "destroy", "state", "packages", "init", "version")
 	for _, id := range []string{groupLook, groupChange, groupRecord, groupPackages, groupOther} {
 		root.AddGroup(&cobra.Group{ID: id, Title: id + ":"})
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/secretexport"
 )
 
@@ -37,18 +38,19 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	f := cmd.Flags()
-	f.StringVar(&o.Host, "op-host", "", "Host in the item addresses, op://HOST/VAULT/ITEM (required)")
-	f.StringVar(&o.Vault, "vault", "", "Vault for the items. Optional if op lists only one vault")
-	f.StringVar(&o.Note, "note", "", "Note to add to new items")
-	f.StringVarP(&o.Selector, "selector", "l", "", "Label selector for Secrets, as in kubectl")
-	f.StringVar(&o.Selector, "label-selector", "", "Accepted for old scripts: the same as --selector")
-	_ = f.MarkHidden("label-selector")
-	f.StringVar(&o.NameRegex, "name-regex", "", "Regular expression for Secret names (Go, not anchored)")
+	f := flags.For(cmd)
+	f.StringVar(&o.Host, "op-host", "", "Host in the item addresses, op://HOST/VAULT/ITEM (required)", flags.Common)
+	f.StringVar(&o.Vault, "vault", "", "Vault for the items. Optional if op lists only one vault", flags.Common)
+	f.StringVar(&o.Note, "note", "", "Note to add to new items", flags.Changes)
+	f.StringVarP(&o.Selector, "selector", "l", "", "Label selector for Secrets, as in kubectl", flags.Selection)
+	f.StringVar(&o.Selector, "label-selector", "", "Accepted for old scripts: the same as --selector", flags.Hidden)
+	f.StringVar(&o.NameRegex, "name-regex", "", "Regular expression for Secret names (Go, not anchored)",
+		flags.Selection)
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false,
-		"Export from all namespaces, to files named NAMESPACE.NAME.yaml")
-	f.StringVar(&o.Dir, "dump-dir", ".", "Directory for the files")
-	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. With --vault, op still lists the item titles")
+		"Export from all namespaces, to files named NAMESPACE.NAME.yaml", flags.Selection)
+	f.StringVar(&o.Dir, "dump-dir", ".", "Directory for the files", flags.Output)
+	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. With --vault, op still lists the item titles",
+		flags.Common)
 	cli.AddYesFlag(cmd, &o.yes)
 	return cmd
 }

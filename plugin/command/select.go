@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -22,13 +23,18 @@ type selectOptions struct {
 }
 
 func (o *selectOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringSliceVar(&o.only, "only", nil,
-		"Select operations: create, update, adopt, replace, delete, refuse, blocked, error")
-	f.StringSliceVar(&o.kinds, "kind", nil, "Select kinds (deployment, deployment.apps)")
-	f.StringSliceVar(&o.names, "name", nil, "Select objects by name. * matches any text")
-	f.StringVarP(&o.selector, "selector", "l", "", "Label selector for objects, as in kubectl")
-	f.StringVar(&o.filter, "diff-filter", "", "Filter in kapp's format (JSON)")
+		"Select operations: create, update, adopt, replace, delete, refuse, blocked, error",
+		flags.Selection, flags.NotInPlan, flags.NotInUndo)
+	f.StringSliceVar(&o.kinds, "kind", nil, "Select kinds (deployment, deployment.apps)",
+		flags.Selection, flags.NotInPlan, flags.NotInUndo)
+	f.StringSliceVar(&o.names, "name", nil, "Select objects by name. * matches any text",
+		flags.Selection, flags.NotInPlan, flags.NotInUndo)
+	f.StringVarP(&o.selector, "selector", "l", "", "Label selector for objects, as in kubectl",
+		flags.Selection, flags.NotInPlan, flags.NotInUndo)
+	f.StringVar(&o.filter, "diff-filter", "", "Filter in kapp's format (JSON)",
+		flags.Selection, flags.NotInPlan, flags.NotInUndo)
 }
 
 // narrow returns the selected part of a report. If the value of -l matches no object

@@ -6,25 +6,31 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 const (
-	helpAllFlag     = "help-all"
-	dailyAnnotation = "tazuna/daily"
-	dailyInputFlags = "filename kustomize chart manifest environment image values set prune"
+	helpAllFlag         = "help-all"
+	shortHelpAnnotation = "tazuna/short-help"
 )
 
-// setDaily limits --help to the flags or subcommands of daily use. Spaces separate their names.
-func setDaily(cmd *cobra.Command, names string) {
-	annotate(cmd, dailyAnnotation, names)
+// shortenHelp limits --help to these subcommands, and to the flags that declare flags.InShortHelp for the command.
+func shortenHelp(cmd *cobra.Command, subcommands ...string) {
+	annotate(cmd, shortHelpAnnotation, strings.Join(subcommands, " "))
 }
 
-// listDaily returns the flags or subcommands that --help shows for a command. An empty list means all.
-func listDaily(cmd *cobra.Command) []string {
-	if cmd.Flags().Changed(helpAllFlag) {
-		return nil
-	}
-	return strings.Fields(cmd.Annotations[dailyAnnotation])
+// isHelpShort reports whether the help leaves out rare flags and subcommands.
+func isHelpShort(cmd *cobra.Command) bool {
+	_, hasShortHelp := cmd.Annotations[shortHelpAnnotation]
+	return hasShortHelp && !cmd.Flags().Changed(helpAllFlag)
+}
+
+// isListed reports whether the help of a command lists one of its subcommands.
+func isListed(sub *cobra.Command) bool {
+	daily := strings.Fields(sub.Parent().Annotations[shortHelpAnnotation])
+	return !isHelpShort(sub.Parent()) || slices.Contains(daily, sub.Name())
 }
 
 // addHelpAllFlag adds --help-all to a command.
@@ -32,7 +38,7 @@ func addHelpAllFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolFunc(helpAllFlag, "Show all flags and commands", func(string) error {
 		return cmd.Flags().Set("help", "true")
 	})
-	hideFlags(cmd, helpAllFlag)
+	flags.Declare(cmd.Flags().Lookup(helpAllFlag), flags.Hidden, flags.NotInPlan, flags.NotInUndo)
 }
 
 // shortenDescription returns the first paragraph, and the last one with the exit codes.
@@ -41,13 +47,8 @@ func shortenDescription(text string) string {
 	return paragraphs[0] + "\n\n" + paragraphs[len(paragraphs)-1]
 }
 
-// selectDailyFlags joins the groups, and keeps only the named flags.
-func selectDailyFlags(groups []FlagGroup, daily []string) []FlagGroup {
-	kept := FlagGroup{Title: "Common flags"}
-	for _, group := range groups {
-		kept.Flags = append(kept.Flags, slices.DeleteFunc(group.Flags, func(f *pflag.Flag) bool {
-			return !slices.Contains(daily, f.Name)
-		})...)
-	}
-	return []FlagGroup{kept}
+// selectDailyFlags joins the groups, and keeps only the flags for the short help of a command.
+func selectDailyFlags(groups []FlagGroup, command string) []FlagGroup {
+	daily := slice.Filter(joinGroups(groups), func(f *pflag.Flag) bool { return flags.IsInShortHelp(f, command) })
+	return []FlagGroup{{Title: string(flags.Common), Flags: daily}}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -130,7 +131,7 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 	addAllNamespaces(cmd, new(bool))
 	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
 	output.AddFlag(cmd, &record.StateDiff{})
-	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences")
+	flags.For(cmd).BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences", flags.Output)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	return cmd

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -48,9 +49,10 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
 	addEnvironmentFlag(cmd, &o.run.Source)
-	f := cmd.Flags()
-	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
-	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
+	f := flags.For(cmd)
+	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl",
+		flags.Common)
+	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl", flags.Selection)
 	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -40,11 +41,12 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	}
 	o.records.addFlags(cmd)
 	o.output.AddFlag(cmd, &record.StateDrift{})
-	f := cmd.Flags()
-	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or no record to check")
+	f := flags.For(cmd)
+	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or no record to check", flags.Output)
 	f.StringVar(&o.view, "view", "",
-		"Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default")
-	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
+		"Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default",
+		flags.Output)
+	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp, flags.Output)
 	addFailOnAddedFlag(cmd, &o.failOn)
 	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
 		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {

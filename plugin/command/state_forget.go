@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
@@ -50,10 +51,12 @@ may have written them.`,
 		},
 	}
 	addEnvironmentFlag(cmd, &o.source)
-	f := cmd.Flags()
-	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
-	f.StringVar(&o.heir, "hand-over", "", "Give the applied fields to this field manager, such as helm or kubectl")
-	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries")
+	f := flags.For(cmd)
+	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them",
+		flags.Common)
+	f.StringVar(&o.heir, "hand-over", "", "Give the applied fields to this field manager, such as helm or kubectl",
+		flags.Common)
+	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries", flags.Common)
 	cli.AddYesFlag(cmd, &o.yes)
 	cmd.MarkFlagsMutuallyExclusive("hand-over", "damaged")
 	addRecordNamespaceFlag(cmd, env)

@@ -4,15 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -39,7 +41,7 @@ and prints the unlock command for its own.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.lock(cmd.Context(), env, args, message) },
 	}
 	addEnvironmentFlag(cmd, &o.source)
-	cmd.Flags().StringVar(&message, "message", "", "Reason, which refused runs print")
+	flags.For(cmd).StringVar(&message, "message", "", "Reason, which refused runs print", flags.Changes)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
@@ -98,48 +100,18 @@ func (o stateOptions) findRecordsToLock(
 	if len(args) > 0 {
 		return o.findAllExisting(ctx, env, args[0])
 	}
-	if o.source.IsEmpty() {
-		return nil, nil, fmt.Errorf("state lock needs the name of a manifest, or a ./%s", input.DefaultFile)
-	}
-	loader := env.Loader()
-	o.source.Lenient = true
-	names, file, err := loader.FindRecorded(o.source)
+	k, all, err := o.findProjectRecords(ctx, env, "state lock")
 	if err != nil {
 		return nil, nil, err
 	}
-	if o.source.Environment == "" && len(file.File.Declared) > 0 {
-		return nil, nil, fmt.Errorf("state lock needs an environment: use -e with one of %s",
-			strings.Join(config.Names(file.File.Declared), ", "))
+	for _, rec := range slice.Reject(all, hasRecord) {
+		env.Warn(records.DescribeMissing(rec) + ", so it can't be locked")
 	}
-	k, err := records.NewLookup(ctx, loader, file, 0)
-	if err != nil {
-		return nil, nil, err
-	}
-	all, err := findProjectRecords(ctx, env, k, names)
-	return k, all, err
-}
-
-// findProjectRecords warns about the manifests that have no record to hold a mark.
-func findProjectRecords(ctx context.Context, env *cli.Env, k *records.Lookup, names []string) ([]*state.Record, error) {
-	k.ReadAhead(ctx, names)
-	var all []*state.Record
-	for _, name := range names {
-		rec, err := k.FindByName(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		if err := k.CheckProject(ctx, rec); err != nil {
-			return nil, err
-		}
-		if !rec.Exists {
-			env.Warn(records.DescribeMissing(rec) + ", so it can't be locked")
-			continue
-		}
-		all = append(all, rec)
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("no manifest of %s has a record in context %q: nothing was locked",
+	if !slices.ContainsFunc(all, hasRecord) {
+		return nil, nil, fmt.Errorf("no manifest of %s has a record in context %q: nothing was locked",
 			input.DefaultFile, k.Client.Context().Context)
 	}
-	return all, nil
+	return k, slice.Filter(all, hasRecord), nil
 }
+
+func hasRecord(rec *state.Record) bool { return rec.Exists }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
@@ -37,10 +39,10 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
 	addEnvironmentFlag(cmd, &o.source)
-	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
+	flags.For(cmd).StringVar(&o.project, "project", "", "Project to assign the named manifests to", flags.Common)
 	cli.AddYesFlag(cmd, &o.yes)
 	addRecordNamespaceFlag(cmd, env)
-	acceptManifestFlag(cmd)
+	acceptManifestList(cmd)
 	return cmd
 }
 
@@ -50,7 +52,14 @@ type migrateOptions struct {
 	yes     bool
 }
 
-func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) error {
+func (o *migrateOptions) run(ctx context.Context, env *cli.Env, args []string) error {
+	if slices.Contains(args, "") {
+		return errors.New("--manifest is empty, which may be an unset variable")
+	}
+	names, err := parseManifestNames(strings.Join(args, ","))
+	if err != nil {
+		return err
+	}
 	problems := validation.IsValidLabelValue(o.project)
 	if len(problems) > 0 {
 		return fmt.Errorf("--project: %q isn't a valid label value: %s", o.project, strings.Join(problems, "; "))

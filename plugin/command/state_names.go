@@ -3,13 +3,14 @@ package command
 import (
 	"context"
 	"errors"
-	"slices"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -17,15 +18,20 @@ import (
 
 // acceptManifestList is acceptManifestFlag for a command whose first argument may be NAME,NAME.
 func acceptManifestList(cmd *cobra.Command) {
-	names := cmd.Flags().StringSlice("manifest", nil, "Names of the manifests, instead of the first argument")
-	prependManifest(cmd, func() string { return strings.Join(*names, ",") })
+	var names []string
+	flags.For(cmd).Var((*manifestNames)(&names), "manifest", "Names of the manifests, instead of the first argument",
+		flags.Common)
+	prependManifest(cmd, func() string { return strings.Join(names, ",") })
 }
 
 // connectAll reads an argument NAME,NAME, and returns the lookup for its environment.
 func (o stateOptions) connectAll(ctx context.Context, env *cli.Env, list string) (*records.Lookup, []string, error) {
-	names := sets.List(sets.New(strings.Split(list, ",")...))
-	if slices.Contains(names, "") {
-		return nil, nil, errors.New("the name of a manifest is empty, which may be an unset variable")
+	names, err := parseManifestNames(list)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(names) == 0 {
+		return nil, nil, errors.New("--manifest is empty, which may be an unset variable")
 	}
 	if _, err := (input.Source{Manifests: names}).SplitNames(); err != nil {
 		return nil, nil, err
@@ -46,6 +52,42 @@ func (o stateOptions) findAllExisting(
 	for _, name := range names {
 		rec, err := findExistingRecord(ctx, k, name)
 		if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, rec)
+	}
+	return k, all, nil
+}
+
+// findProjectRecords returns a record for each manifest of the tazuna.yaml. Some may not exist.
+func (o stateOptions) findProjectRecords(
+	ctx context.Context, env *cli.Env, command string,
+) (*records.Lookup, []*state.Record, error) {
+	if o.source.IsEmpty() {
+		return nil, nil, fmt.Errorf("%s needs the name of a manifest, or a ./%s", command, input.DefaultFile)
+	}
+	loader := env.Loader()
+	o.source.Lenient = true
+	names, file, err := loader.FindRecorded(o.source)
+	if err != nil {
+		return nil, nil, err
+	}
+	if o.source.Environment == "" && len(file.File.Declared) > 0 {
+		return nil, nil, fmt.Errorf("%s needs an environment: use -e with one of %s",
+			command, strings.Join(config.Names(file.File.Declared), ", "))
+	}
+	k, err := records.NewLookup(ctx, loader, file, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	k.ReadAhead(ctx, names)
+	var all []*state.Record
+	for _, name := range names {
+		rec, err := k.FindByName(ctx, name)
+		if err != nil {
+			return nil, nil, err
+		}
+		if err := k.CheckProject(ctx, rec); err != nil {
 			return nil, nil, err
 		}
 		all = append(all, rec)

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -17,27 +21,61 @@ func newStateUnlock(env *cli.Env) *cobra.Command {
 	var o stateOptions
 	var yes, force bool
 	cmd := &cobra.Command{
-		Use:   "unlock MANIFEST",
+		Use:   "unlock [MANIFEST]",
 		Short: "Allow deployments again, or remove the lock of a run that has died",
 		Long: `Removes the mark of "state lock". If a run holds the record, it removes only that run's lock.
-MANIFEST may be a list, such as api,web.
+MANIFEST may be a list, such as api,web. Without it, the command removes your own marks from
+all manifests of ./tazuna.yaml, and no lock of a run.
 
 The lock of a run expires by itself 30 seconds after its run died, so this is rarely
 needed. The command first watches the lock for about 15 seconds. It refuses to remove a
 lock that its run still renews. If installations share a lock, --force only removes it
 from a run of the named one.`,
-		Args: wantArgs(cobra.ExactArgs(1)),
+		Args: wantArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && force {
+				return errors.New("--force removes the lock of a run, so it needs the name of a manifest")
+			}
+			if len(args) == 0 {
+				return o.unlockProject(cmd.Context(), env, yes)
+			}
 			return o.unlock(cmd.Context(), env, args[0], yes, force)
 		},
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
-	cmd.Flags().BoolVar(&force, "force", false,
-		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
+	flags.For(cmd).BoolVar(&force, "force", false,
+		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded", flags.Common)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
+}
+
+// unlockProject removes the marks that the user has set. Those of other users stay.
+func (o stateOptions) unlockProject(ctx context.Context, env *cli.Env, yes bool) error {
+	k, all, err := o.findProjectRecords(ctx, env, "state unlock")
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(all, hasRecord) {
+		return fmt.Errorf("no manifest of %s has a record in context %q: nothing was unlocked",
+			input.DefaultFile, k.Client.Context().Context)
+	}
+	user := edit.NewFreeze(ctx, k, "").User
+	var own []*state.Record
+	for _, rec := range all {
+		switch {
+		case rec.Freeze == nil:
+		case rec.Freeze.User == user:
+			own = append(own, rec)
+		default:
+			env.Note("Manifest %s stays %s", rec.Address(), rec.Freeze)
+		}
+	}
+	if len(own) == 0 {
+		env.Note("No manifest is locked by %s: nothing to do.", user)
+	}
+	return removeFreezes(ctx, env, k, own, yes)
 }
 
 // manifestLocks has both kinds of locks of one manifest.

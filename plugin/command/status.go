@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -80,7 +81,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or there is no re
 			own.records.source.Environment = name
 			return own.run(ctx, env)
 		})
-	}, "watch", "follow")
+	})
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
 	addFromFlag(cmd, &o.records.from)
@@ -89,18 +90,22 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or there is no re
 
 func (o *statusOptions) addFlags(cmd *cobra.Command) {
 	o.records.addFlags(cmd)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	o.output.AddFlag(cmd, &record.Status{}, outputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
-	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal")
+	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal", flags.Common)
 	f.StringVar(&o.view, "view", "",
-		"Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default")
-	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
-	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
-	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
-	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
-	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
-	f.BoolVar(&o.follow, "follow", false, "Keep watching, also when everything is ready")
-	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch and --follow; 0 is no limit")
+		"Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default",
+		flags.Output)
+	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready", flags.Output)
+	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready", flags.Output)
+	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp, flags.Output)
+	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods",
+		flags.Output)
+	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready",
+		flags.Common, flags.NotWithEnvironments)
+	f.BoolVar(&o.follow, "follow", false, "Keep watching, also when everything is ready",
+		flags.Common, flags.NotWithEnvironments)
+	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch and --follow; 0 is no limit", flags.Waiting)
 }
 
 func (o *statusOptions) keepsRunning() bool { return o.watch || o.follow }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
@@ -20,8 +21,8 @@ func newTags(env *cli.Env) *cobra.Command {
 		Args:    noArgs,
 		RunE:    func(*cobra.Command, []string) error { return listTags(env, s) },
 	}
-	cmd.Flags().StringSliceVarP(&s.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)")
-	cmd.Flags().StringSliceVarP(&s.Tags, "tags", "t", nil, "Tags to list")
+	flags.For(cmd).StringSliceVarP(&s.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)", flags.Common)
+	flags.For(cmd).StringSliceVarP(&s.Tags, "tags", "t", nil, "Tags to list", flags.Selection)
 	addFileFlags(cmd, s)
 	return cmd
 }

@@ -27,20 +27,19 @@ func setHelp(root *cobra.Command, env *cli.Env) {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		page := newHelpPage(env)
 		text := cmp.Or(cmd.Long, cmd.Short)
-		flags := GroupFlags(cmd)
+		groups := GroupFlags(cmd)
 		next := fmt.Sprintf("Use %q for the flags of every command: the connection, --color, -v and --profile.",
 			env.Name+" options")
-		daily := listDaily(cmd)
-		if len(daily) > 0 && cmd.HasParent() {
+		if isHelpShort(cmd) && cmd.HasParent() {
 			text = shortenDescription(text)
-			flags = selectDailyFlags(flags, daily)
+			groups = selectDailyFlags(groups, cmd.Name())
 			next = "Use --help-all for all flags and details.\n" + next
-		} else if len(daily) > 0 {
+		} else if isHelpShort(cmd) {
 			next = "Use --help-all for more commands.\n" + next
 		}
 		page.addText(text)
 		page.addUsage(cmd)
-		page.addTables(describeFlags(flags))
+		page.addTables(describeFlags(groups))
 		if cmd.HasAvailableSubCommands() {
 			next = fmt.Sprintf("Use %q for the help of a command.\n", cmd.CommandPath()+" [command] --help") + next
 		}
@@ -192,13 +191,11 @@ func (p *helpPage) addTables(tables []helpTable) {
 }
 
 func describeCommands(cmd *cobra.Command) (tables []helpTable) {
-	daily := listDaily(cmd)
 	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Commands"}}) {
 		table := helpTable{title: strings.TrimSuffix(group.Title, ":")}
 		for _, sub := range cmd.Commands() {
 			isVisible := sub.IsAvailableCommand() || sub.Name() == "help"
-			isWanted := len(daily) == 0 || slices.Contains(daily, sub.Name())
-			if sub.GroupID == group.ID && isVisible && isWanted {
+			if sub.GroupID == group.ID && isVisible && isListed(sub) {
 				table.rows = append(table.rows, [2]string{sub.Name(), sub.Short})
 			}
 		}

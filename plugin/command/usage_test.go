@@ -3,6 +3,8 @@ package command
 import (
 	"bytes"
 	"io"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -56,15 +59,56 @@ func visitCommands(cmd *cobra.Command, words []string, visit func(*cobra.Command
 	}
 }
 
-func TestEveryFlagOfALargeCommandHasAGroup(t *testing.T) {
-	visitCommands(commandTree(), nil, func(cmd *cobra.Command, _ []string) {
-		var grouped []*pflag.Flag
-		for _, group := range GroupFlags(cmd) {
-			grouped = append(grouped, group.Flags...)
-			assert.NotEqual(t, otherFlagsTitle, group.Title, "%s: add --%s to flagOrder", cmd.CommandPath(), group.Flags[0].Name)
+func TestEveryFlagHasDecided(t *testing.T) {
+	visitCommands(commandTree(), nil, func(cmd *cobra.Command, words []string) {
+		name := strings.Join(words, " ")
+		if strings.HasPrefix(name, "completion ") { // cobra adds these commands
+			return
 		}
-		assert.ElementsMatch(t, ListVisibleFlags(cmd.LocalNonPersistentFlags()), grouped, cmd.CommandPath())
+		cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+			assert.NotEmpty(t, flags.FindGroup(f), "%s --%s has no group: declare it with flags.For", name, f.Name)
+			if name == "plan" {
+				assert.NotEqual(t, flags.IsSaved(f), flags.Has(f, flags.NotInPlan), "does a plan save --%s?", f.Name)
+			}
+			if name == "apply" || name == "state sync" || name == "rollback" {
+				assert.NotEqual(t, flags.Has(f, flags.KeptInUndo), flags.Has(f, flags.NotInUndo), "does an undo keep --%s?", f.Name)
+			}
+		})
 	})
+}
+
+func TestApplyAcceptsTheFlagsThatPlansAndUndosKeep(t *testing.T) {
+	root := commandTree()
+	apply, _, err := root.Find([]string{"apply"})
+	require.NoError(t, err)
+	visitCommands(root, nil, func(cmd *cobra.Command, words []string) {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if flags.IsSaved(f) || flags.Has(f, flags.KeptInUndo) {
+				assert.NotNil(t, apply.Flag(f.Name), "%v --%s", words, f.Name)
+			}
+		})
+	})
+}
+
+func TestShortHelpFollowsTheAdviceForProduction(t *testing.T) {
+	guide, err := os.ReadFile("../../docs/guides/production.md")
+	require.NoError(t, err)
+	flagName := regexp.MustCompile(`--[a-z-]+`)
+	for _, command := range []string{"apply", "plan"} {
+		_, help, _ := strings.Cut(output(t, command, "--help"), "Common flags:")
+		_, pipeline, _ := strings.Cut(string(guide), "## The pipeline")
+		pipeline, warning, _ := strings.Cut(pipeline, "\nKeep ")
+		warning, _, _ = strings.Cut(warning, " out of these jobs")
+		recommended := regexp.MustCompile(`(?m)^kubectl tazuna `+command+` .*`).FindAllString(pipeline, -1)
+		require.NotEmpty(t, recommended)
+		for _, name := range flagName.FindAllString(strings.Join(recommended, " ")+" --fail-on", -1) {
+			assert.Regexp(t, `(?m)^ +(-\w, )?`+name+`\b`, help, command)
+		}
+		require.Contains(t, warning, "--force-conflicts")
+		for _, name := range flagName.FindAllString(warning, -1) {
+			assert.NotContains(t, help, name, command)
+		}
+	}
 }
 
 func TestHelpGroupsFlags(t *testing.T) {

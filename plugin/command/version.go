@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/info"
 )
@@ -46,7 +47,7 @@ func linkedVersion(module string) string {
 // --client, as in the original tool.
 func addVersionFlag(root *cobra.Command, env *cli.Env) {
 	var asked bool
-	root.Flags().BoolVar(&asked, "version", false, "Print the version of this program")
+	flags.For(root).BoolVar(&asked, "version", false, "Print the version of this program", flags.Common)
 	help := root.RunE
 	root.RunE = func(cmd *cobra.Command, args []string) error {
 		if !asked {
@@ -79,7 +80,8 @@ its own version and fails. Without a configured cluster, it contacts no server.`
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	cmd.Flags().BoolVar(&o.client, "client", false, "Print only the client version, without contacting a server")
+	flags.For(cmd).BoolVar(&o.client, "client", false, "Print only the client version, without contacting a server",
+		flags.Common)
 	o.output.AddFlag(cmd, &info.Versions{})
 	return cmd
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -59,28 +60,36 @@ type viewOptions struct {
 }
 
 func (o *viewOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	o.output.AddFlag(cmd, &report.Plan{})
 	f.BoolVar(&o.showSecrets, "show-secrets", false,
-		"Don't mask the values of Secrets, and of fields that were added by hand")
+		"Don't mask the values of Secrets, and of fields that were added by hand",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
 	o.addTextFlags(cmd)
 }
 
 // addTextFlags adds the flags for the text of a diff.
 func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
-	o.given = f.Changed
+	f := flags.For(cmd)
+	o.given = cmd.Flags().Changed
 	f.StringVar(&o.view, "view", "",
-		"Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default")
-	_ = f.SetAnnotation("view", hasAllViews, nil) // the flag exists
+		"Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
+	_ = cmd.Flags().SetAnnotation("view", hasAllViews, nil) // the flag exists
 	f.IntVar(&o.context, "context-lines", 2,
-		"Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1")
-	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
-	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
-	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported, and print all notes")
+		"Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
+	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
+	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes",
+		flags.Output, flags.NotInPlan, flags.NotInUndo, flags.InShortHelp("diff"))
+	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported, and print all notes",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
 	f.BoolVar(&o.showIgnored, "show-ignored", false,
-		"Also show differences that the server would undo, or that rules leave to the cluster")
-	f.StringVar(&o.pager, "pager", "auto", "Paging: auto (use $TAZUNA_PAGER or $PAGER on a terminal), never")
+		"Also show differences that the server would undo, or that rules leave to the cluster",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
+	f.StringVar(&o.pager, "pager", "auto", "Paging: auto (use $TAZUNA_PAGER or $PAGER on a terminal), never",
+		flags.Output, flags.NotInPlan, flags.NotInUndo)
 }
 
 func (o *viewOptions) validate() error {

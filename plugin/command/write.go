@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -36,14 +37,15 @@ type writeOptions struct {
 	maxPrune string
 	// logs is nil for commands without that flag.
 	logs *pflag.Flag
+	// undoFlags is nil for commands that restore no objects.
+	undoFlags *pflag.FlagSet
 }
 
 func newWriteOptions(operation string) *writeOptions {
 	return &writeOptions{
 		run: run.Options{
 			Operation: operation,
-			Plan:      planner.ManifestPolicy(),
-			Apply:     apply.DefaultPolicy(false),
+			Choices:   run.Choices{Plan: planner.ManifestPolicy(), Apply: apply.DefaultPolicy(false)},
 		},
 		wait:   true,
 		dryRun: "none",
@@ -51,42 +53,59 @@ func newWriteOptions(operation string) *writeOptions {
 }
 
 func (o *writeOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	r := &o.run
 	cli.AddYesFlag(cmd, &r.Agreed)
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute,
-		"Time limit for each object to be accepted, and then to be ready or deleted")
-	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests")
+		"Time limit for each object to be accepted, and then to be ready or deleted",
+		flags.Waiting, flags.KeptInUndo, flags.InShortHelp("apply", "destroy"))
+	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests", flags.Waiting, flags.NotInUndo)
 	o.progress.addFlags(cmd, &o.view.output)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
-		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
-	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for all writes and waits; 0 is no limit")
-	f.BoolVar(&r.Apply.CollectLogs, "logs", true,
-		"Show the last log lines of a failing Pod, whatever they contain. On a terminal, or if you type the flag, also follow the logs of hooks")
-	o.logs = f.Lookup("logs")
+		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both",
+		flags.Waiting, flags.KeptInUndo)
+	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for all writes and waits; 0 is no limit",
+		flags.Waiting, flags.KeptInUndo)
+	o.logs = f.BoolVar(&r.Apply.CollectLogs, "logs", true,
+		"Show the last log lines of a failing Pod, whatever they contain. On a terminal, or if you type the flag, also follow the logs of hooks",
+		flags.Output, flags.KeptInUndo)
 	f.DurationVar(&r.LockTimeout, "lock-timeout", 0,
-		"Time to wait for other runs on the same record; 0 fails if another run is active")
+		"Time to wait for other runs on the same record; 0 fails if another run is active",
+		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
 }
 
 // addHistoryFlags adds the flags for the revision that a run stores.
 func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringVar(&o.run.Message, "message", "", "Text to store with the revision, which history shows")
+	f := flags.For(cmd)
+	f.StringVar(&o.run.Message, "message", "", "Text to store with the revision, which history shows",
+		flags.Changes, flags.NotInUndo)
 	f.IntVar(&o.run.MaxRevisions, "history-max", 0,
 		fmt.Sprintf("Number of revisions to keep, also in later runs (default: the last value, at first %d)",
-			history.DefaultMaxRevisions))
-	f.VarPF(optionalBool{&o.run.SecretHistory}, "secret-history", "",
-		"Keep replaced secret values in their namespace, for rollback --restore-secrets. false also deletes the kept ones (default spec.secretHistory, or true)").NoOptDefVal = "true"
+			history.DefaultMaxRevisions), flags.Changes, flags.NotInUndo)
+	f.Var(optionalBool{&o.run.SecretHistory}, "secret-history",
+		"Keep replaced secret values in their namespace, for rollback --restore-secrets. false also deletes the kept ones (default spec.secretHistory, or true)",
+		flags.Changes, flags.NotInUndo)
 }
 
 // maxMessageBytes keeps messages from filling the history.
 const maxMessageBytes = 1000
 
 // complete validates the flags and sets the remaining options of the run.
-func (o *writeOptions) complete() error {
+func (o *writeOptions) complete() (err error) {
 	if err := o.validate(); err != nil {
 		return err
 	}
+	if o.undoFlags != nil {
+		o.run.Undo, err = newUndoChoices(o.undoFlags)
+		if err != nil {
+			return err
+		}
+	}
+	return o.completeChoices()
+}
+
+// completeChoices sets the options that follow from the flags.
+func (o *writeOptions) completeChoices() error {
 	limit, err := prune.ParseLimit(o.maxPrune)
 	if err != nil {
 		return fmt.Errorf("--max-prune: %w", err)
@@ -102,6 +121,7 @@ func (o *writeOptions) complete() error {
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.PruneProtected), prune.TakenOver{Manager: r.Plan.FieldManager})
 	r.Plan.MaxPrune = limit
 	r.Apply.NoWait = !o.wait
+	r.Plan.NoWait = !o.wait
 	r.ShowSecrets = o.view.showSecrets
 	if o.failFast {
 		r.Apply.Stuck = apply.FailIfStuck

@@ -55,7 +55,7 @@ func (a *Adopt) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	policy := a.options.newPolicy()
+	policy := a.options.Plan
 	policy.Refresh = true
 	policy.OnlyAdopts = true
 	c, err := ws.compare(ctx, ws.preparePlanner(policy), ws.inputs)

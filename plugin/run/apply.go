@@ -95,7 +95,7 @@ func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error)
 	if err := f.placeRecords(ctx); err != nil {
 		return nil, err
 	}
-	return f.plan(ctx, o.newPolicy())
+	return f.plan(ctx, o.Plan)
 }
 
 // propose makes a plan the current one.

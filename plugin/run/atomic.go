@@ -153,7 +153,7 @@ func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, e
 	way := wayBack{
 		rules:  applied.rules,
 		hasher: applied.hasher,
-		policy: newRestoringPolicy(applied.result.Planner.Policy),
+		policy: applied.newRestoringPolicy(),
 	}
 	way.policy.Prune = true
 	var recorded []state.Entry
@@ -192,7 +192,8 @@ func (u *undo) writeObjects(ctx context.Context, c *comparison) (apply.Result, e
 		return apply.Result{}, err
 	}
 	executor := u.writer.newExecutor(u.journal, c)
-	executor.Policy = newUndoPolicy(executor.Policy)
+	executor.Policy = c.undo.Apply
+	executor.Policy.WaitRules = c.rules.WaitRules
 	executor.IsUndo = true
 	executor.EarlierMetadata = map[string]state.Metadata{}
 	for name := range u.journal.held {

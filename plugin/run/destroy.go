@@ -78,7 +78,7 @@ func (d *Destroy) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c, err := planDeletions(ctx, ws, d.options.newPolicy())
+	c, err := planDeletions(ctx, ws, d.options.Plan)
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionP
 	for i, past := range histories {
 		own := r.own
 		own.To = r.findFixedRevision(histories, i)
-		p, err := chooseRevision(ctx, ws, past, r.options.newPolicy(), own)
+		p, err := chooseRevision(ctx, ws, past, r.options.Plan, own)
 		if err != nil {
 			return nil, fmt.Errorf("roll back manifest %s: %w", past.Manifest, err)
 		}
@@ -61,7 +61,7 @@ func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionP
 		ws.remarks.Add(plan.Caution(plan.TypeRollback,
 			"different runs have last changed these manifests, so their earlier revisions may never have run together"))
 	}
-	return planSteps(ctx, ws, steps, destinations, r.options.newPolicy())
+	return planSteps(ctx, ws, steps, destinations, r.options.Plan)
 }
 
 // findFixedRevision returns the revision that a manifest must return to, or 0 for the default.

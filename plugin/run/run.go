@@ -16,10 +16,9 @@ type Options struct {
 	Source input.Source
 	// Operation is the name of the run in locks and records.
 	Operation string
-	// Plan has the options for the planner. Its rules come from the files.
-	Plan planner.Policy
-	// Apply has the options for applying the plan. Its wait rules come from the files.
-	Apply apply.Policy
+	Choices
+	// Undo replaces Choices while --atomic restores objects, and for comparisons with an earlier revision.
+	Undo Choices
 	// Requests limits the number of concurrent requests.
 	Requests int
 	// LockTimeout limits the time to wait for other runs that lock the same record.
@@ -42,11 +41,10 @@ type Options struct {
 	SecretHistory *bool
 }
 
-// newPolicy returns the user's choices for the planner.
-func (o Options) newPolicy() planner.Policy {
-	policy := o.Plan
-	policy.NoWait = o.Apply.NoWait
-	return policy
+// Choices are the user's choices about a plan and its writes. The rules of both policies come from the files.
+type Choices struct {
+	Plan  planner.Policy
+	Apply apply.Policy
 }
 
 // Run is a planned Apply, Rollback, Destroy or Adopt. The caller shows it, asks the user, and executes it.

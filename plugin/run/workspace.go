@@ -37,6 +37,8 @@ type connection struct {
 	hashKey func() ([]byte, error)
 	// imageSource is nil until --images-from is read.
 	imageSource *imageSource
+	// undo is Options.Undo.
+	undo Choices
 	// dropsSecrets is set by --secret-history=false.
 	dropsSecrets bool
 	// labels are those of the files. hasLabels is false if the run has built none.
@@ -72,6 +74,7 @@ func openWorkspace(ctx context.Context, loader *input.Loader, loaded *input.Load
 	conn := &connection{
 		loader:       loader,
 		loaded:       loaded,
+		undo:         o.Undo,
 		client:       lookup.Client,
 		store:        lookup.Store,
 		lookup:       lookup,

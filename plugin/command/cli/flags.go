@@ -6,22 +6,26 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // AddYesFlag adds --yes.
 func AddYesFlag(cmd *cobra.Command, yes *bool) {
-	cmd.Flags().BoolVarP(yes, "yes", "y", false, "Don't ask for confirmation")
+	flags.For(cmd).BoolVarP(yes, "yes", "y", false, "Don't ask for confirmation",
+		flags.Common, flags.NotInUndo, flags.InShortHelp("apply", "rollback", "destroy"))
 }
 
 // AddFieldManagerFlag adds --field-manager.
 func AddFieldManagerFlag(cmd *cobra.Command, manager *string) {
-	cmd.Flags().StringVar(manager, "field-manager", plan.DefaultFieldManager, "Field manager for server-side apply")
+	flags.For(cmd).StringVar(manager, "field-manager", plan.DefaultFieldManager, "Field manager for server-side apply",
+		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
 }
 
 // AddDryRunFlag adds --dry-run. Without a value it means client, unless the command always makes a dry run.
 func AddDryRunFlag(cmd *cobra.Command, mode *string, initial, usage string) {
-	cmd.Flags().StringVar(mode, "dry-run", initial, usage)
+	flags.For(cmd).StringVar(mode, "dry-run", initial, usage,
+		flags.Common, flags.NotInPlan, flags.NotInUndo, flags.InShortHelp("apply", "rollback", "destroy"))
 	cmd.Flag("dry-run").NoOptDefVal = strings.Replace(initial, "none", "client", 1)
 }
 

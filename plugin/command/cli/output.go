@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
@@ -32,7 +33,8 @@ type Output struct {
 func (o *Output) AddFlag(cmd *cobra.Command, sample any, own ...string) *pflag.Flag {
 	o.sample = sample
 	o.own = own
-	cmd.Flags().StringVarP(&o.Value, "output", "o", o.Value, "Print as "+listValues(o.values(false)))
+	flags.For(cmd).StringVarP(&o.Value, "output", "o", o.Value, "Print as "+listValues(o.values(false)),
+		flags.Output, flags.NotInPlan, flags.NotInUndo, flags.InShortHelp("plan", "diff"))
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		if err := o.parse(); err != nil {
 			return cmd.FlagErrorFunc()(cmd, err)

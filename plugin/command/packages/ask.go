@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -32,26 +33,27 @@ type askOptions struct {
 // addFlags adds the flags of a command whose answer has the type of sample.
 func (o *askOptions) addFlags(cmd *cobra.Command, sample any) {
 	o.addControllerFlags(cmd)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	o.output.Value = "text"
 	o.output.AddFlag(cmd, sample, "text")
-	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask secret values")
+	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask secret values", flags.Output)
 }
 
 // addControllerFlags adds the flags that select the controller.
 func (o *askOptions) addControllerFlags(cmd *cobra.Command) {
 	o.addSocketFlag(cmd)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringVar(&o.via, "via", "",
-		"Controller to query: socket (on this machine), exec (in a Pod of the cluster), deckhouse (default: the first one found)")
+		"Controller to query: socket (on this machine), exec (in a Pod of the cluster), deckhouse (default: the first one found)",
+		flags.Controller)
 	f.StringVar(&o.systemNamespace, "system-namespace", "",
-		"Namespace of the controller, if not "+controller.DefaultSystemNamespace)
+		"Namespace of the controller, if not "+controller.DefaultSystemNamespace, flags.Controller)
 	completeFlag(cmd, "via", cobra.FixedCompletions(remote.Names(), cobra.ShellCompDirectiveNoFileComp))
 }
 
 func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.socket, "socket", "",
-		"Socket of the controller (default: the local socket for this cluster)")
+	flags.For(cmd).StringVar(&o.socket, "socket", "",
+		"Socket of the controller (default: the local socket for this cluster)", flags.Controller)
 }
 
 // given reports whether a flag selects the controller.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -85,36 +86,38 @@ Manual: ` + manual.RunPackages,
 }
 
 func (o *controllerOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	timing := controller.DefaultTiming()
-	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Manage Applications only in these namespaces (default all)")
+	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Manage Applications only in these namespaces (default all)",
+		flags.Controller)
 	f.StringVar(&o.platformVersion, "platform-version", "",
-		"Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
+		"Version to check deckhouse requirements against. If unset, all of these requirements are unmet", flags.Controller)
 	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace,
-		"Namespace of the leader's Lease, the key of release records, and the ConfigMap platform")
+		"Namespace of the leader's Lease, the key of release records, and the ConfigMap platform", flags.Controller)
 	f.BoolVar(&o.leaderElect, "leader-elect", true,
-		"Use leader election, so that only one controller in the cluster is active")
+		"Use leader election, so that only one controller in the cluster is active", flags.Controller)
 	f.BoolVar(&o.definitions, "install-crds", true,
-		"Install the controller's CustomResourceDefinitions. If false, they must already exist")
-	f.StringVar(&o.metrics, "metrics-bind-address", "", "Address for /metrics, such as 127.0.0.1:8080 (default off)")
+		"Install the controller's CustomResourceDefinitions. If false, they must already exist", flags.Controller)
+	f.StringVar(&o.metrics, "metrics-bind-address", "", "Address for /metrics, such as 127.0.0.1:8080 (default off)",
+		flags.Controller)
 	f.StringVar(&o.health, "health-probe-bind-address", "",
-		"Address for /healthz and /readyz, such as :8081 (default off)")
+		"Address for /healthz and /readyz, such as :8081 (default off)", flags.Controller)
 	f.StringVar(&o.dir, "packages-dir", "",
-		"Directory for bundles (default: one per cluster in the user's cache directory)")
+		"Directory for bundles (default: one per cluster in the user's cache directory)", flags.Controller)
 	f.StringVar(&o.socket, "socket", "",
-		"Socket to serve requests on (default: one per cluster in the user's runtime directory)")
+		"Socket to serve requests on (default: one per cluster in the user's runtime directory)", flags.Controller)
 	f.DurationVar(&o.applyTimeout, "apply-timeout", release.DefaultLimit,
-		"Time limit for one apply of an application (also set by "+timeoutVariable+")")
+		"Time limit for one apply of an application (also set by "+timeoutVariable+")", flags.Waiting)
 	f.DurationVar(&o.drift, "drift-interval", drift.Period,
-		"Minimum time between checks for missing objects of applications. Up to 25% is added at random")
+		"Minimum time between checks for missing objects of applications. Up to 25% is added at random", flags.Controller)
 	f.DurationVar(&o.election.Lease, "leader-elect-lease-duration", timing.Lease,
-		"Time that a standby controller waits after the leader's last renewal before it takes over")
+		"Time that a standby controller waits after the leader's last renewal before it takes over", flags.Controller)
 	f.DurationVar(&o.election.Renew, "leader-elect-renew-deadline", timing.Renew,
-		"Time that the leader tries to renew its Lease before it exits")
+		"Time that the leader tries to renew its Lease before it exits", flags.Controller)
 	f.DurationVar(&o.election.RetryLease, "leader-elect-retry-period", timing.RetryLease,
-		"Time between attempts to become or stay the leader")
-	f.StringVar(&o.logFormat, "log-format", "text", "Log format: text or json")
-	f.StringVar(&o.logLevel, "log-level", "info", "Minimum log level: debug, info, warn or error")
+		"Time between attempts to become or stay the leader", flags.Controller)
+	f.StringVar(&o.logFormat, "log-format", "text", "Log format: text or json", flags.Output)
+	f.StringVar(&o.logLevel, "log-level", "info", "Minimum log level: debug, info, warn or error", flags.Output)
 	o.webhook.addFlags(cmd)
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
 )
@@ -28,8 +29,8 @@ const (
 
 // addDebugFlag adds --debug to a command that has --hook-timeout.
 func (o *hookOptions) addDebugFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.debug, "debug", "",
-		"Give the hook the terminal. With a value, start the hook through that command")
+	flags.For(cmd).StringVar(&o.debug, "debug", "",
+		"Give the hook the terminal. With a value, start the hook through that command", flags.Hooks)
 	cmd.Flags().Lookup("debug").NoOptDefVal = debugOn
 	cmd.MarkFlagsMutuallyExclusive("debug", "hook-timeout")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/serve"
@@ -64,7 +65,7 @@ the instance alone. To remove a kept instance, run the command again and press C
 	o.lint.hooks.addFlags(cmd)
 	o.lint.hooks.addTimeout(cmd)
 	cmd.Flags().Lookup("kube-version").Usage = "Kubernetes version that templates see during lint"
-	cmd.Flags().BoolVar(&o.keep, "keep", false, "Keep the instance in the cluster on exit")
+	flags.For(cmd).BoolVar(&o.keep, "keep", false, "Keep the instance in the cluster on exit", flags.Deletion)
 	return cmd
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 )
@@ -52,10 +53,10 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	}
 	o.ask.addControllerFlags(cmd)
 	o.view.AddFlags(cmd)
-	f := cmd.Flags()
-	f.StringVar(&o.version, "version", "", "Package version (default: the Application's version)")
+	f := flags.For(cmd)
+	f.StringVar(&o.version, "version", "", "Package version (default: the Application's version)", flags.Common)
 	f.StringVar(&o.in.settings, "settings", "",
-		"YAML or JSON file that replaces the Application's spec.settings; - is standard input")
+		"YAML or JSON file that replaces the Application's spec.settings; - is standard input", flags.Common)
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 	completeFlag(cmd, "version", completeVersions(env))
 	return cmd

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -41,7 +42,7 @@ NAME is ` + nameUsage + `.`,
 		ValidArgsFunction: completeInstances(env, o),
 	}
 	o.addFlags(cmd, &report.Instances{})
-	cmd.Flags().StringVar(&name, "name", "", "Application name, instead of the argument")
+	flags.For(cmd).StringVar(&name, "name", "", "Application name, instead of the argument", flags.Selection)
 	completeFlag(cmd, "name", completeInstances(env, o))
 	return cmd
 }

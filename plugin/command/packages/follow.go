@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -35,7 +36,8 @@ NAME is ` + nameUsage + `.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
 	o.ask.addControllerFlags(cmd)
-	cmd.Flags().DurationVar(&o.since, "since", time.Minute, "Include steps newer than this duration, such as 10m")
+	flags.For(cmd).DurationVar(&o.since, "since", time.Minute, "Include steps newer than this duration, such as 10m",
+		flags.Common)
 	return cmd
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/trial"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -81,17 +82,17 @@ type hookOptions struct {
 }
 
 func (o *hookOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringVar(&o.namespaces, "hook-namespaces", string(binding.Instance),
-		"Namespaces that hooks may access: instance (the instance's namespace) or any")
+		"Namespaces that hooks may access: instance (the instance's namespace) or any", flags.Hooks)
 	completeFlag(cmd, "hook-namespaces", cobra.FixedCompletions(
 		[]string{string(binding.Instance), string(binding.Any)}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // addTimeout adds the time limit for hook runs. Loading hooks has its own limit.
 func (o *hookOptions) addTimeout(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&o.timeout, "hook-timeout", hook.DefaultLimits().Run,
-		"Time limit for one run of a hook; 0 is no limit")
+	flags.For(cmd).DurationVar(&o.timeout, "hook-timeout", hook.DefaultLimits().Run,
+		"Time limit for one run of a hook; 0 is no limit", flags.Hooks)
 }
 
 func (o *hookOptions) rule() (binding.Rule, error) {
@@ -232,13 +233,14 @@ you use --show-secrets.`,
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
 	o.hooks.addDebugFlag(cmd)
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringVar(&o.snapshots, "snapshots", "",
-		"File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)")
-	f.StringVar(&o.binding, "binding", "", "Stage, schedule or kubernetes binding to run")
-	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set")
+		"File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)",
+		flags.Input)
+	f.StringVar(&o.binding, "binding", "", "Stage, schedule or kubernetes binding to run", flags.Input)
+	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set", flags.Input)
 	f.StringArrayVar(&o.events, "event", nil,
-		"Simulate an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
+		"Simulate an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated", flags.Input)
 	completeFlag(cmd, "binding", completeBinding)
 	o.output.AddFlag(cmd, &report.HookRuns{})
 	_ = cmd.MarkFlagFilename("snapshots", "yaml", "yml", "json") // only fails if the flag doesn't exist

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/skeleton"
 )
 
@@ -60,12 +61,13 @@ Publish it with "packages push". "d8 package build" drops Chart.yaml and values.
 			return o.writeExample(env)
 		},
 	}
-	f := cmd.Flags()
-	f.StringVar(&o.dir, "dir", "", "Target directory (default ./NAME)")
+	f := flags.For(cmd)
+	f.StringVar(&o.dir, "dir", "", "Target directory (default ./NAME)", flags.Common)
 	f.StringVar(&o.chart, "from-chart", "",
-		"Chart to wrap: a directory, an archive or its URL, oci://HOST/REPOSITORY, REPO/NAME of Helm, or a name in --repo")
-	f.StringVar(&o.repository, "repo", "", "URL of the chart repository")
-	f.StringVar(&o.version, "version", "", "Version of the chart, or a constraint (default: the highest)")
+		"Chart to wrap: a directory, an archive or its URL, oci://HOST/REPOSITORY, REPO/NAME of Helm, or a name in --repo",
+		flags.Common)
+	f.StringVar(&o.repository, "repo", "", "URL of the chart repository", flags.Input)
+	f.StringVar(&o.version, "version", "", "Version of the chart, or a constraint (default: the highest)", flags.Common)
 	o.registry.addFlags(cmd)
 	_ = cmd.MarkFlagDirname("dir") // only fails if the flag doesn't exist
 	return cmd

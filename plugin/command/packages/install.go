@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
@@ -102,34 +103,41 @@ Rights: ` + manual.ControllerRights,
 }
 
 func (o *installOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	i := &o.install
 	o.applier.AddFlags(cmd)
 	o.output.AddFlag(cmd, nil, "yaml", "json").Usage += " instead of the diff. It needs --dry-run=client"
-	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)")
-	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "Image pull Secret in the controller's namespace")
+	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)", flags.Controller)
+	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "Image pull Secret in the controller's namespace",
+		flags.Controller)
 	f.IntVar(&i.Replicas, "replicas", i.Replicas,
-		"Number of controllers. One leads, the others stand by. Several spread over nodes and get a disruption budget")
-	f.StringToStringVar(&i.Requests, "requests", i.Requests, "Container resource requests")
-	f.StringToStringVar(&i.Limits, "limits", i.Limits, "Container resource limits, including hooks")
-	f.StringToStringVar(&i.Annotations, "pod-annotation", nil, "Annotations of the Pods")
+		"Number of controllers. One leads, the others stand by. Several spread over nodes and get a disruption budget",
+		flags.Controller)
+	f.StringToStringVar(&i.Requests, "requests", i.Requests, "Container resource requests", flags.Controller)
+	f.StringToStringVar(&i.Limits, "limits", i.Limits, "Container resource limits, including hooks", flags.Controller)
+	f.StringToStringVar(&i.Annotations, "pod-annotation", nil, "Annotations of the Pods", flags.Controller)
 	addSystemNamespace(cmd)
 	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace,
-		"Create the namespace. If false, it must exist, and uninstall keeps it")
+		"Create the namespace. If false, it must exist, and uninstall keeps it", flags.Controller)
 	f.StringSliceVar(&i.Namespaces, "namespaces", nil,
-		"Limit the controller and its permissions to these namespaces (recommended; default all)")
+		"Limit the controller and its permissions to these namespaces (recommended; default all)", flags.Controller)
 	f.StringVar(&o.rights, "rbac", string(i.Rights),
-		"Controller permissions in application namespaces: common (kinds that packages usually contain), minimal (only what the controller itself needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
+		"Controller permissions in application namespaces: common (kinds that packages usually contain), minimal (only what the controller itself needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal",
+		flags.Controller)
 	f.StringVar(&i.PlatformVersion, "platform-version", "",
-		"Version to check deckhouse requirements against. If unset, new applications with such a requirement wait")
-	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
+		"Version to check deckhouse requirements against. If unset, new applications with such a requirement wait",
+		flags.Controller)
+	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications",
+		flags.Webhook)
 	f.BoolVar(&i.Protect, "protect", i.Protect,
-		"Install admission policies that let only the controller change objects of applications")
+		"Install admission policies that let only the controller change objects of applications", flags.Controller)
 	addOperatorsFlag(cmd, &i.Operators)
 	f.BoolVar(&i.FixedUser, "fixed-user", i.FixedUser,
-		"Run the Pod as user and group 65532. If omitted, it is false on a cluster that serves security.openshift.io, but not with -o")
+		"Run the Pod as user and group 65532. If omitted, it is false on a cluster that serves security.openshift.io, but not with -o",
+		flags.Controller)
 	f.StringVar(&o.monitors, "prometheus", "auto",
-		"Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
+		"Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false",
+		flags.Controller)
 	completeFlag(cmd, "rbac", cobra.FixedCompletions(install.AllRights(), cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "prometheus", cobra.FixedCompletions([]string{"auto", "true", "false"}, cobra.ShellCompDirectiveNoFileComp))
 }
@@ -137,8 +145,8 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 const systemNamespaceFlag = "system-namespace"
 
 func addSystemNamespace(cmd *cobra.Command) {
-	cmd.Flags().String(systemNamespaceFlag, controller.DefaultSystemNamespace,
-		"Namespace of the controller (same as -n)")
+	flags.For(cmd).StringVar(new(string), systemNamespaceFlag, controller.DefaultSystemNamespace,
+		"Namespace of the controller (same as -n)", flags.Controller)
 }
 
 // systemNamespace returns the value of --system-namespace. If that flag isn't set, it

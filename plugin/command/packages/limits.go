@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart/apart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 )
 
@@ -38,15 +39,16 @@ func binary(bytes int64) resource.QuantityValue {
 }
 
 func (o *limitOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.Var(&o.renderMemory, "render-memory",
-		"Memory limit of each process that renders an application's templates. Up to two run at a time")
+		"Memory limit of each process that renders an application's templates. Up to two run at a time", flags.Hooks)
 	f.DurationVar(&o.renderTimeout, "render-timeout", o.renderTimeout,
-		"Time limit for rendering the templates of an application")
+		"Time limit for rendering the templates of an application", flags.Hooks)
 	f.Var(&o.hookMemory, "hook-memory",
-		"Memory limit for all hooks that run in a namespace, with the processes that they start (Linux only); 0 is no limit")
+		"Memory limit for all hooks that run in a namespace, with the processes that they start (Linux only); 0 is no limit",
+		flags.Hooks)
 	f.Var(&o.settings, "settings-limit",
-		"Limit for the settings of all Applications in a namespace together, as JSON; 0 is no limit")
+		"Limit for the settings of all Applications in a namespace together, as JSON; 0 is no limit", flags.Controller)
 }
 
 // check refuses limits that are too small to work.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -87,9 +88,9 @@ Rules: ` + manual.PackageReference,
 	o.in.addSettingsFlag(cmd)
 	o.platform.addFlags(cmd)
 	o.hooks.addFlags(cmd)
-	cmd.Flags().BoolVar(&o.strict, "strict", false, "Fail on warnings too")
-	cmd.Flags().StringVar(&o.config, "lint-config", "",
-		"File that lowers or switches off rules (default: the nearest "+lint.ConfigFile+")")
+	flags.For(cmd).BoolVar(&o.strict, "strict", false, "Fail on warnings too", flags.Output)
+	flags.For(cmd).StringVar(&o.config, "lint-config", "",
+		"File that lowers or switches off rules (default: the nearest "+lint.ConfigFile+")", flags.Input)
 	o.output.AddFlag(cmd, &report.Findings{})
 	return cmd
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
@@ -30,7 +31,7 @@ answers, it also lists running hooks and warnings.`,
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.list(cmd.Context(), env, all) },
 	}
-	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "List in all namespaces")
+	flags.For(cmd).BoolVarP(&all, "all-namespaces", "A", false, "List in all namespaces", flags.Selection)
 	o.output.AddFlag(cmd, &report.Applications{})
 	o.addControllerFlags(cmd)
 	return cmd

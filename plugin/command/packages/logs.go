@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -52,12 +53,13 @@ NAME is ` + nameUsage + `.`,
 		ValidArgsFunction: completeApplications(env),
 	}
 	o.ask.addControllerFlags(cmd)
-	f := cmd.Flags()
-	f.BoolVarP(&o.follow, "follow", "f", false, "Stream new lines until Ctrl-C")
-	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)")
-	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)")
-	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs")
-	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values")
+	f := flags.For(cmd)
+	f.BoolVarP(&o.follow, "follow", "f", false, "Stream new lines until Ctrl-C", flags.Common)
+	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)", flags.Common)
+	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)",
+		flags.Selection)
+	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs", flags.Selection)
+	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values", flags.Output)
 	o.output.AddFlag(cmd, &report.Logs{})
 	return cmd
 }

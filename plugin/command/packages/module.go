@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
@@ -49,8 +50,8 @@ module, are uninstalled. The command then names them and asks, as "disable" does
 			})
 		},
 	}
-	cmd.Flags().StringVar(&version, "version", "",
-		"Module version, such as v1.2.3. Without it, new applications that need a version wait")
+	flags.For(cmd).StringVar(&version, "version", "",
+		"Module version, such as v1.2.3. Without it, new applications that need a version wait", flags.Common)
 	o.addFlags(cmd)
 	return cmd
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
@@ -23,11 +24,13 @@ type platformOptions struct {
 }
 
 func (o *platformOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringVar(&o.file, "platform", "",
-		"YAML or JSON file with values to add to the .Platform defaults; - is standard input")
-	f.StringVar(&o.kubeVersion, "kube-version", chart.DefaultKubeVersion, "Kubernetes version that templates see")
-	f.StringVar(&o.repository, "repository", "", "Image repository (default registry.example.com/packages)")
+		"YAML or JSON file with values to add to the .Platform defaults; - is standard input", flags.Input)
+	f.StringVar(&o.kubeVersion, "kube-version", chart.DefaultKubeVersion, "Kubernetes version that templates see",
+		flags.Input)
+	f.StringVar(&o.repository, "repository", "", "Image repository (default registry.example.com/packages)",
+		flags.Input)
 	_ = cmd.MarkFlagFilename("platform", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -32,19 +33,21 @@ type inputOptions struct {
 // hooks have run.
 func (o *inputOptions) addFlags(cmd *cobra.Command) {
 	o.addSettingsFlag(cmd)
-	cmd.Flags().BoolVar(&o.complete, "complete", true, "Generate values that hooks would set")
+	flags.For(cmd).BoolVar(&o.complete, "complete", true, "Generate values that hooks would set", flags.Input)
 	o.addSecretsFlag(cmd)
 }
 
 func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values")
+	flags.For(cmd).BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values", flags.Output)
 }
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.settings, "settings", "",
-		"YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)")
-	cmd.Flags().IntVar(&o.format, "settings-version", 1,
-		"Convert --settings from this settingsVersion, as the controller does with spec.settingsVersion; 0 is the latest")
+	flags.For(cmd).StringVar(&o.settings, "settings", "",
+		"YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)",
+		flags.Common)
+	flags.For(cmd).IntVar(&o.format, "settings-version", 1,
+		"Convert --settings from this settingsVersion, as the controller does with spec.settingsVersion; 0 is the latest",
+		flags.Input)
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/pack"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -93,9 +94,9 @@ Automatic updates never pick a pre-release, and Deckhouse doesn't list one.`,
 }
 
 func (o *publishOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringVarP(&o.tag, "tag", "t", "", "Where to write the images: "+o.form)
-	f.BoolVar(&o.overwrite, "overwrite", false, "Replace an existing version whose content differs")
+	f := flags.For(cmd)
+	f.StringVarP(&o.tag, "tag", "t", "", "Where to write the images: "+o.form, flags.Common)
+	f.BoolVar(&o.overwrite, "overwrite", false, "Replace an existing version whose content differs", flags.Common)
 	o.output.AddFlag(cmd, &report.Published{})
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
@@ -40,8 +41,8 @@ NAME is ` + nameUsage + `.`,
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
 	o.ask.addFlags(cmd, &report.Queues{})
-	f := cmd.Flags()
-	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
+	f := flags.For(cmd)
+	f.StringVar(&o.name, "name", "", "Application name, instead of the argument", flags.Selection)
 	o.watch.addFlags(cmd, "the tasks change", time.Second)
 	completeFlag(cmd, "name", completeInstances(env, &o.ask))
 	return cmd

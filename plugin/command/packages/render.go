@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
@@ -85,11 +86,11 @@ packages.deckhouse.io/application-endpoint-description.`,
 	o.of.addFlags(cmd)
 	o.in.addFlags(cmd)
 	o.platform.addFlags(cmd)
-	f := cmd.Flags()
-	f.BoolVar(&o.maintenance, "maintenance", false, "Add the maintenance mode label")
-	f.BoolVar(&o.upgrade, "upgrade", false, "Render as an upgrade (.Release.IsUpgrade), not an install")
+	f := flags.For(cmd)
+	f.BoolVar(&o.maintenance, "maintenance", false, "Add the maintenance mode label", flags.Input)
+	f.BoolVar(&o.upgrade, "upgrade", false, "Render as an upgrade (.Release.IsUpgrade), not an install", flags.Input)
 	f.BoolVar(&o.debug, "debug-templates", false,
-		"Print the output of dump_debug, printf_debug, include_debug and tpl_debug to standard error")
+		"Print the output of dump_debug, printf_debug, include_debug and tpl_debug to standard error", flags.Output)
 	o.output.AddFlag(cmd, &report.Objects{}).Usage += " (default: a stream of YAML documents)"
 	return cmd
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -97,7 +98,8 @@ NAME is ` + nameUsage + `.`,
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
 	o.hooks.addDebugFlag(cmd)
-	cmd.Flags().StringVar(&o.values, "values", "", "File with values that replace recorded values and stand-ins")
+	flags.For(cmd).StringVar(&o.values, "values", "", "File with values that replace recorded values and stand-ins",
+		flags.Input)
 	o.ask.output.AddFlag(cmd, &report.Replay{}, "text")
 	return cmd
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
@@ -77,16 +78,16 @@ type registryOptions struct {
 }
 
 func (o *registryOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringVar(&o.caFile, "registry-ca-file", "",
-		"PEM file with CA certificates to trust for registries, besides the system's")
-	f.BoolVar(&o.plainHTTP, "registry-plain-http", false, "Connect to registries without TLS")
-	f.BoolVar(&o.insecure, "registry-insecure", false, "Don't check the certificates of registries")
+		"PEM file with CA certificates to trust for registries, besides the system's", flags.Registry)
+	f.BoolVar(&o.plainHTTP, "registry-plain-http", false, "Connect to registries without TLS", flags.Registry)
+	f.BoolVar(&o.insecure, "registry-insecure", false, "Don't check the certificates of registries", flags.Registry)
 }
 
 // addOfflineFlag adds --offline. Only commands that don't write to a registry have it.
 func (o *registryOptions) addOfflineFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&o.offline, "offline", false, "Use the local cache instead of registries")
+	flags.For(cmd).BoolVar(&o.offline, "offline", false, "Use the local cache instead of registries", flags.Input)
 }
 
 // client creates a client without sending a request.
@@ -142,7 +143,7 @@ func (o *packageOptions) addFlags(cmd *cobra.Command) {
 // addPackageFlags adds the flags that select the package, for commands that don't need
 // an instance.
 func (o *packageOptions) addPackageFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.bundle, "bundle", ".", bundleUsage)
+	flags.For(cmd).StringVar(&o.bundle, "bundle", ".", bundleUsage, flags.Common)
 	_ = cmd.MarkFlagDirname("bundle") // only fails if the flag doesn't exist
 	o.addRegistryFlags(cmd)
 }
@@ -153,7 +154,7 @@ func (o *packageOptions) addRegistryFlags(cmd *cobra.Command) {
 }
 
 func (o *packageOptions) addInstanceFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.instance, "instance", "test", "Name of the instance; -n sets its namespace")
+	flags.For(cmd).StringVar(&o.instance, "instance", "test", "Name of the instance; -n sets its namespace", flags.Input)
 }
 
 // maxInstanceName is the maximum length of an Application's name.

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -38,7 +39,7 @@ A scan skips a tag that isn't a version, or whose name REPOSITORY-PACKAGE-VERSIO
 			return err
 		},
 	}
-	cmd.Flags().DurationVar(&timeout, "timeout", 2*time.Minute, "Time to wait for the result")
+	flags.For(cmd).DurationVar(&timeout, "timeout", 2*time.Minute, "Time to wait for the result", flags.Waiting)
 	return cmd
 }
 

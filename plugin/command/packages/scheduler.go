@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -56,15 +57,16 @@ NAME is ` + nameUsage + `.`,
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
 	o.ask.addFlags(cmd, &report.Scheduler{})
-	f := cmd.Flags()
-	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
+	f := flags.For(cmd)
+	f.StringVar(&o.name, "name", "", "Application name, instead of the argument", flags.Selection)
 	o.of.addPackageFlags(cmd)
 	o.of.bundle = ""
-	f.Lookup("bundle").DefValue = ""
-	f.StringVar(&o.kube, "kube-version", chart.DefaultKubeVersion, "Kubernetes version for --bundle")
-	f.StringVar(&o.version, "platform-version", "", "Platform version for --bundle")
-	f.StringArrayVar(&o.modules, "module", nil, "Enabled module for --bundle: NAME or NAME=VERSION; can be repeated")
-	f.StringVar(&o.graph, "graph", "", "File with module dependencies, used without a controller")
+	cmd.Flag("bundle").DefValue = ""
+	f.StringVar(&o.kube, "kube-version", chart.DefaultKubeVersion, "Kubernetes version for --bundle", flags.Input)
+	f.StringVar(&o.version, "platform-version", "", "Platform version for --bundle", flags.Input)
+	f.StringArrayVar(&o.modules, "module", nil, "Enabled module for --bundle: NAME or NAME=VERSION; can be repeated",
+		flags.Input)
+	f.StringVar(&o.graph, "graph", "", "File with module dependencies, used without a controller", flags.Input)
 	completeFlag(cmd, "name", completeInstances(env, &o.ask))
 	return cmd
 }

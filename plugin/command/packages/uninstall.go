@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -58,8 +59,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	o.remover.AddFlags(cmd)
-	f := cmd.Flags()
-	f.StringVar(&o.crds, "crds", crdsDelete, "Action for the CRDs: delete or keep")
+	f := flags.For(cmd)
+	f.StringVar(&o.crds, "crds", crdsDelete, "Action for the CRDs: delete or keep", flags.Deletion)
 	completeFlag(cmd, "crds", cobra.FixedCompletions([]string{crdsDelete, crdsKeep}, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
@@ -56,8 +57,9 @@ This command converts --settings in the same way.`,
 	o.ask.addControllerFlags(cmd)
 	o.of.addPackageFlags(cmd)
 	o.in.addFlags(cmd)
-	f := cmd.Flags()
-	f.BoolVar(&o.settingsOnly, "settings-only", false, "Print the effective settings instead of all values")
+	f := flags.For(cmd)
+	f.BoolVar(&o.settingsOnly, "settings-only", false, "Print the effective settings instead of all values",
+		flags.Selection)
 	o.output.Value = "yaml"
 	o.output.AddFlag(cmd, &report.Values{}, "text")
 	return cmd

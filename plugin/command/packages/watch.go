@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 )
@@ -20,9 +21,9 @@ type watchOptions struct {
 }
 
 func (w *watchOptions) addFlags(cmd *cobra.Command, when string, interval time.Duration) {
-	cmd.Flags().BoolVarP(&w.on, "watch", "w", false,
-		"Print again whenever "+when+", until Ctrl-C or the application's deletion")
-	cmd.Flags().DurationVar(&w.interval, "interval", interval, "Interval for --watch")
+	flags.For(cmd).BoolVarP(&w.on, "watch", "w", false,
+		"Print again whenever "+when+", until Ctrl-C or the application's deletion", flags.Common)
+	flags.For(cmd).DurationVar(&w.interval, "interval", interval, "Interval for --watch", flags.Waiting)
 }
 
 // answer is the result of one request.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/serve"
 )
@@ -22,20 +23,20 @@ type webhookOptions struct {
 }
 
 func (o *webhookOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
+	f := flags.For(cmd)
 	f.StringVar(&o.address, "webhook-bind-address", "",
-		"Address of the webhook that validates Applications: HOST:PORT or :PORT (default off)")
+		"Address of the webhook that validates Applications: HOST:PORT or :PORT (default off)", flags.Webhook)
 	f.StringVar(&o.url, "webhook-url", "",
-		"Webhook URL for the API server: https://HOST:PORT (default: from the bind address)")
-	f.StringVar(&o.service, "webhook-service", "", "Service in front of the webhook: NAMESPACE/NAME")
+		"Webhook URL for the API server: https://HOST:PORT (default: from the bind address)", flags.Webhook)
+	f.StringVar(&o.service, "webhook-service", "", "Service in front of the webhook: NAMESPACE/NAME", flags.Webhook)
 	f.BoolVar(&o.protect, "protect", false,
-		"Install policies that let only the controller change objects of applications")
+		"Install policies that let only the controller change objects of applications", flags.Controller)
 	addOperatorsFlag(cmd, &o.operators)
 }
 
 func addOperatorsFlag(cmd *cobra.Command, operators *admission.Operators) {
-	cmd.Flags().StringSliceVar((*[]string)(operators), "trusted-operator", nil,
-		"ServiceAccounts that may change objects of applications despite --protect, as NAMESPACE/NAME")
+	flags.For(cmd).StringSliceVar((*[]string)(operators), "trusted-operator", nil,
+		"ServiceAccounts that may change objects of applications despite --protect, as NAMESPACE/NAME", flags.Controller)
 }
 
 func (o *webhookOptions) admission() (serve.Admission, error) {

@@ -1,0 +1,58 @@
+package command
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// parseManifestNames reads a list such as api,web. A repeated name counts once. An empty text has no names.
+func parseManifestNames(list string) (names []string, err error) {
+	if list == "" {
+		return nil, nil
+	}
+	for name := range strings.SplitSeq(list, ",") {
+		name = strings.TrimSpace(name)
+		if name == "" {
+			return nil, errors.New("the name of a manifest is empty, which may be an unset variable")
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// manifestNames is the value of a --manifest that takes several names. It implements pflag.SliceValue.
+type manifestNames []string
+
+func (*manifestNames) Type() string { return "stringSlice" }
+
+func (m *manifestNames) String() string { return "[" + strings.Join(*m, ",") + "]" }
+
+func (m *manifestNames) GetSlice() []string { return *m }
+
+func (m *manifestNames) Set(list string) error { return m.Append(list) }
+
+func (m *manifestNames) Append(list string) error {
+	if list == "" {
+		return nil
+	}
+	return m.Replace(append(slices.Clone(*m), list))
+}
+
+func (m *manifestNames) Replace(lists []string) (err error) {
+	*m, err = parseManifestNames(strings.Join(lists, ","))
+	return err
+}
+
+// isManifestList reports whether a word names manifests, each perhaps with its environment.
+func isManifestList(cmd *cobra.Command, word string) bool {
+	names, err := parseManifestNames(word)
+	return err == nil && !slices.ContainsFunc(names, func(address string) bool {
+		name, _, _ := strings.Cut(address, "/")
+		return !isManifestName(cmd, name)
+	})
+}

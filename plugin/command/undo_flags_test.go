@@ -1,0 +1,41 @@
+package command
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+func TestUndoOnlyGetsTheFlagsThatItKeeps(t *testing.T) {
+	o := newWriteOptions("apply")
+	cmd := &cobra.Command{}
+	o.addApplyFlags(cmd)
+	kept := "--force-conflicts --recreate --prune-protected --field-manager ci --validate warn --timeout 1m --logs=false"
+	dropped := "--prune --max-prune 1 --fail-fast --fail-on warning --always-write --change-namespace --remove-added"
+	require.NoError(t, cmd.ParseFlags(strings.Fields(kept+" "+dropped)))
+	require.NoError(t, o.complete())
+
+	wanted := run.Choices{Plan: planner.ManifestPolicy(), Apply: apply.DefaultPolicy(true)}
+	wanted.Plan.ForceConflicts = true
+	wanted.Plan.Recreate = true
+	wanted.Plan.PruneProtected = true
+	wanted.Plan.FieldManager = "ci"
+	wanted.Plan.IgnoreSchema = true
+	wanted.Apply.FieldManager = "ci"
+	wanted.Apply.Validation = "Warn"
+	wanted.Apply.ObjectTimeout = time.Minute
+	wanted.Apply.CollectLogs = false
+	wanted.Apply.Guards = append(wanted.Apply.Guards, prune.TakenOver{Manager: "ci"})
+	wanted.Plan.Adopted = nil // functions are never equal
+	o.run.Undo.Plan.Adopted = nil
+	assert.Equal(t, wanted, o.run.Undo)
+}
