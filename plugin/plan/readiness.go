@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -87,4 +88,13 @@ func (o *Object) HasOnlyMetadata() bool {
 		}
 	}
 	return true
+}
+
+// RunsToCompletion reports whether the Pods of the desired object are meant to end.
+func (o *Object) RunsToCompletion() bool {
+	if o.Ref.GroupKind() == kinds.Pod {
+		policy := kinds.PodSpec(o.Ref, o.Desired.Body)["restartPolicy"]
+		return policy == "Never" || policy == "OnFailure"
+	}
+	return kinds.FindWorkload(o.Ref.GroupKind()).Ends
 }

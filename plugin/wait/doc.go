@@ -1,0 +1,40 @@
+// Package wait decides when the wait for an object is over.
+//
+// A [Waiter] is a state machine without IO. [Waiter.Step] takes one [Input] and the time. It returns reports for
+// the caller, and requests for observations and alarms. Their answers are further inputs.
+//
+//	caller ── commands.go ─────→ Waiter ── reports.go ──→ caller
+//	                             ↑    │
+//	             observations.go └────┘ requests.go       package observe answers them from a cluster
+//
+// # States of a subject
+//
+//	Begin ─→ waiting ─→ watched ─→ ended      ready, and it stays healthy
+//	           │  ↑        │
+//	           │  └────────┘                  a look finds it unready, or a reloader restarts it
+//	           ├─→ explaining ─→ ended        it has failed, and its cause is read
+//	           └─→ ended                      it is ready or deleted, or the wait ends with a note
+//
+// Only an object that the run has set in motion is watched: a workload with new Pods, or a custom resource with a
+// new spec. [Confirm] looks at all of them until one look finds them settled.
+//
+// # Files
+//
+//	first_wait.go, ending.go   the transitions of a waiting subject
+//	confirmation.go, doubt.go  those of a watched one
+//	judge.go, reload.go        the verdict on one state of an object
+//	containers.go              the history of each container
+//	pods.go, stuck.go          what the Pods of a waiting subject show
+//
+// # Invariants
+//
+//   - The same inputs at the same times give the same results. The package knows no cluster, clock, graph or record.
+//   - An object that is ready at its Begin causes no read, unless its operator has yet to answer, or an earlier
+//     run ended while it waited for the object.
+//   - Beyond kstatus, the report of an operator only holds or fails an object that a run wrote, and that was
+//     healthy before.
+//   - The failing Pods of an unchanged workload only count when no other object is in progress.
+//   - A watched subject must keep the run's values, stay ready, and have settled Pods. So it may wait or fail after
+//     it was ready. At the time limit, a container fails it if it is down or has restarted three times.
+//   - The texts of reports contain no secret values.
+package wait

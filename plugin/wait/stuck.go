@@ -1,0 +1,55 @@
+package wait
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+)
+
+// checkStuck decides whether a Pod of a subject's new revision has a lasting fault.
+func checkStuck(t *step, s *subject, troubles []readiness.Trouble) {
+	if t.Stuck == IgnoreStuck || s.state != waiting || s.isStuck {
+		return
+	}
+	warnIfBlocked(t, s, troubles)
+	counting := slice.Filter(troubles, func(trouble readiness.Trouble) bool {
+		return trouble.Fault.Text != "" && trouble.Pod.Age == readiness.New && !t.mayRecover(s, trouble)
+	})
+	lasting, isStuck := s.containers.findLastingFault(counting, t.now)
+	if !isStuck {
+		return
+	}
+	s.isStuck = true
+	text := "its new Pods " + lasting.Fault.Text
+	if s.isUntouched() && !s.Planned.Awaited {
+		text = "its Pods " + lasting.Fault.Text
+	}
+	if t.Stuck == FailIfStuck {
+		t.failWithCause(s, text+": "+s.describe())
+		return
+	}
+	text += fmt.Sprintf(". Unless they recover, the run only waits for the timeout of %s. --fail-fast ends a run at this point",
+		s.findShortestTimeout())
+	t.report(s, Report{Type: Stuck, Reason: text})
+}
+
+// warnIfBlocked reports each Pod once that keeps a workload from its new revision. The object
+// doesn't fail, because the Pod may recover.
+func warnIfBlocked(t *step, s *subject, troubles []readiness.Trouble) {
+	var names []string
+	for _, trouble := range troubles {
+		pod := s.containers.find(trouble.Pod, "")
+		if trouble.NeedsDeletion && trouble.Fault.Text != "" && !pod.isNamed {
+			pod.isNamed = true
+			names = append(names, trouble.Pod.GetName())
+		}
+	}
+	slices.Sort(names)
+	if len(names) > 0 {
+		t.note(s, "the "+s.Planned.Ref.Kind+" doesn't replace broken Pods that have an earlier template. "+
+			"The run waits until they recover, or until you delete them: "+strings.Join(names, ", "))
+	}
+}

@@ -1,0 +1,135 @@
+package wait
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+func deployment(generation, available int) string {
+	return fmt.Sprintf(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: x, uid: web, generation: %d},
+  spec: {replicas: 1}, status: {observedGeneration: %[1]d, replicas: 1, updatedReplicas: 1, readyReplicas: %d, availableReplicas: %[2]d,
+    conditions: [{type: Available, status: "True"}]}}`,
+		generation, available)
+}
+
+func widget(status string) string {
+	return `{apiVersion: example.com/v1, kind: Widget, metadata: {name: web, namespace: x, uid: web, generation: 1}, spec: {}` + status + `}`
+}
+
+func pod(restarts int, state string) string {
+	return fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: web-1, namespace: x, uid: pod}, spec: {containers: [{name: app}]},
+  status: {phase: Running, containerStatuses: [{name: app, restartCount: %d, state: %s, lastState: {terminated: {exitCode: 1}}}]}}`,
+		restarts, state)
+}
+
+const (
+	backOff = "{waiting: {reason: CrashLoopBackOff}}"
+	noImage = "{waiting: {reason: ImagePullBackOff}}"
+	running = "{running: {}}"
+)
+
+// event changes the cluster, or sends a command, at a time since the start.
+type event struct {
+	at         time.Duration
+	live, pods string
+	input      Input
+}
+
+func TestWaitEndsAtTheRightTime(t *testing.T) {
+	const second = time.Second
+	unready := deployment(1, 0)
+	ready := deployment(1, 1)
+	for name, c := range map[string]struct {
+		isUnchanged bool
+		// answer is the object at the Begin.
+		answer   string
+		policy   Policy
+		needed   Progress
+		activity Activity
+		events   []event
+		wanted   string
+	}{
+		"ready at once":         {answer: ready, wanted: "0s ready"},
+		"ready later":           {answer: unready, events: []event{{at: 7 * second, live: ready}}, wanted: "7s ready"},
+		"never ready":           {answer: unready, wanted: "5m0s failed"},
+		"deleted by another":    {answer: unready, events: []event{{at: second, input: Missing{}}}, wanted: "1s failed"},
+		"no wait":               {answer: unready, policy: Policy{NoWait: true}, wanted: "0s tolerated"},
+		"no wait, but needed":   {answer: unready, policy: Policy{NoWait: true}, needed: Finished, wanted: "5m0s failed"},
+		"unchanged and unready": {isUnchanged: true, answer: unready, policy: Policy{AwaitsUnchanged: true}, wanted: "5m0s note, 5m0s tolerated"},
+		"dropped by the caller": {answer: unready, events: []event{{at: second, input: Drop{}}}},
+		"interrupted": {
+			answer: unready, events: []event{{at: second, input: Stop{Interrupted}}, {at: second, input: Leave{}}}, wanted: "1s left",
+		},
+		"a crash loop warns": {
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, events: []event{{pods: pod(3, backOff)}}, wanted: "3s stuck, 5m0s failed",
+		},
+		"a crash loop fails fast": {
+			answer: unready, policy: Policy{Stuck: FailIfStuck}, events: []event{{pods: pod(3, backOff)}}, wanted: "3s failed",
+		},
+		"a failed pull gets its grace": {
+			answer: unready, policy: Policy{Stuck: FailIfStuck}, events: []event{{pods: pod(0, noImage)}}, wanted: "23s failed",
+		},
+		"the grace starts again": {
+			answer: unready, policy: Policy{Stuck: FailIfStuck}, wanted: "43s failed",
+			events: []event{{pods: pod(0, noImage)}, {at: 10 * second, pods: pod(0, running)}, {at: 20 * second, pods: pod(0, noImage)}},
+		},
+		"an old crash may end with another write": {
+			isUnchanged: true, answer: unready, policy: Policy{Stuck: FailIfStuck, AwaitsUnchanged: true}, activity: Activity{IsWriting: true},
+			events: []event{{pods: pod(3, backOff)}}, wanted: "5m0s note, 5m0s tolerated",
+		},
+		"a silent operator": {answer: widget(""), wanted: "5s note, 5s unconfirmed"},
+		"it stays healthy": {
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, wanted: "1s ready, 5s confirmed",
+			events: []event{{at: second, live: ready, pods: pod(0, running)}, {at: 5 * second, input: Confirm{}}},
+		},
+		"it recovers from a late crash": {
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, wanted: "1s ready, 5s doubted, 10s cleared, 10s confirmed",
+			events: []event{{at: second, live: ready, pods: pod(1, running)}, {at: 5 * second, input: Confirm{}}},
+		},
+		"it keeps crashing after it was ready": {
+			answer: unready, policy: Policy{Stuck: WarnIfStuck}, wanted: "1s ready, 5s doubted, 11s reopened, 11s failed, 11s confirmed",
+			events: []event{
+				{at: second, live: ready, pods: pod(1, backOff)}, {at: 5 * second, input: Confirm{}}, {at: 10 * second, pods: pod(2, backOff)},
+			},
+		},
+		"a reloader restarts it": {
+			isUnchanged: true, answer: ready, wanted: "0s ready, 1s reopened, 9s ready",
+			events: []event{{at: second, input: Reload{}}, {at: 2 * second, live: deployment(2, 0)}, {at: 9 * second, live: deployment(2, 1)}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			live := parse(t, c.answer)
+			planned := &plan.Object{Op: plan.OpCreate, Ref: object.RefOf(live.Object), Desired: object.Object{Body: live.Object}}
+			planned.Mapping.Subresources = sets.New("status")
+			if c.isUnchanged {
+				planned.Op = plan.OpNone
+				planned.Live = live.Object
+			}
+			h := newHarness(t, c.policy, planned)
+			h.activity = c.activity
+			h.send(Begin{Subject{Planned: planned, Live: live, UID: "web", IsWritten: planned.Op.Writes(), NeededUntil: c.needed, GenerationBefore: 1}})
+			for _, e := range c.events {
+				h.runUntil(e.at)
+				h.pods = cmp.Or(e.pods, h.pods)
+				if e.live != "" {
+					h.live = e.live
+					h.send(Seen{Live: parse(t, e.live)})
+				}
+				if e.input != nil {
+					h.send(e.input)
+				}
+			}
+			h.runUntil(time.Hour)
+			assert.Equal(t, c.wanted, strings.Join(h.log, ", "))
+		})
+	}
+}
