@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // attempt is one try to write, delete or find an object. It runs outside the loop, so it must
@@ -80,7 +81,7 @@ func (r *run) startAttempt(n *node) {
 	}
 	go func() {
 		rep := a.perform()
-		r.post(func() {
+		r.loop.Post(func() {
 			r.inflight--
 			r.handleReport(n, rep)
 		})
@@ -152,7 +153,6 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	n.written = true
 	n.applied = r.clock.Now()
 	n.uid = rep.answer.GetUID()
-	n.version = rep.answer.GetResourceVersion()
 	r.uids[n.uid] = n.planned.Ref
 	r.setEntry(n, rep.entry)
 	r.sendEvent(n, EventApplied, "")
@@ -163,7 +163,7 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	}
 	r.expectReloads(n)
 	r.openEdges(n, order.NeedApplied)
-	r.waitReady(n, rep.answer)
+	r.handOver(n, rep.answer, n.uid, rep.answer.GetResourceVersion())
 	r.checkExchange(n.exchange)
 }
 
@@ -172,7 +172,7 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 func (r *run) handleUnchanged(n *node) {
 	o := n.planned
 	dying := readiness.UnwantedDeletion(o.Live)
-	if dying != "" && n.blocksUntilReady() {
+	if dying != "" && n.findNeededProgress() > wait.NoProgress {
 		r.fail(n, explanation{reason: dying})
 		return
 	}
@@ -182,10 +182,8 @@ func (r *run) handleUnchanged(n *node) {
 		return
 	}
 	r.recordUnchanged(n)
-	n.uid = o.UID
-	n.version = o.ResourceVersion
 	n.applied = r.clock.Now()
-	r.waitReady(n, &unstructured.Unstructured{Object: o.Live})
+	r.handOver(n, &unstructured.Unstructured{Object: o.Live}, o.UID, o.ResourceVersion)
 }
 
 // handleStopped ends an object whose attempt was cut short because the run stops.
@@ -214,36 +212,16 @@ func (r *run) tryLater(n *node, rep attemptReport) {
 		n.phase = phasePausing
 		r.openLooseEdges(n)
 		reason := r.describeError(n.planned, rep.err)
-		if reason != n.waitReason {
-			n.waitReason = reason
+		if reason != n.retryReason {
+			n.retryReason = reason
 			r.sendEvent(n, EventRetrying, reason)
 		}
-		r.schedule(pause, func() {
+		r.loop.Schedule(pause, func() {
 			if n.phase == phasePausing {
 				r.enqueue(n)
 			}
 		})
 	}
-}
-
-// waitTimeout is how long an object may take to become ready, or to be deleted.
-func (r *run) waitTimeout(n *node) time.Duration {
-	if limit := n.planned.Strategy.WaitTimeout; limit > 0 {
-		return limit
-	}
-	if limit := r.exec.Policy.WaitTimeout; limit > 0 {
-		return limit
-	}
-	return r.objectTimeout()
-}
-
-// shortestTimeout is waitTimeout, or the limit of the run if that is shorter.
-func (r *run) shortestTimeout(n *node) time.Duration {
-	total := r.exec.Policy.Timeout
-	if total > 0 {
-		return min(r.waitTimeout(n), total)
-	}
-	return r.waitTimeout(n)
 }
 
 // objectTimeout limits the time for all attempts at one object.

@@ -1,10 +1,5 @@
 package apply
 
-import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-)
-
 // describeWork returns what an interrupt would cut short, or "" if the run only waits for objects to be ready.
 func (r *run) describeWork() string {
 	if r.stopping.Load() {
@@ -18,17 +13,9 @@ func (r *run) describeWork() string {
 		case n.phase == phaseExplaining:
 		case n.phase != phaseWaiting || n.step == stepGone:
 			return "it writes " + n.name()
-		case runsToCompletion(n.planned):
+		case n.planned.RunsToCompletion():
 			return "it waits until " + n.name() + " has finished"
 		}
 	}
 	return ""
-}
-
-func runsToCompletion(o *plan.Object) bool {
-	if o.Ref.GroupKind() == kinds.Pod {
-		policy := kinds.PodSpec(o.Ref, o.Desired.Body)["restartPolicy"]
-		return policy == "Never" || policy == "OnFailure"
-	}
-	return kinds.FindWorkload(o.Ref.GroupKind()).Ends
 }

@@ -10,8 +10,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // releaseCase has the verdict of a run, its duration in whole seconds, and whether something was not checked.
@@ -198,30 +196,4 @@ func TestDigestOfAPersonIsAnotherImage(t *testing.T) {
 		"person":     {setBy("kubectl-set"), "failed 1s"},
 		"controller": {setBy("pinner"), "done 6s"},
 	})
-}
-
-func TestChangeSurvivesAdditionsAndPinnedImages(t *testing.T) {
-	// Each case has the earlier value, ours and the live one.
-	for values, want := range map[string]bool{
-		`"web:1", "web:2", "web:3"`:                          false,
-		`"web:1", "web:2", "web:2@sha256:b"`:                 true,
-		`"web:1", "web:2", "web:3@sha256:b"`:                 false,
-		`"web:1", "web:2", "r.example/web:2@sha256:b"`:       false,
-		`"web:1", "web:2", "docker.io/library/web@sha256:b"`: true,
-		`"web:1", "web:2", "cobweb@sha256:b"`:                false,
-		`"web@sha256:a", "web:2", "web@sha256:a"`:            false,
-		`"web:1", "web@sha256:a", "web@sha256:b"`:            false,
-		`a, a, b`:                                            true,
-		`a, null, b`:                                         false,
-		`null, {a: b}, {a: b, c: d}`:                         true,
-		`null, {a: b}, {a: c}`:                               false,
-		`{a: b}, null, {c: d}`:                               true,
-		`{a: b}, null, {a: b, c: d}`:                         false,
-		`null, [{name: a}], [{name: b}, {name: a}]`:          true,
-		`null, [{name: a, value: b}], [{name: a, value: c}]`: false,
-		`[a], [b], [b, c]`:                                   false,
-	} {
-		list, _ := fixture.Body(t, "{"+widgetType+", metadata: {name: a}, spec: ["+values+"]}")["spec"].([]any)
-		assert.Equal(t, want, valueMatcher{mayDropTag: true}.keepsChange(list[0], list[1], list[2]), values)
-	}
 }

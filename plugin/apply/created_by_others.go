@@ -41,9 +41,7 @@ func (r *run) handleFound(n *node, live *unstructured.Unstructured) {
 		r.fail(n, explanation{reason: dying})
 		return
 	}
-	n.uid = live.GetUID()
-	n.version = live.GetResourceVersion()
 	n.applied = r.clock.Now()
 	r.openEdges(n, order.NeedApplied)
-	r.waitReady(n, live)
+	r.handOver(n, live, live.GetUID(), live.GetResourceVersion())
 }

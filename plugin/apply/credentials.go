@@ -12,7 +12,7 @@ func (r *run) watchCredentials() {
 	if len(r.exec.Sessions) == 0 {
 		return
 	}
-	r.schedule(time.Second, r.watchCredentials)
+	r.loop.Schedule(time.Second, r.watchCredentials)
 	for _, session := range r.exec.Sessions {
 		err := session.Alive()
 		if apierrors.IsUnauthorized(err) {

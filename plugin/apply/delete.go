@@ -3,13 +3,11 @@ package apply
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -234,16 +232,7 @@ func (r *run) waitDeleted(n *node, rep attemptReport) {
 	n.written = true
 	n.applied = r.clock.Now()
 	n.uid = n.planned.UID
-	n.version = ""
-	r.wait(n, rep.answer, n.describeDeletion(rep.answer))
-}
-
-// describeDeletion says what the deletion of an object waits for.
-func (n *node) describeDeletion(u *unstructured.Unstructured) string {
-	if n.planned.Handover.StopsFirst() && slices.Equal(u.GetFinalizers(), []string{metav1.FinalizerDeleteDependents}) {
-		return "its Pods must end before " + n.planned.Handover.Successors[0].Ref.Brief() + " starts"
-	}
-	return readiness.DeletionHolders(u.Object)
+	r.handOver(n, rep.answer, n.uid, "")
 }
 
 // handleDeleted handles the end of a deletion. A replacement then creates the new object.
@@ -255,7 +244,7 @@ func (r *run) handleDeleted(n *node) {
 			return
 		}
 		n.step = stepCreate
-		n.waitReason = ""
+		n.retryReason = ""
 		r.enqueue(n)
 		return
 	}
@@ -288,9 +277,4 @@ func (r *run) handleKept(n *node, kept *prune.Kept) {
 // applySetID returns the ID of the ApplySet that an object belongs to.
 func applySetID(body map[string]any) string {
 	return (&unstructured.Unstructured{Object: body}).GetLabels()[state.PartOfLabel]
-}
-
-// readUID returns the uid of a body.
-func readUID(body map[string]any) types.UID {
-	return (&unstructured.Unstructured{Object: body}).GetUID()
 }

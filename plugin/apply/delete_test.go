@@ -430,3 +430,7 @@ func TestDeletionConfirmsAnUnservedKindWithDiscovery(t *testing.T) {
 		})
 	}
 }
+
+func readUID(body map[string]any) types.UID {
+	return (&unstructured.Unstructured{Object: body}).GetUID()
+}

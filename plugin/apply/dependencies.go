@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // openRoots starts the nodes that depend on nothing.
@@ -30,7 +31,7 @@ func (r *run) openEdgesIf(n *node, isMet func(dependant) bool) {
 		}
 		d.isResolved = true
 		if d.edge.Delay > 0 {
-			r.schedule(d.edge.Delay, func() { r.removeEdge(d.node, nil) })
+			r.loop.Schedule(d.edge.Delay, func() { r.removeEdge(d.node, nil) })
 		} else {
 			r.removeEdge(d.node, nil)
 		}
@@ -146,7 +147,7 @@ func (r *run) startNode(n *node) {
 			r.startDeletion(n, r.buildGuards(r.findFailure()))
 			return
 		}
-		r.confirmation.precede(n)
+		r.deleteAfterConfirmation(n)
 	case plan.OpCreate, plan.OpUpdate, plan.OpAdopt, plan.OpReplace, plan.OpExists:
 		r.enqueue(n)
 	default:
@@ -172,8 +173,16 @@ func (r *run) startGroup(n *node) {
 	r.openEdges(n, order.NeedDone)
 }
 
-// setOutcome sets the outcome of a node and starts or skips its dependants.
+// setOutcome is settle for an outcome that doesn't come from the waiter.
 func (r *run) setOutcome(n *node, o Outcome, why explanation) {
+	if n.phase != phaseSettled {
+		r.waiter.Send(wait.Drop{ID: n.id})
+		r.settle(n, o, why)
+	}
+}
+
+// settle sets the outcome of a node and starts or skips its dependants.
+func (r *run) settle(n *node, o Outcome, why explanation) {
 	if n.phase == phaseSettled {
 		return
 	}
@@ -184,9 +193,10 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 		n.elapsed = r.clock.Since(n.started)
 	}
 	r.open--
-	r.tracker.drop(n)
 	r.sendOutcome(n)
-	r.confirmation.handleOutcome(n)
+	if n.isReopened && o == OutcomeFailed {
+		r.confirmation.failed = n
+	}
 	defer r.checkExchange(n.exchange)
 	if !o.isSuccess() {
 		r.endEdges(n)
@@ -203,10 +213,4 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	r.endEdges(n)
 }
 
-// fail sets the outcome of a node to failed.
-func (r *run) fail(n *node, why explanation) {
-	if n.isStuck && n.phase == phaseExplaining {
-		r.failFast() // first, so that no dependant starts
-	}
-	r.setOutcome(n, OutcomeFailed, why)
-}
+func (r *run) fail(n *node, why explanation) { r.setOutcome(n, OutcomeFailed, why) }

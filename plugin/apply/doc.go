@@ -1,16 +1,16 @@
-// Package apply executes a plan and waits until its objects are ready.
+// Package apply executes a plan: it orders, writes and records its objects. Package wait decides when they are ready.
 //
 // # Responsibility
 //
 // [Executor.Run] takes a [plan.Plan] and its [order.Graph] and returns a [Result]. It decides
 // when an object is written and with which preconditions, what an error means, whether to try
-// again, which objects to wait for, what may be deleted and what is recorded. The plan decides
+// again, what may be deleted and what is recorded. The plan decides
 // what is written. This package never compares objects itself.
 //
 // # Flow
 //
 //	write-ahead of the records
-//	  └ queue ─→ attempt (one server-side apply) ─→ applied ─→ wait by watch ─→ ready
+//	  └ queue ─→ attempt (one server-side apply) ─→ applied ─→ the waiter ────→ ready
 //	      ↑         │ the object has changed: plan it again                        │
 //	      │         │ temporary error: try later                                   │
 //	      └── dependants start ←───────────────────────────────────────────────────┘
@@ -18,11 +18,11 @@
 //	save of the records
 //
 // One goroutine, the loop in run.go, owns the state of the run and sends all events. Attempts
-// and watches run beside it. They report back by posting a function to the loop, so the package
+// run beside it. They report back by posting a function to the loop, so the package
 // needs no locks. An object that has to wait (for another attempt, or for the end of a deletion)
 // doesn't count against the limit of concurrent attempts.
 //
-// [rules.Judge] decides when an object is ready, and cluster.Rewatch keeps the watches.
+// wait.go hands each object to the waiter, and turns its reports into outcomes.
 // retry.go decides about a single error. The guards of deletions are in package prune.
 //
 // # Invariants
@@ -33,11 +33,10 @@
 //   - A create never overwrites fields of other managers. An update does so only if the plan
 //     requires it.
 //   - An object that fails or is refused stops only the objects that depend on it by a hard edge.
-//     With [FailIfStuck], an object whose new Pods keep failing stops the run.
-//   - Before the first deletion and before its end, the run confirms everything that it has set in motion
-//     (confirm*.go). Each such object must keep the run's values, stay ready, and have settled Pods. So an
-//     object may wait or fail after it was ready.
-//   - A workload that a reloader restarts is awaited like a written one, also outside the plan (wait_reload.go).
+//     With [wait.FailIfStuck], an object whose new Pods keep failing stops the run.
+//   - Before the first deletion and before its end, the run lets the waiter confirm everything that it has
+//     set in motion (confirm.go). So an object may wait or fail after it was ready.
+//   - A workload that a reloader restarts is awaited like a written one, also outside the plan (reloads.go).
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen. A workload that stops before its successor only needs that nothing
 //     has failed so far, and that the successor passes a dry run.
@@ -49,11 +48,5 @@
 //     run continues from the write-ahead. An interrupt shortens the save.
 //   - If a run ends while it waits for an object, the record marks it. The next run continues to
 //     wait, and fails if the object does, even if it has nothing to write.
-//   - An object that is ready according to the server's answer costs no further request, unless its operator
-//     has yet to answer, or an earlier run ended while it waited for the object.
-//   - Beyond kstatus, the report of an operator only holds or fails an object that a run wrote, and that was
-//     healthy before (wait_operator.go).
 //   - Nothing is printed. Texts in events and results contain no secret values.
-//   - The failing Pods of an unchanged workload only count when no other object is in progress.
-//   - At the time limit of a confirmation, a container fails the run if it is down or has restarted three times.
 package apply

@@ -48,7 +48,7 @@ func (r *run) repeatDryRun(n *node) {
 	o := n.dryRunFor.planned
 	go func() {
 		err := r.retryRefused(r.requests, func() error { return r.sendDryRun(r.requests, o) })
-		r.post(func() { r.endDryRun(n, err) })
+		r.loop.Post(func() { r.endDryRun(n, err) })
 	}()
 }
 

@@ -56,7 +56,7 @@ type Event struct {
 	Summary []string
 	// Ready is set if the run has seen the object ready. An EventUnchanged may also end a wait in vain.
 	Ready bool
-	// Stuck is set if the new Pods of the object keep failing, see StuckPolicy.
+	// Stuck is set if the new Pods of the object keep failing, see wait.StuckPolicy.
 	Stuck bool
 	// Inspect reads the current details of an EventWaiting. The receiver of events must call it in
 	// another goroutine.

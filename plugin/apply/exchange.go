@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // exchange has the objects that pass hosts or node ports to each other. If one of them isn't written, the run
@@ -80,7 +81,7 @@ func (r *run) restoreNext(nodes []*node, why string) {
 	r.restoring++
 	go func() {
 		restored, err := r.restore(o, uid)
-		r.post(func() {
+		r.loop.Post(func() {
 			r.restoring--
 			r.handleRestored(n, restored, why, err)
 			r.restoreNext(nodes[1:], why)
@@ -100,9 +101,7 @@ func (r *run) handleRestored(n *node, restored *unstructured.Unstructured, why s
 	n.entry = nil
 	n.outcome = OutcomeSkipped
 	n.explanation = explanation{reason: "restored, because " + why}
-	if n.subject != nil {
-		n.subject.isDecided = true
-	}
+	r.waiter.Send(wait.Drop{ID: n.id})
 	r.warn(n, n.explanation.reason)
 	session := r.exec.Sessions[o.Manifest]
 	entry, wasRecorded := r.findEntry(o.Manifest, o.Ref)

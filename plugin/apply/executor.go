@@ -89,8 +89,7 @@ func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
 	if err := r.writeAhead(ctx); err != nil {
 		return r.newUnstartedResult(err), err
 	}
-	r.heartbeat()
-	r.loop(ctx)
+	r.execute(ctx)
 	unsaved, err := r.save(ctx)
 	shared := r.recheckShared(ctx, unsaved)
 	out := r.result(shared...)

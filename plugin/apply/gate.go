@@ -48,8 +48,8 @@ func (r *run) startGate(n *node) {
 	n.phase = phaseRunning
 	gate := r.exec.Gates[n.group]
 	go func() {
-		err := gate(r.requests, func(e Event) { r.post(func() { r.relay(n, e) }) })
-		r.post(func() { r.passGate(n, err) })
+		err := gate(r.requests, func(e Event) { r.loop.Post(func() { r.relay(n, e) }) })
+		r.loop.Post(func() { r.passGate(n, err) })
 	}()
 }
 

@@ -41,7 +41,8 @@ func (r *run) buildGuards(incomplete string) *guards {
 
 // isIgnoredByDeletions reports whether deletions don't need this object ready.
 func (r *run) isIgnoredByDeletions(n *node) bool {
-	return (r.exec.Policy.IgnoreUnchanged || n.isOutside) && !r.requiresReady(n) && n.outcome == OutcomeUnchanged
+	requiresReady := r.exec.Policy.RequireAllReady || n.planned.Awaited
+	return (r.exec.Policy.IgnoreUnchanged || n.isOutside) && !requiresReady && n.outcome == OutcomeUnchanged
 }
 
 // findIncomplete names the first object that failed or isn't ready. Such an object blocks all
@@ -57,7 +58,7 @@ func (r *run) findIncomplete() string {
 			return fmt.Sprintf("%s %s", n.name(), describeOutcome(n))
 		case n.isUnconfirmedWorkload() && r.replacesDeleted(n):
 			return fmt.Sprintf("%s is not ready", n.name())
-		case r.lacksAddress(n):
+		case n.isUnconfirmed && n.lacksAddress:
 			old := r.findFormerServer(n.planned)
 			if old != nil {
 				return fmt.Sprintf("%s has no address, and %s still serves its hosts", n.name(), old.Ref)

@@ -28,7 +28,7 @@ func (r *run) heartbeat() {
 		r.send(Event{Type: EventProgress, Elapsed: r.clock.Since(r.start), Pending: r.listPending()})
 		quiet = 0
 	}
-	r.schedule(every-quiet, r.heartbeat)
+	r.loop.Schedule(every-quiet, r.heartbeat)
 }
 
 // listPending lists the objects that the run is working on, the oldest first.
@@ -39,18 +39,19 @@ func (r *run) listPending() []PendingObject {
 		if e != nil {
 			out = append(out, PendingObject{Ref: e.Ref(), Reason: e.Reason, Elapsed: r.clock.Since(e.Time) + e.Elapsed})
 		}
-		if n.subject != nil && n.subject.doubt.exists() {
-			reason := r.scrub(n.planned, n.subject.doubt.describe())
-			out = append(out, PendingObject{Ref: n.planned.Ref, Reason: reason, Elapsed: r.clock.Since(n.startTime())})
-		}
-		if n.planned == nil || !n.isBusy() {
+		if n.planned == nil {
 			continue
 		}
 		p := PendingObject{Ref: n.planned.Ref, Elapsed: r.clock.Since(n.startTime())}
-		if n.phase != phaseRunning {
-			p.Reason = r.scrub(n.planned, n.reason())
+		switch n.phase {
+		case phasePausing:
+			p.Reason = n.retryReason
+		case phaseWaiting, phaseExplaining, phaseSettled: // a settled object may be in doubt
+			p.Reason = r.waiter.Describe(n.id)
 		}
-		out = append(out, p)
+		if n.isBusy() || p.Reason != "" {
+			out = append(out, p)
+		}
 	}
 	slices.SortStableFunc(out, func(a, b PendingObject) int { return int(b.Elapsed - a.Elapsed) })
 	return out

@@ -3,13 +3,12 @@ package apply
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // phase is the progress of a node.
@@ -40,27 +39,24 @@ const (
 
 // node is an object or a group of the graph, with its progress and outcome.
 type node struct {
-	// isUnconfirmed is set if the wait has ended with a pause, or without a verdict.
-	isUnconfirmed bool
-	operator      operatorWait
-	reload        reloadWait
-	// subject is nil unless the confirmation knows the object.
-	subject *subject
+	id       wait.ID      // the index in run.objects; unused for groups
+	shown    *plan.Object // as in the plan; nil for groups
+	planned  *plan.Object // nil for groups; replaced if the object is planned again
+	group    string
+	position int // in the graph's sequence, counted from 1
 	// isOutside is set for a workload that isn't in the plan. It only has a result if it fails.
 	isOutside bool
+	// expectsReload is set once the run has written the configuration of a workload that a reloader restarts.
+	// generationBefore is 0 for other objects.
+	expectsReload    bool
+	generationBefore int64
+
+	dependants       []dependant
+	openDependencies int // number of open dependencies
 	// exchange is nil unless the object gives or takes a host or a node port.
 	exchange *exchange
 	// dryRunFor is nil unless a group stands for the repeated dry run of that object.
 	dryRunFor *node
-	// hasNamedOccupants is set by nameOccupants.
-	hasNamedOccupants bool
-
-	shown            *plan.Object // as in the plan; nil for groups
-	position         int          // in the graph's sequence, counted from 1
-	planned          *plan.Object // nil for groups; replaced if the object is planned again
-	group            string
-	dependants       []dependant
-	openDependencies int // number of open dependencies
 
 	phase       phase
 	step        step
@@ -69,34 +65,12 @@ type node struct {
 	isGateStuck bool         // an object of the gate has failed because it was stuck
 
 	started, applied time.Time
-	moved            time.Time // time of the last change during the wait
 	succeeded        time.Time // time at which its dependants could start
 	tries            int
 	lastErr          error
-
-	// The wait is for the object with this uid, from this version on.
-	uid     types.UID
-	version string
-	// waits counts the waits, so that the time limit of an earlier one has no effect.
-	waits int
-	// first is the object at the start of the first wait for its readiness.
-	first      *unstructured.Unstructured
-	latest     *unstructured.Unstructured
-	denials    int // how often the server refused to show the object
-	waitReason string
-	podReason  string
-	failure    explanation
-	failing    failingCondition
-	// faults has the time at which each fault was first seen.
-	faults  map[podFault]time.Time
-	isStuck bool
-	// crashes has the counts of a Job's Pods at the last read of their logs.
-	crashes map[types.UID]int
-	repair  repair
-	// lastCrash explains a Job's Pod that may be deleted by now. It may be nil, and may block.
-	lastCrash func() cause.Cause
-	// blockingPods are the Pods of an earlier revision that a warning has named.
-	blockingPods []string
+	retryReason      string
+	// uid is that of the written object.
+	uid types.UID
 	// guards are set when a deletion starts.
 	guards *guards
 	// entry is the new entry of the record; nil if it doesn't change.
@@ -106,11 +80,10 @@ type node struct {
 	ready   bool
 	written bool
 	unready bool // the object failed during the wait
-	// isUndone is set if another user has overwritten the run's change of the Pod template.
-	isUndone bool
+	// These are facts from the waiter's reports.
+	isStuck, isUnconfirmed, lacksAddress, isUndone, isReopened bool
 	// isRestored is set if the run has restored the object after a failed exchange.
 	isRestored bool
-	arrived    bool // see tracker.markArrived
 	// interrupted is set if an interrupt or failFast ended the wait.
 	interrupted bool
 	explanation explanation
@@ -141,6 +114,7 @@ func buildNodes(p *plan.Plan, g order.Graph) []*node {
 	for i, gn := range g.Nodes {
 		nodes[i] = &node{group: gn.Group, openDependencies: len(gn.After)}
 		if gn.Object >= 0 {
+			nodes[i].id = wait.ID(gn.Object)
 			nodes[i].planned = p.Objects[gn.Object]
 			nodes[i].shown = p.Objects[gn.Object]
 			nodes[i].step = firstStep(nodes[i].planned.Op)
@@ -186,15 +160,43 @@ func (o Outcome) isSuccess() bool {
 	return o == OutcomeUnchanged || o == OutcomeApplied || o == OutcomeDeleted
 }
 
-// blocksUntilReady reports whether an object that will be written has to wait until this one is ready.
-func (n *node) blocksUntilReady() bool {
+// findNeededProgress returns the progress of an object that lets the last dependant with a write start. It only counts
+// dependants that need the object ready.
+func (n *node) findNeededProgress() wait.Progress {
+	needed := wait.NoProgress
 	for _, d := range n.dependants {
-		if d.isResolved || !d.edge.Hard || d.edge.Need < order.NeedReady {
+		writes := d.node.planned == nil || d.node.planned.Op.Writes()
+		if d.isResolved || !d.edge.Hard || d.edge.Need < order.NeedReady || !writes {
 			continue
 		}
-		if d.node.planned == nil || d.node.planned.Op.Writes() {
-			return true
+		for !d.isMetBy(needed) {
+			needed++
 		}
 	}
-	return false
+	return needed
 }
+
+// isMetBy reports whether the progress of a waiting object lets a dependant start. An operator only gets a head start
+// over the objects and hooks that the user's order puts after it. Deletions and traffic keep waiting.
+func (d dependant) isMetBy(progress wait.Progress) bool {
+	switch progress {
+	case wait.Halfway:
+		return d.edge.Need <= order.NeedHalfway
+	case wait.LeadEnded:
+		return d.edge.Need <= order.NeedReady && d.edge.Origin == order.Asked
+	case wait.Unblocked:
+		return d.edge.Need <= order.NeedReady
+	default:
+		return progress == wait.Finished
+	}
+}
+
+func (n *node) successOutcome() Outcome {
+	if n.planned.Op.Writes() {
+		return OutcomeApplied
+	}
+	return OutcomeUnchanged
+}
+
+// isExemptFromWait reports whether dependants and deletions may start although the object isn't ready.
+func (n *node) isExemptFromWait() bool { return n.isUnconfirmed || n.planned.Strategy.NoWait }

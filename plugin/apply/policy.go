@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // Policy holds the choices of the user.
@@ -41,8 +42,8 @@ type Policy struct {
 	// WaitRules are the user's conditions for readiness. The first rule that matches an object
 	// decides, before any built-in rule.
 	WaitRules []rules.WaitRule
-	// AwaitsOperators waits for the reports of operators, see wait_operator.go. Without it, kstatus alone judges
-	// a custom resource that has no rule.
+	// AwaitsOperators waits for the reports of operators. Without it, kstatus alone judges a custom
+	// resource that has no rule.
 	AwaitsOperators bool
 	// OwnerLabel is the key of a label that tells the objects of this run from many others in their
 	// namespace. If it is set, waits read no objects and Pods of the others, with more requests.
@@ -50,7 +51,7 @@ type Policy struct {
 	// CollectLogs adds the last log lines of a failed Pod to the failure.
 	CollectLogs bool
 	// Stuck is the reaction if the new Pods of an object keep failing.
-	Stuck StuckPolicy
+	Stuck wait.StuckPolicy
 }
 
 // DefaultPolicy is the policy for manifests, see docs/concepts/ownership.md. pruneProtected allows the
@@ -62,7 +63,7 @@ func DefaultPolicy(pruneProtected bool) Policy {
 		Guards:          prune.DefaultFilters(pruneProtected),
 		CollectLogs:     true,
 		AwaitsOperators: true,
-		Stuck:           WarnIfStuck,
+		Stuck:           wait.WarnIfStuck,
 	}
 }
 
@@ -72,9 +73,6 @@ const (
 	// grace is how long requests in flight may take after an interrupt. The client waits as
 	// long for the answer to a write.
 	grace = 15 * time.Second
-	// staleGrace is the time that a controller has to review a changed object. Until then its
-	// status may still show a failure from before the change.
-	staleGrace = 10 * time.Second
 	// maxReplans limits how often an object is planned again because other users or controllers keep changing it.
 	maxReplans = 10
 )

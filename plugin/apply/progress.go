@@ -44,10 +44,12 @@ func (r *run) newEvent(n *node, t EventType, why explanation) Event {
 }
 
 // warn reports a problem that doesn't stop the object.
-func (r *run) warn(n *node, text string) {
-	text = r.scrub(n.planned, text)
+func (r *run) warn(n *node, text string) { r.send(r.newWarning(n, r.scrub(n.planned, text))) }
+
+// newWarning also adds the masked text to the result.
+func (r *run) newWarning(n *node, text string) Event {
 	r.warnings = append(r.warnings, n.name()+": "+text)
-	r.sendEvent(n, EventWarning, text)
+	return r.newEvent(n, EventWarning, explanation{reason: text})
 }
 
 // warnAbout reports a problem of a manifest.

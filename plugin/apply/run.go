@@ -2,8 +2,6 @@ package apply
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,11 +15,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// run is the state of one Executor.Run. Only the goroutine of loop may use it, apart from the
+// run is the state of one Executor.Run. Only the goroutine of execute may use it, apart from the
 // fields marked as shared.
 type run struct {
 	exec  *Executor
@@ -30,6 +28,7 @@ type run struct {
 	start time.Time
 
 	nodes     []*node // as in the graph: objects first. Workloads outside the plan come last
+	objects   []*node // by their ID
 	total     int     // number of objects
 	deletes   bool    // the plan deletes objects
 	open      int     // objects without an outcome
@@ -37,17 +36,12 @@ type run struct {
 	restoring int     // objects that are being restored, see exchange
 	inflight  int
 	queue     nodeQueue
-	timers    timerQueue
-	tracker   *tracker
-	pods      *podWatch
-	// bindings has the storage classes that the run has requested, by name.
-	bindings map[string]readiness.Binding
-	// confirmation has the last word on the objects that were ready.
-	confirmation *confirmation
+	// waiter is the result of newWaiter, which tests replace.
+	waiter       waiter
+	newWaiter    func(*run) waiter
+	confirmation confirmation
 	// reloads has the workloads that the write of an object restarts.
 	reloads map[object.Ref][]*node
-	// outgoing keeps the result of plan.Plan.ListOutgoing.
-	outgoing func() []*plan.Object
 	// lastGuards are those of the deletions that come after all writes.
 	lastGuards func() *guards
 	// shared are objects that deletions have left to other records, by manifest.
@@ -59,19 +53,15 @@ type run struct {
 	failedGates []GateError
 	// skippedGates are the names of the gates that never started.
 	skippedGates []string
-	explained    int // failures with details
 	interrupted  bool
 	timedOut     bool
 	failedFast   bool
 	lastEvent    time.Time // time of the last event
-	// hasWarnedUnchecked is set by warnUnchecked.
-	hasWarnedUnchecked bool
-	// advised has the manifests, kinds and objects that an advice was sent about.
+	// advised has the manifests and objects that an advice was sent about.
 	advised map[string]bool
 
 	// Shared with attempts and watches, and not changed while they run.
-	inbox       chan func()
-	done        chan struct{}
+	loop        *loop
 	work        context.Context // for reads: ends some time after the run was stopped
 	stopWork    context.CancelFunc
 	requests    context.Context // for writes: ends when the run is stopped
@@ -88,11 +78,10 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r := &run{
 		exec:        e,
 		plan:        p,
+		newWaiter:   (*run).newObserver,
 		clock:       e.Clock,
 		total:       len(p.Objects),
 		uids:        map[types.UID]object.Ref{},
-		inbox:       make(chan func()),
-		done:        make(chan struct{}),
 		definitions: map[schema.GroupKind]*plan.Object{},
 		namespaces:  map[string]bool{},
 		records:     map[string]*state.Record{},
@@ -103,22 +92,22 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 		r.clock = clock.RealClock{}
 	}
 	r.start = r.clock.Now()
+	r.loop = newLoop(r.clock)
 	r.others = &otherRecords{ask: e.Holders, clock: r.clock}
 	for _, m := range p.Manifests {
 		r.records[m.Name] = m.Record
 	}
 	r.indexPlan()
 	r.nodes = buildNodes(p, g)
+	r.objects = make([]*node, r.total)
+	for _, n := range slice.Filter(r.nodes, func(n *node) bool { return n.planned != nil }) {
+		r.objects[n.id] = n
+	}
 	r.open = r.total
 	r.countGates()
-	r.tracker = newTracker(r)
-	r.pods = newPodWatch(r)
-	r.confirmation = &confirmation{run: r}
 	r.indexExchanges()
-	r.outgoing = sync.OnceValue(p.ListOutgoing)
 	r.indexReloads()
 	r.logs = sync.OnceValue(r.newLogReader)
-	r.bindings = map[string]readiness.Binding{}
 	r.lastGuards = sync.OnceValue(func() *guards { return r.buildGuards(r.findIncomplete()) })
 	return r
 }
@@ -147,21 +136,23 @@ func (r *run) indexPlan() {
 	}
 }
 
-// loop runs until every object has an outcome.
-func (r *run) loop(ctx context.Context) {
+// execute runs the loop until every object has an outcome.
+func (r *run) execute(ctx context.Context) {
 	r.work, r.stopWork = context.WithCancel(context.WithoutCancel(ctx))
 	defer r.stopWork()
 	r.requests, r.stopWrites = context.WithCancelCause(r.work)
 	defer r.stopWrites(nil)
-	defer close(r.done)
+	defer close(r.loop.done)
+	r.waiter = r.newWaiter(r)
+	r.heartbeat()
 	limit := r.exec.Policy.Timeout
 	if limit > 0 {
-		r.schedule(limit, r.expire)
+		r.loop.Schedule(limit, r.expire)
 	}
 	r.watchCredentials()
 	r.openRoots()
 	r.handlePending(ctx)
-	r.confirmation.start()
+	r.startConfirmation()
 	r.handlePending(ctx)
 }
 
@@ -184,24 +175,16 @@ func (r *run) await(ctx context.Context) {
 	if r.interrupted {
 		interrupt = nil
 	}
-	timer, stop := r.nextTimer()
+	timer, stop := r.loop.nextTimer()
 	defer stop()
 	select {
-	case f := <-r.inbox:
+	case f := <-r.loop.inbox:
 		f()
 	case inquire := <-r.exec.Inquiries:
 		inquire(r.describeWork())
 	case <-timer:
-		r.fireTimers()
+		r.loop.fireTimers()
 	case <-interrupt:
-	}
-}
-
-// post makes the loop call a function. The call is dropped if the run has ended.
-func (r *run) post(f func()) {
-	select {
-	case r.inbox <- f:
-	case <-r.done:
 	}
 }
 
@@ -215,100 +198,4 @@ func (r *run) maxAttempts() int {
 		limit = min(limit, max(1, r.exec.Window()))
 	}
 	return limit
-}
-
-// interrupt stops the run after the user's signal. Requests in flight may finish. Every other
-// object gets the outcome that it has reached.
-func (r *run) interrupt() {
-	r.interrupted = true
-	r.stopAll(func(n *node) {
-		switch n.phase {
-		case phaseExplaining:
-			r.setOutcome(n, OutcomeFailed, n.failure)
-		case phaseWaiting:
-			r.interruptWaiting(n)
-		default:
-			r.setOutcome(n, OutcomeLeft, explanation{reason: leftReason(n), err: n.lastErr})
-		}
-	})
-}
-
-func leftReason(n *node) string {
-	switch {
-	case n.lastErr != nil:
-		return "interrupted while retrying"
-	case n.step == stepCreate:
-		return "interrupted after it was deleted and before it was recreated"
-	default:
-		return "interrupted before it was started"
-	}
-}
-
-// interruptWaiting ends the wait for an object after an interrupt.
-func (r *run) interruptWaiting(n *node) {
-	n.interrupted = true
-	if n.step == stepGone {
-		r.setOutcome(n, OutcomeLeft, explanation{reason: "interrupted while it was being deleted"})
-		return
-	}
-	r.setOutcome(n, n.successOutcome(), explanation{reason: "interrupted while waiting: " + r.scrub(n.planned, n.waitReason)})
-}
-
-// expire ends the run when Policy.Timeout is reached.
-func (r *run) expire() {
-	if r.stopping.Load() {
-		return
-	}
-	for _, n := range r.nodes {
-		if r.isInconclusive(n) {
-			r.endUnconfirmed(n)
-		}
-	}
-	r.confirmation.expire()
-	if !r.hasPending() {
-		return
-	}
-	r.timedOut = true
-	limit := r.exec.Policy.Timeout
-	r.stopAll(func(n *node) {
-		switch n.phase {
-		case phaseExplaining: // the object is about to fail
-		case phaseWaiting:
-			r.timeOut(n, limit)
-		default:
-			r.failByTimeout(n)
-		}
-	})
-}
-
-// failByTimeout ends an object that wasn't written before Policy.Timeout.
-func (r *run) failByTimeout(n *node) {
-	limit := r.exec.Policy.Timeout
-	switch {
-	case n.lastErr != nil:
-		r.fail(n, r.explainError(n, fmt.Sprintf("no success within the time limit of the run, %s: ", limit), n.lastErr))
-	case n.step == stepCreate:
-		r.fail(n, explanation{reason: fmt.Sprintf("deleted but not recreated within the time limit of the run, %s", limit)})
-	default:
-		r.setOutcome(n, OutcomeSkipped, explanation{reason: fmt.Sprintf("not started within the time limit of the run, %s", limit)})
-	}
-}
-
-// errStopped is the cause that cancels requests. The client still waits for the answer to a
-// write in flight, and repeats nothing.
-var errStopped = errors.New("the run was stopped")
-
-// stopAll prevents further attempts and calls end for every object without an attempt in flight.
-func (r *run) stopAll(end func(*node)) {
-	r.stopping.Store(true)
-	r.stopWrites(errStopped)
-	r.schedule(grace, r.stopWork)
-	r.queue = nil
-	r.leaveGates()
-	r.confirmation.stop()
-	for _, n := range r.nodes {
-		if n.planned != nil && n.phase != phaseSettled && n.phase != phaseRunning {
-			end(n)
-		}
-	}
 }

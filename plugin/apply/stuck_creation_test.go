@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 func TestFailFastLetsAClaimBindToAVolumeOfTheRun(t *testing.T) {
@@ -18,7 +20,7 @@ func TestFailFastLetsAClaimBindToAVolumeOfTheRun(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
-			h.exec.Policy.Stuck = FailIfStuck
+			h.exec.Policy.Stuck = wait.FailIfStuck
 			bind := func(u *unstructured.Unstructured) { u.Object["status"] = map[string]any{"phase": "Bound"} }
 			defer time.AfterFunc(15*time.Second, func() { h.cluster.change("PersistentVolumeClaim x/data", bind) }).Stop()
 			assert.Equal(t, want, of(h.run(creates(t, objects)...), "data").Outcome, objects)

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 const (
@@ -40,7 +41,7 @@ func (h *harness) uid(key string) (uid string) {
 // newStuckHarness returns a workload at its second revision. start runs a second after the run has begun.
 func newStuckHarness(t *testing.T, kind string, start func(h *harness)) (*harness, []*plan.Object) {
 	h := newHarness(t)
-	h.exec.Policy.Stuck, h.exec.Policy.ObjectTimeout = FailIfStuck, 5*time.Minute
+	h.exec.Policy.Stuck, h.exec.Policy.ObjectTimeout = wait.FailIfStuck, 5*time.Minute
 	time.AfterFunc(time.Second, func() {
 		h.cluster.change(kind+" x/d", func(u *unstructured.Unstructured) {
 			u.SetAnnotations(map[string]string{"deployment.kubernetes.io/revision": "2", "deprecated.daemonset.template.generation": "2"})
@@ -137,7 +138,7 @@ func TestFailFastFinishesAReplacement(t *testing.T) {
 func TestStuckObjectIsReportedOnceAndMayRecover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, objects := newStuckHarness(t, "Deployment", func(h *harness) { h.putPod("ReplicaSet x/d-2", "", crashLoop) })
-		h.exec.Policy.Stuck = WarnIfStuck
+		h.exec.Policy.Stuck = wait.WarnIfStuck
 		time.AfterFunc(time.Minute, h.recoverPod)
 		r := h.run(objects...)
 		assert.Equal(t, VerdictDone, r.Verdict)
@@ -167,7 +168,7 @@ func TestFailFastReportsAMissingRightOnce(t *testing.T) {
 func TestFailFastChecksABarePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		h.exec.Policy.Stuck = FailIfStuck
+		h.exec.Policy.Stuck = wait.FailIfStuck
 		r := h.run(creates(t, "{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: x}, status: {phase: Pending, containerStatuses: ["+noImage+"]}}")...)
 		assert.Equal(t, podsAfter+2*podsEvery, r.Elapsed)
 		assert.Contains(t, of(r, "p").Reason, "can't pull an image")

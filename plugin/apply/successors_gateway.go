@@ -13,11 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
-// lacksAddress reports whether the wait for a Gateway has ended without an address.
-func (r *run) lacksAddress(n *node) bool {
-	return n.isUnconfirmed && r.judgeByRules(n, n.latest).LacksAddress
-}
-
 // findFormerServer returns a deleted Ingress, Gateway or route that serves a host of a Gateway. The result may be nil.
 func (r *run) findFormerServer(gateway *plan.Object) *plan.Object {
 	hosts := r.listGatewayHosts(gateway)

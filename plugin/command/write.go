@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
 // writeOptions are the common flags of all commands that write to a cluster. Most of
@@ -124,7 +125,7 @@ func (o *writeOptions) completeChoices() error {
 	r.Plan.NoWait = !o.wait
 	r.ShowSecrets = o.view.showSecrets
 	if o.failFast {
-		r.Apply.Stuck = apply.FailIfStuck
+		r.Apply.Stuck = wait.FailIfStuck
 	}
 	return nil
 }

@@ -69,7 +69,10 @@ var mayImport = map[string][]string{
 	"plugin/plan/effects":   {"plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/handover":  {"plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/prune":     {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":          {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/inspect/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	// Waiting knows no cluster, graph or record. Only its observer reads.
+	"plugin/wait":         {"plugin/object", "plugin/object/fields", "plugin/inspect/cause", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/wait/observe": {"plugin/wait", "plugin/cluster", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/inspect/cause", "plugin/plan", "plugin/readiness"},
+	"plugin/apply":        {"plugin/wait", "plugin/wait/observe", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inspect/inventory":   {"plugin/helm", "plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/cluster/pods", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	"plugin/inspect/facts":       {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
@@ -121,7 +124,7 @@ var mayImport = map[string][]string{
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/records", "plugin/records/edit", "plugin/inspect", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/target", "plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/records", "plugin/records/edit", "plugin/inspect", "plugin/inspect/logs", "plugin/input/secretexport", "plugin/packages", "plugin/inspect/inventory", "plugin/plan", "plugin/apply", "plugin/wait", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
 		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/host/trace", "plugin/state/history", "plugin/input/repository", "plugin/inspect/cause", "plugin/inspect/facts", "printers",
 	},
 	"cmd":                {"plugin/command"},

@@ -1,0 +1,62 @@
+package apply
+
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
+)
+
+// indexReloads finds the workloads that follow each ConfigMap and Secret.
+func (r *run) indexReloads() {
+	if len(r.exec.Reloads) == 0 || r.exec.Policy.NoWait {
+		return
+	}
+	nodes := map[object.Ref]*node{}
+	for _, n := range r.objects {
+		nodes[n.planned.Ref] = n
+	}
+	r.reloads = map[object.Ref][]*node{}
+	for _, reload := range r.exec.Reloads {
+		o := reload.Workload
+		n := nodes[o.Ref]
+		if n == nil {
+			n = r.addOutsider(o)
+		}
+		if n == nil || n.planned.Strategy.NoWait || n.planned.Strategy.Noop {
+			continue
+		}
+		n.generationBefore = (&unstructured.Unstructured{Object: o.Live}).GetGeneration()
+		for _, config := range reload.Configs {
+			r.reloads[config] = append(r.reloads[config], n)
+		}
+	}
+}
+
+// addOutsider adds a settled node for a workload outside the plan. It returns nil if the workload already wasn't ready,
+// since the user may be unable to repair it.
+func (r *run) addOutsider(o *plan.Object) *node {
+	if !o.HasOnlyMetadata() && !r.plan.WasReady(o) {
+		return nil
+	}
+	n := &node{id: wait.ID(len(r.objects)), planned: o, shown: o, isOutside: true, phase: phaseSettled, outcome: OutcomeUnchanged}
+	r.nodes = append(r.nodes, n)
+	r.objects = append(r.objects, n)
+	return n
+}
+
+// expectReloads follows the write of an object. The workloads that it restarts may be at any step.
+func (r *run) expectReloads(config *node) {
+	for _, n := range r.reloads[config.planned.Ref] {
+		n.expectsReload = true
+		hasPassed := n.phase == phaseSettled && n.outcome.isSuccess()
+		if hasPassed {
+			n.applied = r.clock.Now()
+		}
+		if hasPassed || n.phase == phaseWaiting {
+			live := &unstructured.Unstructured{Object: n.planned.Live}
+			r.waiter.Send(wait.Reload{Subject: n.newSubject(live, live.GetUID())})
+		}
+	}
+}
