@@ -45,6 +45,15 @@ func (r *Reader) ListMetadata(
 	return r.listServed(ctx, options, func() (cluster.Mapping, error) { return r.client.Mapping(ctx, kind, "") })
 }
 
+// ListVersion returns the objects of a kind in all namespaces, as one version shows them. It doesn't keep the answer.
+func (r *Reader) ListVersion(ctx context.Context, kind schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
+	m, err := r.client.Mapping(ctx, kind.GroupKind(), kind.Version)
+	if err != nil {
+		return nil, err
+	}
+	return r.client.List(ctx, m, cluster.ListOptions{})
+}
+
 func (r *Reader) listServed(
 	ctx context.Context, options cluster.ListOptions, findMapping func() (cluster.Mapping, error),
 ) ([]*unstructured.Unstructured, error) {

@@ -87,8 +87,13 @@ func Containers(pod map[string]any) []map[string]any {
 
 // HasEnded reports whether a live Pod is terminating or has finished.
 func HasEnded(pod map[string]any) bool {
+	return object.Field(pod, "metadata", "deletionTimestamp") != nil || HasFinished(pod)
+}
+
+// HasFinished reports whether a live Pod has stopped for good.
+func HasFinished(pod map[string]any) bool {
 	phase := fields.TextAt(pod, "status", "phase")
-	return object.Field(pod, "metadata", "deletionTimestamp") != nil || phase == "Succeeded" || phase == "Failed"
+	return phase == "Succeeded" || phase == "Failed"
 }
 
 // ListImageNames returns the images of the main containers without registry, tag and digest.
