@@ -15,7 +15,7 @@ import (
 
 func TestFailOnKnowsEveryType(t *testing.T) {
 	values := append(Types(), plan.FailOnAdded, plan.FailOnDrift, plan.FailOnWarning)
-	for _, name := range plan.ListWarningTypes() {
+	for _, name := range append(plan.ListWarningTypes(), plan.TypeOlderCommit) {
 		values = append(values, name, plan.AcceptPrefix+name)
 	}
 	assert.ElementsMatch(t, values, config.FailOnValues())
