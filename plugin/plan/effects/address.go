@@ -16,14 +16,14 @@ import (
 // findLostAddresses reports the load balancers that give their address back. It needs no request.
 func findLostAddresses(_ context.Context, w *world) (out []finding) {
 	isBalancer := func(body map[string]any) bool { return fields.TextAt(body, "spec", "type") == "LoadBalancer" }
-	for _, c := range w.changes {
-		if !c.is(kinds.Service) || !isBalancer(c.before) || (c.Op == plan.OpUpdate && isBalancer(c.after)) {
+	for _, c := range w.ListChanges() {
+		if !c.Is(kinds.Service) || !isBalancer(c.Before) || (c.Op == plan.OpUpdate && isBalancer(c.After)) {
 			continue
 		}
-		for _, entry := range fields.MapsAt(fields.MapAt(c.before, "status", "loadBalancer"), "ingress") {
+		for _, entry := range fields.MapsAt(fields.MapAt(c.Before, "status", "loadBalancer"), "ingress") {
 			address := cmp.Or(fields.TextAt(entry, "ip"), fields.TextAt(entry, "hostname"))
 			// An address that a Service asks for is reserved, so a Service can get it again.
-			isReserved := mentions([]any{object.Field(c.before, "spec", "loadBalancerIP"), listAddressRequests(c.before)}, address)
+			isReserved := mentions([]any{object.Field(c.Before, "spec", "loadBalancerIP"), listAddressRequests(c.Before)}, address)
 			out = append(out, warn(c.Ref, "gives back its address %s", address).noteIf(isReserved))
 		}
 	}

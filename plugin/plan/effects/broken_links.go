@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // linkSearch finds the links that work before a plan and not after it. It isn't safe for concurrent use.
@@ -21,11 +22,11 @@ type linkSearch struct {
 	onlyPlanned    bool
 	risks          sets.Set[risk]
 	resolved       map[moment]map[linkKey]resolution
-	selectable     cluster.Cache[listKey, map[moment]*backends]
-	plannedTargets func() map[listKey][]object.Ref
+	selectable     cluster.Cache[links.Scope, map[moment]*view.Backends]
+	plannedTargets func() map[links.Scope][]object.Ref
 	// failures are the requests without an answer. suspect is the first change that needed a request.
 	failures []error
-	suspect  *change
+	suspect  *view.Change
 }
 
 func newLinkSearch(w *world) *linkSearch {
@@ -33,8 +34,8 @@ func newLinkSearch(w *world) *linkSearch {
 		world:    w,
 		risks:    sets.New[risk](),
 		resolved: map[moment]map[linkKey]resolution{beforePlan: {}, afterPlan: {}},
-		plannedTargets: sync.OnceValue(func() map[listKey][]object.Ref {
-			return indexByList(sortRefs(w.planned), asTarget)
+		plannedTargets: sync.OnceValue(func() map[links.Scope][]object.Ref {
+			return view.IndexByList(w.ListPlanned(), asTarget)
 		}),
 	}
 }
@@ -53,7 +54,7 @@ type brokenLink struct {
 	source object.Ref
 	live   map[string]any
 	lack   string
-	causes []*change
+	causes []*view.Change
 }
 
 // findBrokenLinks reports the broken links that no other type of effect covers, and lost rights. All requests
@@ -68,26 +69,26 @@ func findBrokenLinks(ctx context.Context, w *world) (out []finding) {
 	}
 	out = append(out, s.findLostRights(ctx)...)
 	if len(s.failures) > 0 {
-		out = append(out, notChecked(cmp.Or(s.suspect, w.changes[0]).Ref, "broken links", s.failures...))
+		out = append(out, notChecked(cmp.Or(s.suspect, w.ListChanges()[0]).Ref, "broken links", s.failures...))
 	}
 	return out
 }
 
 // hasOwnCheck reports whether the type endpoints or missing-reference judges a link. source may be nil.
-func (w *world) hasOwnCheck(source *change, l links.Link) bool {
+func (w *world) hasOwnCheck(source *view.Change, l links.Link) bool {
 	return (l.Use == links.AsEndpoints && !links.IsNumber(l.Port)) ||
-		(isNeed(l.Row) && !w.comparesFiles && source != nil && source.startsPods())
+		(isNeed(l.Row) && !w.comparesFiles && source != nil && source.StartsPods())
 }
 
 // findAll judges the links of all objects that stay, except those that skips accepts.
-func (s *linkSearch) findAll(ctx context.Context, skips func(source *change, l links.Link) bool) (out []brokenLink) {
+func (s *linkSearch) findAll(ctx context.Context, skips func(source *view.Change, l links.Link) bool) (out []brokenLink) {
 	sources := s.listSources(ctx)
 	for _, ref := range sortRefs(sources) {
 		before := links.Find(ref, sources[ref])
-		c := s.changed[ref]
+		c := s.FindChange(ref)
 		after := before
 		if c != nil {
-			after = links.Find(ref, c.after)
+			after = links.Find(ref, c.After)
 		}
 		for _, pair := range pairLinks(before, after) {
 			if skips(c, pair.after) || (!pair.isEdited && !s.isAtRisk(pair.after)) {
@@ -96,7 +97,7 @@ func (s *linkSearch) findAll(ctx context.Context, skips func(source *change, l l
 			lack, causes := s.judge(ctx, pair)
 			if lack != "" {
 				if c != nil && (pair.isEdited || len(causes) == 0) {
-					causes = []*change{c}
+					causes = []*view.Change{c}
 				}
 				out = append(out, brokenLink{pair.after, ref, sources[ref], lack, causes})
 			}
@@ -144,7 +145,7 @@ func pairLinks(before, after []links.Link) (pairs []linkPair) {
 
 // judge returns what a link lacks after the plan, and the changes of its former targets. It returns "" if
 // the link works, may come to work, or was dead before.
-func (s *linkSearch) judge(ctx context.Context, pair linkPair) (lack string, causes []*change) {
+func (s *linkSearch) judge(ctx context.Context, pair linkPair) (lack string, causes []*view.Change) {
 	l := pair.after
 	if l.Selector != nil && l.Selector.Empty() && l.Port == "" {
 		return "", nil // it applies to whatever the namespace has
@@ -161,15 +162,15 @@ func (s *linkSearch) judge(ctx context.Context, pair linkPair) (lack string, cau
 }
 
 // mayAppear reports whether a hook, an operator or a controller may provide a missing target. old is a former target.
-func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
+func (s *linkSearch) mayAppear(pair linkPair, old view.Backend) bool {
 	l := pair.after
 	if l.Selector != nil {
-		exact := listExactLabels(l.Selector)
+		exact := view.ListExactLabels(l.Selector)
 		return pair.isEdited &&
 			len(exact) > 0 &&
 			(s.mayOperatorLabel(l.Namespaces[0], exact, old) || (s.comparesFiles && addsUnknownLabels(exact, old)))
 	}
-	o := s.planned[l.Target]
+	o := s.FindPlanned(l.Target)
 	isAwaited := o != nil && o.Op == plan.OpExists
 	switch {
 	case kinds.IsInjected(l.Target) || s.hooks[l.Target] != nil || isAwaited || s.creators.isDeclared(l.Target):
@@ -183,7 +184,7 @@ func (s *linkSearch) mayAppear(pair linkPair, old backend) bool {
 }
 
 func (s *linkSearch) leavesOldTarget(pair linkPair, l links.Link) bool {
-	return s.deletes(pair.before.Target) ||
+	return s.Deletes(pair.before.Target) ||
 		l.Target.Namespace != pair.before.Target.Namespace ||
 		l.Target.Namespace == ""
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // creatorIndex finds the few objects that may create a missing one, so that mayCreate needn't ask all.
@@ -22,7 +23,7 @@ type creatorIndex struct {
 // word is a name or a part of a text. An empty namespace means all namespaces.
 type word struct{ namespace, text string }
 
-func newCreatorIndex(all, hooks bodies) creatorIndex {
+func newCreatorIndex(all, hooks view.Bodies) creatorIndex {
 	index := creatorIndex{map[word][]object.Ref{}, map[object.Ref][]object.Ref{}, map[object.Ref]bool{}}
 	for ref, body := range all {
 		index.reflected[findReflected(ref, body)] = true

@@ -14,13 +14,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // creators recognises the objects that hooks, Jobs, operators and StatefulSets create later.
 type creators struct {
 	*world
 	// all returns the hooks and the objects of the plan, as they will be.
-	all   func() bodies
+	all   func() view.Bodies
 	index func() creatorIndex
 	// bindings are by their namespace, and then by each subject.
 	bindings func() map[string]map[object.Ref][]binding
@@ -37,8 +38,8 @@ type question struct {
 
 func newCreators(w *world) *creators {
 	c := &creators{world: w}
-	c.all = sync.OnceValue(func() bodies {
-		all := bodies{}
+	c.all = sync.OnceValue(func() view.Bodies {
+		all := view.Bodies{}
 		for _, o := range w.plan.Objects {
 			if !o.IsRemovedFromFiles() {
 				all[o.Ref] = o.Desired.Body
@@ -82,15 +83,15 @@ func isFilledByController(holder map[string]any, n need) bool {
 // isDeclared reports whether the files ask a controller to create an object with exactly this name.
 func (c *creators) isDeclared(wanted object.Ref) bool {
 	return slices.ContainsFunc(c.index().findByName(wanted), func(ref object.Ref) bool {
-		isActive := c.creates(ref) || wanted.GroupKind() == kinds.Secret
+		isActive := c.Creates(ref) || wanted.GroupKind() == kinds.Secret
 		return isActive && declares(ref, c.all()[ref], wanted, false)
 	})
 }
 
 // maySync reports whether the Secrets Store CSI driver may create a Secret when it mounts a volume of
 // a workload. If the files have the class of the volume, declares decides.
-func (c *creators) maySync(user *change, wanted object.Ref) bool {
-	return wanted.GroupKind() == kinds.Secret && slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(user.Ref, user.after), "volumes"), func(volume map[string]any) bool {
+func (c *creators) maySync(user *view.Change, wanted object.Ref) bool {
+	return wanted.GroupKind() == kinds.Secret && slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(user.Ref, user.After), "volumes"), func(volume map[string]any) bool {
 		name := fields.TextAt(volume, "csi", "volumeAttributes", "secretProviderClass")
 		return name != "" &&
 			c.all()[object.Ref{
@@ -104,11 +105,11 @@ func (c *creators) maySync(user *change, wanted object.Ref) bool {
 
 func (c *creators) isCreator(ref object.Ref, q question) bool {
 	// A new need isn't met by a program that doesn't change.
-	isActive := c.changed[ref] != nil || c.hooks[ref] != nil || !q.isNew
+	isActive := c.FindChange(ref) != nil || c.hooks[ref] != nil || !q.isNew
 	body := c.all()[ref]
 	isNear := ref.Namespace == q.wanted.Namespace || ref.Namespace == ""
 	return (isNear &&
-		declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil)) ||
+		declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.FindChange(ref) != nil)) ||
 		(kinds.IsWorkload(ref) && isActive && q.isMissing && c.isProgramFor(ref, body, q.wanted))
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -19,8 +20,8 @@ import (
 func findDataLoss(ctx context.Context, w *world) []finding {
 	var out []finding
 	left := &departures{world: w, refs: w.indexDeparted(), services: sync.OnceValue(w.indexServices)}
-	for _, c := range w.changes {
-		if kinds.IsWorkload(c.Ref) && c.after != nil {
+	for _, c := range w.ListChanges() {
+		if kinds.IsWorkload(c.Ref) && c.After != nil {
 			out = append(out, w.checkStorage(ctx, c, left)...)
 		}
 		if kinds.IsApplication(c.Ref) && c.Op == plan.OpUpdate {
@@ -83,10 +84,10 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 
 // checkStorage compares the volumes of a workload with its former ones. A new workload is compared
 // with the workloads that left the files, because it may only have another name.
-func (w *world) checkStorage(ctx context.Context, c *change, left *departures) []finding {
-	after := listStorage(c.Ref, c.after)
-	if c.before != nil {
-		return w.compareStorage(ctx, c, listStorage(c.Ref, c.before), after, sameWorkload)
+func (w *world) checkStorage(ctx context.Context, c *view.Change, left *departures) []finding {
+	after := listStorage(c.Ref, c.After)
+	if c.Before != nil {
+		return w.compareStorage(ctx, c, listStorage(c.Ref, c.Before), after, sameWorkload)
 	}
 	if len(after) == 0 {
 		return nil
@@ -102,7 +103,7 @@ func (w *world) checkStorage(ctx context.Context, c *change, left *departures) [
 	return out
 }
 
-func (w *world) compareStorage(ctx context.Context, c *change, before, after []storage, k kinship) []finding {
+func (w *world) compareStorage(ctx context.Context, c *view.Change, before, after []storage, k kinship) []finding {
 	var out []finding
 	for _, old := range before {
 		next, found := findSuccessor(old, before, after, k)
@@ -154,7 +155,7 @@ func overlap(a, b []string) bool {
 func (w *world) inspectClaims(
 	ctx context.Context, namespace string, old, next storage,
 ) (filled []string, isEmpty bool, err error) {
-	live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, namespace)
+	live, err := w.ListBefore(ctx, kinds.PersistentVolumeClaim, namespace)
 	if err != nil && !w.comparesFiles {
 		return nil, false, err
 	}
@@ -171,8 +172,8 @@ func (w *world) inspectClaims(
 		claim := next.template
 		if live[ref] != nil {
 			claim = live[ref]
-		} else if w.creates(ref) {
-			claim = w.changed[ref].after
+		} else if w.Creates(ref) {
+			claim = w.FindChange(ref).After
 		}
 		return claim == nil || isFilled(live[ref]) || w.mayHaveData(ref, claim) // a missing claim is another type of effect
 	}), nil
@@ -208,11 +209,11 @@ func describeClaims(adjectives string, names []string) string {
 	return "the " + adjectives + "claims " + wording.List(names, maxNames)
 }
 
-func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *change) []finding {
-	claim, err := w.findBefore(ctx, ref)
+func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *view.Change) []finding {
+	claim, err := w.FindBefore(ctx, ref)
 	var volume map[string]any
 	if isBound(claim) {
-		volume, err = w.findAfter(ctx, newRef(kinds.PersistentVolume, "", fields.TextAt(claim, "spec", "volumeName")))
+		volume, err = w.FindAfter(ctx, newRef(kinds.PersistentVolume, "", fields.TextAt(claim, "spec", "volumeName")))
 	}
 	policy := fields.TextAt(volume, "spec", "persistentVolumeReclaimPolicy")
 	switch {
@@ -226,7 +227,7 @@ func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *ch
 }
 
 // checkApplication reports the answer of the packages controller. Without one, it judges by the version.
-func (w *world) checkApplication(ctx context.Context, c *change) (out []finding) {
+func (w *world) checkApplication(ctx context.Context, c *view.Change) (out []finding) {
 	names := c.NameLostClaims()
 	if len(names) > 0 {
 		out = append(out, warn(c.Ref, "deletes %s with this version and these settings", describeClaims("", names)))
@@ -234,15 +235,15 @@ func (w *world) checkApplication(ctx context.Context, c *change) (out []finding)
 	if c.Preview.Err != nil {
 		out = append(out, notChecked(c.Ref, "lost claims", c.Preview.Err))
 	}
-	if !c.Preview.IsAnswered && kinds.IsDowngrade(c.Live, c.after) {
+	if !c.Preview.IsAnswered && kinds.IsDowngrade(c.Live, c.After) {
 		out = append(out, w.checkDowngrade(ctx, c)...)
 	}
 	return out
 }
 
 // checkDowngrade names the bound claims that the lower version of an Application may lack.
-func (w *world) checkDowngrade(ctx context.Context, c *change) []finding {
-	live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, c.Ref.Namespace)
+func (w *world) checkDowngrade(ctx context.Context, c *view.Change) []finding {
+	live, err := w.ListBefore(ctx, kinds.PersistentVolumeClaim, c.Ref.Namespace)
 	if err != nil {
 		return []finding{notChecked(c.Ref, "a destroyed volume", err)}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // mount is a directory of a claim at a path in a container.
@@ -41,17 +42,17 @@ func indexClaimMounts(ref object.Ref, body map[string]any) map[string][]mount {
 // claim counts as bound, so that --fail-on data needs no further right.
 func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 	released := sync.OnceValue(w.listReleasedClaims)
-	for _, c := range w.changes {
-		if !c.isEdit() || !c.startsPods() || kinds.IsIdle(c.after) {
+	for _, c := range w.ListChanges() {
+		if !c.IsEdit() || !c.StartsPods() || kinds.IsIdle(c.After) {
 			continue
 		}
-		before := listStorage(c.Ref, c.before)
-		after := listStorage(c.Ref, c.after)
+		before := listStorage(c.Ref, c.Before)
+		after := listStorage(c.Ref, c.After)
 		if len(before) == 0 {
 			continue
 		}
-		oldMounts := indexClaimMounts(c.Ref, c.before)
-		mounts := indexClaimMounts(c.Ref, c.after)
+		oldMounts := indexClaimMounts(c.Ref, c.Before)
+		mounts := indexClaimMounts(c.Ref, c.After)
 		for _, old := range before {
 			_, isReplaced := findSuccessor(old, before, after, sameWorkload)
 			if isReplaced || len(old.claims) == 0 {
@@ -59,10 +60,10 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 			}
 			ref := newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, old.claims[0])
 			text := describeLostMount(describeClaims("", old.claims), oldMounts[ref.Name], mounts[ref.Name])
-			if text == "" || w.deletes(ref) {
+			if text == "" || w.Deletes(ref) {
 				continue
 			}
-			live, err := w.listBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
+			live, err := w.ListBefore(ctx, kinds.PersistentVolumeClaim, ref.Namespace)
 			if err != nil || isBound(live[ref]) {
 				out = append(out, warn(c.Ref, "%s", text).noteIf(mounts[ref.Name] == nil && released().Has(ref)))
 			}
@@ -77,10 +78,10 @@ func (w *world) listReleasedClaims() sets.Set[object.Ref] {
 	for _, l := range w.plan.Leftover {
 		released.Insert(l.Ref())
 	}
-	for _, c := range w.changes {
-		before := indexClaimMounts(c.Ref, c.before)
-		for name := range indexClaimMounts(c.Ref, c.after) {
-			if before[name] == nil && runsContinuously(c.Ref) {
+	for _, c := range w.ListChanges() {
+		before := indexClaimMounts(c.Ref, c.Before)
+		for name := range indexClaimMounts(c.Ref, c.After) {
+			if before[name] == nil && view.RunsContinuously(c.Ref) {
 				released.Insert(newRef(kinds.PersistentVolumeClaim, c.Ref.Namespace, name))
 			}
 		}

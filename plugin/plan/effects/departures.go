@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // maxPredecessors limits the workloads that a new one is compared with, for each of its traits.
@@ -52,12 +53,12 @@ func (w *world) indexDeparted() map[place][]object.Ref {
 	index := map[place][]object.Ref{}
 	add := func(manifest string, ref object.Ref) {
 		at := place{manifest, ref.Namespace}
-		if runsContinuously(ref) {
+		if view.RunsContinuously(ref) {
 			index[at] = append(index[at], ref)
 		}
 	}
-	for _, c := range w.changes {
-		if c.after == nil {
+	for _, c := range w.ListChanges() {
+		if c.After == nil {
 			add(c.Manifest, c.Ref)
 		}
 	}
@@ -69,7 +70,7 @@ func (w *world) indexDeparted() map[place][]object.Ref {
 
 // findPredecessors returns the departed workloads of the same manifest and namespace that share a trait with a
 // new one. Of many, it returns its neighbours in the order of names. With an error, some are missing.
-func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departed, error) {
+func (d *departures) findPredecessors(ctx context.Context, c *view.Change) ([]departed, error) {
 	at := place{c.Manifest, c.Ref.Namespace}
 	if len(d.refs[at]) == 0 {
 		return nil, nil
@@ -77,7 +78,7 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 	index, err := d.byTrait.Get(at, func() (index map[trait][]departed, readErr error) {
 		index = map[trait][]departed{}
 		for _, ref := range slices.SortedStableFunc(slices.Values(d.refs[at]), func(a, b object.Ref) int { return cmp.Compare(a.Name, b.Name) }) {
-			body, err := d.findBefore(ctx, ref)
+			body, err := d.FindBefore(ctx, ref)
 			if readErr == nil {
 				readErr = err
 			}
@@ -88,7 +89,7 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 		return index, readErr
 	})
 	var found []departed
-	for _, t := range d.listTraits(c.Ref, c.after, afterPlan) {
+	for _, t := range d.listTraits(c.Ref, c.After, afterPlan) {
 		all := index[t]
 		i, _ := slices.BinarySearchFunc(all, c.Ref.Name, func(old departed, name string) int {
 			return cmp.Compare(old.ref.Name, name)
@@ -102,7 +103,7 @@ func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departe
 // listTraits returns the programs of a workload, its name, the labels of its Pods and its Services in the files.
 func (d *departures) listTraits(ref object.Ref, body map[string]any, at moment) []trait {
 	all := []trait{{sameRole, "name " + ref.Name}}
-	podLabels := readTargetOfSelector(ref, body).labels
+	podLabels := readTargetOfSelector(ref, body).Labels
 	if len(podLabels) > 0 {
 		all = append(all, trait{sameRole, "labels " + podLabels.String()})
 	}
@@ -118,20 +119,20 @@ func (d *departures) listTraits(ref object.Ref, body map[string]any, at moment) 
 // indexServices returns the names of the plan's Services that select each changed workload.
 func (w *world) indexServices() map[moment]map[object.Ref][]string {
 	found := map[moment]map[object.Ref][]string{beforePlan: {}, afterPlan: {}}
-	for namespace, changes := range w.workloadChanges {
+	for namespace, changes := range w.GroupWorkloadChanges() {
 		var workloads kinds.LabelIndex[object.Ref]
 		for _, c := range changes {
-			body := c.after
+			body := c.After
 			if body == nil {
-				body = c.before
+				body = c.Before
 			}
-			workloads.Add(readTargetOfSelector(c.Ref, body).labels, c.Ref)
+			workloads.Add(readTargetOfSelector(c.Ref, body).Labels, c.Ref)
 		}
-		for _, service := range w.knownByList()[listKey{kind: kinds.Service, namespace: namespace}] {
-			states := map[moment]map[string]any{beforePlan: w.known[service], afterPlan: w.known[service]}
-			c := w.changed[service]
+		for _, service := range w.ListKnown(kinds.Service, namespace) {
+			states := map[moment]map[string]any{beforePlan: w.FindKnown(service), afterPlan: w.FindKnown(service)}
+			c := w.FindChange(service)
 			if c != nil {
-				states[afterPlan] = c.after
+				states[afterPlan] = c.After
 			}
 			for at, body := range states {
 				for _, ref := range workloads.Find(cmp.Or(links.FindSelector(service, body), labels.Nothing())) {

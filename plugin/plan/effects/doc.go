@@ -1,7 +1,7 @@
 // Package effects predicts what a plan will do to the running cluster (docs/concepts/effects.md). Each type
 // of effect is one line in effects.go, with files of its own.
 //
-//	plan.Plan ─ newWorld ─→ the cluster before and after the plan ─ each check ─→ []plan.Finding
+//	plan.Plan ─ newWorld ─→ a view.View, and what only effects need ─ each check ─→ []plan.Finding
 //
 // # Invariants
 //
@@ -12,6 +12,6 @@
 //     more rights. runCheck reports a failed list for every check.
 //   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
 //     each changed Pod template gets one dry run.
-//   - No check searches the plan or the Pods for each object. It uses an index of the world.
+//   - No check searches the plan or the Pods for each object. It uses an index of the view or the world.
 //   - The package doesn't change the plan or the cluster. Messages are unmasked.
 package effects

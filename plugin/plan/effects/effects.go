@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -73,7 +74,6 @@ func Types() []string {
 // Cluster is the access that the checks need. Create is only called as a dry run.
 type Cluster interface {
 	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
-	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
 	Create(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
 }
 
@@ -93,7 +93,7 @@ type Finder struct {
 
 // Find returns the effects of a plan, warnings first. The result is incomplete if ctx has ended.
 func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Finding {
-	if !slices.ContainsFunc(p.Objects, isChange) && len(p.HookDeletions) == 0 {
+	if !slices.ContainsFunc(p.Objects, view.IsChange) && len(p.HookDeletions) == 0 {
 		return nil
 	}
 	w := newWorld(f, p)
@@ -136,7 +136,7 @@ type finding struct {
 	// text continues a sentence that begins with the object.
 	text string
 	// causes are the changes of other objects that lead to the finding.
-	causes []*change
+	causes []*view.Change
 	// quoted is the live object if it may be outside the plan, and text quotes its values.
 	quoted map[string]any
 	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
@@ -208,7 +208,7 @@ func (f finding) noteIf(isHarmless bool) finding {
 	return f
 }
 
-func (f finding) causedBy(causes ...*change) finding {
+func (f finding) causedBy(causes ...*view.Change) finding {
 	f.causes = causes
 	return f
 }
@@ -229,7 +229,7 @@ func (w *world) newEffect(name string, f finding) plan.Finding {
 		e.Sources = append(e.Sources, c.Object)
 		e.Accepted = e.Accepted && slices.Contains(readAccepted(c.Object), name)
 	}
-	o := w.planned[f.ref]
+	o := w.FindPlanned(f.ref)
 	if o != nil {
 		e.Sources = append(e.Sources, o)
 		e.Accepted = e.Accepted || slices.Contains(readAccepted(o), name)
@@ -276,7 +276,7 @@ const maxNames = 3
 func (f finding) needsCluster() bool {
 	for _, err := range f.errs {
 		if err != nil {
-			return errors.Is(err, errNoCluster)
+			return errors.Is(err, view.ErrNoCluster)
 		}
 	}
 	return false

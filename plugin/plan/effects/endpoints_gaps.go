@@ -11,25 +11,26 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // staysForHandover reports whether a Pod runs until new ones are ready.
-func (b backend) staysForHandover() bool {
-	c := b.source
+func staysForHandover(b view.Backend) bool {
+	c := b.Source
 	switch {
 	case c == nil:
 		return true
 	case c.Op == plan.OpDelete:
 		return !c.Handover.StopsFirst()
 	default:
-		return !c.endsAllPods() || !c.stopsAllPodsFirst()
+		return !c.EndsAllPods() || !stopsAllPodsFirst(c)
 	}
 }
 
 // findEarlyMoves reports the Ingresses and routes that send requests to a Service before it has a ready Pod.
 func findEarlyMoves(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		if c.Handover.ReadErr != nil {
 			out = append(out, notChecked(c.Ref, "lost endpoints", c.Handover.ReadErr))
 		}
@@ -44,7 +45,7 @@ func findEarlyMoves(_ context.Context, w *world) (out []finding) {
 }
 
 // explainEarlyMove ends a message with the reason why a change, which may be nil, doesn't wait for new Pods.
-func explainEarlyMove(c *change) string {
+func explainEarlyMove(c *view.Change) string {
 	if c == nil || c.Handover.WhyUnawaited == "" {
 		return ""
 	}
@@ -54,8 +55,8 @@ func explainEarlyMove(c *change) string {
 // movedPort is a port of a Service that gets another number as its target.
 type movedPort struct{ port, from, to string }
 
-func movesPorts(c *change) bool {
-	return c.is(kinds.Service) && len(listMovedPorts(c.before, c.after)) > 0
+func movesPorts(c *view.Change) bool {
+	return c.Is(kinds.Service) && len(listMovedPorts(c.Before, c.After)) > 0
 }
 
 func listMovedPorts(before, after map[string]any) (moved []movedPort) {
@@ -75,16 +76,16 @@ func listMovedPorts(before, after map[string]any) (moved []movedPort) {
 }
 
 // describeMovedPorts names the ports whose new target number only the Pods after the rollout listen on.
-func describeMovedPorts(before, after map[string]any, first, last []backend) string {
+func describeMovedPorts(before, after map[string]any, first, last []view.Backend) string {
 	var lost []string
 	for _, m := range listMovedPorts(before, after) {
-		onlyHasOld := func(b backend) bool {
-			return (b.ports.Has(m.from) || links.MayListenOn(b.spec, m.from)) &&
-				!b.ports.Has(m.to) &&
-				!links.NamesPort(b.spec, m.to)
+		onlyHasOld := func(b view.Backend) bool {
+			return (b.Ports.Has(m.from) || links.MayListenOn(b.Spec, m.from)) &&
+				!b.Ports.Has(m.to) &&
+				!links.NamesPort(b.Spec, m.to)
 		}
-		isNew := func(b backend) bool {
-			return b.source != nil && b.source.startsPods() && (b.ports.Has(m.to) || links.MayListenOn(b.spec, m.to))
+		isNew := func(b view.Backend) bool {
+			return b.Source != nil && b.Source.StartsPods() && (b.Ports.Has(m.to) || links.MayListenOn(b.Spec, m.to))
 		}
 		if slices.ContainsFunc(first, onlyHasOld) && slices.ContainsFunc(last, isNew) {
 			lost = append(lost, fmt.Sprintf("port %s (%s → %s)", m.port, m.from, m.to))

@@ -7,43 +7,44 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // findUnmatchedServices reports the Services that select a Pod template in the old files, and none in
 // the new files. A workload that leaves the files doesn't count, because it may run on.
 func (w *world) findUnmatchedServices() []finding {
 	var services []object.Ref
-	before := map[string][]backend{}
-	after := map[string][]backend{}
-	for _, ref := range sortRefs(w.planned) {
-		o := w.planned[ref]
+	before := map[string][]view.Backend{}
+	after := map[string][]view.Backend{}
+	for _, ref := range w.ListPlanned() {
+		o := w.FindPlanned(ref)
 		switch {
 		case o.Desired.Body == nil:
-		case ref.GroupKind() == kinds.Service && !isMoved(o):
+		case ref.GroupKind() == kinds.Service && !view.IsMoved(o):
 			services = append(services, ref)
-		case runsContinuously(ref):
-			after[ref.Namespace] = append(after[ref.Namespace], newBackend(kinds.Template(ref, o.Desired.Body)))
-			after[ref.Namespace] = append(after[ref.Namespace], listNewBackends(&change{Object: o, after: o.Desired.Body})...)
-			old := newBackend(kinds.Template(ref, o.Live))
-			old.ready = true
-			old.source = w.changed[ref]
+		case view.RunsContinuously(ref):
+			after[ref.Namespace] = append(after[ref.Namespace], view.NewBackend(kinds.Template(ref, o.Desired.Body)))
+			after[ref.Namespace] = append(after[ref.Namespace], view.ListNewBackends(&view.Change{Object: o, After: o.Desired.Body})...)
+			old := view.NewBackend(kinds.Template(ref, o.Live))
+			old.IsReady = true
+			old.Source = w.FindChange(ref)
 			before[ref.Namespace] = append(before[ref.Namespace], old)
 		}
 	}
-	old := map[string]backends{}
-	next := map[string]backends{}
+	old := map[string]view.Backends{}
+	next := map[string]view.Backends{}
 	for namespace := range after {
-		old[namespace] = newBackends(before[namespace]...)
-		next[namespace] = newBackends(after[namespace]...)
+		old[namespace] = view.NewBackends(before[namespace]...)
+		next[namespace] = view.NewBackends(after[namespace]...)
 	}
 	var out []finding
 	for _, ref := range services {
-		o := w.planned[ref]
+		o := w.FindPlanned(ref)
 		later := next[ref.Namespace]
-		served := selectBackends(o.Live, old[ref.Namespace])
-		selector := readSelector(o.Desired.Body)
-		causes := listCauses(w.changed[ref], served)
-		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || len(later.find(selector)) > 0 {
+		served := view.SelectBackends(o.Live, old[ref.Namespace])
+		selector := view.ReadSelector(o.Desired.Body)
+		causes := listCauses(w.FindChange(ref), served)
+		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || len(later.Find(selector)) > 0 {
 			continue
 		}
 		if !addsUnknownLabels(selector, served[0]) && !w.mayOperatorLabel(ref.Namespace, selector, served[0]) {
@@ -56,8 +57,8 @@ func (w *world) findUnmatchedServices() []finding {
 
 // addsUnknownLabels reports whether a selector still matches a template, except for labels that the
 // template doesn't set. Pods may get such labels at run time.
-func addsUnknownLabels(selector labels.Set, template backend) bool {
+func addsUnknownLabels(selector labels.Set, template view.Backend) bool {
 	known := maps.Clone(selector)
-	maps.DeleteFunc(known, func(key, _ string) bool { return !template.labels.Has(key) })
-	return len(known) > 0 && len(known) < len(selector) && template.matches(known)
+	maps.DeleteFunc(known, func(key, _ string) bool { return !template.Labels.Has(key) })
+	return len(known) > 0 && len(known) < len(selector) && template.Matches(known)
 }

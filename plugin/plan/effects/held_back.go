@@ -11,12 +11,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // FindHeldBack returns the changes that would break a link only because its other end is refused, each
 // with the reason. A plan without refusals causes no request.
 func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Object]plan.Hold, error) {
-	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, isChange) {
+	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, view.IsChange) {
 		return nil, nil
 	}
 	actual := newLinkSearch(newWorld(f, p))
@@ -24,7 +25,7 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 	actual.onlyPlanned = true
 	intended.onlyPlanned = true
 	// The order of writes already skips a workload whose needs are refused.
-	skips := func(source *change, l links.Link) bool {
+	skips := func(source *view.Change, l links.Link) bool {
 		return l.IsOptional || (source != nil && l.IsOfPod() && l.Orders)
 	}
 	type sourceLink struct {
@@ -37,9 +38,9 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 		breaksAnyway.Insert(sourceLink{b.source, newLinkKey(b.Link)})
 	}
 	for _, b := range actual.findAll(ctx, skips) {
-		ends := []*plan.Object{actual.planned[b.source]}
+		ends := []*plan.Object{actual.FindPlanned(b.source)}
 		for _, c := range intended.resolve(ctx, b.Link, afterPlan).listChanges() {
-			ends = append(ends, actual.planned[c.Ref])
+			ends = append(ends, actual.FindPlanned(c.Ref))
 		}
 		i := slices.IndexFunc(ends, isRefusedWrite)
 		if i < 0 || breaksAnyway.Has(sourceLink{b.source, newLinkKey(b.Link)}) {
@@ -51,9 +52,9 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) (map[*plan.Objec
 			holds[c.Object] = plan.Hold{By: ends[i], Reason: reason}
 		}
 	}
-	failure := cmp.Or(actual.failure.Load(), intended.failure.Load())
+	failure := cmp.Or(actual.Gaps().Failed, intended.Gaps().Failed)
 	if failure != nil {
-		return nil, fmt.Errorf("find the changes that need a refused object: %w", *failure)
+		return nil, fmt.Errorf("find the changes that need a refused object: %w", failure)
 	}
 	return holds, nil
 }

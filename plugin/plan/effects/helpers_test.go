@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -152,7 +153,7 @@ func (s scenario) find(t *testing.T) ([]plan.Finding, []string) {
 			o.SetOp(plan.OpReplace, "")
 		}
 	}
-	stub, hooks := &stubCluster{scenario: s, objects: append(live, parse(t, s.others)...)}, bodies{}
+	stub, hooks := &stubCluster{scenario: s, objects: append(live, parse(t, s.others)...)}, view.Bodies{}
 	for _, o := range parse(t, s.hooks) {
 		hooks[o.Ref()] = o.Body
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -24,22 +25,22 @@ type risk struct {
 }
 
 // listEndangeredRows returns the rows whose links a change of their target may break.
-func listEndangeredRows(c *change) []*links.Row {
+func listEndangeredRows(c *view.Change) []*links.Row {
 	rows := links.RowsTo(c.Ref.GroupKind())
 	if asTarget(c.Ref) != c.Ref {
 		rows = slices.Concat(rows, links.RowsTo(kinds.Pod))
 	}
 	switch {
-	case c.before == nil || len(rows) == 0 || (startsOnce(c.Ref) && !c.is(kinds.Pod)):
+	case c.Before == nil || len(rows) == 0 || (startsOnce(c.Ref) && !c.Is(kinds.Pod)):
 		return nil
-	case c.after == nil:
+	case c.After == nil:
 		return rows
 	}
-	before := readTargetOfSelector(c.Ref, c.before)
-	after := readTargetOfSelector(c.Ref, c.after)
-	losesLabels := !after.matches(before.labels)
-	losesPorts := !after.ports.IsSuperset(before.ports)
-	losesKeys := !listKeys(object.FoldStringData(c.after)).IsSuperset(listKeys(c.before))
+	before := readTargetOfSelector(c.Ref, c.Before)
+	after := readTargetOfSelector(c.Ref, c.After)
+	losesLabels := !after.Matches(before.Labels)
+	losesPorts := !after.Ports.IsSuperset(before.Ports)
+	losesKeys := !listKeys(object.FoldStringData(c.After)).IsSuperset(listKeys(c.Before))
 	return slice.Filter(rows, func(r *links.Row) bool {
 		isEndangered := (losesLabels && r.SelectorAt != "") ||
 			(losesPorts && r.PortAt != "") ||
@@ -51,7 +52,7 @@ func listEndangeredRows(c *change) []*links.Row {
 // findRisks fills in the risks, and returns the lists that may have their sources.
 func (s *linkSearch) findRisks() sets.Set[links.Scope] {
 	scopes := sets.New[links.Scope]()
-	for _, c := range s.changes {
+	for _, c := range s.ListChanges() {
 		for _, row := range listEndangeredRows(c) {
 			s.suspect = cmp.Or(s.suspect, c)
 			if !s.risks.Has(risk{row, c.Ref.Namespace}) || c.Ref.Namespace == "" {
@@ -61,23 +62,23 @@ func (s *linkSearch) findRisks() sets.Set[links.Scope] {
 		}
 	}
 	maps.DeleteFunc(scopes, func(scope links.Scope, _ sets.Empty) bool {
-		return !scope.IsWider && s.deletes(newRef(kinds.Namespace, "", scope.Namespace))
+		return !scope.IsWider && s.Deletes(newRef(kinds.Namespace, "", scope.Namespace))
 	})
 	return scopes
 }
 
 // isAtRisk reports whether the plan may take away the target of a link that doesn't change.
 func (s *linkSearch) isAtRisk(l links.Link) bool {
-	return len(l.To) == 0 || s.changed[l.Target] != nil ||
+	return len(l.To) == 0 || s.FindChange(l.Target) != nil ||
 		slices.ContainsFunc(l.Namespaces, func(namespace string) bool { return s.risks.Has(risk{l.Row, namespace}) })
 }
 
 // listSources returns the live objects that stay, and whose links may break.
-func (s *linkSearch) listSources(ctx context.Context) bodies {
-	sources := bodies{}
+func (s *linkSearch) listSources(ctx context.Context) view.Bodies {
+	sources := view.Bodies{}
 	scopes := s.findRisks()
 	if len(s.risks) > 0 {
-		maps.Copy(sources, s.known)
+		maps.Copy(sources, s.ListAllKnown())
 	}
 	if s.cluster != nil && !s.onlyPlanned {
 		live, failures := s.pods.ListSources(ctx, scopes)
@@ -88,20 +89,20 @@ func (s *linkSearch) listSources(ctx context.Context) bodies {
 			}
 		}
 	}
-	for _, c := range s.changes {
-		sources[c.Ref] = c.before
+	for _, c := range s.ListChanges() {
+		sources[c.Ref] = c.Before
 	}
-	for _, c := range s.changes {
+	for _, c := range s.ListChanges() {
 		for _, d := range c.Dependents {
 			delete(sources, d.Ref())
 		}
 	}
 	maps.DeleteFunc(sources, func(ref object.Ref, body map[string]any) bool {
-		hasLinks := links.IsSource(asTarget(ref).GroupKind()) && (!startsOnce(ref) || s.changed[ref] != nil)
+		hasLinks := links.IsSource(asTarget(ref).GroupKind()) && (!startsOnce(ref) || s.FindChange(ref) != nil)
 		return body == nil ||
 			!hasLinks ||
-			s.deletes(ref) ||
-			(!s.comparesFiles && s.deletes(newRef(kinds.Namespace, "", ref.Namespace)))
+			s.Deletes(ref) ||
+			(!s.comparesFiles && s.Deletes(newRef(kinds.Namespace, "", ref.Namespace)))
 	})
 	return sources
 }
@@ -110,7 +111,7 @@ func (s *linkSearch) listSources(ctx context.Context) bodies {
 func (s *linkSearch) hasChangedOwner(u *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(u.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
 		kind := schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()
-		return s.changed[newRef(kind, u.GetNamespace(), owner.Name)] != nil ||
-			s.changed[newRef(kind, "", owner.Name)] != nil
+		return s.FindChange(newRef(kind, u.GetNamespace(), owner.Name)) != nil ||
+			s.FindChange(newRef(kind, "", owner.Name)) != nil
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // moment is the cluster before or after the plan.
@@ -38,11 +39,11 @@ type resolution struct {
 	// isMissing is set if no object has the name or the labels.
 	isMissing bool
 	// targets are the objects that have them.
-	targets []backend
+	targets []view.Backend
 }
 
 // listChanges returns the changes of the targets.
-func (r resolution) listChanges() []*change { return listCauses(nil, r.targets) }
+func (r resolution) listChanges() []*view.Change { return listCauses(nil, r.targets) }
 
 func (s *linkSearch) resolve(ctx context.Context, l links.Link, at moment) resolution {
 	if len(l.To) == 0 {
@@ -65,10 +66,10 @@ func (s *linkSearch) resolve(ctx context.Context, l links.Link, at moment) resol
 }
 
 func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) resolution {
-	find := s.findBefore
+	find := s.FindBefore
 	name := need{ref: l.Target}.String()
 	if at == afterPlan {
-		find = s.findAfter
+		find = s.FindAfter
 	}
 	body, err := find(ctx, l.Target)
 	switch {
@@ -76,14 +77,14 @@ func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) r
 		return resolution{}
 	case body == nil && s.comparesFiles:
 		return resolution{isMissing: true, lack: "the files have no " + name}
-	case body == nil && s.deletes(l.Target):
+	case body == nil && s.Deletes(l.Target):
 		return resolution{isMissing: true, lack: name + " is deleted"}
 	case body == nil:
 		return resolution{isMissing: true, lack: "neither the cluster nor the plan has " + name}
 	}
-	target := newBackend(body)
-	target.source = s.changed[l.Target]
-	r := resolution{targets: []backend{target}, lack: l.DescribeLack(body)}
+	target := view.NewBackend(body)
+	target.Source = s.FindChange(l.Target)
+	r := resolution{targets: []view.Backend{target}, lack: l.DescribeLack(body)}
 	r.works = r.lack == ""
 	return r
 }
@@ -91,14 +92,14 @@ func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) r
 func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at moment) (r resolution) {
 	var readErr error
 	for _, namespace := range l.Namespaces {
-		key := listKey{kind: l.Target.GroupKind(), namespace: namespace}
-		all, err := s.selectable.Get(key, func() (map[moment]*backends, error) { return s.listSelectable(ctx, key) })
-		r.targets = append(r.targets, all[at].index.Find(l.Selector)...)
+		key := links.Scope{Kind: l.Target.GroupKind(), Namespace: namespace}
+		all, err := s.selectable.Get(key, func() (map[moment]*view.Backends, error) { return s.listSelectable(ctx, key) })
+		r.targets = append(r.targets, all[at].Index.Find(l.Selector)...)
 		if readErr == nil {
 			readErr = err
 		}
 	}
-	r.works = slices.ContainsFunc(r.targets, func(b backend) bool { return l.Port == "" || b.ports.Has(l.Port) })
+	r.works = slices.ContainsFunc(r.targets, func(b view.Backend) bool { return l.Port == "" || b.Ports.Has(l.Port) })
 	kind := l.Target.Kind
 	if s.comparesFiles {
 		kind += " of the files"
@@ -109,7 +110,7 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 		r.isMissing = true
 		r.lack = fmt.Sprintf("no %s will match %s", kind, l.Selector)
 	case len(r.targets) == 0: // the link without a port reports that
-	case !slices.ContainsFunc(r.targets, func(b backend) bool { return links.MayListenOn(b.spec, l.Port) }):
+	case !slices.ContainsFunc(r.targets, func(b view.Backend) bool { return links.MayListenOn(b.Spec, l.Port) }):
 		r.lack = fmt.Sprintf("no selected %s declares port %s", kind, l.Port)
 	}
 	return r
@@ -117,40 +118,40 @@ func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at momen
 
 // listSelectable returns the Services or Pods of a list at both moments. Templates count as Pods, so that a
 // workload without replicas keeps its links.
-func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[moment]*backends, error) {
-	all := map[moment]*backends{beforePlan: {}, afterPlan: {}}
-	add := func(at moment, b backend, c *change) {
-		b.source = c
-		if b.spec != nil {
-			all[at].index.Add(b.labels, b)
+func (s *linkSearch) listSelectable(ctx context.Context, key links.Scope) (map[moment]*view.Backends, error) {
+	all := map[moment]*view.Backends{beforePlan: {}, afterPlan: {}}
+	add := func(at moment, b view.Backend, c *view.Change) {
+		b.Source = c
+		if b.Spec != nil {
+			all[at].Index.Add(b.Labels, b)
 		}
 	}
-	live, err := s.listBefore(ctx, key.kind, key.namespace)
+	live, err := s.ListBefore(ctx, key.Kind, key.Namespace)
 	for _, ref := range sortRefs(live) {
-		b := newBackend(live[ref])
-		c := s.changed[ref]
-		if key.kind == kinds.Pod {
-			c = s.changed[kinds.GuessOwner(&unstructured.Unstructured{Object: live[ref]})]
+		b := view.NewBackend(live[ref])
+		c := s.FindChange(ref)
+		if key.Kind == kinds.Pod {
+			c = s.FindChange(kinds.GuessOwner(&unstructured.Unstructured{Object: live[ref]}))
 		}
 		if kinds.HasEnded(live[ref]) {
 			continue
 		}
 		add(beforePlan, b, c)
 		switch {
-		case c == nil, key.kind == kinds.Pod && !kinds.IsWorkload(c.Ref) && c.after != nil:
+		case c == nil, key.Kind == kinds.Pod && !kinds.IsWorkload(c.Ref) && c.After != nil:
 			add(afterPlan, b, nil)
-		case key.kind == kinds.Pod && c.after != nil:
-			add(afterPlan, b.replace(c), c)
+		case key.Kind == kinds.Pod && c.After != nil:
+			add(afterPlan, b.Replace(c), c)
 		}
 	}
 	for _, ref := range s.plannedTargets()[key] {
-		before := readTargetOfSelector(ref, s.known[ref])
-		c := s.changed[ref]
+		before := readTargetOfSelector(ref, s.FindKnown(ref))
+		c := s.FindChange(ref)
 		add(beforePlan, before, c)
 		if c == nil {
 			add(afterPlan, before, nil)
 		} else {
-			add(afterPlan, readTargetOfSelector(ref, c.after), c)
+			add(afterPlan, readTargetOfSelector(ref, c.After), c)
 		}
 	}
 	return all, err
@@ -164,9 +165,9 @@ func asTarget(ref object.Ref) object.Ref {
 	return ref
 }
 
-func readTargetOfSelector(ref object.Ref, body map[string]any) backend {
+func readTargetOfSelector(ref object.Ref, body map[string]any) view.Backend {
 	if kinds.IsWorkload(ref) {
 		body = kinds.Template(ref, body)
 	}
-	return newBackend(body)
+	return view.NewBackend(body)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // grants has the roles that are bound to each subject, at one moment.
@@ -19,19 +20,19 @@ type grants struct {
 }
 
 // indexGrants returns the grants of live bindings before and after the plan.
-func (s *linkSearch) indexGrants(live ...bodies) (before, after grants) {
-	before = grants{map[object.Ref][]object.Ref{}, s.findBefore}
-	after = grants{map[object.Ref][]object.Ref{}, s.findAfter}
+func (s *linkSearch) indexGrants(live ...view.Bodies) (before, after grants) {
+	before = grants{map[object.Ref][]object.Ref{}, s.FindBefore}
+	after = grants{map[object.Ref][]object.Ref{}, s.FindAfter}
 	for _, all := range live {
 		for ref, body := range all {
 			before.add(ref, body)
-			if s.changed[ref] == nil {
+			if s.FindChange(ref) == nil {
 				after.add(ref, body)
 			}
 		}
 	}
-	for _, c := range s.changes {
-		after.add(c.Ref, c.after)
+	for _, c := range s.ListChanges() {
+		after.add(c.Ref, c.After)
 	}
 	return before, after
 }
@@ -56,27 +57,27 @@ func (s *linkSearch) hasRights(ctx context.Context, g grants, account object.Ref
 
 // findEndangeredAccounts returns the accounts that lose a binding or a role of the plan, or get a workload
 // from another account. Each has the changes that cause it.
-func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
-	accounts := map[object.Ref][]*change{}
-	for _, ref := range sortRefs(s.known) {
-		body := s.known[ref]
-		c := s.changed[ref]
-		if c != nil && c.differsInPod("serviceAccountName") {
-			account := readAccount(ref, kinds.PodSpec(ref, c.after))
+func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*view.Change {
+	accounts := map[object.Ref][]*view.Change{}
+	for _, ref := range sortRefs(s.ListAllKnown()) {
+		body := s.FindKnown(ref)
+		c := s.FindChange(ref)
+		if c != nil && c.DiffersInPod("serviceAccountName") {
+			account := readAccount(ref, kinds.PodSpec(ref, c.After))
 			accounts[account] = append(accounts[account], c)
 		}
 		if !isBinding(ref) {
 			continue
 		}
 		b := readBinding(ref, body)
-		role := s.changed[b.role]
-		if role != nil && len(fields.MapsAt(role.after, "rules")) == 0 {
+		role := s.FindChange(b.role)
+		if role != nil && len(fields.MapsAt(role.After, "rules")) == 0 {
 			c = role
-		} else if c == nil || (!c.differsAt("subjects") && !c.differsAt("roleRef")) {
+		} else if c == nil || (!c.DiffersAt("subjects") && !c.DiffersAt("roleRef")) {
 			continue
 		}
 		for _, subject := range b.subjects {
-			if subject.GroupKind() == kinds.ServiceAccount && !s.deletes(subject) {
+			if subject.GroupKind() == kinds.ServiceAccount && !s.Deletes(subject) {
 				accounts[subject] = append(accounts[subject], c)
 			}
 		}
@@ -91,9 +92,9 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 	if s.comparesFiles || len(accounts) == 0 {
 		return nil
 	}
-	_, inFiles := s.indexGrants(s.known)
+	_, inFiles := s.indexGrants(s.ListAllKnown())
 	for _, account := range sortRefs(accounts) {
-		if !s.hasRights(ctx, inFiles, account) && !s.deletes(newRef(kinds.Namespace, "", account.Namespace)) {
+		if !s.hasRights(ctx, inFiles, account) && !s.Deletes(newRef(kinds.Namespace, "", account.Namespace)) {
 			s.suspect = cmp.Or(s.suspect, accounts[account][0])
 			namespaces.Insert(account.Namespace)
 		}
@@ -101,8 +102,8 @@ func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
 	if len(namespaces) == 0 {
 		return nil
 	}
-	wide, err := s.listBefore(ctx, kinds.ClusterRoleBinding, "")
-	narrow, narrowErr := s.listBefore(ctx, kinds.RoleBinding, "")
+	wide, err := s.ListBefore(ctx, kinds.ClusterRoleBinding, "")
+	narrow, narrowErr := s.ListBefore(ctx, kinds.RoleBinding, "")
 	if err == nil {
 		err = narrowErr
 	}

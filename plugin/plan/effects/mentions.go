@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // findMentionedDeletions reports the deleted objects that the files still name in a way that no guard follows: a
@@ -20,8 +21,8 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 		return nil
 	}
 	sources := slices.Clone(w.unselected)
-	for _, ref := range sortRefs(w.planned) {
-		o := w.planned[ref]
+	for _, ref := range w.ListPlanned() {
+		o := w.FindPlanned(ref)
 		if !o.IsRemovedFromFiles() {
 			sources = append(sources, o.Desired)
 		}
@@ -29,7 +30,7 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 	for _, source := range sources {
 		ref := source.Ref()
 		named := links.ListTargets(ref, source.Body, func(l links.Link) bool {
-			return !l.IsOptional && !w.deletes(l.Target)
+			return !l.IsOptional && !w.Deletes(l.Target)
 		})
 		if !kinds.IsBuiltIn(ref.Group) {
 			judged := links.ListTargets(ref, source.Body, func(links.Link) bool { return true })
@@ -46,9 +47,9 @@ func findMentionedDeletions(_ context.Context, w *world) (out []finding) {
 }
 
 // indexDeleted maps each deleted object to its change, or to that of its owner. It has each also without its namespace.
-func (w *world) indexDeleted() map[object.Ref]*change {
-	index := map[object.Ref]*change{}
-	for _, c := range w.changes {
+func (w *world) indexDeleted() map[object.Ref]*view.Change {
+	index := map[object.Ref]*view.Change{}
+	for _, c := range w.ListChanges() {
 		if c.Op != plan.OpDelete {
 			continue
 		}

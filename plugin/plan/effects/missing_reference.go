@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -48,11 +49,11 @@ func (n need) isMetBy(body map[string]any) bool {
 // it checks the keys that the plan removes.
 func findMissingReferences(ctx context.Context, w *world) []finding {
 	var out []finding
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		switch {
-		case c.startsPods():
+		case c.StartsPods():
 			out = append(out, w.checkNeeds(ctx, c)...)
-		case c.is(kinds.ConfigMap, kinds.Secret) && c.isEdit():
+		case c.Is(kinds.ConfigMap, kinds.Secret) && c.IsEdit():
 			out = append(out, w.checkRemovedKeys(ctx, c)...)
 		}
 	}
@@ -60,12 +61,12 @@ func findMissingReferences(ctx context.Context, w *world) []finding {
 }
 
 // checkNeeds returns one finding for all missing objects and keys of a workload.
-func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
+func (w *world) checkNeeds(ctx context.Context, c *view.Change) []finding {
 	var out []finding
 	var missing []string
-	old := sets.New(listNeeds(c.Ref, c.before)...)
+	old := sets.New(listNeeds(c.Ref, c.Before)...)
 	seen := sets.New[string]()
-	for _, n := range listNeeds(c.Ref, c.after) {
+	for _, n := range listNeeds(c.Ref, c.After) {
 		isExpected := func(holder map[string]any) bool {
 			return w.creators.mayCreate(n, holder, !old.Has(n)) || (holder == nil && w.creators.maySync(c, n.ref))
 		}
@@ -81,7 +82,7 @@ func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	if len(missing) == 0 {
 		return out
 	}
-	return append(out, describeNeeds(c.Ref, missing).noteIf(kinds.IsIdle(c.after) || c.countPodsAfter() == 0))
+	return append(out, describeNeeds(c.Ref, missing).noteIf(kinds.IsIdle(c.After) || c.CountPodsAfter() == 0))
 }
 
 func describeNeeds(user object.Ref, missing []string) finding {
@@ -103,25 +104,23 @@ func (w *world) describeMissing(
 	if kinds.IsInjected(n.ref) || w.hooks[n.ref] != nil {
 		return "", nil
 	}
-	o := w.planned[n.ref]
-	c := w.changed[n.ref]
+	o := w.FindPlanned(n.ref)
+	c := w.FindChange(n.ref)
 	isOmitted := w.omitted[o]
 	isUnwritten := o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone())
 	if isUnwritten && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
 		return "", nil // the plan shows that it waits for the object, or can't write it
 	}
-	holder, err := w.findAfter(ctx, n.ref)
-	if c == nil && w.known[n.ref] != nil && !n.isMetBy(holder) { // a controller may have added the key
-		var live bodies
-		live, err = w.listBefore(ctx, n.ref.GroupKind(), n.ref.Namespace)
-		holder = live[n.ref]
+	holder, err := w.FindAfter(ctx, n.ref)
+	if c == nil && w.FindKnown(n.ref) != nil && !n.isMetBy(holder) { // a controller may have added the key
+		holder, err = w.FindLive(ctx, n.ref)
 	}
 	switch {
 	case n.isMetBy(holder):
 		return "", nil
 	case isOmitted && n.isMetBy(o.Desired.Body):
 		return n.String() + " (not selected)", nil
-	case (c == nil || !n.isMetBy(c.before)) && isExpected(holder):
+	case (c == nil || !n.isMetBy(c.Before)) && isExpected(holder):
 		return "", nil
 	case holder == nil:
 		return need{ref: n.ref}.String(), err
@@ -130,15 +129,15 @@ func (w *world) describeMissing(
 }
 
 // checkRemovedKeys finds the unchanged workloads and the Pods of others that need a removed key.
-func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding {
-	isRemoved := func(n need) bool { return n.isMetBy(config.before) && !n.isMetBy(config.after) }
+func (w *world) checkRemovedKeys(ctx context.Context, config *view.Change) []finding {
+	isRemoved := func(n need) bool { return n.isMetBy(config.Before) && !n.isMetBy(config.After) }
 	isRemovedKey := func(key string) bool { return isRemoved(need{config.Ref, key}) }
-	if !slices.ContainsFunc(config.changedKeys().UnsortedList(), isRemovedKey) {
+	if !slices.ContainsFunc(w.changedKeys[config]().UnsortedList(), isRemovedKey) {
 		return nil
 	}
 	var out []finding
-	index, err := w.users.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
-		return w.indexUsers(ctx, config.Ref.Namespace)
+	index, err := w.needs.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) {
+		return w.indexNeeds(ctx, config.Ref.Namespace)
 	})
 	users := index[config.Ref]
 	if err != nil {
@@ -158,21 +157,21 @@ func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding 
 	return out
 }
 
-// indexUsers returns the needs of the workloads that get no new Pods, by the needed object and the
+// indexNeeds returns the needs of the workloads that get no new Pods, by the needed object and the
 // workload. Each need occurs once.
-func (w *world) indexUsers(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
+func (w *world) indexNeeds(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
 	users := map[object.Ref][]need{}
-	pods, err := w.listPods(ctx, namespace)
+	pods, err := w.ListPods(ctx, namespace, view.Active)
 	for _, p := range pods {
-		users[p.owner] = listNeeds(newRef(kinds.Pod, namespace, ""), p.body)
+		users[p.Owner] = listNeeds(newRef(kinds.Pod, namespace, ""), p.Object)
 	}
-	for _, ref := range w.knownWorkloads()[namespace] {
-		users[ref] = listNeeds(ref, w.known[ref])
+	for _, ref := range w.ListKnownWorkloads(namespace) {
+		users[ref] = listNeeds(ref, w.FindKnown(ref))
 	}
 	index := map[object.Ref]map[object.Ref][]need{}
 	for user, needs := range users {
-		c := w.changed[user]
-		if user.Kind == kinds.Job.Kind || (c != nil && (c.after == nil || c.startsPods())) {
+		c := w.FindChange(user)
+		if user.Kind == kinds.Job.Kind || (c != nil && (c.After == nil || c.StartsPods())) {
 			continue
 		}
 		seen := sets.New[need]()

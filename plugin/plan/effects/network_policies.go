@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -54,8 +55,8 @@ func (p permit) isGrantedBy(policy map[string]any, set labels.Set) bool {
 
 // findCutOffPods reports the network policies that move to new Pods while the old ones still serve.
 func findCutOffPods(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
-		if !c.is(kinds.NetworkPolicy) || !c.isEdit() || !c.differsAt("spec") {
+	for _, c := range w.ListChanges() {
+		if !c.Is(kinds.NetworkPolicy) || !c.IsEdit() || !c.DiffersAt("spec") {
 			continue
 		}
 		for _, old := range w.listReplacedWorkloads(c.Ref.Namespace) {
@@ -75,37 +76,37 @@ func findCutOffPods(ctx context.Context, w *world) (out []finding) {
 // listReplacedWorkloads returns the workloads whose ready Pods serve until new ones are ready.
 func (w *world) listReplacedWorkloads(namespace string) []*plan.Object {
 	all := slices.Clone(w.outgoing()[namespace])
-	for _, c := range w.workloadChanges[namespace] {
-		if c.isEdit() && c.differsAt("spec", "template", "metadata", "labels") && !c.stopsAllPodsFirst() {
+	for _, c := range w.GroupWorkloadChanges()[namespace] {
+		if c.IsEdit() && c.DiffersAt("spec", "template", "metadata", "labels") && !stopsAllPodsFirst(c) {
 			all = append(all, c.Object)
 		}
 	}
 	return slice.Filter(all, func(o *plan.Object) bool {
-		return readInt(o.Live, 0, "status", "readyReplicas")+readInt(o.Live, 0, "status", "numberReady") > 0
+		return view.ReadInt(o.Live, 0, "status", "readyReplicas")+view.ReadInt(o.Live, 0, "status", "numberReady") > 0
 	})
 }
 
 // cutsOff reports whether a policy takes a permit from old Pods that need it, and gives it to new ones.
-func (w *world) cutsOff(ctx context.Context, policy *change, old labels.Set) (bool, error) {
-	for _, p := range listPermits(policy.before) {
-		if !selects(p.selector, old) || p.isGrantedBy(policy.after, old) {
+func (w *world) cutsOff(ctx context.Context, policy *view.Change, old labels.Set) (bool, error) {
+	for _, p := range listPermits(policy.Before) {
+		if !selects(p.selector, old) || p.isGrantedBy(policy.After, old) {
 			continue
 		}
-		getsPermit := func(c *change) bool {
-			next := kinds.ReadPodLabels(c.Ref, c.after)
-			return c.startsPods() && p.isGrantedBy(policy.after, next) && !p.isGrantedBy(policy.before, next)
+		getsPermit := func(c *view.Change) bool {
+			next := kinds.ReadPodLabels(c.Ref, c.After)
+			return c.StartsPods() && p.isGrantedBy(policy.After, next) && !p.isGrantedBy(policy.Before, next)
 		}
-		if !slices.ContainsFunc(w.workloadChanges[policy.Ref.Namespace], getsPermit) {
+		if !slices.ContainsFunc(w.GroupWorkloadChanges()[policy.Ref.Namespace], getsPermit) {
 			continue
 		}
 		if p.isPeer {
-			isForSamePods := !policy.differsAt("spec", "podSelector")
+			isForSamePods := !policy.DiffersAt("spec", "podSelector")
 			if isForSamePods {
 				return true, nil
 			}
 			continue
 		}
-		all, err := w.listAfter(ctx, kinds.NetworkPolicy, policy.Ref.Namespace)
+		all, err := w.ListAfter(ctx, kinds.NetworkPolicy, policy.Ref.Namespace)
 		if err != nil {
 			return false, err
 		}
@@ -117,7 +118,7 @@ func (w *world) cutsOff(ctx context.Context, policy *change, old labels.Set) (bo
 }
 
 // isDeniedBy reports whether a policy isolates some Pods, and none allows them the traffic of the permit.
-func (p permit) isDeniedBy(policies bodies, set labels.Set) bool {
+func (p permit) isDeniedBy(policies view.Bodies, set labels.Set) bool {
 	allows := func(rule map[string]any) bool {
 		isForAllPeers := rule["from"] == nil && rule["to"] == nil
 		hasPorts := rule["ports"] == nil || object.Equal(rule["ports"], p.rule["ports"])

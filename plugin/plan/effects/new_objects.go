@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // findUnmetNeeds reports the new objects that won't work. These are only notes, since an installation often
@@ -22,11 +23,11 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 	if w.cluster == nil {
 		return nil
 	}
-	texts := make([][]string, len(w.changes))
-	failures := make([]error, len(w.changes))
+	texts := make([][]string, len(w.ListChanges()))
+	failures := make([]error, len(w.ListChanges()))
 	var running errgroup.Group
 	running.SetLimit(maxParallelDryRuns)
-	for i, c := range w.changes {
+	for i, c := range w.ListChanges() {
 		if c.Op == plan.OpCreate && hasNeeds(c) {
 			running.Go(func() error {
 				texts[i], failures[i] = w.describeUnmetNeeds(ctx, c)
@@ -35,26 +36,26 @@ func findUnmetNeeds(ctx context.Context, w *world) (out []finding) {
 		}
 	}
 	_ = running.Wait() // errors are findings
-	for i, c := range w.changes {
+	for i, c := range w.ListChanges() {
 		for _, text := range texts[i] {
 			out = append(out, inform(c.Ref, "%s", text))
 		}
 	}
 	i := slices.IndexFunc(failures, func(err error) bool { return err != nil })
 	if i >= 0 {
-		out = append(out, notChecked(w.changes[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool {
+		out = append(out, notChecked(w.ListChanges()[i].Ref, "what it needs", slices.DeleteFunc(failures, func(err error) bool {
 			return err == nil
 		})...))
 	}
 	return out
 }
 
-func hasNeeds(c *change) bool {
-	return runsContinuously(c.Ref) || c.is(kinds.PersistentVolumeClaim) || links.HasBackends(c.Ref.GroupKind())
+func hasNeeds(c *view.Change) bool {
+	return view.RunsContinuously(c.Ref) || c.Is(kinds.PersistentVolumeClaim) || links.HasBackends(c.Ref.GroupKind())
 }
 
-func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []string, readErr error) {
-	for _, describe := range []func(context.Context, *change) (string, error){w.describeFullQuota, w.describeMissingClass, w.describeMissingBackend} {
+func (w *world) describeUnmetNeeds(ctx context.Context, c *view.Change) (texts []string, readErr error) {
+	for _, describe := range []func(context.Context, *view.Change) (string, error){w.describeFullQuota, w.describeMissingClass, w.describeMissingBackend} {
 		text, err := describe(ctx, c)
 		switch {
 		case err != nil:
@@ -67,8 +68,8 @@ func (w *world) describeUnmetNeeds(ctx context.Context, c *change) (texts []stri
 }
 
 // describeFullQuota returns why a quota refuses Pods of a new workload, or "".
-func (w *world) describeFullQuota(ctx context.Context, c *change) (string, error) {
-	if !runsContinuously(c.Ref) || c.countPodsAfter() == 0 {
+func (w *world) describeFullQuota(ctx context.Context, c *view.Change) (string, error) {
+	if !view.RunsContinuously(c.Ref) || c.CountPodsAfter() == 0 {
 		return "", nil
 	}
 	occupant, _ := w.findQuotaOccupant(ctx, c)
@@ -79,7 +80,7 @@ func (w *world) describeFullQuota(ctx context.Context, c *change) (string, error
 	for _, b := range budgets {
 		peak := b.used + b.growth + b.freedLast
 		switch {
-		case b.isUnspecifiedIn(kinds.PodSpec(c.Ref, c.after)):
+		case b.isUnspecifiedIn(kinds.PodSpec(c.Ref, c.After)):
 			return "can't start Pods: ResourceQuota " + b.quota.Name + " requires " + string(b.name) + " in each container", err
 		case peak > b.hard && b.measureGrowth(c) > 0:
 			return "can't start all its Pods: " + b.describe("the run", peak), err
@@ -107,19 +108,19 @@ func (b budget) isUnspecifiedIn(spec map[string]any) bool {
 }
 
 // describeMissingClass names a storage class that neither exists nor has volumes, or returns "".
-func (w *world) describeMissingClass(ctx context.Context, c *change) (string, error) {
+func (w *world) describeMissingClass(ctx context.Context, c *view.Change) (string, error) {
 	isClass := func(l links.Link) bool {
 		return l.Target.GroupKind() == kinds.StorageClass && l.Mapping["volumeName"] == nil
 	}
-	for _, ref := range links.ListTargets(c.Ref, c.after, isClass) {
-		class, err := w.findAfter(ctx, ref)
+	for _, ref := range links.ListTargets(c.Ref, c.After, isClass) {
+		class, err := w.FindAfter(ctx, ref)
 		if err != nil {
 			return "", err
 		}
 		if class != nil || w.hooks[ref] != nil {
 			continue
 		}
-		volumes, err := w.listAfter(ctx, kinds.PersistentVolume, "")
+		volumes, err := w.ListAfter(ctx, kinds.PersistentVolume, "")
 		hasClass := func(volume map[string]any) bool {
 			return fields.TextAt(volume, "spec", "storageClassName") == ref.Name
 		}
@@ -131,13 +132,13 @@ func (w *world) describeMissingClass(ctx context.Context, c *change) (string, er
 }
 
 // describeMissingBackend names a Service of an Ingress or a route that nothing provides, or returns "".
-func (w *world) describeMissingBackend(ctx context.Context, c *change) (string, error) {
+func (w *world) describeMissingBackend(ctx context.Context, c *view.Change) (string, error) {
 	isBackend := func(l links.Link) bool { return l.Use == links.AsBackend && !l.IsOptional }
-	for _, ref := range links.ListTargets(c.Ref, c.after, isBackend) {
+	for _, ref := range links.ListTargets(c.Ref, c.After, isBackend) {
 		if w.mayGetService(ref) {
 			continue
 		}
-		service, err := w.findAfter(ctx, ref)
+		service, err := w.FindAfter(ctx, ref)
 		if service == nil {
 			return "has no backend: neither the cluster nor the plan has Service " + ref.Name, err
 		}
@@ -147,7 +148,7 @@ func (w *world) describeMissingBackend(ctx context.Context, c *change) (string, 
 
 // mayGetService reports whether the files, a hook or an operator provide a Service.
 func (w *world) mayGetService(ref object.Ref) bool {
-	o := w.planned[ref]
+	o := w.FindPlanned(ref)
 	if o != nil {
 		return !o.IsRemovedFromFiles() && !w.omitted[o]
 	}

@@ -10,16 +10,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // findBlockedEvictions reports the disruption budgets that newly allow no eviction of Pods that run now.
 func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
-	namespaces, suspects := w.groupByNamespace(func(c *change) bool {
-		scalesDown := runsContinuously(c.Ref) &&
-			c.countPodsAfter() > 0 &&
-			c.differsAt("spec", "replicas") &&
-			c.countPodsAfter() < c.countPodsBefore()
-		return scalesDown || (c.is(kinds.PodDisruptionBudget) && c.after != nil && c.differsAt("spec"))
+	namespaces, suspects := w.groupByNamespace(func(c *view.Change) bool {
+		scalesDown := view.RunsContinuously(c.Ref) &&
+			c.CountPodsAfter() > 0 &&
+			c.DiffersAt("spec", "replicas") &&
+			c.CountPodsAfter() < c.CountPodsBefore()
+		return scalesDown || (c.Is(kinds.PodDisruptionBudget) && c.After != nil && c.DiffersAt("spec"))
 	})
 	for _, namespace := range namespaces {
 		found, err := w.checkBudgets(ctx, namespace)
@@ -32,20 +33,20 @@ func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
 }
 
 func (w *world) checkBudgets(ctx context.Context, namespace string) (out []finding, readErr error) {
-	pods, err := w.listPods(ctx, namespace)
+	pods, err := w.ListPods(ctx, namespace, view.Active)
 	if err != nil {
 		return nil, err
 	}
 	if len(pods) == 0 {
 		return nil, nil
 	}
-	now, later := w.predictBackends(namespace, pods)
-	before, readErr := w.listBefore(ctx, kinds.PodDisruptionBudget, namespace)
-	after, _ := w.listAfter(ctx, kinds.PodDisruptionBudget, namespace) // it has the same error
+	now, later := w.PredictBackends(namespace, pods)
+	before, readErr := w.ListBefore(ctx, kinds.PodDisruptionBudget, namespace)
+	after, _ := w.ListAfter(ctx, kinds.PodDisruptionBudget, namespace) // it has the same error
 	blocked := sets.New[string]()                                      // names and selectors, since either may change
 	for ref, body := range before {
 		selector := links.FindSelector(ref, body)
-		if selector != nil && explainNoEviction(body, len(now.index.Find(selector))) != "" {
+		if selector != nil && explainNoEviction(body, len(now.Index.Find(selector))) != "" {
 			blocked.Insert(ref.Name, selector.String())
 		}
 	}
@@ -54,14 +55,14 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 		if selector == nil || blocked.HasAny(ref.Name, selector.String()) {
 			continue
 		}
-		isNewAndUnused := before[ref] == nil && len(now.index.Find(selector)) == 0
+		isNewAndUnused := before[ref] == nil && len(now.Index.Find(selector)) == 0
 		if isNewAndUnused {
 			continue
 		}
-		selected := later.index.Find(selector)
+		selected := later.Index.Find(selector)
 		causes := listCauses(nil, selected)
 		why := explainNoEviction(after[ref], countReplicas(selected))
-		if why != "" && (len(causes) > 0 || w.changed[ref] != nil) {
+		if why != "" && (len(causes) > 0 || w.FindChange(ref) != nil) {
 			f := warn(ref, "allows no eviction, so nodes can't be drained: %s", why).causedBy(causes...)
 			f.quoted = before[ref]
 			out = append(out, f)
@@ -71,14 +72,14 @@ func (w *world) checkBudgets(ctx context.Context, namespace string) (out []findi
 }
 
 // countReplicas counts the Pods of unchanged workloads, and the replicas of changed ones.
-func countReplicas(pods []backend) (n int) {
-	counted := sets.New[*change]()
+func countReplicas(pods []view.Backend) (n int) {
+	counted := sets.New[*view.Change]()
 	for _, b := range pods {
-		if b.source == nil || !kinds.IsWorkload(b.source.Ref) {
+		if b.Source == nil || !kinds.IsWorkload(b.Source.Ref) {
 			n++
-		} else if !counted.Has(b.source) {
-			n += b.source.countPodsAfter()
-			counted.Insert(b.source)
+		} else if !counted.Has(b.Source) {
+			n += b.Source.CountPodsAfter()
+			counted.Insert(b.Source)
 		}
 	}
 	return n

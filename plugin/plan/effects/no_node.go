@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/placement"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -20,14 +21,14 @@ import (
 // compares labels and taints.
 func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
 	listNodes := sync.OnceValues(func() (nodes []*corev1.Node, _ error) {
-		live, err := w.listAfter(ctx, kinds.Node, "")
+		live, err := w.ListAfter(ctx, kinds.Node, "")
 		for _, body := range live {
 			nodes = append(nodes, placement.ReadNode(body))
 		}
 		return nodes, err
 	})
 	isAutoscaled := sync.OnceValue(func() bool { return w.hasNodeAutoscaler(ctx) })
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		if !changesPlacement(c) {
 			continue
 		}
@@ -36,21 +37,21 @@ func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
 			out = append(out, notChecked(c.Ref, "nodes that take its Pods", err))
 			continue
 		}
-		why := explainNoNode(kinds.PodSpec(c.Ref, c.after), nodes)
+		why := explainNoNode(kinds.PodSpec(c.Ref, c.After), nodes)
 		switch {
-		case why == "" || explainNoNode(kinds.PodSpec(c.Ref, c.before), nodes) != "":
+		case why == "" || explainNoNode(kinds.PodSpec(c.Ref, c.Before), nodes) != "":
 		case isAutoscaled():
 			out = append(out, inform(c.Ref, "needs a new node from the autoscaler: %s", why))
 		default:
-			out = append(out, warn(c.Ref, "has no node for its Pods: %s", why).noteIf(kinds.IsIdle(c.after)))
+			out = append(out, warn(c.Ref, "has no node for its Pods: %s", why).noteIf(kinds.IsIdle(c.After)))
 		}
 	}
 	return out
 }
 
-func changesPlacement(c *change) bool {
-	return c.differsInPod("nodeSelector") || c.differsInPod("tolerations") ||
-		c.differsInPod("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+func changesPlacement(c *view.Change) bool {
+	return c.DiffersInPod("nodeSelector") || c.DiffersInPod("tolerations") ||
+		c.DiffersInPod("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
 }
 
 // explainNoNode returns "" if a node takes a Pod.
@@ -76,7 +77,7 @@ func explainNoNode(spec map[string]any, nodes []*corev1.Node) string {
 
 // hasNodeAutoscaler looks for the traces of Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
 func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
-	nodes, _ := w.listBefore(ctx, kinds.Node, "") // the caller has read them
+	nodes, _ := w.ListBefore(ctx, kinds.Node, "") // the caller has read them
 	for _, node := range nodes {
 		for _, key := range append(fields.Keys(fields.MapAt(node, "metadata", "labels")), fields.Keys(fields.MapAt(node, "metadata", "annotations"))...) {
 			if strings.HasPrefix(key, "karpenter.sh/") || strings.HasPrefix(key, "cluster-autoscaler.kubernetes.io/") {
@@ -84,10 +85,10 @@ func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
 			}
 		}
 	}
-	pools, err := w.listBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, "")
+	pools, err := w.ListBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, "")
 	if err == nil && len(pools) > 0 {
 		return true
 	}
-	status, err := w.findBefore(ctx, newRef(kinds.ConfigMap, metav1.NamespaceSystem, "cluster-autoscaler-status"))
+	status, err := w.FindBefore(ctx, newRef(kinds.ConfigMap, metav1.NamespaceSystem, "cluster-autoscaler-status"))
 	return err == nil && status != nil
 }

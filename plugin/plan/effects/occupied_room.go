@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/placement"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -22,7 +23,7 @@ func (w *world) adviseToStop(old object.Ref) string {
 
 // findOccupiedQuotas reports the new workloads that only fit into a quota after the deletions of the run.
 func findOccupiedQuotas(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		old, text := w.findQuotaOccupant(ctx, c)
 		if old != nil {
 			out = append(out, warn(c.Ref, "has no room until %s stops: %s. %s", old.Ref.Brief(), text, w.adviseToStop(old.Ref)))
@@ -32,8 +33,8 @@ func findOccupiedQuotas(ctx context.Context, w *world) (out []finding) {
 }
 
 // findQuotaOccupant returns a deleted workload whose part of a quota a new one needs, or nil.
-func (w *world) findQuotaOccupant(ctx context.Context, c *change) (old *change, text string) {
-	if !c.isNewWorkload() || len(w.outgoing()[c.Ref.Namespace]) == 0 || w.cluster == nil {
+func (w *world) findQuotaOccupant(ctx context.Context, c *view.Change) (old *view.Change, text string) {
+	if !isNewWorkload(c) || len(w.outgoing()[c.Ref.Namespace]) == 0 || w.cluster == nil {
 		return nil, ""
 	}
 	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
@@ -46,8 +47,8 @@ func (w *world) findQuotaOccupant(ctx context.Context, c *change) (old *change, 
 			continue
 		}
 		for _, o := range w.outgoing()[c.Ref.Namespace] {
-			if w.deletes(o.Ref) && b.measureGrowth(w.changed[o.Ref]) < 0 {
-				return w.changed[o.Ref], b.describe("the run", final+b.freedLast)
+			if w.Deletes(o.Ref) && b.measureGrowth(w.FindChange(o.Ref)) < 0 {
+				return w.FindChange(o.Ref), b.describe("the run", final+b.freedLast)
 			}
 		}
 	}
@@ -62,9 +63,9 @@ func findOccupiedNodes(ctx context.Context, w *world) (out []finding) {
 			return len(listRepulsions(kinds.Template(o.Ref, o.Live))) > 0
 		})
 	}
-	for _, c := range slice.Filter(w.changes, (*change).isNewWorkload) {
+	for _, c := range slice.Filter(w.ListChanges(), isNewWorkload) {
 		candidates := repellers[c.Ref.Namespace]
-		if len(listRepulsions(kinds.Template(c.Ref, c.after))) > 0 {
+		if len(listRepulsions(kinds.Template(c.Ref, c.After))) > 0 {
 			candidates = w.outgoing()[c.Ref.Namespace]
 		}
 		for _, old := range candidates {
@@ -102,10 +103,10 @@ func listRepellingKeys(template, other map[string]any, namespace string) (keys [
 }
 
 // isRepelledBy reports whether the Pods of an outgoing workload leave too few nodes or zones for a new one.
-func (w *world) isRepelledBy(ctx context.Context, c *change, old *plan.Object) (bool, error) {
+func (w *world) isRepelledBy(ctx context.Context, c *view.Change, old *plan.Object) (bool, error) {
 	namespace := c.Ref.Namespace
 	before := kinds.Template(old.Ref, old.Live)
-	after := kinds.Template(c.Ref, c.after)
+	after := kinds.Template(c.Ref, c.After)
 	for _, key := range slices.Concat(listRepellingKeys(after, before, namespace), listRepellingKeys(before, after, namespace)) {
 		free, taken, err := w.countDomains(ctx, c, old.Ref, key)
 		if err != nil {
@@ -113,9 +114,9 @@ func (w *world) isRepelledBy(ctx context.Context, c *change, old *plan.Object) (
 		}
 		needed := 1
 		if slices.Contains(listRepellingKeys(after, after, namespace), key) {
-			needed = c.countPodsAfter()
+			needed = c.CountPodsAfter()
 		}
-		if taken > 0 && (free < needed || c.is(kinds.DaemonSet)) {
+		if taken > 0 && (free < needed || c.Is(kinds.DaemonSet)) {
 			return true, nil
 		}
 	}
@@ -123,23 +124,23 @@ func (w *world) isRepelledBy(ctx context.Context, c *change, old *plan.Object) (
 }
 
 // countDomains counts the values of a topology key among the nodes that take a new workload.
-func (w *world) countDomains(ctx context.Context, c *change, old object.Ref, key string) (free, taken int, _ error) {
-	nodes, err := w.listBefore(ctx, kinds.Node, "")
+func (w *world) countDomains(ctx context.Context, c *view.Change, old object.Ref, key string) (free, taken int, _ error) {
+	nodes, err := w.ListBefore(ctx, kinds.Node, "")
 	if err != nil {
 		return 0, 0, err
 	}
-	running, err := w.listPods(ctx, old.Namespace)
+	running, err := w.ListPods(ctx, old.Namespace, view.Active)
 	if err != nil {
 		return 0, 0, err
 	}
 	occupied := sets.New[string]()
 	for _, p := range running {
-		if p.owner == old {
-			node := nodes[newRef(kinds.Node, "", fields.TextAt(p.body, "spec", "nodeName"))]
+		if p.Owner == old {
+			node := nodes[newRef(kinds.Node, "", fields.TextAt(p.Object, "spec", "nodeName"))]
 			occupied.Insert(fields.TextAt(node, "metadata", "labels", key))
 		}
 	}
-	demands := placement.ReadDemands(kinds.PodSpec(c.Ref, c.after))
+	demands := placement.ReadDemands(kinds.PodSpec(c.Ref, c.After))
 	fitting := sets.New[string]()
 	for _, node := range nodes {
 		if fits, _ := demands.Fit(placement.ReadNode(node)); fits {

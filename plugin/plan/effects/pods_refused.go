@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 const (
@@ -32,11 +33,11 @@ func findRefusedPods(ctx context.Context, w *world) []finding {
 	if w.cluster == nil {
 		return nil
 	}
-	results := make([][]finding, len(w.changes))
+	results := make([][]finding, len(w.ListChanges()))
 	var running errgroup.Group
 	running.SetLimit(maxParallelDryRuns)
-	for i, c := range w.changes {
-		if !c.isEdit() || !c.startsPods() || c.is(kinds.Pod) || c.countPodsAfter() == 0 {
+	for i, c := range w.ListChanges() {
+		if !c.IsEdit() || !c.StartsPods() || c.Is(kinds.Pod) || c.CountPodsAfter() == 0 {
 			continue
 		}
 		running.Go(func() error {
@@ -49,10 +50,10 @@ func findRefusedPods(ctx context.Context, w *world) []finding {
 }
 
 // checkNewPods asks admission and reads the quotas at the same time. It reports one reason.
-func (w *world) checkNewPods(ctx context.Context, c *change) []finding {
+func (w *world) checkNewPods(ctx context.Context, c *view.Change) []finding {
 	var admission []finding
 	var asking sync.WaitGroup
-	if c.changesTemplate() {
+	if c.ChangesTemplate() {
 		asking.Go(func() { admission = w.checkAdmission(ctx, c) })
 	}
 	quotas := w.checkQuotas(ctx, c)
@@ -68,7 +69,7 @@ func (w *world) checkNewPods(ctx context.Context, c *change) []finding {
 func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
 
 // checkAdmission sends one Pod of the new template as a dry run.
-func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
+func (w *world) checkAdmission(ctx context.Context, c *view.Change) []finding {
 	m, err := w.cluster.Mapping(ctx, kinds.Pod, "v1")
 	if err == nil {
 		_, err = w.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
@@ -78,7 +79,7 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		text = apierror.Message(err)
 	}
 	judge, isStale := w.findJudge(c, text)
-	account := fields.TextAt(kinds.PodSpec(c.Ref, c.after), "serviceAccountName")
+	account := fields.TextAt(kinds.PodSpec(c.Ref, c.After), "serviceAccountName")
 	switch {
 	case isStale:
 		return []finding{cannotJudge(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
@@ -86,7 +87,7 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
 		return nil
-	case lacksAccount(text) && w.creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
+	case lacksAccount(text) && w.Creates(newRef(kinds.ServiceAccount, c.Ref.Namespace, account)):
 		err = errors.New("its ServiceAccount doesn't exist yet")
 	case lacksAccount(text) && w.hooks[newRef(kinds.ServiceAccount, c.Ref.Namespace, account)] == nil:
 		return nil // a missing reference
@@ -98,26 +99,26 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 
 // findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes
 // a policy, so that the answer may be different afterwards.
-func (w *world) findJudge(c *change, answer string) (judge string, isStale bool) {
+func (w *world) findJudge(c *view.Change, answer string) (judge string, isStale bool) {
 	namespace := c.Ref.Namespace
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(answer, word) })
 	}
 	changes := func(kind schema.GroupKind) bool {
-		return len(w.changesByList[listKey{kind: kind, namespace: namespace}]) > 0
+		return len(w.ListChangesOf(kind, namespace)) > 0
 	}
-	home := w.changed[newRef(kinds.Namespace, "", namespace)]
+	home := w.FindChange(newRef(kinds.Namespace, "", namespace))
 	mayRelax := home != nil &&
-		podsecurity.CompareLevels(readLevel(home.after).Level, readLevel(home.before).Level) <= 0 &&
-		home.differsAt("metadata", "labels", enforceLabel)
+		podsecurity.CompareLevels(readLevel(home.After).Level, readLevel(home.Before).Level) <= 0 &&
+		home.DiffersAt("metadata", "labels", enforceLabel)
 	switch {
 	case has("violates PodSecurity"):
 		return "the Pod Security level of its namespace", mayRelax
 	case has("denied the request", "denied request"):
-		return "an admission policy", w.changesPolicy || (home != nil && home.differsAt("metadata", "labels"))
+		return "an admission policy", w.changesPolicy || (home != nil && home.DiffersAt("metadata", "labels"))
 	case has("no PriorityClass with name", "pod rejected: RuntimeClass"):
-		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.after), func(l links.Link) bool {
-			return l.Use == links.AsClass && (w.creates(l.Target) || w.hooks[l.Target] != nil)
+		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.After), func(l links.Link) bool {
+			return l.Use == links.AsClass && (w.Creates(l.Target) || w.hooks[l.Target] != nil)
 		})
 	case has(" per Container is ", " per Pod is ", "must specify"):
 		return "a LimitRange or ResourceQuota", changes(kinds.LimitRange) || changes(kinds.ResourceQuota)
@@ -135,8 +136,8 @@ const maxProbePrefix = 48
 
 // newProbe returns a Pod as the controller of a workload would create it. It has an owner, since
 // policies often refuse bare Pods.
-func newProbe(c *change) map[string]any {
-	template := kinds.Template(c.Ref, c.after)
+func newProbe(c *view.Change) map[string]any {
+	template := kinds.Template(c.Ref, c.After)
 	meta := fields.Copy(fields.MapAt(template, "metadata"))
 	spec := fields.Copy(fields.MapAt(template, "spec"))
 	owner := map[string]any{
@@ -155,7 +156,7 @@ func newProbe(c *change) map[string]any {
 	meta["ownerReferences"] = []any{owner}
 	var volumes []any
 	fromTemplates := map[string]bool{}
-	for _, s := range listStorage(c.Ref, c.after) {
+	for _, s := range listStorage(c.Ref, c.After) {
 		if s.template != nil && s.claims != nil {
 			fromTemplates[s.name] = true
 			volumes = append(volumes, map[string]any{

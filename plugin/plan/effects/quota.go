@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // decode returns the typed form of a body. An invalid body gives an empty value, and so no finding.
@@ -39,8 +40,8 @@ type budget struct {
 }
 
 // checkQuotas returns the worst finding about the quotas in the namespace of a workload.
-func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
-	if !runsContinuously(c.Ref) {
+func (w *world) checkQuotas(ctx context.Context, c *view.Change) []finding {
+	if !view.RunsContinuously(c.Ref) {
 		return nil
 	}
 	budgets, err := w.findBudgets(ctx, c.Ref.Namespace)
@@ -71,7 +72,7 @@ func (w *world) findBudgets(ctx context.Context, namespace string) ([]budget, er
 }
 
 func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
-	quotas, err := w.listAfter(ctx, kinds.ResourceQuota, namespace)
+	quotas, err := w.ListAfter(ctx, kinds.ResourceQuota, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +80,7 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 		return nil, nil
 	}
 	defaults, err := w.listDefaults(ctx, namespace)
-	live, _ := w.listBefore(ctx, kinds.ResourceQuota, namespace) // listAfter has read it
+	live, _ := w.ListBefore(ctx, kinds.ResourceQuota, namespace) // listAfter has read it
 	var out []budget
 	for _, ref := range sortRefs(quotas) {
 		quota := decode[corev1.ResourceQuota](quotas[ref])
@@ -94,10 +95,10 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 				isNew:    !isCounted,
 				defaults: defaults,
 			}
-			for _, c := range w.workloadChanges[namespace] {
+			for _, c := range w.GroupWorkloadChanges()[namespace] {
 				growth := b.measureGrowth(c)
 				b.growth += growth
-				if c.after == nil && !c.Handover.StopsFirst() {
+				if c.After == nil && !c.Handover.StopsFirst() {
 					b.freedLast -= growth
 				}
 			}
@@ -116,27 +117,27 @@ func (b budget) describe(who string, amount float64) string {
 }
 
 // measureGrowth returns how much more a workload uses after its rollout.
-func (b budget) measureGrowth(c *change) float64 {
-	before := b.measureSpec(kinds.PodSpec(c.Ref, c.before))
-	after := b.measureSpec(kinds.PodSpec(c.Ref, c.after))
-	kept := min(c.countPodsBefore(), c.countPodsAfter())
-	if c.endsAllPods() {
+func (b budget) measureGrowth(c *view.Change) float64 {
+	before := b.measureSpec(kinds.PodSpec(c.Ref, c.Before))
+	after := b.measureSpec(kinds.PodSpec(c.Ref, c.After))
+	kept := min(c.CountPodsBefore(), c.CountPodsAfter())
+	if c.EndsAllPods() {
 		kept = 0
 	}
-	return float64(kept-c.countPodsBefore())*before + float64(c.countPodsAfter()-kept)*after
+	return float64(kept-c.CountPodsBefore())*before + float64(c.CountPodsAfter()-kept)*after
 }
 
 // measurePeak returns the highest use during a rollout, either with the full surge or with as few
 // Pods as maxUnavailable allows.
-func (b budget) measurePeak(c *change, withSurge bool) float64 {
-	before := b.measureSpec(kinds.PodSpec(c.Ref, c.before))
-	after := b.measureSpec(kinds.PodSpec(c.Ref, c.after))
-	if !c.endsAllPods() || after == 0 {
+func (b budget) measurePeak(c *view.Change, withSurge bool) float64 {
+	before := b.measureSpec(kinds.PodSpec(c.Ref, c.Before))
+	after := b.measureSpec(kinds.PodSpec(c.Ref, c.After))
+	if !c.EndsAllPods() || after == 0 {
 		return 0
 	}
-	surge, unavailable := c.readRollout()
-	old := c.countPodsBefore()
-	wanted := c.countPodsAfter()
+	surge, unavailable := readRollout(c)
+	old := c.CountPodsBefore()
+	wanted := c.CountPodsAfter()
 	peak := 0.0
 	total := wanted - unavailable + 1 // one Pod starts while the others are available
 	if withSurge && surge > 0 {
@@ -178,7 +179,7 @@ func (b budget) completePod(spec map[string]any) (pod *corev1.Pod, isCounted boo
 }
 
 func (w *world) listDefaults(ctx context.Context, namespace string) (defaults []corev1.LimitRangeItem, _ error) {
-	ranges, err := w.listAfter(ctx, kinds.LimitRange, namespace)
+	ranges, err := w.ListAfter(ctx, kinds.LimitRange, namespace)
 	for _, ref := range sortRefs(ranges) {
 		defaults = append(defaults, decode[corev1.LimitRange](ranges[ref]).Spec.Limits...)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -25,7 +26,7 @@ const (
 // reload is a workload that Stakater's Reloader or Wave restarts.
 type reload struct {
 	body    map[string]any
-	configs []*change
+	configs []*view.Change
 }
 
 // FindReloads returns the restarts that controllers start after the writes of a plan. Without the right to list Pods
@@ -50,7 +51,7 @@ func (f Finder) FindReloads(ctx context.Context, p *plan.Plan) ([]plan.Reload, e
 			Desired:  object.Object{Body: r.body},
 			Live:     r.body,
 		}
-		if planned := w.planned[ref]; planned != nil {
+		if planned := w.FindPlanned(ref); planned != nil {
 			workload.Live = planned.Live
 			workload.Strategy = planned.Strategy
 		}
@@ -72,7 +73,7 @@ func isConfigEdit(o *plan.Object) bool {
 func findReloads(ctx context.Context, w *world) (out []finding) {
 	found := w.listReloads(ctx)
 	for _, ref := range sortRefs(found) {
-		if w.changed[ref].endsAllPods() {
+		if w.FindChange(ref).EndsAllPods() {
 			continue
 		}
 		configs := found[ref].configs
@@ -87,13 +88,13 @@ func findReloads(ctx context.Context, w *world) (out []finding) {
 
 func (w *world) listReloads(ctx context.Context) map[object.Ref]reload {
 	found := map[object.Ref]reload{}
-	_, groups := w.groupByNamespace(func(c *change) bool { return isConfigEdit(c.Object) && len(c.changedKeys()) > 0 })
+	_, groups := w.groupByNamespace(func(c *view.Change) bool { return isConfigEdit(c.Object) && len(w.changedKeys[c]()) > 0 })
 	for namespace, configs := range groups {
 		for ref, used := range w.listConfigUsers(ctx, namespace, configs) {
 			if !kinds.FindWorkload(ref.GroupKind()).RollsOut {
 				continue
 			}
-			body, err := w.findAfter(ctx, ref)
+			body, err := w.FindAfter(ctx, ref)
 			if err != nil || !canRollOut(body) { // runCheck reports a failed read
 				continue
 			}
@@ -101,7 +102,7 @@ func (w *world) listReloads(ctx context.Context) map[object.Ref]reload {
 			if len(annotations) == 0 {
 				continue
 			}
-			watched := slice.Filter(configs, func(c *change) bool { return annotations.watches(c, used.Has(c.Ref)) })
+			watched := slice.Filter(configs, func(c *view.Change) bool { return annotations.watches(c, used.Has(c.Ref)) })
 			if len(watched) > 0 {
 				found[ref] = reload{body, watched}
 			}
@@ -112,25 +113,25 @@ func (w *world) listReloads(ctx context.Context) map[object.Ref]reload {
 
 // listConfigUsers returns the workloads of the plan, and others that read one of configs. Each has the objects that it uses.
 func (w *world) listConfigUsers(
-	ctx context.Context, namespace string, configs []*change,
+	ctx context.Context, namespace string, configs []*view.Change,
 ) map[object.Ref]sets.Set[object.Ref] {
 	users := map[object.Ref]sets.Set[object.Ref]{}
-	for _, ref := range w.knownWorkloads()[namespace] {
+	for _, ref := range w.ListKnownWorkloads(namespace) {
 		users[ref] = sets.New[object.Ref]()
-		for _, l := range links.Find(ref, w.known[ref]) {
+		for _, l := range links.Find(ref, w.FindKnown(ref)) {
 			users[ref].Insert(l.Target)
 		}
 	}
 	for _, c := range configs {
-		readers, err := w.listReaders(ctx, c.Ref)
+		readers, err := w.FindUsers(ctx, c.Ref, view.Active)
 		if err != nil { // findStaleConfig reports it
 			break
 		}
 		for _, p := range readers {
-			if users[p.owner] == nil {
-				users[p.owner] = sets.New[object.Ref]()
+			if users[p.Owner] == nil {
+				users[p.Owner] = sets.New[object.Ref]()
 			}
-			users[p.owner].Insert(c.Ref)
+			users[p.Owner].Insert(c.Ref)
 		}
 	}
 	return users
@@ -146,8 +147,8 @@ type reloader map[string]any
 // readReloader reads a workload and its Pod template, or a Pod.
 func (w *world) readReloader(ref object.Ref, body map[string]any) reloader {
 	sources := []map[string]any{kinds.Template(ref, body), body}
-	planned := w.planned[ref]
-	if planned != nil && w.changed[ref] == nil { // body may come from the files
+	planned := w.FindPlanned(ref)
+	if planned != nil && w.FindChange(ref) == nil { // body may come from the files
 		sources = append(sources, planned.Live)
 	}
 	found := reloader{}
@@ -162,9 +163,9 @@ func (w *world) readReloader(ref object.Ref, body map[string]any) reloader {
 }
 
 // watches reports whether a change restarts the workload. isUsed says that its Pods read the changed object.
-func (r reloader) watches(config *change, isUsed bool) bool {
+func (r reloader) watches(config *view.Change, isUsed bool) bool {
 	kind := strings.ToLower(config.Ref.Kind)
-	marks := fields.MapAt(config.after, "metadata", "annotations")
+	marks := fields.MapAt(config.After, "metadata", "annotations")
 	switch {
 	case r[waveAnnotation] == "true" && isUsed:
 		return true
@@ -179,7 +180,7 @@ func (r reloader) watches(config *change, isUsed bool) bool {
 }
 
 // hasName reports whether one of the patterns in an annotation matches the name of an object.
-func (r reloader) hasName(key string, config *change) bool {
+func (r reloader) hasName(key string, config *view.Change) bool {
 	return slices.ContainsFunc(splitList(fields.TextAt(r, key)), func(pattern string) bool {
 		if regexp.QuoteMeta(pattern) == pattern {
 			return pattern == config.Ref.Name

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -19,38 +20,38 @@ import (
 func findRestarts(ctx context.Context, w *world) []finding {
 	var served cluster.Cache[string, *servedPods]
 	var out []finding
-	for _, c := range w.changes {
-		running := c.countPodsBefore()
-		if !runsContinuously(c.Ref) || !c.isEdit() || running == 0 {
+	for _, c := range w.ListChanges() {
+		running := c.CountPodsBefore()
+		if !view.RunsContinuously(c.Ref) || !c.IsEdit() || running == 0 {
 			continue
 		}
 		all := describeAll(running, "Pod")
-		restarted := min(running, c.countPodsAfter()) - c.readPartition()
+		restarted := min(running, c.CountPodsAfter()) - c.ReadPartition()
 		// Files don't show which of two numbers is running, or what an autoscaler has set.
 		isUncounted := w.comparesFiles &&
-			!c.is(kinds.Pod) &&
-			(c.differsAt("spec", "replicas") || object.Field(c.after, "spec", "replicas") == nil)
+			!c.Is(kinds.Pod) &&
+			(c.DiffersAt("spec", "replicas") || object.Field(c.After, "spec", "replicas") == nil)
 		if isUncounted {
 			all = "all its Pods"
 		}
-		_, unavailable := c.readRollout()
+		_, unavailable := readRollout(c)
 		switch {
-		case c.countPodsAfter() == 0 && c.differsAt("spec", "replicas"):
+		case c.CountPodsAfter() == 0 && c.DiffersAt("spec", "replicas"):
 			out = append(out, warn(c.Ref, "stops %s: replicas is 0", all).noteIf(w.isRelieved(ctx, c, &served)))
-		case c.deletesPods():
+		case c.DeletesPods():
 			out = append(out, warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
 		case !c.RestartsPods() || restarted <= 0:
-		case isUncounted && !c.isRecreated() && !stopsAtOnce(running, restarted, unavailable):
+		case isUncounted && !isRecreated(c) && !stopsAtOnce(running, restarted, unavailable):
 			out = append(out, inform(c.Ref, "restarts its Pods").asPlainRestart(0))
-		case c.isRecreated():
-			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all).noteIf(!c.differsAt("spec", "strategy", "type")))
-		case c.is(kinds.StatefulSet) && running == 1 && c.countPodsAfter() == 1:
+		case isRecreated(c):
+			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all).noteIf(!c.DiffersAt("spec", "strategy", "type")))
+		case c.Is(kinds.StatefulSet) && running == 1 && c.CountPodsAfter() == 1:
 			out = append(out, inform(c.Ref, "stops %s before a new one starts", all))
-		case running == 1 && c.stopsAllPodsFirst():
-			out = append(out, warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(c.withOldStrategy().stopsAllPodsFirst()))
+		case running == 1 && stopsAllPodsFirst(c):
+			out = append(out, warn(c.Ref, "stops %s before a new one is ready: maxUnavailable allows that", all).noteIf(stopsAllPodsFirst(withOldStrategy(c))))
 		case stopsAtOnce(running, restarted, unavailable):
 			out = append(out, warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
-		case c.isRollingOut(): // its old Pods stay if the plan returns to their template
+		case isRollingOut(c):
 			out = append(out, inform(c.Ref, "restarts up to %s: its last rollout is unfinished",
 				wording.Count(restarted, "Pod")))
 		default:
@@ -81,52 +82,52 @@ func describeAll(n int, noun string) string {
 // servedPods describes the Services of a namespace that will have ready Pods.
 type servedPods struct {
 	// workloads are the changed ones that such a Service selects now.
-	workloads sets.Set[*change]
+	workloads sets.Set[*view.Change]
 	// programs has describeServer for the Pods that it will select.
 	programs sets.Set[string]
 }
 
 // isRelieved reports whether the Service of a stopped workload has other ready Pods. Either it selects the
 // workload now, or its Pods run the same images on the same ports. The check of endpoints has read both lists.
-func (w *world) isRelieved(ctx context.Context, c *change, cache *cluster.Cache[string, *servedPods]) bool {
+func (w *world) isRelieved(ctx context.Context, c *view.Change, cache *cluster.Cache[string, *servedPods]) bool {
 	served, err := cache.Get(c.Ref.Namespace, func() (*servedPods, error) { return w.findServed(ctx, c.Ref.Namespace) })
-	own := readTargetOfSelector(c.Ref, c.before)
-	return err == nil && (served.workloads.Has(c) || (len(own.ports) > 0 && served.programs.Has(own.describeServer())))
+	own := readTargetOfSelector(c.Ref, c.Before)
+	return err == nil && (served.workloads.Has(c) || (len(own.Ports) > 0 && served.programs.Has(describeServer(own))))
 }
 
 func (w *world) findServed(ctx context.Context, namespace string) (*servedPods, error) {
-	served := &servedPods{sets.New[*change](), sets.New[string]()}
-	services, err := w.listBefore(ctx, kinds.Service, namespace)
+	served := &servedPods{sets.New[*view.Change](), sets.New[string]()}
+	services, err := w.ListBefore(ctx, kinds.Service, namespace)
 	if err != nil {
 		return served, err
 	}
 	if len(services) == 0 {
 		return served, nil
 	}
-	pods, err := w.listPods(ctx, namespace)
-	now, _ := w.predictBackends(namespace, pods)
+	pods, err := w.ListPods(ctx, namespace, view.Active)
+	now, _ := w.PredictBackends(namespace, pods)
 	for ref, before := range services {
 		after := before
-		c := w.changed[ref]
+		c := w.FindChange(ref)
 		if c != nil {
-			after = c.after
+			after = c.After
 		}
-		remaining := slices.DeleteFunc(selectBackends(after, now), func(b backend) bool {
-			return b.source != nil && b.source.countPodsAfter() == 0
+		remaining := slices.DeleteFunc(view.SelectBackends(after, now), func(b view.Backend) bool {
+			return b.Source != nil && b.Source.CountPodsAfter() == 0
 		})
 		if len(remaining) > 0 {
-			served.workloads.Insert(listCauses(nil, selectBackends(before, now))...)
-			served.programs.Insert(remaining[0].describeServer())
+			served.workloads.Insert(listCauses(nil, view.SelectBackends(before, now))...)
+			served.programs.Insert(describeServer(remaining[0]))
 		}
 	}
 	return served, err
 }
 
 // describeServer returns the image name and the ports of a Pod's first container.
-func (b backend) describeServer() string {
-	containers := fields.MapsAt(b.spec, "containers")
+func describeServer(b view.Backend) string {
+	containers := fields.MapsAt(b.Spec, "containers")
 	if len(containers) == 0 {
 		return ""
 	}
-	return fmt.Sprint(kinds.ListImageNames(newRef(kinds.Pod, "", ""), map[string]any{"spec": b.spec})[0], sets.List(links.ListPorts(containers[0])))
+	return fmt.Sprint(kinds.ListImageNames(newRef(kinds.Pod, "", ""), map[string]any{"spec": b.Spec})[0], sets.List(links.ListPorts(containers[0])))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -28,7 +29,7 @@ type right struct {
 }
 
 // gain has the new rights of one subject, each with the changes that grant it.
-type gain map[right][]*change
+type gain map[right][]*view.Change
 
 // rightsCheck compares the rights of subjects before and after a plan.
 type rightsCheck struct {
@@ -49,7 +50,7 @@ type heldKey struct {
 
 // findGainedRights reports each subject that gets a right that none of its bindings grants now.
 func findGainedRights(ctx context.Context, w *world) []finding {
-	namespaces, suspects := w.groupByNamespace(mayGrant)
+	namespaces, suspects := w.groupByNamespace(w.mayGrant)
 	if len(namespaces) == 0 {
 		return nil
 	}
@@ -57,21 +58,21 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 		world:  w,
 		gains:  map[object.Ref]gain{},
 		held:   map[heldKey]ruleIndex{},
-		before: roleSet{w.findBefore, w.listBefore, map[object.Ref]resolvedRole{}},
-		after:  roleSet{w.findAfter, w.listAfter, map[object.Ref]resolvedRole{}},
+		before: roleSet{w.FindBefore, w.ListBefore, map[object.Ref]resolvedRole{}},
+		after:  roleSet{w.FindAfter, w.ListAfter, map[object.Ref]resolvedRole{}},
 	}
 	bindings := r.listBindings(ctx, namespaces, suspects)
 	r.old = indexBindings(bindings)
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		if isBinding(c.Ref) {
-			bindings[c.Ref] = c.after
+			bindings[c.Ref] = c.After
 		}
 	}
-	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(kinds.ClusterRole) })
+	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *view.Change) bool { return c.Is(kinds.ClusterRole) })
 	for _, ref := range sortRefs(bindings) {
 		b := readBinding(ref, bindings[ref])
 		mayGainRights := len(b.subjects) > 0 &&
-			(mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || (changesClusterRole && b.role.Namespace == ""))
+			(w.mayGrant(w.FindChange(ref)) || w.mayGrant(w.FindChange(b.role)) || (changesClusterRole && b.role.Namespace == ""))
 		if mayGainRights {
 			r.addGains(ctx, b)
 		}
@@ -80,29 +81,29 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 }
 
 // mayGrant reports whether a change may add rights. c may be nil.
-func mayGrant(c *change) bool {
+func (w *world) mayGrant(c *view.Change) bool {
 	switch {
-	case c == nil || c.after == nil:
+	case c == nil || c.After == nil:
 		return false
 	case isBinding(c.Ref):
-		return c.differsAt("subjects") || c.differsAt("roleRef")
-	case !c.is(kinds.Role, kinds.ClusterRole):
+		return c.DiffersAt("subjects") || c.DiffersAt("roleRef")
+	case !c.Is(kinds.Role, kinds.ClusterRole):
 		return false
 	}
-	return c.widensRole() ||
-		(c.is(kinds.ClusterRole) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels")))
+	return w.widensRole[c]() ||
+		(c.Is(kinds.ClusterRole) && (c.DiffersAt("aggregationRule") || c.DiffersAt("metadata", "labels")))
 }
 
 // listBindings returns the live bindings that may refer to a changed role, or already grant a right.
-func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, suspects map[string][]*change) bodies {
-	clusterWide, clusterErr := r.listBefore(ctx, kinds.ClusterRoleBinding, "")
+func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, suspects map[string][]*view.Change) view.Bodies {
+	clusterWide, clusterErr := r.ListBefore(ctx, kinds.ClusterRoleBinding, "")
 	all := maps.Clone(clusterWide)
 	for _, namespace := range namespaces {
-		roles := slice.Filter(suspects[namespace], func(c *change) bool { return !isBinding(c.Ref) })
+		roles := slice.Filter(suspects[namespace], func(c *view.Change) bool { return !isBinding(c.Ref) })
 		if namespace == "" && len(roles) == 0 {
 			continue
 		}
-		found, err := r.listBefore(ctx, kinds.RoleBinding, namespace)
+		found, err := r.ListBefore(ctx, kinds.RoleBinding, namespace)
 		maps.Copy(all, found)
 		if namespace == "" && err == nil && clusterErr == nil {
 			break // the list covers all namespaces
@@ -122,17 +123,17 @@ func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, sus
 // addGains adds the rights of a binding that its subjects don't have yet.
 func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 	role := r.after.resolve(ctx, b.role)
-	var causes []*change
-	c := r.changed[b.ref]
-	if mayGrant(c) {
+	var causes []*view.Change
+	c := r.FindChange(b.ref)
+	if r.mayGrant(c) {
 		causes = append(causes, c)
 		if role.err != nil {
 			r.unchecked = append(r.unchecked, notChecked(b.ref, gainedRights, role.err))
 		}
 	} else {
 		for _, ref := range role.parts {
-			if mayGrant(r.changed[ref]) {
-				causes = append(causes, r.changed[ref])
+			if r.mayGrant(r.FindChange(ref)) {
+				causes = append(causes, r.FindChange(ref))
 			}
 		}
 	}
@@ -261,8 +262,8 @@ func (r *rightsCheck) describeSubjects(subjects []object.Ref) (out []finding) {
 
 // isNewlyInstalled reports whether a ServiceAccount is created by the first installation of a manifest.
 func (r *rightsCheck) isNewlyInstalled(subject object.Ref, applied sets.Set[string]) bool {
-	creation := cmp.Or(r.changed[subject], r.changed[newRef(kinds.Namespace, "", subject.Namespace)])
-	return creation != nil && creation.before == nil && !applied.Has(creation.Manifest)
+	creation := cmp.Or(r.FindChange(subject), r.FindChange(newRef(kinds.Namespace, "", subject.Namespace)))
+	return creation != nil && creation.Before == nil && !applied.Has(creation.Manifest)
 }
 
 // listAppliedManifests returns the manifests that were installed before the plan.
@@ -302,7 +303,7 @@ func (g gain) describe(subject object.Ref) finding {
 		f.severity = plan.SeverityInfo
 		reasons = other
 	}
-	causes := sets.New[*change]()
+	causes := sets.New[*view.Change]()
 	for _, list := range reasons {
 		causes.Insert(list...)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 var groupKind = schema.GroupKind{Group: rbacv1.GroupName, Kind: rbacv1.GroupKind}
@@ -44,7 +45,7 @@ func readBinding(ref object.Ref, body map[string]any) binding {
 }
 
 // indexBindings returns the bindings among objects by their namespace, and then by each subject.
-func indexBindings(all bodies) map[string]map[object.Ref][]binding {
+func indexBindings(all view.Bodies) map[string]map[object.Ref][]binding {
 	index := map[string]map[object.Ref][]binding{}
 	for ref, body := range all {
 		if !isBinding(ref) {
@@ -80,7 +81,7 @@ func readRules(role map[string]any) []rbacv1.PolicyRule {
 // roleSet reads the roles before or after the plan. It isn't safe for concurrent use.
 type roleSet struct {
 	find func(context.Context, object.Ref) (map[string]any, error)
-	list func(context.Context, schema.GroupKind, string) (bodies, error)
+	list func(context.Context, schema.GroupKind, string) (view.Bodies, error)
 	done map[object.Ref]resolvedRole
 }
 
@@ -123,7 +124,7 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 	return role
 }
 
-func selectRoles(all bodies, selectors []map[string]any) []object.Ref {
+func selectRoles(all view.Bodies, selectors []map[string]any) []object.Ref {
 	var out []object.Ref
 	for _, body := range selectors {
 		selector := kinds.ParseSelector(body)

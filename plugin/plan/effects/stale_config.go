@@ -13,21 +13,22 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // findStaleConfig reports running Pods that only read a changed key when they start.
 func findStaleConfig(ctx context.Context, w *world) []finding {
 	var out []finding
-	for _, c := range w.changes {
-		if !c.is(kinds.ConfigMap, kinds.Secret) || !c.isEdit() {
+	for _, c := range w.ListChanges() {
+		if !c.Is(kinds.ConfigMap, kinds.Secret) || !c.IsEdit() {
 			continue
 		}
-		changed := c.changedKeys()
+		changed := w.changedKeys[c]()
 		if len(changed) == 0 {
 			continue
 		}
-		pods, err := w.listReaders(ctx, c.Ref)
+		pods, err := w.FindUsers(ctx, c.Ref, view.Active)
 		if err != nil {
 			out = append(out, notChecked(c.Ref, "Pods that keep old values", err))
 			continue
@@ -59,34 +60,34 @@ func listKeys(all ...map[string]any) sets.Set[string] {
 	return keys
 }
 
-func findChangedKeys(c *change) sets.Set[string] {
-	keys := listKeys(c.before, c.after)
+func findChangedKeys(c *view.Change) sets.Set[string] {
+	keys := listKeys(c.Before, c.After)
 	maps.DeleteFunc(keys, func(key string, _ sets.Empty) bool {
-		return object.Equal(readKey(c.before, key).V, readKey(c.after, key).V)
+		return object.Equal(readKey(c.Before, key).V, readKey(c.After, key).V)
 	})
 	return keys
 }
 
 func (w *world) findStaleReaders(
-	ctx context.Context, config *change, changed sets.Set[string], pods []reader,
+	ctx context.Context, config *view.Change, changed sets.Set[string], pods []view.User,
 ) []finding {
-	owners := bodies{}
+	owners := view.Bodies{}
 	keys := map[object.Ref]sets.Set[string]{}
 	counts := map[object.Ref]int{}
 	for _, p := range pods {
-		if !p.isRunning() || p.owner.Group == "batch" || w.changed[p.owner].endsAllPods() {
+		if !p.IsRunning() || p.Owner.Group == "batch" || w.FindChange(p.Owner).EndsAllPods() {
 			continue
 		}
-		stale := findKeysReadAtStart(fields.MapAt(p.body, "spec"), p.references, changed)
+		stale := findKeysReadAtStart(fields.MapAt(p.Object, "spec"), p.Links, changed)
 		if len(stale) > 0 {
-			owners[p.owner] = p.body
-			keys[p.owner] = keys[p.owner].Union(stale)
-			counts[p.owner]++
+			owners[p.Owner] = p.Object
+			keys[p.Owner] = keys[p.Owner].Union(stale)
+			counts[p.Owner]++
 		}
 	}
 	var out []finding
 	for _, owner := range sortRefs(owners) {
-		body, err := w.findAfter(ctx, owner)
+		body, err := w.FindAfter(ctx, owner)
 		if err != nil || body == nil { // the annotations of the Pod decide
 			body = owners[owner]
 		}
@@ -94,19 +95,19 @@ func (w *world) findStaleReaders(
 			continue
 		}
 		n := counts[owner]
-		c := w.changed[owner]
+		c := w.FindChange(owner)
 		if c != nil && c.RestartsPods() {
-			n = min(n, c.readPartition())
+			n = min(n, c.ReadPartition())
 		}
 		out = append(out, describeStale(owner, n, config, sets.List(keys[owner])).causedBy(config))
 	}
 	return out
 }
 
-func describeStale(owner object.Ref, pods int, config *change, keys []string) finding {
+func describeStale(owner object.Ref, pods int, config *view.Change, keys []string) finding {
 	verb := "doesn't get the new"
 	until := "its " + wording.Count(pods, "Pod") + " restart"
-	if slices.ContainsFunc(keys, func(key string) bool { return readKey(config.before, key).V != nil }) {
+	if slices.ContainsFunc(keys, func(key string) bool { return readKey(config.Before, key).V != nil }) {
 		verb = "keeps the old"
 	}
 	if owner.GroupKind() == kinds.Pod {

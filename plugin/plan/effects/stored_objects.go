@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -21,15 +22,15 @@ import (
 // only lists the objects if the definition drops anything.
 func findDroppedFields(ctx context.Context, w *world) []finding {
 	var out []finding
-	for _, c := range w.changes {
-		if !c.is(kinds.CustomResourceDefinition) || c.Op != plan.OpUpdate {
+	for _, c := range w.ListChanges() {
+		if !c.Is(kinds.CustomResourceDefinition) || c.Op != plan.OpUpdate {
 			continue
 		}
 		d := newDefinitionChange(c)
 		if d.listed == "" || len(d.unserved)+len(d.narrowed) == 0 {
 			continue
 		}
-		stored, err := w.listVersion(ctx, listKey{kind: d.kind, version: d.listed})
+		stored, err := w.ListVersion(ctx, d.kind.WithVersion(d.listed))
 		if err != nil {
 			out = append(out, notChecked(c.Ref, "dropped fields and versions", err))
 			continue
@@ -40,7 +41,7 @@ func findDroppedFields(ctx context.Context, w *world) []finding {
 }
 
 type definitionChange struct {
-	*change
+	*view.Change
 	kind schema.GroupKind
 	// listed is the version in which the objects are read, and storage the new storage version.
 	listed, storage string
@@ -51,11 +52,11 @@ type definitionChange struct {
 	narrowed map[string]*openapi.Schema
 }
 
-func newDefinitionChange(c *change) definitionChange {
-	d := definitionChange{change: c, narrowed: map[string]*openapi.Schema{}}
-	d.kind = kinds.ReadDefinition(c.before).GroupKind
-	before := indexVersions(c.before)
-	after := indexVersions(c.after)
+func newDefinitionChange(c *view.Change) definitionChange {
+	d := definitionChange{Change: c, narrowed: map[string]*openapi.Schema{}}
+	d.kind = kinds.ReadDefinition(c.Before).GroupKind
+	before := indexVersions(c.Before)
+	after := indexVersions(c.After)
 	for _, name := range fields.SortedKeys(before) {
 		if before[name]["served"] == true && (d.listed == "" || before[name]["storage"] == true) {
 			d.listed = name
@@ -65,8 +66,8 @@ func newDefinitionChange(c *change) definitionChange {
 		}
 	}
 	// A webhook may move a field to another place, so only the same version can be compared.
-	isConverted := fields.TextAt(c.after, "spec", "conversion", "strategy") == "Webhook"
-	keepsUnknown := object.Field(c.after, "spec", "preserveUnknownFields") == true
+	isConverted := fields.TextAt(c.After, "spec", "conversion", "strategy") == "Webhook"
+	keepsUnknown := object.Field(c.After, "spec", "preserveUnknownFields") == true
 	for name, version := range after {
 		if version["storage"] == true {
 			d.storage = name
@@ -74,11 +75,11 @@ func newDefinitionChange(c *change) definitionChange {
 		isComparable := !keepsUnknown && (name == d.listed || !isConverted)
 		if isComparable &&
 			mayDropField(fields.MapAt(before[d.listed], "schema", "openAPIV3Schema"), fields.MapAt(version, "schema", "openAPIV3Schema")) {
-			d.narrowed[name] = openapi.DefinedSchema(c.after, name)
+			d.narrowed[name] = openapi.DefinedSchema(c.After, name)
 		}
 	}
 	if len(d.narrowed) > 0 {
-		d.old = openapi.DefinedSchema(c.before, d.listed)
+		d.old = openapi.DefinedSchema(c.Before, d.listed)
 	}
 	return d
 }
@@ -112,19 +113,19 @@ func mayDropField(old, next map[string]any) bool {
 }
 
 // checkStored judges the objects of the plan by their new content.
-func (w *world) checkStored(d definitionChange, stored bodies) []finding {
+func (w *world) checkStored(d definitionChange, stored view.Bodies) []finding {
 	dropped := sets.New[string]()
 	var users []string
 	for _, ref := range sortRefs(stored) {
 		body := stored[ref]
 		versions := listWrittenVersions(stored[ref])
-		o := w.planned[ref]
+		o := w.FindPlanned(ref)
 		if o != nil && !o.IsRemovedFromFiles() && !w.omitted[o] {
 			versions = sets.New(o.Desired.GVK().Version)
 		}
-		c := w.changed[ref]
+		c := w.FindChange(ref)
 		if c != nil {
-			body = c.after
+			body = c.After
 		}
 		lost := d.findLosses(stored[ref], body, versions)
 		if body != nil && len(lost) > 0 {

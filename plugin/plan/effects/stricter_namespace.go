@@ -12,18 +12,19 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // findStricterNamespaces reports the workloads whose next Pods a new Pod Security level or quota will refuse.
 // It judges what the user may read, so that --fail-on pods-refused needs no further right.
 func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		switch {
-		case w.cluster == nil || c.after == nil:
+		case w.cluster == nil || c.After == nil:
 		case enforcesNewLevel(c):
 			out = append(out, w.checkLevel(ctx, c)...)
-		case c.is(kinds.ResourceQuota) && c.differsAt("spec"):
+		case c.Is(kinds.ResourceQuota) && c.DiffersAt("spec"):
 			out = append(out, w.checkNewQuota(ctx, c)...)
 		}
 	}
@@ -33,11 +34,11 @@ func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
 	return out
 }
 
-func enforcesNewLevel(c *change) bool {
-	return c.is(kinds.Namespace) &&
-		c.isEdit() &&
-		readLevel(c.before) != readLevel(c.after) &&
-		readLevel(c.after).Level != podsecurity.LevelPrivileged
+func enforcesNewLevel(c *view.Change) bool {
+	return c.Is(kinds.Namespace) &&
+		c.IsEdit() &&
+		readLevel(c.Before) != readLevel(c.After) &&
+		readLevel(c.After).Level != podsecurity.LevelPrivileged
 }
 
 func readLevel(namespace map[string]any) podsecurity.LevelVersion {
@@ -49,7 +50,7 @@ func readLevel(namespace map[string]any) podsecurity.LevelVersion {
 	return found.Enforce
 }
 
-func (w *world) checkLevel(ctx context.Context, namespace *change) (out []finding) {
+func (w *world) checkLevel(ctx context.Context, namespace *view.Change) (out []finding) {
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
 		return []finding{cannotJudge(namespace.Ref, refusedPods, err)}
@@ -58,14 +59,14 @@ func (w *world) checkLevel(ctx context.Context, namespace *change) (out []findin
 	if err != nil {
 		out = append(out, partlyChecked(namespace.Ref, refusedPods, err))
 	}
-	level := readLevel(namespace.after)
+	level := readLevel(namespace.After)
 	for _, ref := range sortRefs(residents) {
 		judge := func(level podsecurity.LevelVersion, body map[string]any) policy.AggregateCheckResult {
 			pod := decode[corev1.PodTemplateSpec](body)
 			return policy.AggregateCheckResults(evaluator.EvaluatePod(level, &pod.ObjectMeta, &pod.Spec))
 		}
 		result := judge(level, residents[ref].admitted)
-		if !result.Allowed && judge(readLevel(namespace.before), residents[ref].before).Allowed {
+		if !result.Allowed && judge(readLevel(namespace.Before), residents[ref].before).Allowed {
 			why := fmt.Sprintf("they violate the new Pod Security level %s (%s)",
 				level.Level, wording.List(result.ForbiddenReasons, maxNames))
 			out = append(out, cannotStart(ref, why).causedBy(namespace))
@@ -75,7 +76,7 @@ func (w *world) checkLevel(ctx context.Context, namespace *change) (out []findin
 }
 
 // checkNewQuota finds the limits that are below the use, and the resources that containers must now declare.
-func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
+func (w *world) checkNewQuota(ctx context.Context, c *view.Change) (out []finding) {
 	residents, err := w.listResidents(ctx, c.Ref.Namespace)
 	if err != nil {
 		out = append(out, partlyChecked(c.Ref, refusedPods, err))
@@ -84,9 +85,9 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 		return out
 	}
 	defaults, readErr := w.listDefaults(ctx, c.Ref.Namespace)
-	pods, _ := w.listPods(ctx, c.Ref.Namespace) // listResidents has the same error
-	before := decode[corev1.ResourceQuota](c.before).Spec.Hard
-	quota := decode[corev1.ResourceQuota](c.after)
+	pods, _ := w.ListPods(ctx, c.Ref.Namespace, view.Active) // listResidents has the same error
+	before := decode[corev1.ResourceQuota](c.Before).Spec.Hard
+	quota := decode[corev1.ResourceQuota](c.After)
 	for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
 		b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), defaults: defaults}
 		old, wasLimited := before[name]
@@ -94,9 +95,9 @@ func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
 			continue
 		}
 		for _, p := range pods {
-			b.used += b.measureSpec(fields.MapAt(p.body, "spec"))
+			b.used += b.measureSpec(fields.MapAt(p.Object, "spec"))
 		}
-		for _, workload := range w.workloadChanges[c.Ref.Namespace] {
+		for _, workload := range w.GroupWorkloadChanges()[c.Ref.Namespace] {
 			b.used += b.measureGrowth(workload)
 		}
 		if b.used > b.hard {

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -19,7 +20,7 @@ import (
 
 // findOtherWriters reports the workloads that start on a volume which a workload outside the project writes to.
 func findOtherWriters(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		for _, other := range c.Handover.OtherWriters {
 			out = append(out, warn(c.Ref, "starts beside %s, which isn't in these files: %s", other.Ref.Brief(), other.Shared))
 		}
@@ -30,13 +31,13 @@ func findOtherWriters(_ context.Context, w *world) (out []finding) {
 // findSinglePodGaps reports the traffic that follows the new labels of a workload's only Pod. The workload stops
 // the old Pod as soon as the new one is ready.
 func findSinglePodGaps(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		for _, wait := range c.Handover.Waits {
-			workload := w.changed[wait.For]
+			workload := w.FindChange(wait.For)
 			if wait.Until != plan.UntilHalfway || wait.Service != c.Ref || workload == nil {
 				continue
 			}
-			if workload.countPodsAfter() == 1 && !workload.stopsAllPodsFirst() {
+			if workload.CountPodsAfter() == 1 && !stopsAllPodsFirst(workload) {
 				out = append(out, warn(c.Ref, "has no ready Pod for a moment: its selector follows the new labels of the only Pod of %s. "+
 					"Use two replicas, or select only labels that stay", wait.For.Brief()).causedBy(workload))
 			}
@@ -46,8 +47,8 @@ func findSinglePodGaps(_ context.Context, w *world) (out []finding) {
 }
 
 // isNewWorkload reports whether the plan creates a workload with lasting Pods.
-func (c *change) isNewWorkload() bool {
-	return c.Op == plan.OpCreate && runsContinuously(c.Ref) && c.countPodsAfter() > 0
+func isNewWorkload(c *view.Change) bool {
+	return c.Op == plan.OpCreate && view.RunsContinuously(c.Ref) && c.CountPodsAfter() > 0
 }
 
 // minLostPods is the smallest drop that findShrunkSuccessors reports.
@@ -60,14 +61,14 @@ func findShrunkSuccessors(ctx context.Context, w *world) (out []finding) {
 		return nil
 	}
 	for _, old := range w.plan.ListOutgoing() {
-		count := readInt(old.Live, 1, "spec", "replicas")
+		count := view.ReadInt(old.Live, 1, "spec", "replicas")
 		if count <= minLostPods {
 			continue
 		}
 		successors := w.findSuccessors(old)
 		start := 0
 		for _, c := range successors {
-			start += max(c.countPodsAfter(), w.findMinReplicas(c.Ref))
+			start += max(c.CountPodsAfter(), w.findMinReplicas(c.Ref))
 		}
 		if len(successors) == 0 || 2*start > count || count-start < minLostPods {
 			continue
@@ -85,21 +86,21 @@ func findShrunkSuccessors(ctx context.Context, w *world) (out []finding) {
 }
 
 // findSuccessors returns the new workloads with the images of an outgoing one, or with the traffic of its Service.
-func (w *world) findSuccessors(old *plan.Object) []*change {
+func (w *world) findSuccessors(old *plan.Object) []*view.Change {
 	targets := sets.New[object.Ref]()
-	for _, service := range w.changesByList[listKey{kind: kinds.Service, namespace: old.Ref.Namespace}] {
-		if selects(links.FindSelector(service.Ref, service.before), kinds.ReadPodLabels(old.Ref, old.Live)) {
+	for _, service := range w.ListChangesOf(kinds.Service, old.Ref.Namespace) {
+		if selects(links.FindSelector(service.Ref, service.Before), kinds.ReadPodLabels(old.Ref, old.Live)) {
 			for _, wait := range service.Handover.Waits {
 				targets.Insert(wait.For)
 			}
 		}
 	}
 	images := kinds.ListImageNames(old.Ref, old.Live)
-	return slice.Filter(w.workloadChanges[old.Ref.Namespace], func(c *change) bool {
-		if !c.isNewWorkload() || c.is(kinds.DaemonSet) {
+	return slice.Filter(w.GroupWorkloadChanges()[old.Ref.Namespace], func(c *view.Change) bool {
+		if !isNewWorkload(c) || c.Is(kinds.DaemonSet) {
 			return false
 		}
-		return targets.Has(c.Ref) || slices.Equal(images, kinds.ListImageNames(c.Ref, c.after))
+		return targets.Has(c.Ref) || slices.Equal(images, kinds.ListImageNames(c.Ref, c.After))
 	})
 }
 
@@ -111,10 +112,10 @@ func selects(selector labels.Selector, set labels.Set) bool {
 // findMinReplicas returns the minimum that an autoscaler of the plan gives a new workload, or 0.
 func (w *world) findMinReplicas(workload object.Ref) int {
 	for _, kind := range links.ListScalers() {
-		for _, c := range w.changesByList[listKey{kind: kind, namespace: workload.Namespace}] {
-			target, _ := links.FindScaled(c.Ref, c.after)
+		for _, c := range w.ListChangesOf(kind, workload.Namespace) {
+			target, _ := links.FindScaled(c.Ref, c.After)
 			if target == workload {
-				return max(readInt(c.after, 0, "spec", "minReplicas"), readInt(c.after, 0, "spec", "minReplicaCount"))
+				return max(view.ReadInt(c.After, 0, "spec", "minReplicas"), view.ReadInt(c.After, 0, "spec", "minReplicaCount"))
 			}
 		}
 	}

@@ -4,7 +4,7 @@ import "context"
 
 // findTakeovers reports the objects of others whose values a chart changes.
 func findTakeovers(_ context.Context, w *world) (out []finding) {
-	for _, c := range w.changes {
+	for _, c := range w.ListChanges() {
 		if c.OverwritesForeign {
 			out = append(out, warn(c.Ref, "isn't part of the release, which changes it and later deletes it: rename it in the chart, or use --adopt"))
 		}
