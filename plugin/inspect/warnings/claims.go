@@ -10,13 +10,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // deletedClaim is a terminating claim with a Pod that keeps it alive.
 type deletedClaim struct {
 	claim *unstructured.Unstructured
-	pod   *unstructured.Unstructured
+	pod   view.Pod
 }
 
 // checkClaims reports the terminating claims of an object's Pods. It asks the Pods, because no template names
@@ -25,7 +26,7 @@ func (s *search) checkClaims(ctx context.Context, ref object.Ref, live *unstruct
 	if !mayUseClaims(ref, live) {
 		return nil
 	}
-	all, err := s.Pods.List(ctx, ref.Namespace, "")
+	all, err := s.view.ListPods(ctx, ref.Namespace, view.Active)
 	if s.hasFailed(kinds.Pod.Kind, err) {
 		return nil
 	}
@@ -67,13 +68,10 @@ func listClaims(workload *unstructured.Unstructured) []links.Link {
 }
 
 // listDeletedClaims skips the claims among the subjects, which report their deletion themselves.
-func (s *search) listDeletedClaims(ctx context.Context, all []*unstructured.Unstructured) ([]deletedClaim, error) {
+func (s *search) listDeletedClaims(ctx context.Context, all []view.Pod) ([]deletedClaim, error) {
 	var deleted []deletedClaim
 	for _, pod := range all {
-		if pod.GetDeletionTimestamp() != nil || kinds.HasEnded(pod.Object) {
-			continue
-		}
-		for _, l := range listClaims(pod) {
+		for _, l := range listClaims(pod.Unstructured) {
 			body, err := s.findTarget(ctx, l.Target)
 			if err != nil {
 				return nil, err

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -25,19 +26,16 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 	if selector == nil {
 		return nil
 	}
-	index, err := s.selectable.Get(ref.Namespace, func() (*labelIndex, error) {
-		return s.indexPods(ctx, ref.Namespace)
-	})
+	selected, err := s.view.FindSelected(ctx, ref, service, view.Active)
 	if s.hasFailed(kinds.Pod.Kind, err) {
 		return nil
 	}
-	selected := index.Find(selector)
-	isExplained := func(pod *unstructured.Unstructured) bool { return s.isAccountedFor(service, pod) }
+	isExplained := func(pod view.Pod) bool { return s.isAccountedFor(service, pod) }
 	switch {
 	case len(selected) == 0:
 		return s.checkSelector(ctx, ref, service, selector)
 	case !slices.ContainsFunc(selected, isExplained):
-		pod := selected[0]
+		pod := selected[0].Unstructured
 		return []finding{{
 			kind:    "link",
 			text:    "it has no ready Pod: Pod " + pod.GetName(),
@@ -50,24 +48,13 @@ func (s *search) checkEndpoints(ctx context.Context, ref object.Ref, service map
 }
 
 // isAccountedFor reports whether a Pod serves, or its workload is a subject that reports why it doesn't.
-func (s *search) isAccountedFor(service map[string]any, pod *unstructured.Unstructured) bool {
+func (s *search) isAccountedFor(service map[string]any, pod view.Pod) bool {
 	return readiness.IsPodReady(pod.Object) ||
 		object.Field(service, "spec", "publishNotReadyAddresses") == true ||
-		s.subjects[kinds.GuessOwner(pod)].Live != nil
+		s.subjects[pod.Owner].Live != nil
 }
 
 type labelIndex = kinds.LabelIndex[*unstructured.Unstructured]
-
-func (s *search) indexPods(ctx context.Context, namespace string) (*labelIndex, error) {
-	all, err := s.Pods.List(ctx, namespace, "")
-	index := &labelIndex{}
-	for _, pod := range all {
-		if !kinds.HasEnded(pod.Object) {
-			index.Add(pod.GetLabels(), pod)
-		}
-	}
-	return index, err
-}
 
 // checkSelector reports a selector without Pods, unless they are absent on purpose, or another subject explains it.
 func (s *search) checkSelector(

@@ -17,7 +17,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // Warning is trouble in an object that counts as ready.
@@ -74,13 +75,12 @@ const (
 // search is safe for concurrent use.
 type search struct {
 	Finder
+	view     *view.View
 	subjects map[object.Ref]Subject
 	// needsContent has the kinds whose content a link asks for. The others are listed as metadata.
 	needsContent  sets.Set[schema.GroupKind]
 	templates     map[string]*labelIndex
 	withoutPods   sets.Set[object.Ref]
-	lists         cluster.Cache[links.Scope, map[string]map[string]any]
-	selectable    cluster.Cache[string, *labelIndex]
 	troubled      cluster.Cache[string, []pastTrouble]
 	deletedClaims cluster.Cache[string, []deletedClaim]
 
@@ -92,6 +92,7 @@ type search struct {
 func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Result {
 	s := &search{
 		Finder:       f,
+		view:         view.New(f.Pods, &plan.Plan{}),
 		subjects:     subjects,
 		needsContent: findContentKinds(subjects),
 		templates:    indexTemplates(subjects),

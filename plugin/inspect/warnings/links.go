@@ -97,18 +97,8 @@ func (s *search) findTarget(ctx context.Context, ref object.Ref) (map[string]any
 	if live != nil {
 		return live.Object, nil
 	}
-	scope := links.Scope{Kind: ref.GroupKind(), Namespace: ref.Namespace}
-	byName, err := s.lists.Get(scope, func() (map[string]map[string]any, error) {
-		list := s.Pods.ListMetadata
-		if s.needsContent.Has(ref.GroupKind()) {
-			list = s.Pods.ListKind
-		}
-		all, err := list(ctx, ref.GroupKind(), ref.Namespace)
-		byName := map[string]map[string]any{}
-		for _, u := range all {
-			byName[u.GetName()] = u.Object
-		}
-		return byName, err
-	})
-	return byName[ref.Name], err
+	if s.needsContent.Has(ref.GroupKind()) {
+		return s.view.FindLive(ctx, ref)
+	}
+	return s.view.FindMetadata(ctx, ref)
 }

@@ -6,21 +6,20 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // checkPorts compares the target ports of a Service with the ports of its Pods. The clients of a headless Service
 // choose their own port.
-func checkPorts(ref object.Ref, service map[string]any, selected []*unstructured.Unstructured) []finding {
+func checkPorts(ref object.Ref, service map[string]any, selected []view.Pod) []finding {
 	if object.Field(service, "spec", "clusterIP") == "None" {
 		return nil
 	}
@@ -34,9 +33,9 @@ func checkPorts(ref object.Ref, service map[string]any, selected []*unstructured
 
 // findUndeclaredPort reports a port that no selected Pod has. A Pod may listen on a number without declaring it, so a
 // number only counts if the Service has no other port that works.
-func findUndeclaredPort(ports []links.Link, selected []*unstructured.Unstructured) []finding {
+func findUndeclaredPort(ports []links.Link, selected []view.Pod) []finding {
 	broken := slice.Filter(ports, func(l links.Link) bool {
-		hasPort := func(pod *unstructured.Unstructured) bool {
+		hasPort := func(pod view.Pod) bool {
 			spec := fields.MapAt(pod.Object, "spec")
 			return links.ListPorts(spec).Has(l.Port) || links.MayListenOn(spec, l.Port)
 		}
@@ -54,14 +53,14 @@ func findUndeclaredPort(ports []links.Link, selected []*unstructured.Unstructure
 
 // findStrayPods reports a workload that gets requests for a port number which only other workloads have.
 // A named port is safe: Kubernetes sends no request to a Pod without that name.
-func findStrayPods(ports []links.Link, selected []*unstructured.Unstructured) []finding {
+func findStrayPods(ports []links.Link, selected []view.Pod) []finding {
 	for _, l := range ports {
 		listening := findListeningWorkloads(selected, l.Port)
 		if !links.IsNumber(l.Port) || len(listening) == 0 {
 			continue
 		}
 		for _, pod := range selected {
-			owner := kinds.GuessOwner(pod)
+			owner := pod.Owner
 			getsRequests := readiness.IsPodReady(pod.Object) && pod.GetDeletionTimestamp() == nil
 			if getsRequests && !listening.Has(owner) {
 				text := fmt.Sprintf("it also selects %s %s, which doesn't declare port %s", owner.Kind, owner.Name, l.Port)
@@ -77,12 +76,12 @@ func findStrayPods(ports []links.Link, selected []*unstructured.Unstructured) []
 }
 
 // findListeningWorkloads returns the owners of the Pods that declare or name a port.
-func findListeningWorkloads(selected []*unstructured.Unstructured, port string) sets.Set[object.Ref] {
+func findListeningWorkloads(selected []view.Pod, port string) sets.Set[object.Ref] {
 	owners := sets.New[object.Ref]()
 	for _, pod := range selected {
 		spec := fields.MapAt(pod.Object, "spec")
 		if links.ListPorts(spec).Has(port) || links.NamesPort(spec, port) {
-			owners.Insert(kinds.GuessOwner(pod))
+			owners.Insert(pod.Owner)
 		}
 	}
 	return owners

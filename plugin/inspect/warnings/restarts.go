@@ -7,12 +7,11 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -22,7 +21,7 @@ const maxRestartAge = time.Hour
 
 // pastTrouble is the last restart or the eviction of a Pod.
 type pastTrouble struct {
-	pod *unstructured.Unstructured
+	pod view.Pod
 	at  time.Time
 }
 
@@ -46,29 +45,24 @@ func (s *search) checkRestarts(ctx context.Context, ref object.Ref, live *unstru
 	if len(own) > 1 {
 		text += fmt.Sprintf(" (and %d more)", len(own)-1)
 	}
-	explain := func(ctx context.Context, f cause.Finder) cause.Cause { return f.ExplainPast(ctx, live, newest.pod) }
+	explain := func(ctx context.Context, f cause.Finder) cause.Cause {
+		return f.ExplainPast(ctx, live, newest.pod.Unstructured)
+	}
 	return []finding{{kind: "restarts", text: text, time: newest.at, explain: explain}}
 }
 
 func (s *search) listTroubled(ctx context.Context, namespace string) (troubled []pastTrouble, _ error) {
-	all, err := s.Pods.List(ctx, namespace, "")
+	all, err := s.view.ListPods(ctx, namespace, view.ActiveOrFailed)
 	for _, pod := range all {
-		isOver := pod.GetDeletionTimestamp() != nil || fields.TextAt(pod.Object, "status", "phase") == "Succeeded"
-		_, at := readiness.JudgePast(readiness.Pod{Unstructured: pod})
-		if !isOver && s.Now.Sub(at) < maxRestartAge {
+		_, at := readiness.JudgePast(readiness.Pod{Unstructured: pod.Unstructured})
+		if s.Now.Sub(at) < maxRestartAge {
 			troubled = append(troubled, pastTrouble{pod, at})
 		}
 	}
 	return troubled, err
 }
 
-// owns only reads the owners of a Pod for a custom resource, whose workloads have unknown names.
-func (s *search) owns(ctx context.Context, ref object.Ref, pod *unstructured.Unstructured) bool {
-	if kinds.IsWorkload(ref) {
-		return ref == kinds.GuessOwner(pod) || ref == object.RefOf(pod.Object)
-	}
-	chain, err := s.Pods.FindChain(ctx, object.RefOf(pod.Object), pod, func(owner object.Ref, _ labels.Set) bool {
-		return owner == ref
-	})
-	return !s.hasFailed("the owners of Pods", err) && chain != nil
+func (s *search) owns(ctx context.Context, ref object.Ref, pod view.Pod) bool {
+	isOwner, err := s.view.Owns(ctx, ref, pod)
+	return !s.hasFailed("the owners of Pods", err) && isOwner
 }

@@ -74,7 +74,7 @@ func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan
 	if o.Op != plan.OpReplace || object.Equal(o.Live["data"], object.FoldStringData(o.Send)["data"]) {
 		return
 	}
-	users, err := newAncestry(g.Pods, &plan.Plan{}, nil).findUsingPods(ctx, o.Ref)
+	users, err := newLosses(g.Pods, &plan.Plan{}).findUsingPods(ctx, o.Ref)
 	if len(users) > 0 {
 		run.Findings.Add(plan.Note(plan.TypeHook, "manifest %s: a hook regenerates %s with other values, and %s",
 			o.Manifest, o.Ref, describeUsers(users)).In(o.Manifest).About(o.Ref))

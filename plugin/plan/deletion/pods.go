@@ -6,8 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -15,45 +13,35 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // maxPodListAge is how long Recheck reuses a list of Pods.
 const maxPodListAge = time.Second
 
-// findUsingPods returns the Pods that refer to an object. Pending Pods count. Terminating and
-// finished Pods don't, and neither do the Pods of the planned objects. If the owners of a Pod can't
-// be read, it is left out and the error is returned with the other Pods.
-func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, readErr error) {
-	index, readErr := a.users.Get(used.Namespace, func() (usersByObject, error) {
-		return a.indexUsers(ctx, used.Namespace)
-	})
-	for _, pod := range slices.Compact(slices.Clone(index[used])) {
-		_, gone, err := a.findRoots(ctx, pod, 0)
+// findUsingPods returns the active Pods that need an object, and that stay. If the owners of a Pod can't be read, it
+// is left out and the error is returned with the other Pods.
+func (l losses) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, readErr error) {
+	all, readErr := l.FindUsers(ctx, used, view.Active)
+	if readErr != nil {
+		return nil, readErr
+	}
+	for _, pod := range all {
+		isDeleted := l.roots.ByUID[pod.GetUID()] != nil || l.deletedNamespaces[pod.Ref.Namespace]
+		if isDeleted || !slices.ContainsFunc(pod.Links, links.Link.Keeps) {
+			continue
+		}
+		isGone, err := l.goesWithOwners(ctx, pod.Unstructured)
 		switch {
 		case err != nil:
 			if !cluster.IsFailedRead(readErr) {
 				readErr = err
 			}
-		case !gone:
-			users = append(users, object.RefOf(pod.Object))
+		case !isGone:
+			users = append(users, pod.Ref)
 		}
 	}
 	return users, readErr
-}
-
-type usersByObject map[object.Ref][]*unstructured.Unstructured
-
-func (a ancestry) indexUsers(ctx context.Context, namespace string) (usersByObject, error) {
-	all, err := a.live.List(ctx, namespace, "")
-	index := usersByObject{}
-	for _, pod := range all {
-		if !kinds.HasEnded(pod.Object) && a.planned[pod.GetUID()] == nil && !a.deletedNamespaces[pod.GetNamespace()] {
-			for _, used := range links.ListTargets(object.RefOf(pod.Object), pod.Object, links.Link.Keeps) {
-				index[used] = append(index[used], pod)
-			}
-		}
-	}
-	return index, err
 }
 
 // Recheck returns a function that looks at the Pods just before a deletion. It returns the reason to
@@ -64,7 +52,7 @@ func Recheck(
 ) func(context.Context, *plan.Object) *prune.Kept {
 	listNeedable := newNeedableLister(p, policy)
 	var mu sync.Mutex
-	var owners ancestry
+	var lost losses
 	var read time.Time
 	return func(ctx context.Context, o *plan.Object) *prune.Kept {
 		needable := listNeedable(o)
@@ -73,12 +61,12 @@ func Recheck(
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if owners.live == nil || now().Sub(read) > maxPodListAge {
-			owners = newAncestry(pods.NewReader(c), p, findCascading(p))
+		if lost.View == nil || now().Sub(read) > maxPodListAge {
+			lost = newLosses(pods.NewReader(c), p)
 			read = now()
 		}
 		for _, ref := range needable {
-			users, err := owners.findUsingPods(ctx, ref)
+			users, err := lost.findUsingPods(ctx, ref)
 			switch {
 			case len(users) > 0:
 				found := usage{deleted: o.Ref, used: ref, users: users}

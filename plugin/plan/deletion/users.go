@@ -47,7 +47,7 @@ func findUsage(ctx context.Context, c *check) map[*plan.Object]*usage {
 // userSearch finds the users of objects, for one state of the plan.
 type userSearch struct {
 	*check
-	owners  ancestry
+	lost    losses
 	planned userIndex
 	written sets.Set[object.Ref]
 	// outside is by the kind and the namespace of the used objects.
@@ -63,14 +63,14 @@ type outsideUsers struct {
 func newUserSearch(c *check) *userSearch {
 	s := &userSearch{
 		check:   c,
-		owners:  c.newAncestry(),
+		lost:    c.findLosses(),
 		planned: c.findPlannedUsers(),
 		written: sets.New[object.Ref](),
 		outside: map[links.Scope]outsideUsers{},
 	}
 	for _, o := range c.plan.Objects {
 		if rollsAllPods(o) {
-			s.owners.planned[o.UID] = o
+			s.lost.roots.ByUID[o.UID] = o
 		}
 		if o.Op.Writes() {
 			s.written.Insert(o.Ref)
@@ -84,7 +84,7 @@ func (s *userSearch) find(ctx context.Context, o *plan.Object, used object.Ref) 
 	if users := s.planned[used]; len(users) > 0 {
 		return users
 	}
-	users, err := s.owners.findUsingPods(ctx, used)
+	users, err := s.lost.findUsingPods(ctx, used)
 	if used.Namespace == "" {
 		s.reportUnknown(o, "whether Pods use the deleted classes", err)
 	} else {
@@ -96,7 +96,7 @@ func (s *userSearch) find(ctx context.Context, o *plan.Object, used object.Ref) 
 	outside := s.listOutside(ctx, links.Scope{Kind: used.GroupKind(), Namespace: used.Namespace})
 	s.reportUnknown(o, "", outside.unread...) // the effect broken-link needs the same lists
 	return slice.Filter(outside.index[used], func(user object.Ref) bool {
-		_, isGone, err := s.owners.findRoots(ctx, outside.live[user], 0)
+		isGone, err := s.lost.goesWithOwners(ctx, outside.live[user])
 		s.reportUnknown(o, "", err)
 		mayHaveSameOwner := err != nil && used != o.Ref
 		return !isGone && !mayHaveSameOwner && !cluster.IsFailedRead(err)
@@ -207,7 +207,7 @@ func (s *userSearch) listOutside(ctx context.Context, place links.Scope) outside
 	found.index = userIndex{}
 	found.live, found.unread = s.Pods.ListSources(ctx, scopes)
 	for ref, u := range found.live {
-		if !s.written.Has(ref) && !s.owners.deletedNamespaces[ref.Namespace] {
+		if !s.written.Has(ref) && !s.lost.deletedNamespaces[ref.Namespace] {
 			found.index.add(ref, u.Object)
 		}
 	}

@@ -74,13 +74,13 @@ func walk(ctx context.Context, c *check) {
 			c.walkNamespace(ctx, o, o.Ref.Name)
 		}
 	}
-	owners := c.newAncestry()
+	lost := c.findLosses()
 	scopes := c.groupOwners()
 	seen := sets.New[types.UID]()
 	for _, namespace := range slices.Sorted(maps.Keys(scopes)) {
 		for _, m := range c.listCandidates(ctx, namespace, scopes[namespace]) {
 			if !seen.Has(m.GetUID()) && m.GetDeletionTimestamp() == nil && !isEphemeralClaim(m) {
-				c.addOwned(ctx, owners, m, scopes)
+				c.addOwned(ctx, lost, m, scopes)
 			}
 			seen.Insert(m.GetUID())
 		}
@@ -208,18 +208,18 @@ func indexOwned(p *plan.Plan) map[string][]member {
 }
 
 // addOwned adds an object to the cascades of its owners, if the run deletes all of them.
-func (c *check) addOwned(ctx context.Context, owners ancestry, m member, scopes map[string]scope) {
+func (c *check) addOwned(ctx context.Context, lost losses, m member, scopes map[string]scope) {
 	suspects := scopes[m.ref.Namespace].custom
 	question := ""
 	if m.ref.GroupKind() == kinds.PersistentVolumeClaim {
 		suspects = scopes[m.ref.Namespace].all
 		question = "the owners of claims" + describePlace(m.ref.Namespace)
 	}
-	depth := 0
+	depth := pods.MaxOwners
 	if len(suspects)+len(scopes[""].custom) == 0 {
-		depth = pods.MaxOwners // only the direct owners
+		depth = 0 // only the direct owners
 	}
-	roots, _, err := owners.findRoots(ctx, m.Unstructured, depth)
+	roots, _, err := lost.FindRoots(ctx, m.Unstructured, lost.roots, depth)
 	if err != nil {
 		for _, o := range slices.Concat(suspects, scopes[""].custom) {
 			c.reportUnknown(o, question, err)

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -16,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // Planner adds handovers to plans.
@@ -53,24 +53,17 @@ type Departing struct {
 type search struct {
 	Planner
 	plan *plan.Plan
+	view *view.View
 	// desired also has the omitted objects.
 	desired             map[object.Ref]*plan.Object
 	omitted             sets.Set[*plan.Object]
 	departing           map[object.Ref]*Departing
 	hasDepartingService bool
 	// obstacle is the first object whose refusal keeps all departing ones, or nil.
-	obstacle  *plan.Object
-	users     cluster.Cache[string, map[resource][]map[string]any]
-	lists     map[listKey]map[object.Ref]map[string]any
-	readyPods map[string]*kinds.LabelIndex[map[string]any]
+	obstacle *plan.Object
 	// starting has the workloads that traffic can wait for, by namespace.
 	starting func() map[string]*kinds.LabelIndex[*plan.Object]
-	routes   func() (before, after routeTable)
-}
-
-type listKey struct {
-	kind      schema.GroupKind
-	namespace string
+	routes   func() (before, after *view.Routes)
 }
 
 // Plan sets the handovers of a plan's objects, and refuses the objects whose rival or giver stays.
@@ -96,11 +89,10 @@ func (p Planner) newSearch(current *plan.Plan) *search {
 	s := &search{
 		Planner:   p,
 		plan:      current,
+		view:      view.New(p.Pods, current),
 		desired:   map[object.Ref]*plan.Object{},
 		omitted:   sets.New(current.Omitted...),
 		departing: map[object.Ref]*Departing{},
-		lists:     map[listKey]map[object.Ref]map[string]any{},
-		readyPods: map[string]*kinds.LabelIndex[map[string]any]{},
 	}
 	s.starting = sync.OnceValue(func() map[string]*kinds.LabelIndex[*plan.Object] { return indexStarting(current) })
 	s.routes = sync.OnceValues(s.indexRoutes)
@@ -139,34 +131,13 @@ func (s *search) tolerate(question string, err error) error {
 	return nil
 }
 
-// findLive returns a live object, or nil if it doesn't exist.
-func (s *search) findLive(ctx context.Context, ref object.Ref) (map[string]any, error) {
-	key := listKey{ref.GroupKind(), ref.Namespace}
-	if s.lists[key] == nil {
-		all, err := s.Pods.ListKind(ctx, key.kind, key.namespace)
-		if err != nil {
-			return nil, err
-		}
-		s.lists[key] = map[object.Ref]map[string]any{}
-		for _, u := range all {
-			s.lists[key][object.Ref{
-				Group:     ref.Group,
-				Kind:      ref.Kind,
-				Namespace: ref.Namespace,
-				Name:      u.GetName(),
-			}] = u.Object
-		}
-	}
-	return s.lists[key][ref], nil
-}
-
 // findResult returns an object as it will be after the run, or nil. An object of the files needs no request.
 func (s *search) findResult(ctx context.Context, ref object.Ref) (map[string]any, error) {
 	o := s.desired[ref]
 	if o != nil {
 		return readResult(o), nil
 	}
-	return s.findLive(ctx, ref)
+	return s.view.FindLive(ctx, ref)
 }
 
 // readResult returns a desired object as it will be after the run.

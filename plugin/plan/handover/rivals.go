@@ -13,7 +13,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -206,10 +205,5 @@ func (s *search) listUnfinishedPods(ctx context.Context, d *Departing) ([]readin
 	if pods.IsListFailure(err) {
 		return nil, err
 	}
-	return slices.DeleteFunc(all, func(pod readiness.Pod) bool { return hasFinished(pod.Object) }), nil
-}
-
-func hasFinished(pod map[string]any) bool {
-	phase := fields.TextAt(pod, "status", "phase")
-	return phase == "Succeeded" || phase == "Failed"
+	return slices.DeleteFunc(all, func(pod readiness.Pod) bool { return kinds.HasFinished(pod.Object) }), nil
 }

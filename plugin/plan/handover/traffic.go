@@ -4,22 +4,20 @@ import (
 	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
 // move is traffic that leaves some Pods.
 type move struct {
 	// from are the ready Pods that get it now.
-	from []map[string]any
+	from []view.Pod
 	// to is the Service that gets it, and service is that Service after the run. It may be nil.
 	to      object.Ref
 	service map[string]any
@@ -72,12 +70,15 @@ func (s *search) findSelectorMove(ctx context.Context, o *plan.Object) ([]move, 
 	if old == nil || (next != nil && next.String() == old.String()) {
 		return nil, nil
 	}
-	serving, err := s.findReadyPods(ctx, o.Ref, o.Live)
-	lost := slices.DeleteFunc(serving, func(pod map[string]any) bool {
-		return next != nil && next.Matches(readLabels(pod))
+	serving, err := s.view.FindSelected(ctx, o.Ref, o.Live, view.Ready)
+	if err != nil {
+		return nil, err
+	}
+	lost := slices.DeleteFunc(serving, func(pod view.Pod) bool {
+		return next != nil && next.Matches(labels.Set(pod.GetLabels()))
 	})
 	if len(lost) == 0 {
-		return nil, err
+		return nil, nil
 	}
 	return []move{{from: lost, to: o.Ref, service: after}}, nil
 }
@@ -103,13 +104,13 @@ func (s *search) findMoves(ctx context.Context, sources []object.Ref, targets ..
 }
 
 // findServing returns the ready Pods behind live Services.
-func (s *search) findServing(ctx context.Context, services []object.Ref) (all []map[string]any, _ error) {
+func (s *search) findServing(ctx context.Context, services []object.Ref) (all []view.Pod, _ error) {
 	for _, ref := range slices.Compact(slices.SortedFunc(slices.Values(services), object.CompareRefs)) {
-		live, err := s.findLive(ctx, ref)
+		live, err := s.view.FindLive(ctx, ref)
 		if err != nil {
 			return nil, err
 		}
-		ready, err := s.findReadyPods(ctx, ref, live)
+		ready, err := s.view.FindSelected(ctx, ref, live, view.Ready)
 		if err != nil {
 			return nil, err
 		}
@@ -118,31 +119,9 @@ func (s *search) findServing(ctx context.Context, services []object.Ref) (all []
 	return all, nil
 }
 
-// findReadyPods returns the ready Pods that a Service selects. service may be nil.
-func (s *search) findReadyPods(ctx context.Context, ref object.Ref, service map[string]any) ([]map[string]any, error) {
-	selector := links.FindSelector(ref, service)
-	if selector == nil {
-		return nil, nil
-	}
-	if s.readyPods[ref.Namespace] == nil {
-		all, err := s.Pods.List(ctx, ref.Namespace, "")
-		if err != nil {
-			return nil, err
-		}
-		index := &kinds.LabelIndex[map[string]any]{}
-		for _, pod := range all {
-			if !kinds.HasEnded(pod.Object) && readiness.IsPodReady(pod.Object) {
-				index.Add(pod.GetLabels(), pod.Object)
-			}
-		}
-		s.readyPods[ref.Namespace] = index
-	}
-	return s.readyPods[ref.Namespace].Find(selector), nil
-}
-
 // addMove adds the waits of one move to the object that makes it.
 func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
-	ready, err := s.findReadyPods(ctx, m.to, m.service)
+	ready, err := s.view.FindSelected(ctx, m.to, m.service, view.Ready)
 	if err != nil {
 		return err
 	}
@@ -170,7 +149,7 @@ func (s *search) addMove(ctx context.Context, o *plan.Object, m move) error {
 		case s.NoWait || workload.Strategy.NoWait:
 			wait.Until = plan.UntilWritten
 			h.WhyUnawaited = "the run doesn't wait for " + workload.Ref.Brief()
-		case slices.ContainsFunc(m.from, func(pod map[string]any) bool { return readOwner(pod) == workload.Ref }):
+		case slices.ContainsFunc(m.from, func(pod view.Pod) bool { return pod.Owner == workload.Ref }):
 			wait.Until = plan.UntilHalfway
 		}
 		addWait(o, wait)
@@ -223,12 +202,4 @@ func startsPods(o *plan.Object) bool {
 	default:
 		return o.Awaited || (o.Op == plan.OpUpdate && (o.RestartsPods() || countReplicas(o.Live) == 0))
 	}
-}
-
-func readLabels(body map[string]any) labels.Set {
-	return kinds.ReadLabels(fields.MapAt(body, "metadata", "labels"))
-}
-
-func readOwner(pod map[string]any) object.Ref {
-	return kinds.GuessOwner(&unstructured.Unstructured{Object: pod})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 )
 
 // explainTrafficFirst returns why the new Pods may only get ready after the traffic has moved, or "".
@@ -17,13 +18,14 @@ func (s *search) explainTrafficFirst(o *plan.Object, m move, backends []*plan.Ob
 	hasGates := func(pod map[string]any) bool {
 		return len(fields.MapsAt(fields.MapAt(pod, "spec"), "readinessGates")) > 0
 	}
+	hadGates := slices.ContainsFunc(m.from, func(pod view.Pod) bool { return hasGates(pod.Object) })
 	isClient := kinds.IsWorkload(o.Ref) || o.Ref.GroupKind() == kinds.ConfigMap || o.Ref.GroupKind() == kinds.Secret
 	isOwnSelector := o.Ref == m.to
 	for _, workload := range backends {
 		body := readResult(workload)
 		switch {
 		case isClient:
-		case slices.ContainsFunc(m.from, hasGates) || hasGates(kinds.Template(workload.Ref, body)):
+		case hadGates || hasGates(kinds.Template(workload.Ref, body)):
 			return "the Pods have readiness gates"
 		case !isOwnSelector && mountsNewCertificate(workload.Ref, body, o):
 			return "the Pods need its certificate"

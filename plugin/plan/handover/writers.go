@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -17,24 +19,23 @@ import (
 // those that have left the files, and notes the others in the handover. known have been compared by their templates.
 func (s *search) findLiveRivals(ctx context.Context, o *plan.Object, known []*Departing) (all []rivalry, _ error) {
 	volumes := slice.Filter(listNewResources(o), s.mayBeInUse)
-	if len(volumes) == 0 || s.isCreated(object.Ref{Kind: kinds.Namespace.Kind, Name: o.Ref.Namespace}) {
+	if len(volumes) == 0 {
 		return nil, nil
-	}
-	users, err := s.indexUsers(ctx, o.Ref.Namespace)
-	if err != nil {
-		return nil, err
 	}
 	seen := sets.New[object.Ref]()
 	for _, old := range known {
 		seen.Insert(old.Ref)
 	}
 	for _, volume := range volumes {
-		for _, pod := range users[volume] {
-			owner := readOwner(pod)
-			if seen.Has(owner) || s.isInFiles(owner) || isAdoptedBy(o, pod) {
+		users, err := s.findVolumeUsers(ctx, o.Ref.Namespace, volume)
+		if err != nil {
+			return all, err
+		}
+		for _, pod := range users {
+			if seen.Has(pod.Owner) || s.isInFiles(pod.Owner) || isAdoptedBy(o, pod) {
 				continue
 			}
-			seen.Insert(owner)
+			seen.Insert(pod.Owner)
 			found, err := s.judgeUser(ctx, o, pod)
 			if err != nil {
 				return all, err
@@ -59,49 +60,41 @@ func (s *search) isInFiles(ref object.Ref) bool {
 }
 
 // isAdoptedBy reports whether a StatefulSet or a DaemonSet takes over an orphaned Pod.
-func isAdoptedBy(o *plan.Object, pod map[string]any) bool {
+func isAdoptedBy(o *plan.Object, pod view.Pod) bool {
 	selector := kinds.PodSelector(o.Desired.Body)
 	ownsPods := kinds.FindWorkload(o.Ref.GroupKind()).Child.Empty()
-	isOrphan := readOwner(pod).GroupKind() == kinds.Pod
-	return ownsPods && isOrphan && selector != nil && selector.Matches(readLabels(pod))
+	isOrphan := pod.Owner.GroupKind() == kinds.Pod
+	return ownsPods && isOrphan && selector != nil && selector.Matches(labels.Set(pod.GetLabels()))
 }
 
-// indexUsers returns the unfinished Pods of a namespace by their volumes. Those of Jobs don't count.
-func (s *search) indexUsers(ctx context.Context, namespace string) (map[resource][]map[string]any, error) {
-	return s.users.Get(namespace, func() (map[resource][]map[string]any, error) {
-		all, err := s.Pods.List(ctx, namespace, "")
-		users := map[resource][]map[string]any{}
-		for _, pod := range all {
-			if hasFinished(pod.Object) || kinds.FindWorkload(readOwner(pod.Object).GroupKind()).Ends {
-				continue
-			}
-			for _, r := range listResources(newPodRef(pod.Object), pod.Object) {
-				users[r] = append(users[r], pod.Object)
-			}
+// findVolumeUsers returns the unfinished Pods that use a volume. Those of Jobs don't count.
+func (s *search) findVolumeUsers(ctx context.Context, namespace string, volume resource) (found []view.Pod, err error) {
+	if volume.directory != "" {
+		found, err = s.view.FindWriters(ctx, namespace, volume.directory, view.Unfinished)
+	} else {
+		var users []view.User
+		users, err = s.view.FindUsers(ctx, volume.claim, view.Unfinished)
+		for _, user := range users {
+			found = append(found, user.Pod)
 		}
-		return users, err
-	})
-}
-
-func newPodRef(pod map[string]any) object.Ref {
-	u := unstructured.Unstructured{Object: pod}
-	return object.Ref{Kind: kinds.Pod.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}
+	}
+	return slice.Reject(found, func(pod view.Pod) bool { return kinds.FindWorkload(pod.Owner.GroupKind()).Ends }), err
 }
 
 // judgeUser returns a rivalry if the workload of a Pod has left the files, and can't run beside a new one.
-func (s *search) judgeUser(ctx context.Context, o *plan.Object, pod map[string]any) ([]rivalry, error) {
-	old, hasLeft, err := s.findWorkload(ctx, readOwner(pod))
+func (s *search) judgeUser(ctx context.Context, o *plan.Object, pod view.Pod) ([]rivalry, error) {
+	old, hasLeft, err := s.findWorkload(ctx, pod.Owner)
 	if err != nil {
 		return nil, err
 	}
-	if old.Live != nil && s.isInFiles(readOwner(old.Live)) { // an operator runs it
+	if old.Live != nil && s.isInFiles(kinds.GuessOwner(&unstructured.Unstructured{Object: old.Live})) { // an operator runs it
 		return nil, nil
 	}
-	user := volumeUser{ref: newPodRef(pod), body: pod}
+	user := volumeUser{ref: pod.Ref, body: pod.Object}
 	// Different programs often share a volume on purpose.
 	isSameProgram := slices.Equal(kinds.ListImageNames(old.Ref, old.Live), kinds.ListImageNames(o.Ref, o.Desired.Body))
 	user.runsAlone = isRecreated(old.Live) && (hasLeft || isSameProgram)
-	if old.isMissing && kinds.HasEnded(pod) { // kubectl delete doesn't wait for the Pods
+	if old.isMissing && kinds.HasEnded(pod.Object) { // kubectl delete doesn't wait for the Pods
 		hasLeft = hasLeft || s.Missing.Has(old.Ref)
 		user.runsAlone = hasLeft && isRecreated(o.Desired.Body) // the old strategy is unknown
 	}
@@ -125,7 +118,7 @@ func (s *search) findWorkload(ctx context.Context, ref object.Ref) (old *Departi
 	}
 	old = &Departing{Ref: ref}
 	if rollsOut(ref) {
-		old.Live, err = s.findLive(ctx, ref)
+		old.Live, err = s.view.FindLive(ctx, ref)
 		old.isMissing = err == nil && old.Live == nil
 		if err := s.tolerate(ref.Brief()+" can run twice", err); err != nil {
 			return nil, false, err
