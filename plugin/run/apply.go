@@ -75,7 +75,7 @@ func (a *Apply) plan(ctx context.Context) (*Planned, error) {
 		return nil, err
 	}
 	b := buildOptions{started: a.started, saved: saved, willPlan: true}
-	return planFiles(ctx, a.loader, o, b, func(f *builtFiles) (*Planned, error) { return planWrites(ctx, f, o) })
+	return buildAndPlan(ctx, a.loader, o, b, func(f *builtFiles) (*Planned, error) { return planWrites(ctx, f, o) })
 }
 
 // planWrites checks that the run may write the records of the files, and plans like diff.

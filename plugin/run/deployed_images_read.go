@@ -162,33 +162,30 @@ func (conn *connection) readOverrides(
 	return byManifest, nil
 }
 
-// completeImages reads the other manifests whose overrides matter, which only a build shows. It builds again if that
+// completeImages reads the other manifests whose overrides matter, which only a build shows. It reports whether that
 // adds an image.
-func (f *builtFiles) completeImages(ctx context.Context) error {
+func (f *builtFiles) completeImages(ctx context.Context) (bool, error) {
 	if f.saved != nil || !f.loaded.UsesDeployedImages() {
-		return nil
+		return false, nil
 	}
 	d := &f.images
 	before := d.list
 	sharing := slice.Reject(sets.List(images.ListSharing(f.results)), f.isSelected)
 	if err := d.read(ctx, f.workspace, sharing); err != nil {
-		return err
+		return false, err
 	}
 	if slices.ContainsFunc(f.results, f.lacksSourceRecord) { // Choice.Check then asks the other manifests
 		if err := d.readSource(ctx, f.workspace, slices.Sorted(maps.Keys(f.records))); err != nil {
-			return err
+			return false, err
 		}
 	}
 	if err := f.inheritImages(ctx); err != nil {
-		return err
+		return false, err
 	}
 
 	d.list = d.choice.List()
 	d.isComplete = true
-	if slices.Equal(before, d.list) {
-		return nil
-	}
-	return f.loader.WithoutNotices(func() error { return f.build(ctx) })
+	return !slices.Equal(before, d.list), nil
 }
 
 func (f *builtFiles) lacksSourceRecord(r build.Result) bool {

@@ -5,7 +5,7 @@
 //
 // Each type holds its own facts. Its methods plan and write list its steps.
 //
-//	Apply      files ─► prepare ─► builtFiles.plan, as for diff      apply.go, prepare.go, plan.go
+//	Apply      files ─► buildAndPlan, as for diff                    apply.go, rebuilds.go, plan.go
 //	Rollback   history ─► a revision ─► wayBack.plan                 rollback.go, restore.go
 //	undo       a failed Apply ─► its start ─► wayBack.plan           atomic.go, restore.go
 //	Destroy    records ─► deletions and their hooks                  destroy.go

@@ -33,7 +33,7 @@ type Planned struct {
 // Plan prepares a source and compares it with the cluster. It writes nothing.
 func Plan(ctx context.Context, loader *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
 	b := buildOptions{started: loader.Clock.Now(), willPlan: true}
-	return planFiles(ctx, loader, Options{Source: s, Choices: Choices{Plan: policy}}, b, func(f *builtFiles) (*Planned, error) {
+	return buildAndPlan(ctx, loader, Options{Source: s, Choices: Choices{Plan: policy}}, b, func(f *builtFiles) (*Planned, error) {
 		if err := f.targets.checkAssumed(f.lookup, f.loaded.Selected); err != nil {
 			f.remarks.Add(plan.Caution(plan.TypeTarget, "%v", err))
 		}

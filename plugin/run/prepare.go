@@ -34,6 +34,8 @@ type builtFiles struct {
 	saved    *SavedPlan
 	images   deployedImages
 	upgrades releases.Upgrades
+	// changesNamespace is set by --change-namespace.
+	changesNamespace bool
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
 	failed []string
 	// emptyFiles are files without content. They may have had objects, so nothing is deleted.
@@ -56,11 +58,13 @@ type buildOptions struct {
 	saved *SavedPlan
 	// willPlan starts the requests that a plan needs.
 	willPlan bool
-	upgrades releases.Upgrades
+	// hasPlanned is set for the second round of buildAndPlan. upgrades are the releases that the first one has found.
+	hasPlanned bool
+	upgrades   []releases.ID
 }
 
-// prepare loads and builds the manifests of a source for the cluster, and reads their records. It writes nothing.
-func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOptions) (*builtFiles, error) {
+// openFiles loads the manifests of a source, and reads their likely records. It writes nothing.
+func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOptions) (*builtFiles, error) {
 	loaded, err := loader.Load(o.Source)
 	if err != nil {
 		return nil, err
@@ -69,7 +73,13 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 	if err != nil {
 		return nil, err
 	}
-	f := &builtFiles{workspace: ws, built: map[string]*target.Built{}, saved: b.saved, upgrades: b.upgrades}
+	f := &builtFiles{
+		workspace:        ws,
+		built:            map[string]*target.Built{},
+		saved:            b.saved,
+		upgrades:         releases.Upgrades{All: o.Plan.WriteUnchanged, Releases: b.upgrades},
+		changesNamespace: o.Plan.ChangeNamespace,
+	}
 
 	// These requests overlap with those for the records, and with the build.
 	f.readHashKeyAhead(ctx)
@@ -83,34 +93,27 @@ func prepare(ctx context.Context, loader *input.Loader, o Options, b buildOption
 	if b.willPlan && loaded.IsRecorded {
 		f.fingerprint = cluster.ReadAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, f.client) })
 	}
-	if err := buildForTargets(ctx, f, o); err != nil {
-		return nil, err
-	}
-	if err := f.upgradeForImages(ctx); err != nil {
-		return nil, err
-	}
-	if err := f.completeImages(ctx); err != nil {
-		return nil, err
-	}
+	return f, f.findTargets(ctx)
+}
+
+// prepareForPlan checks the last build against the records, and makes the inputs of the planner.
+func (f *builtFiles) prepareForPlan(ctx context.Context, b buildOptions) error {
 	if err := f.checkRecords(ctx); err != nil {
-		return nil, err
+		return err
 	}
 	if err := f.images.check(f.loaded, f.results, &f.remarks); err != nil {
-		return nil, err
+		return err
 	}
 	f.keepInstallOnly()
 	go f.rules.Digest() // the planner needs it before its first request
 	if err := f.makeInputs(ctx, b.started); err != nil {
-		return nil, err
+		return err
 	}
 	f.setOwnLabels()
 	if b.willPlan {
 		f.readUndoneAhead(ctx)
 	}
-	if err := f.releases().AddHookSamples(ctx); err != nil {
-		return nil, err
-	}
-	return f, nil
+	return f.releases().AddHookSamples(ctx)
 }
 
 // keepInstallOnly keeps the objects and the fields that charts only render for an installation.

@@ -7,41 +7,76 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
-// planFiles prepares a source and plans it. A release with the same chart and values repeats its last rendering, so
-// that an unchanged run finds no changes. Only the plan shows whether the run upgrades such a release, for example
-// for --image or for drift. The files are then built and planned once more, with that release as its next revision.
-func planFiles(
-	ctx context.Context, loader *input.Loader, o Options, b buildOptions, makePlan func(*builtFiles) (*Planned, error),
-) (*Planned, error) {
-	var p *Planned
-	buildAndPlan := func() error {
-		f, err := prepare(ctx, loader, o, b)
+// planMaker plans built files. It is nil for a run that only builds.
+type planMaker func(*builtFiles) (*Planned, error)
+
+// buildAndPlan loads and builds the files of a source, and plans them. It lists every reason to build again. Each
+// is a fact that a build needs, but that only a build or a plan shows. Most runs have none, and build once.
+func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildOptions, makePlan planMaker) (*Planned, error) {
+	f, err := openFiles(ctx, loader, o, b)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.build(ctx); err != nil {
+		return nil, err
+	}
+	err = f.rebuildFor(ctx,
+		f.correctTargets,   // -n doesn't apply to the files, or they continue a record of another name
+		f.upgradeForImages, // --image names an image that a chart only renders for an upgrade
+		f.completeImages,   // a workload gets the deployed image of another manifest
+	)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.prepareForPlan(ctx, b); err != nil {
+		return nil, err
+	}
+	if makePlan == nil {
+		return &Planned{files: f}, nil
+	}
+	p, err := makePlan(f)
+	if err != nil {
+		return nil, err
+	}
+
+	// The last reason: a release with the same chart and values has repeated its last rendering, so that an unchanged
+	// run finds no changes. But the plan upgrades it, for example for drift, so it must render its next revision.
+	// Planning has changed the records and the objects, so all starts over, once.
+	if b.hasPlanned || b.saved != nil || o.Plan.OnlyAdopts { // a saved plan has its revisions
+		return p, nil
+	}
+	b.upgrades = f.releases().FindUnrenderedUpgrades(p.Plan)
+	b.hasPlanned = true
+	if len(b.upgrades) == 0 {
+		return p, nil
+	}
+	err = loader.WithoutNotices(func() (err error) {
+		p, err = buildAndPlan(ctx, loader, o, b, makePlan)
+		return err
+	})
+	return p, err
+}
+
+// rebuildFor asks each reason once, and builds again after each that has changed the inputs of a build.
+func (f *builtFiles) rebuildFor(ctx context.Context, reasons ...func(context.Context) (bool, error)) error {
+	for _, reason := range reasons {
+		hasChanged, err := reason(ctx)
+		if hasChanged {
+			err = f.loader.WithoutNotices(func() error { return f.build(ctx) })
+		}
 		if err != nil {
 			return err
 		}
-		p, err = makePlan(f)
-		return err
 	}
-	b.upgrades.All = o.Plan.WriteUnchanged
-	if err := buildAndPlan(); err != nil {
-		return nil, err
-	}
-	b.upgrades.Releases = p.files.releases().FindUnrenderedUpgrades(p.Plan)
-	if len(b.upgrades.Releases) == 0 || b.saved != nil || o.Plan.OnlyAdopts { // a saved plan has its revisions
-		return p, nil
-	}
-	if err := loader.WithoutNotices(buildAndPlan); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return nil
 }
 
-// upgradeForImages builds again if --image names an image that a chart only renders for an upgrade.
-func (f *builtFiles) upgradeForImages(ctx context.Context) error {
+// upgradeForImages reports whether --image has matched nothing. It marks the releases that may have the image.
+func (f *builtFiles) upgradeForImages(context.Context) (bool, error) {
 	unmatched := f.loaded.ListUnmatchedImages(f.results)
 	if len(unmatched) == 0 {
-		return nil
+		return false, nil
 	}
 	f.upgrades.Releases = slices.Concat(f.upgrades.Releases, f.releases().FindUpgradesWithImages(unmatched))
-	return f.loader.WithoutNotices(func() error { return f.build(ctx) })
+	return true, nil
 }

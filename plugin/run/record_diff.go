@@ -26,10 +26,11 @@ type RecordDiff struct {
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
 // read live objects.
 func CompareWithRecords(ctx context.Context, loader *input.Loader, s input.Source) (*RecordDiff, error) {
-	f, err := prepare(ctx, loader, Options{Source: s}, buildOptions{started: loader.Clock.Now()})
+	built, err := buildAndPlan(ctx, loader, Options{Source: s}, buildOptions{started: loader.Clock.Now()}, nil)
 	if err != nil {
 		return nil, err
 	}
+	f := built.files
 	if err := f.loaded.NeedRecord(); err != nil {
 		return nil, err
 	}

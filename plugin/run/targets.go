@@ -73,30 +73,17 @@ func (ws *workspace) setTarget(t target.Target, rec *state.Record) error {
 	return nil
 }
 
-// buildForTargets finds the targets of all manifests, and builds them. A build needs its target, but only
-// the build shows whether -n applies to the files, and whether they continue a record of another name. So it
-// builds for the likely targets first, and once more in the rare case that they were wrong.
-func buildForTargets(ctx context.Context, f *builtFiles, o Options) error {
-	build := func() error { return f.build(ctx) }
-	if err := findBuildTargets(ctx, f, o); err != nil {
-		return err
-	}
-	if err := build(); err != nil {
-		return err
-	}
+// correctTargets finds the targets again with the facts of a build, and reports whether one has another record.
+func (f *builtFiles) correctTargets(ctx context.Context) (bool, error) {
 	likely := maps.Clone(f.targets)
-	if err := findBuildTargets(ctx, f, o); err != nil {
-		return err
+	if err := f.findTargets(ctx); err != nil {
+		return false, err
 	}
-	isSame := func(a, b target.Target) bool { return a.Record == b.Record }
-	if maps.EqualFunc(likely, f.targets, isSame) {
-		return nil
-	}
-	return f.loader.WithoutNotices(build)
+	return !maps.EqualFunc(likely, f.targets, func(a, b target.Target) bool { return a.Record == b.Record }), nil
 }
 
-// findBuildTargets sets the targets of all manifests in the file.
-func findBuildTargets(ctx context.Context, f *builtFiles, o Options) error {
+// findTargets sets the targets of all manifests in the file. Before the first build, they are only the likely ones.
+func (f *builtFiles) findTargets(ctx context.Context) error {
 	if !f.loaded.IsRecorded {
 		f.targets[""] = f.lookup.NewRequest(target.Build, "").Describe(state.Header{})
 		return nil
@@ -111,7 +98,7 @@ func findBuildTargets(ctx context.Context, f *builtFiles, o Options) error {
 	}
 	for _, name := range names {
 		q := f.lookup.NewRequest(target.Build, name)
-		q.Moves = o.Plan.ChangeNamespace
+		q.Moves = f.changesNamespace
 		q.Built = f.built[name]
 		t, rec, err := f.lookup.FindWithRenames(ctx, q, findFormer)
 		if host.IsRefused(ctx, err) && !f.loaded.Selected[name] { // the run doesn't write it, so any record serves
