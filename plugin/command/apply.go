@@ -96,7 +96,7 @@ func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready", flags.Waiting, flags.KeptInUndo)
 	f.BoolVar(&o.failFast, "fail-fast", false,
-		"End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap",
+		"End the run when Pods keep crashing, or lack their image, Secret or ConfigMap",
 		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff",
 		flags.Changes, flags.KeptInUndo)
