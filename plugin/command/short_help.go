@@ -50,5 +50,8 @@ func shortenDescription(text string) string {
 // selectDailyFlags joins the groups, and keeps only the flags for the short help of a command.
 func selectDailyFlags(groups []FlagGroup, command string) []FlagGroup {
 	daily := slice.Filter(joinGroups(groups), func(f *pflag.Flag) bool { return flags.IsInShortHelp(f, command) })
+	for i, f := range daily {
+		daily[i] = flags.Shorten(f)
+	}
 	return []FlagGroup{{Title: string(flags.Common), Flags: daily}}
 }

@@ -21,13 +21,14 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 	f.StringSliceVarP(&s.Files, "filename", "f", nil,
 		"A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)",
 		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm,
-		flags.InShortHelp("apply", "plan", "diff", "destroy"))
+		flags.InShortHelp("apply", "plan", "diff", "destroy"), flags.Briefly("Files, directories or URLs (default tazuna.yaml)"))
 	forBuild.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases",
-		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm, flags.InShortHelp("apply", "plan", "diff"))
+		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm,
+		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("A directory with a kustomization"))
 	forBuild.StringVar(&s.Chart.Name, "chart", "",
 		"A chart: a directory, an archive, oci://HOST/NAME, REPOSITORY/NAME, or a name in --repo",
 		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithEnvironments, flags.NotWithHelm,
-		flags.InShortHelp("apply", "plan", "diff"))
+		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("A directory, an archive, oci://… or REPO/NAME"))
 	forBuild.StringVar(&s.Chart.Repository, "repo", "", "URL of the chart repository that has --chart",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.StringVar(&s.Chart.Version, "chart-version", "", "Version of --chart, or a constraint (default the highest)",
@@ -68,7 +69,8 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	o := &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil,
 		"Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))
+		flags.Input, flags.SavedInPlan, flags.NotInUndo,
+		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("Replace an image in all containers: NAME:TAG"))
 	f.StringSliceVar(&o.Values, override.FlagValues, nil,
 		"Merge these files over the values of the selected chart; - is standard input",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"))

@@ -64,12 +64,16 @@ const (
 	groupAnnotation  = "tazuna/group"
 	traitsAnnotation = "tazuna/traits"
 	shortHelpPrefix  = "short help: "
+	briefPrefix      = "briefly: "
 )
 
 // InShortHelp returns the trait of a flag that the short help of these commands shows.
 func InShortHelp(commands ...string) Trait {
 	return Trait(shortHelpPrefix + strings.Join(commands, " "))
 }
+
+// Briefly returns the trait of a flag that has a shorter text in the short help.
+func Briefly(text string) Trait { return Trait(briefPrefix + text) }
 
 // Declare stores the facts about a flag. Set calls it, so it is only needed for the flags of a library.
 func Declare(f *pflag.Flag, group Group, traits ...Trait) {
@@ -102,4 +106,15 @@ func IsInShortHelp(f *pflag.Flag, command string) bool {
 		commands, isShortHelp := strings.CutPrefix(own, shortHelpPrefix)
 		return isShortHelp && slices.Contains(strings.Fields(commands), command)
 	})
+}
+
+// Shorten returns a flag as the short help shows it.
+func Shorten(f *pflag.Flag) *pflag.Flag {
+	short := *f
+	for _, trait := range f.Annotations[traitsAnnotation] {
+		if text, isBrief := strings.CutPrefix(trait, briefPrefix); isBrief {
+			short.Usage = text
+		}
+	}
+	return &short
 }
