@@ -18,35 +18,36 @@ import (
 // commands returns the commands of scripts, which doc.go describes.
 func commands() map[string]func(*testscript.TestScript, bool, []string) {
 	return map[string]func(*testscript.TestScript, bool, []string){
-		"tazuna":           cmdTazuna,
-		"kubectl":          cmdKubectl,
-		"cpctl":            cmdCpctl,
-		"code":             cmdCode,
-		"writes":           cmdWrites,
-		"apply-twice":      cmdApplyTwice,
-		"writes-again":     cmdWritesAgain,
-		"verdicts":         cmdVerdicts,
-		"json":             cmdJSON,
-		"waitfor":          cmdWaitfor,
-		"terminal":         terminal,
-		"on-terminal":      cmdOnTerminal,
-		"replace":          cmdReplace,
-		"mode":             cmdMode,
-		"own-controlplane": cmdOwnControlplane,
-		"package":          cmdPackage,
-		"deckhouse":        cmdDeckhouse,
-		"role":             cmdRole,
-		"k9s":              cmdK9s,
-		"registry":         cmdRegistry,
-		"chart-repository": cmdChartRepository,
-		"serve":            cmdServe,
-		"push":             cmdPush,
-		"expand":           cmdExpand,
-		"extension-server": cmdExtensionServer,
-		"skewed-clock":     cmdSkewedClock,
-		"proxy":            cmdProxy,
-		"requests":         cmdRequests,
-		"transcript":       cmdTranscript,
+		"tazuna":            cmdTazuna,
+		"kubectl":           cmdKubectl,
+		"cpctl":             cmdCpctl,
+		"code":              cmdCode,
+		"writes":            cmdWrites,
+		"apply-twice":       cmdApplyTwice,
+		"writes-again":      cmdWritesAgain,
+		"verdicts":          cmdVerdicts,
+		"json":              cmdJSON,
+		"waitfor":           cmdWaitfor,
+		"terminal":          terminal,
+		"on-terminal":       cmdOnTerminal,
+		"replace":           cmdReplace,
+		"mode":              cmdMode,
+		"own-controlplane":  cmdOwnControlplane,
+		"lone-controlplane": cmdLoneControlplane,
+		"package":           cmdPackage,
+		"deckhouse":         cmdDeckhouse,
+		"role":              cmdRole,
+		"k9s":               cmdK9s,
+		"registry":          cmdRegistry,
+		"chart-repository":  cmdChartRepository,
+		"serve":             cmdServe,
+		"push":              cmdPush,
+		"expand":            cmdExpand,
+		"extension-server":  cmdExtensionServer,
+		"skewed-clock":      cmdSkewedClock,
+		"proxy":             cmdProxy,
+		"requests":          cmdRequests,
+		"transcript":        cmdTranscript,
 	}
 }
 
@@ -75,6 +76,11 @@ func cmdKubectl(ts *testscript.TestScript, neg bool, args []string) {
 	run := of(ts)
 	// kubectl may run the plugin.
 	run.beginRun(ts)
+	if r, isDone := run.linked.run(ts.Getenv("KUBECONFIG"), args); isDone {
+		r.print(ts)
+		run.checkCode(ts, neg, "kubectl", r.code)
+		return
+	}
 	if at := slices.Index(args, "delete"); at >= 0 && args[0] != "tazuna" { // its own limit is a week
 		args = slices.Insert(args, at+1, "--timeout=3m")
 	}
@@ -101,6 +107,16 @@ func (run *script) exec(ts *testscript.TestScript, neg bool, program string, arg
 func (run *script) checkExit(ts *testscript.TestScript, neg bool, program string, result error) {
 	code, err := exitCode(result)
 	ts.Check(err)
+	run.checkCode(ts, neg, program, code)
+}
+
+// print makes a result the output of the current step.
+func (r result) print(ts *testscript.TestScript) {
+	fmt.Fprint(ts.Stdout(), r.stdout)
+	fmt.Fprint(ts.Stderr(), r.stderr)
+}
+
+func (run *script) checkCode(ts *testscript.TestScript, neg bool, program string, code int) {
 	run.code = code
 	switch {
 	case neg && code == 0:
@@ -191,7 +207,7 @@ func query(document, template string) (string, error) {
 	return out.String(), err
 }
 
-// waitPause is the time between two attempts. Each attempt of waitfor starts a program, which takes
+// waitPause is the time between two attempts. An attempt of waitfor may start a program, which takes
 // CPU time from the servers. So its pause grows to maxWaitPause.
 const (
 	waitPause    = 200 * time.Millisecond
@@ -215,16 +231,34 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	deadline := time.Now().Add(patience)
 	for pause := waitPause; ; pause = min(pause*3/2, maxWaitPause) {
-		err := ts.Exec(args[0], args[1:]...)
+		r, isLinked := of(ts).attempt(ts, args[0], args[1:])
 		// With its last newline, every output would end in an empty line, which matches "^$".
-		if err == nil && match.MatchString(strings.TrimSuffix(ts.ReadFile("stdout"), "\n")) {
+		isMet := r.code == 0 && match.MatchString(strings.TrimSuffix(r.stdout, "\n"))
+		if isMet {
+			if isLinked {
+				r.print(ts)
+			}
 			return
 		}
 		if time.Now().After(deadline) {
-			ts.Fatalf("still failing after %s: %v", patience, err)
+			ts.Fatalf("still failing after %s, with exit code %d:\n%s%s", patience, r.code, r.stdout, r.stderr)
 		}
 		time.Sleep(pause)
 	}
+}
+
+// attempt runs a program that may fail, or may not exist yet. With isLinked, the script hasn't seen its output.
+func (run *script) attempt(ts *testscript.TestScript, program string, args []string) (_ result, isLinked bool) {
+	if program == "kubectl" {
+		if r, isDone := run.linked.run(ts.Getenv("KUBECONFIG"), args); isDone {
+			return r, true
+		}
+	}
+	code, err := exitCode(ts.Exec(program, args...))
+	if err != nil {
+		return result{stderr: err.Error(), code: 1}, false
+	}
+	return result{stdout: ts.ReadFile("stdout"), stderr: ts.ReadFile("stderr"), code: code}, false
 }
 
 func cmdOwnControlplane(ts *testscript.TestScript, neg bool, args []string) {

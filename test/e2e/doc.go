@@ -39,7 +39,8 @@
 // Additional commands of scripts:
 //
 //	[!] tazuna ARG...         run kubectl-tazuna; with ! it must fail
-//	[!] kubectl ARG...        run the real kubectl
+//	[!] kubectl ARG...        run the real kubectl; for get and create namespace, its code runs
+//	                          inside the test
 //	cpctl ARG...              run controlplane with --dir, see its README
 //	code N                    check the exit code of the last tazuna, kubectl or on-terminal
 //	[!] writes N              check the number of write requests of the last tazuna
@@ -61,6 +62,8 @@
 //	own-controlplane [CONTEXT]
 //	                          start a control plane for this script alone; with a name, it is an
 //	                          additional context, and its directory is $WORK/cpCONTEXT
+//	lone-controlplane         use a control plane alone, after other scripts of packages; their
+//	                          definitions are gone, but their namespaces stay
 //	package NAME              copy test/testdata/packages/NAME and build its batch binary
 //	deckhouse                 copy test/testdata/deckhouse, programs that answer like Deckhouse
 //	role NAME USER            write docs/rbac/NAME.yaml for this user to NAME.yaml

@@ -27,6 +27,8 @@ func TestScripts(t *testing.T) {
 	t.Cleanup(func() {
 		assert.Empty(t, s.unasked.names, "the last apply or destroy of these scripts wasn't reached, so it wasn't repeated")
 	})
+	s.linked = newLinkedKubectl(t, s.kubeconfig)
+	s.spare = newSpareSites(t)
 	shared := newSharedSites(t, s)
 	testscript.RunT(checkedTest{t}, testscript.Params{
 		Files: listScripts(t),

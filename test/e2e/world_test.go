@@ -25,6 +25,9 @@ type site struct {
 	controlplane string // directory of the control plane
 	// unasked has the scripts whose last run wasn't repeated; set by TestScripts.
 	unasked *unasked
+	// linked and spare are set by TestScripts too.
+	linked *linkedKubectl
+	spare  *spareSites
 }
 
 // newSite reads the environment. It skips the test if there is no control plane.
