@@ -117,8 +117,8 @@ test-unit: ## Run the tests that need no control plane
 	go test -short -vet=off ./plugin/... ./printers/...
 
 .PHONY: test-race
-test-race: build ## Run the tests of concurrent packages with the race detector
-	@sh test/tools/test.sh race
+test-race: build ## Run the tests of concurrent packages with the race detector (or of PACKAGES=...)
+	@PACKAGES='$(PACKAGES)' sh test/tools/test.sh race
 
 .PHONY: cover
 cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.37: all scripts)

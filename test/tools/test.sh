@@ -129,7 +129,7 @@ stage_controlplane() {
 	go_test -count=1 . # Go's cache doesn't see the sources of the program
 }
 
-# race: the tests of packages with goroutines or locks, with the race detector and a control plane.
+# race: the tests of packages with goroutines or locks, or of $PACKAGES, with the race detector and a control plane.
 stage_race() {
 	compiler=$(go env CC)
 	command -v "${compiler%% *}" >/dev/null 2>&1 || {
@@ -137,7 +137,7 @@ stage_race() {
 		return 1
 	}
 	start_cluster "$chosen"
-	packages=$(find_packages '^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc|"sync(/atomic)?"')
+	packages=${PACKAGES:-$(find_packages '^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc|"sync(/atomic)?"')}
 	# shellcheck disable=SC2086 # each word is a package
 	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" $packages
 }
