@@ -25,6 +25,7 @@
 //	apierror   reads the refusals of the API server
 //	admission  the objects of a run on which such a refusal may depend
 //	prune      the guards that keep an object from being deleted
+//	view       the cluster before and after a plan, which deletion, handover and effects ask
 //	deletion   what a deletion takes along, and who still needs the object
 //	handover   moves traffic and volumes from an old workload to a new one
 //	order      decides which object waits for which

@@ -81,7 +81,7 @@ func TestHarnessRefusesInvalidNextSteps(t *testing.T) {
 		"Next: kubectl tazuna history web --context a b",
 		"Next: kubectl tazuna history web --context a;b",
 		"or `kubectl tazuna state unlock web --filename x` removes it",
-		`{"next": "kubectl tazuna state unlock"}`,
+		`{"next": "kubectl tazuna state show"}`,
 		"To delete them, run: TAZUNA_DESTROY_EXECUTABLE=true kubectl tazuna destroy web --to 1",
 	} {
 		assert.Error(t, checkNextSteps(output), output)

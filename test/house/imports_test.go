@@ -66,7 +66,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/check":     {"plugin/object/fields"},
 	"plugin/plan/deletion":  {"plugin/plan/view", "plugin/state", "plugin/cluster/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/text/wording"},
 	"plugin/plan/order":     {"plugin/object", "plugin/object/fields", "plugin/rules", "plugin/plan"},
-	"plugin/plan/view":      {"plugin/cluster/pods", "plugin/plan", "plugin/plan/prune"},
+	"plugin/plan/view":      {"plugin/cluster", "plugin/object/fields", "plugin/readiness", "plugin/cluster/pods", "plugin/plan", "plugin/plan/prune"},
 	"plugin/plan/effects":   {"plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/handover":  {"plugin/plan/view", "plugin/cluster/pods", "plugin/cluster", "plugin/object/fields", "plugin/plan", "plugin/readiness"},
 	"plugin/plan/prune":     {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},

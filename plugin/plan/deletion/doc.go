@@ -1,7 +1,7 @@
 // Package deletion is the gate that every planned deletion and replacement passes, also those of hooks.
 // Package prune has already decided that the object itself may be deleted. The gate looks at other objects:
 //
-//	walk.go, owners.go     what goes with it, by owner, Namespace, definition and Application
+//	walk.go, losses.go     what goes with it, by owner, Namespace, definition and Application
 //	created_namespace.go   a created Namespace with objects of others stays, and leaves the record
 //	preview_namespace.go   that of a preview ignores the objects of controllers, and stays recorded
 //	claims.go              claims that go with it need --prune-protected

@@ -123,7 +123,8 @@ func ListNewBackends(c *Change) []Backend {
 	var out []Backend
 	for _, ordinal := range kinds.ListOrdinals(c.After) {
 		b.Labels = labels.Merge(b.Labels, labels.Set{
-			"statefulset.kubernetes.io/pod-name": c.Ref.Name + "-" + strconv.Itoa(ordinal), "apps.kubernetes.io/pod-index": strconv.Itoa(ordinal),
+			"statefulset.kubernetes.io/pod-name": c.Ref.Name + "-" + strconv.Itoa(ordinal),
+			"apps.kubernetes.io/pod-index":       strconv.Itoa(ordinal),
 		})
 		out = append(out, b)
 	}
