@@ -63,7 +63,7 @@
 //	                          start a control plane for this script alone; with a name, it is an
 //	                          additional context, and its directory is $WORK/cpCONTEXT
 //	lone-controlplane         use a control plane alone, after other scripts of packages; their
-//	                          definitions are gone, but their namespaces stay
+//	                          definitions and records are gone, but their workloads stay
 //	package NAME              copy test/testdata/packages/NAME and build its batch binary
 //	deckhouse                 copy test/testdata/deckhouse, programs that answer like Deckhouse
 //	role NAME USER            write docs/rbac/NAME.yaml for this user to NAME.yaml

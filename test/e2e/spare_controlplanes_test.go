@@ -94,19 +94,36 @@ func (s site) removePackages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, resource := range []schema.GroupVersionResource{
-		{Group: "coordination.k8s.io", Version: "v1", Resource: "leases"},
-		{Version: "v1", Resource: "secrets"},
-		{Version: "v1", Resource: "configmaps"},
-	} {
-		err := client.Resource(resource).Namespace("tazuna-system").DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{})
-		if err != nil {
-			return err
-		}
+	if err := removeRecords(ctx, client); err != nil {
+		return err
 	}
 	return wait.PollUntilContextTimeout(ctx, waitPause, time.Minute, true, func(ctx context.Context) (bool, error) {
 		return removeDefinitions(ctx, client)
 	})
+}
+
+// removeRecords deletes the Leases, keys and records of releases. The next controller would act on them.
+func removeRecords(ctx context.Context, client dynamic.Interface) error {
+	namespaces, err := client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return err
+	}
+	for _, namespace := range namespaces.Items {
+		if strings.HasPrefix(namespace.GetName(), "kube-") {
+			continue
+		}
+		for _, resource := range []schema.GroupVersionResource{
+			{Group: "coordination.k8s.io", Version: "v1", Resource: "leases"},
+			{Version: "v1", Resource: "secrets"},
+			{Version: "v1", Resource: "configmaps"},
+		} {
+			all := client.Resource(resource).Namespace(namespace.GetName())
+			if err := all.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // removeDefinitions reports whether there were none.
