@@ -84,24 +84,29 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
-	var unused []chart.UnusedKey
-	if b.FindUnusedValues || len(b.Overrides.Values.Keys) > 0 {
-		request.Release.Revision = of.Revision
-		request.Release.Upgrade = of.Revision > 1
-		unused = c.FindUnusedKeys(ctx, request, rendered, r.sharedValues)
-	}
-	usedKeys, otherUnused := b.matchValues(unused)
-	for _, key := range usedKeys {
-		overriddenKeys[key.String()] = []string{key.Key}
-	}
 	of.OverriddenKeys = overriddenKeys
-	of.FindFinalValues = func() (map[string]any, error) { return c.FindFinalValues(request) }
+	renderer.describeValues(ctx, of, rendered)
+	return all, nil
+}
+
+// describeValues adds to a rendered release which keys the flags set, and which keys no template uses.
+func (m modes) describeValues(ctx context.Context, of *Release, rendered []object.Object) {
+	var unused []chart.UnusedKey
+	if m.FindUnusedValues || len(m.Overrides.Values.Keys) > 0 {
+		m.request.Release.Revision = of.Revision
+		m.request.Release.Upgrade = of.Revision > 1
+		unused = m.chart.FindUnusedKeys(ctx, m.request, rendered, m.release.sharedValues)
+	}
+	usedKeys, otherUnused := m.matchValues(unused)
+	for _, key := range usedKeys {
+		of.OverriddenKeys[key.String()] = []string{key.Key}
+	}
+	of.FindFinalValues = func() (map[string]any, error) { return m.chart.FindFinalValues(m.request) }
 	for _, key := range otherUnused {
-		if b.FindUnusedValues {
-			of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", r.name, key))
+		if m.FindUnusedValues {
+			of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", m.release.name, key))
 		}
 	}
-	return all, nil
 }
 
 func (b Builder) releaseNamespace(r release) string {
