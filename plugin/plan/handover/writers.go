@@ -19,9 +19,6 @@ import (
 // those that have left the files, and notes the others in the handover. known have been compared by their templates.
 func (s *search) findLiveRivals(ctx context.Context, o *plan.Object, known []*Departing) (all []rivalry, _ error) {
 	volumes := slice.Filter(listNewResources(o), s.mayBeInUse)
-	if len(volumes) == 0 {
-		return nil, nil
-	}
 	seen := sets.New[object.Ref]()
 	for _, old := range known {
 		seen.Insert(old.Ref)

@@ -21,21 +21,13 @@ type knownObjects struct {
 	workloads map[string][]object.Ref
 }
 
-// identityFields counts apiVersion, kind and metadata.
-const identityFields = 3
-
 func indexKnown(planned map[object.Ref]*plan.Object) knownObjects {
 	known := knownObjects{bodies: Bodies{}, workloads: map[string][]object.Ref{}}
 	for ref, o := range planned {
-		hasOnlyMetadata := len(o.Live) <= identityFields
-		switch {
-		case o.Live == nil:
+		if o.Live == nil {
 			continue
-		case o.Op == plan.OpNone && hasOnlyMetadata && !o.IsRemovedFromFiles():
-			known.bodies[ref] = object.FoldStringData(o.Desired.Body)
-		default:
-			known.bodies[ref] = o.Live
 		}
+		known.bodies[ref] = object.FoldStringData(o.ReadCurrent())
 		if kinds.IsWorkload(ref) {
 			known.workloads[ref.Namespace] = append(known.workloads[ref.Namespace], ref)
 		}
