@@ -80,7 +80,7 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 		return nil, nil
 	}
 	defaults, err := w.listDefaults(ctx, namespace)
-	live, _ := w.ListBefore(ctx, kinds.ResourceQuota, namespace) // listAfter has read it
+	live, _ := w.ListBefore(ctx, kinds.ResourceQuota, namespace) // ListAfter has read it
 	var out []budget
 	for _, ref := range sortRefs(quotas) {
 		quota := decode[corev1.ResourceQuota](quotas[ref])

@@ -47,7 +47,7 @@ func (s Set) showHooks(current *plan.Plan, r Hooked, compare HookComparer) int {
 	return len(shown)
 }
 
-// listEvents returns the events at which the run runs a hook. If there are none, it returns all events of the hook.
+// listEvents returns the events at which the run runs a hook. If it doesn't run, it returns all events of the hook.
 func (r Hooked) listEvents(h helm.Hook) (names []string, runs bool) {
 	events := slice.Filter([]helm.Event{r.before, r.after}, func(e helm.Event) bool { return slices.Contains(h.Events, e) })
 	runs = len(events) > 0
