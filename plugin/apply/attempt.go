@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -154,6 +155,10 @@ func (r *run) handleWritten(n *node, rep attemptReport) {
 	n.applied = r.clock.Now()
 	n.uid = rep.answer.GetUID()
 	r.uids[n.uid] = n.planned.Ref
+	if owned.MayOwn(rep.answer) {
+		n.owner = rep.answer
+		n.writtenAt = owned.FindLastWrite(rep.answer)
+	}
 	r.setEntry(n, rep.entry)
 	r.sendEvent(n, EventApplied, "")
 	dying := readiness.UnwantedDeletion(rep.answer.Object)

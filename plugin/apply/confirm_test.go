@@ -161,8 +161,11 @@ func TestOwnedPodsOnlyFailARunByFailing(t *testing.T) {
 	owns := func(owner, policy, container string) func(*fakeRelease) {
 		return func(f *fakeRelease) {
 			f.addWidget()(0, "True")
-			f.cluster.put(t, fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: x, ownerReferences: [{%s, name: %s}]},
-  spec: {restartPolicy: %s}, status: {containerStatuses: [%s]}}`, widgetType, owner, policy, container))
+			f.cluster.put(t, "{"+widgetType+", metadata: {name: b, namespace: x}}")
+			f.at(0, func() {
+				f.cluster.put(t, fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: x, ownerReferences: [{%s, uid: %q}]},
+  spec: {restartPolicy: %s}, status: {containerStatuses: [%s]}}`, widgetType, f.uid("Widget x/"+owner), policy, container))
+			})
 		}
 	}
 	checkReleases(t, map[string]releaseCase{

@@ -90,8 +90,10 @@ func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
 		return r.newUnstartedResult(err), err
 	}
 	r.execute(ctx)
+	warnAboutOwned := r.startOwnedCheck(ctx)
 	unsaved, err := r.save(ctx)
 	shared := r.recheckShared(ctx, unsaved)
+	warnAboutOwned()
 	out := r.result(shared...)
 	out.Unsaved = unsaved
 	out.HasStarted = true

@@ -3,6 +3,7 @@ package apply
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -71,6 +72,9 @@ type node struct {
 	retryReason      string
 	// uid is that of the written object.
 	uid types.UID
+	// owner is the last known state of a written object that may own others. writtenAt is by the server's clock.
+	owner     *unstructured.Unstructured
+	writtenAt time.Time
 	// guards are set when a deletion starts.
 	guards *guards
 	// entry is the new entry of the record; nil if it doesn't change.

@@ -57,6 +57,8 @@ type run struct {
 	timedOut     bool
 	failedFast   bool
 	lastEvent    time.Time // time of the last event
+	// hasReportedUnread is set after a warning that the last checks couldn't read something.
+	hasReportedUnread bool
 	// advised has the manifests and objects that an advice was sent about.
 	advised map[string]bool
 

@@ -50,6 +50,7 @@ func (r *run) newObserver() waiter {
 		Loop:          r.loop,
 		IsMissing:     r.isMissing,
 		ReadLogs:      r.logs,
+		Owned:         r.newOwnedSearch(),
 		ManifestLabel: state.PartOfLabel,
 		Manifests:     len(r.exec.Sessions),
 		OwnerLabel:    policy.OwnerLabel,
@@ -126,6 +127,7 @@ func (r *run) handleWaitReport(report wait.Report) {
 		r.adviseOnManifest(n.planned.Manifest)
 		r.adviseOnTraffic(n)
 	case wait.Note, wait.Stuck:
+		r.hasReportedUnread = r.hasReportedUnread || report.Err != nil
 		e := r.newWarning(n, report.Reason)
 		e.Stuck = report.Type == wait.Stuck
 		r.send(e)
@@ -157,6 +159,9 @@ func (r *run) endWait(n *node, report wait.Report) {
 		n.isUnconfirmed = true
 		n.lacksAddress = report.LacksAddress
 		r.recordAwaited(n, n.holdsTraffic()) // the next run mustn't move the traffic either
+	}
+	if n.owner != nil && report.Live != nil {
+		n.owner = report.Live
 	}
 	r.settle(n, n.successOutcome(), why)
 }

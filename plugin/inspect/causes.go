@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -80,7 +81,7 @@ func (l look) scrubReason(reason string) string {
 }
 
 // newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
-func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder, error) {
+func (r *Set) newFinder(ctx context.Context, reader *pods.Reader, search owned.Search) (cause.Finder, error) {
 	masker := r.Loader.Masker(false).WithRules(rules.MaskRules(&r.Rules))
 	masker.Secrets = masker.Secrets.With(r.Secrets())
 	var entries []state.Entry
@@ -96,7 +97,8 @@ func (r *Set) newFinder(ctx context.Context, reader *pods.Reader) (cause.Finder,
 			bodies = append(bodies, u.Object)
 		}
 	}
-	return cause.Finder{Pods: reader, Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
+	logs := podlog.NewReader(r.Client, masker.With(bodies...))
+	return cause.Finder{Pods: reader, Logs: logs, ShowsLogs: r.Logs, Owned: search}, err
 }
 
 // describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
@@ -143,7 +145,7 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 		advice.Failed = advice.Failed || o.Failed
 		o.Failed = advice.Failed
 	}
-	if advice.Step == "" { // no Pod has shown the steps in between
+	if !slices.Contains(names, advice.Step) { // no Pod has shown the steps in between
 		names = slices.Delete(names, 2, len(names)-1)
 		if c != nil {
 			advice.Step = names[2]

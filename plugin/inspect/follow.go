@@ -24,6 +24,7 @@ func (r *Set) FollowStatus(
 	timeout time.Duration,
 	show func(found []facts.ManifestStatus, connectionErr error) (done bool, err error),
 ) error {
+	r.isFollowing = true
 	timedOut := make(<-chan time.Time)
 	if timeout > 0 {
 		timer := r.Loader.Clock.NewTimer(timeout)

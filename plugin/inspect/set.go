@@ -58,6 +58,8 @@ type Set struct {
 	causes  map[state.Key]*foundCause
 	changes map[state.Key]foundChange
 	survey  survey
+	// isFollowing is set if the status is repeated every few seconds.
+	isFollowing bool
 	// pod is set if the Filter names a Pod that no record lists.
 	pod    *ownedPod
 	drifts map[state.Address]*foundDrift

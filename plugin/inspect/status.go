@@ -203,16 +203,16 @@ func (r *Set) AddDependents(ctx context.Context, manifests []facts.ManifestStatu
 		}
 	}
 	delete(namespaces, "")
-	tree, unread, err := inventory.ReadTree(ctx, r.Client, slices.Sorted(maps.Keys(namespaces)))
+	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)), nil)
+	tree, unread, err := inventory.ReadTree(ctx, l.pods, slices.Sorted(maps.Keys(namespaces)))
 	if len(unread) > 0 {
 		r.Loader.Warn("the tree omits objects that can't be listed: %s", strings.Join(unread, ", "))
 	}
 	if err != nil {
 		return err
 	}
-	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)))
 	for _, o := range all {
-		o.Dependents = tree.Below(o.Live.GetUID())
+		o.Dependents = inventory.ListDependents(tree.ListOwned(o.Live), 1)
 		if err := describePods(ctx, l, o.Dependents); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/warnings"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -28,11 +29,14 @@ type survey struct {
 // look reads and masks the surroundings of the objects for one status.
 type look struct {
 	pods      *pods.Reader
+	owned     owned.Search
 	newFinder func() (cause.Finder, error)
 }
 
-func (r *Set) newLook(ctx context.Context, reader *pods.Reader) look {
-	return look{reader, sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx, reader) })}
+func (r *Set) newLook(ctx context.Context, reader *pods.Reader, namespaces []string) look {
+	search := owned.Search{Namespaces: namespaces, WaitRules: r.Rules.WaitRules, MayListAllKinds: !r.isFollowing}
+	newFinder := sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx, reader, search) })
+	return look{pods: reader, owned: search, newFinder: newFinder}
 }
 
 // findWarnings renews the survey if it is due. The search for causes then shares its lists.
@@ -51,14 +55,15 @@ func (r *Set) findWarnings(ctx context.Context, objects []*facts.ObjectStatus) l
 			namespaces.Insert(o.Live.GetNamespace())
 		}
 	}
+	namespaces.Delete("")
 	start := r.Loader.Clock.Now()
 	if start.Before(r.survey.expires) && isAllReady == r.survey.wasAllReady {
-		return r.newLook(ctx, pods.NewReader(r.Client))
+		return r.newLook(ctx, pods.NewReader(r.Client), sets.List(namespaces))
 	}
-	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces.Delete(""))))
+	l := r.newLook(ctx, pods.NewSurvey(r.Client, len(namespaces)), sets.List(namespaces))
 	limited, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
-	result := warnings.Finder{Pods: l.pods, NewCauseFinder: l.newFinder, Now: start}.Find(limited, subjects)
+	result := warnings.Finder{Pods: l.pods, Owned: l.owned, NewCauseFinder: l.newFinder, Now: start}.Find(limited, subjects)
 	// In a large cluster, a watch repeats these lists less often.
 	pause := min(10*r.Loader.Clock.Since(start), 2*surveyTimeout)
 	r.survey = survey{Result: result, expires: start.Add(max(causeAge, pause)), wasAllReady: isAllReady}

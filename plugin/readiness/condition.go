@@ -1,9 +1,13 @@
 package readiness
 
+import "time"
+
 // Condition is an entry of status.conditions.
 type Condition struct {
 	Type, Status, Reason, Message string
 	ObservedGeneration            int64
+	// Changed is the lastTransitionTime, or zero.
+	Changed time.Time
 }
 
 // Text joins reason and message.
@@ -31,6 +35,7 @@ func Conditions(body map[string]any) []Condition {
 		text := func(key string) string { s, _ := m[key].(string); return s }
 		c := Condition{Type: text("type"), Status: text("status"), Reason: text("reason"), Message: text("message")}
 		c.ObservedGeneration, _ = m["observedGeneration"].(int64)
+		c.Changed, _ = time.Parse(time.RFC3339, text("lastTransitionTime")) // zero if it can't be read
 		out = append(out, c)
 	}
 	return out

@@ -79,7 +79,7 @@ func inProgress(reason string) Verdict {
 func ByRow(live *unstructured.Unstructured, row Verdict, trustsGeneration bool) Verdict {
 	row.Source = FromTable
 	stale := explainStaleStatus(live)
-	if (row.IsPaused && canStayPaused(live)) || (row.isFailing() && !trustsGeneration) {
+	if (row.IsPaused && canStayPaused(live)) || (row.IsFailing() && !trustsGeneration) {
 		stale = ""
 	}
 	switch {

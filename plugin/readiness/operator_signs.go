@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -40,6 +41,11 @@ func findSign(live *unstructured.Unstructured) sign {
 		found.meaning = progress
 	}
 	return found
+}
+
+// ReportsFailure reports whether the operator of a custom resource calls it failed. A run may still wait for it.
+func ReportsFailure(live *unstructured.Unstructured) bool {
+	return !kinds.IsBuiltIn(live.GroupVersionKind().Group) && findSign(live).meaning == failure
 }
 
 func findWorst(all []sign) (worst sign) {

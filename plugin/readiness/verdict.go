@@ -92,8 +92,8 @@ func waiting(reason string) Verdict { return Verdict{State: Waiting, Reason: rea
 
 func failed(reason string) Verdict { return Verdict{State: Failed, Reason: reason} }
 
-// isFailing reports whether the object has failed, or fails if its state lasts.
-func (v Verdict) isFailing() bool { return v.State == Failed || (v.EndsAfter > 0 && !v.IsUnchecked) }
+// IsFailing reports whether the object has failed, or fails if its state lasts.
+func (v Verdict) IsFailing() bool { return v.State == Failed || (v.EndsAfter > 0 && !v.IsUnchecked) }
 
 // Describe returns the reason for a caller that doesn't wait any longer.
 func (v Verdict) Describe() string {

@@ -145,6 +145,15 @@
   cel:
     failed: self.status.conditions.exists(c, c.type == 'Issuing' && c.status == 'False' && c.reason != 'Issued')
     timeout: 1m
+# A request whose issuer doesn't exist has the same reason as one that is under way.
+- resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: cert-manager.io, kind: CertificateRequest}
+  conditionMatchers: [*ready]
+  cel:
+    failed: >-
+      self.status.conditions.exists(c, c.type == 'Ready' && c.status == 'False' &&
+      (c.reason in ['Failed', 'Denied'] || c.message.matches('Issuer.* not found')))
+    timeout: 5m
 - resourceMatchers:
   - apiGroupKindMatcher: {apiGroup: cert-manager.io, kind: Issuer}
   - apiGroupKindMatcher: {apiGroup: cert-manager.io, kind: ClusterIssuer}

@@ -109,6 +109,12 @@ func listOperatorCases() map[string]map[string]string {
 			c("Ready=False Issuing=True"):         "waits",
 			c("Ready=False Issuing=False:Failed"): fails,
 		},
+		"CertificateRequest.cert-manager.io": {
+			c("Ready=True"):          "ready",
+			c("Ready=False:Pending"): "waits",
+			c("Ready=False:Failed"):  failsLate,
+			"conditions: [{type: Ready, status: 'False', reason: Pending, message: 'Issuer ca was not found'}]": failsLate,
+		},
 		"Issuer.cert-manager.io":                    {c("Ready=True"): "ready", c("Ready=False"): "waits"},
 		"ExternalSecret.external-secrets.io":        {c("Ready=True"): "ready", c("Ready=False"): failsLate},
 		"ClusterExternalSecret.external-secrets.io": {c("Ready=True"): "ready", c("Ready=True") + ", failedNamespaces: [{namespace: a}]": "waits"},

@@ -151,7 +151,8 @@ func (c *confirmation) retriesLook(t *step, s *subject, found Sight) bool {
 	}
 	if !c.hasWarned {
 		c.hasWarned = true
-		t.note(s, "not checked: whether it stays healthy: "+t.DescribeError(s.Planned, found.Err))
+		reason := "not checked: whether it stays healthy: " + t.DescribeError(s.Planned, found.Err)
+		t.report(s, Report{Type: Note, Reason: reason, Err: found.Err})
 	}
 	return false
 }

@@ -19,6 +19,7 @@ func (t *step) end(s *subject, r Report) {
 	s.isReady = r.Type == Ready
 	t.hasFailure = t.hasFailure || r.Type == Failed
 	t.request(Unwatch{ID: s.ID})
+	r.Live = s.latest
 	t.report(s, r)
 	hasPassed := r.Type == Ready || r.Type == Unconfirmed
 	if hasPassed && s.isSetInMotion() {

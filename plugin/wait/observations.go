@@ -29,7 +29,7 @@ type Pods struct {
 	ID       ID
 	All      []readiness.Pod
 	Troubles []readiness.Trouble
-	// Reason is the first trouble as a masked line. It is empty during a normal start.
+	// Reason is the first trouble as a masked line, or else that of another owned object. It is empty during a normal start.
 	Reason string
 	// LacksRoom is set if the cluster can't schedule or admit a Pod because of other Pods.
 	LacksRoom bool

@@ -117,6 +117,7 @@ func (p *podWatch) handle(t *step, s *subject, found Pods) {
 	}
 	p.readFirstCrash(t, s, found.Troubles)
 	countFailures(t, s, found.All)
+	warnAboutOldPods(t, s, found.All)
 	checkStuck(t, s, found.Troubles)
 	if s.state == waiting && s.describe() != before {
 		s.lastActivity = t.now

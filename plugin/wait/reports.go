@@ -1,5 +1,7 @@
 package wait
 
+import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 // ReportType says what has happened to a subject.
 type ReportType string
 
@@ -57,6 +59,8 @@ type Report struct {
 	// Err is the failed read behind Reason. It may be nil.
 	Err      error
 	Progress Progress
+	// Live is the last state of the object at the end of a wait. It may be nil, and isn't masked.
+	Live *unstructured.Unstructured
 	// IsStuck is set while the new Pods of the subject keep failing.
 	IsStuck bool
 	// IsResumable is set for Began if the next run must continue an unfinished wait.

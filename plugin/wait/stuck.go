@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -51,5 +52,21 @@ func warnIfBlocked(t *step, s *subject, troubles []readiness.Trouble) {
 	if len(names) > 0 {
 		t.note(s, "the "+s.Planned.Ref.Kind+" doesn't replace broken Pods that have an earlier template. "+
 			"The run waits until they recover, or until you delete them: "+strings.Join(names, ", "))
+	}
+}
+
+// warnAboutOldPods names each failing Pod once that an operator has kept since before the run's change. Many operators
+// only replace a Pod while all Pods are ready.
+func warnAboutOldPods(t *step, s *subject, all []readiness.Pod) {
+	if t.Stuck == IgnoreStuck || kinds.IsWorkload(s.Planned.Ref) || t.since(s.begun) < s.findOperatorLead() {
+		return
+	}
+	for _, pod := range all {
+		whole := s.containers.find(pod, "")
+		if pod.Age != readiness.Old || whole.isNamed || kinds.HasEnded(pod.Object) || readiness.JudgePod(pod).Fault.Text == "" {
+			continue
+		}
+		whole.isNamed = true
+		t.note(s, "Pod "+pod.GetName()+" is from before this change, and still fails. If the operator doesn't replace that Pod, delete it")
 	}
 }

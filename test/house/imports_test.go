@@ -43,8 +43,9 @@ var mayImport = map[string][]string{
 	"plugin/cluster":             {"plugin/object", "plugin/mask"},
 	"plugin/cluster/pods":        {"plugin/cluster", "plugin/object/fields", "plugin/readiness"},
 	"plugin/cluster/podlog":      {"plugin/cluster", "plugin/mask", "plugin/cluster/pods"},
-	"plugin/inspect/cause":       {"plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
-	"plugin/inspect/warnings":    {"plugin/plan", "plugin/plan/view", "plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/inspect/owned":       {"plugin/cluster", "plugin/cluster/pods", "plugin/readiness", "plugin/rules"},
+	"plugin/inspect/cause":       {"plugin/inspect/owned", "plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
+	"plugin/inspect/warnings":    {"plugin/inspect/owned", "plugin/plan", "plugin/plan/view", "plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/state":               {"plugin/object", "plugin/mask", "plugin/cluster"},
 	"plugin/state/history":       {"plugin/mask", "plugin/cluster", "plugin/state"},
 	"plugin/state/secrethistory": {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/state/history"},
@@ -72,8 +73,8 @@ var mayImport = map[string][]string{
 	"plugin/plan/prune":     {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	// Waiting knows no cluster, graph or record. Only its observer reads.
 	"plugin/wait":         {"plugin/object", "plugin/object/fields", "plugin/inspect/cause", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/wait/observe": {"plugin/wait", "plugin/cluster", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/inspect/cause", "plugin/plan", "plugin/readiness"},
-	"plugin/apply":        {"plugin/wait", "plugin/wait/observe", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/wait/observe": {"plugin/inspect/owned", "plugin/wait", "plugin/cluster", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/object", "plugin/inspect/cause", "plugin/plan", "plugin/readiness"},
+	"plugin/apply":        {"plugin/inspect/owned", "plugin/inspect/cause", "plugin/wait", "plugin/wait/observe", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inspect/inventory":   {"plugin/helm", "plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/cluster/pods", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	"plugin/inspect/facts":       {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
@@ -95,7 +96,7 @@ var mayImport = map[string][]string{
 	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
 	"plugin/records":            {"plugin/helm", "plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
-	"plugin/inspect":            {"plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
+	"plugin/inspect":            {"plugin/inspect/owned", "plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
 	"plugin/input/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/text/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},

@@ -39,6 +39,10 @@ type Reader struct {
 	lists            cluster.Cache[listKey, *list]
 	objects          cluster.Cache[object.Ref, *unstructured.Unstructured]
 	autoscalers      cluster.Cache[links.Scope, autoscalersByTarget]
+	branches         cluster.Cache[branchKey, *branch]
+	eventKinds       cluster.Cache[string, []schema.GroupKind]
+	// narrow is only set with isWide.
+	narrow *Reader
 }
 
 // NewReader returns a Reader that has read nothing yet. If several of the expected workloads share a
@@ -145,20 +149,26 @@ func (r *Reader) List(ctx context.Context, namespace, selector string) ([]*unstr
 	return found.items, err
 }
 
+// unusualEvents selects all events except those of a Pod's normal start.
+const unusualEvents = "reason!=Scheduled,reason!=Pulled,reason!=Created,reason!=Started"
+
+func (r *Reader) listEvents(ctx context.Context, options cluster.ListOptions) (*list, error) {
+	return r.list(ctx, newMapping(kinds.Event.WithVersion("v1")), options)
+}
+
 // ListEvents returns the events about any object, the newest first. Those of a Pod's normal start may be missing.
 func (r *Reader) ListEvents(ctx context.Context, about *unstructured.Unstructured) ([]readiness.Event, error) {
 	options := cluster.ListOptions{
 		Namespace:     cmp.Or(about.GetNamespace(), metav1.NamespaceDefault), // it has the events about cluster-scoped objects
 		FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
 	}
-	const unusual = "reason!=Scheduled,reason!=Pulled,reason!=Created,reason!=Started"
 	switch {
 	case r.isSurvey:
-		options.FieldSelector = unusual
+		options.FieldSelector = unusualEvents
 	case about.GetKind() == kinds.Pod.Kind && r.listsAll(about.GetNamespace()):
-		options.FieldSelector = "involvedObject.kind=Pod," + unusual
+		options.FieldSelector = "involvedObject.kind=Pod," + unusualEvents
 	}
-	found, err := r.list(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Event")), options)
+	found, err := r.listEvents(ctx, options)
 	var events []readiness.Event
 	for _, u := range found.byUID()[about.GetUID()] {
 		events = append(events, readiness.EventOf(u.Object))

@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"cmp"
 	"context"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,8 +16,15 @@ const manyNamespaces = 6
 // NewSurvey returns a Reader for many objects in a number of namespaces. It lists each kind once for each
 // namespace, or once for all of them if they are many.
 func NewSurvey(c Client, namespaces int) *Reader {
-	return &Reader{client: c, isSurvey: true, isWide: namespaces >= manyNamespaces}
+	narrow := &Reader{client: c, isSurvey: true}
+	if namespaces < manyNamespaces {
+		return narrow
+	}
+	return &Reader{client: c, isSurvey: true, isWide: true, narrow: narrow}
 }
+
+// Narrow returns a Reader that never lists the whole cluster in place of a namespace.
+func (r *Reader) Narrow() *Reader { return cmp.Or(r.narrow, r) }
 
 // fetch sends the request for a list, unless a list of the whole cluster has its objects.
 func (r *Reader) fetch(

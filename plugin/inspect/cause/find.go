@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -33,11 +34,13 @@ type Finder struct {
 	// Logs masks all texts. It reads logs only with ShowsLogs.
 	Logs      *podlog.Reader
 	ShowsLogs bool
+	// Owned has the settings for the objects that an object owns.
+	Owned owned.Search
 }
 
 // Cause explains why an object isn't ready.
 type Cause struct {
-	// Headline is the root or the trouble of the Pod in one line. It is empty without both.
+	// Headline is the root, or the trouble of the Pod or of an owned object, in one line. It may be empty.
 	Headline string
 	// Brief has the trouble of the Pod and its most telling log line, or else the most useful detail.
 	Brief []string
@@ -60,6 +63,8 @@ type Cause struct {
 
 	// subject is the object that the cause is about.
 	subject *unstructured.Unstructured
+	// isFailure is set if the subject is an owned object that has failed.
+	isFailure bool
 }
 
 // IsKnown reports whether the first lines of Brief and Summary are a cause. Otherwise they only add to the object's reason.
@@ -67,6 +72,15 @@ func (c Cause) IsKnown() bool { return c.Headline != "" }
 
 // Find looks for the cause. reported is the reason that the user has already seen.
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
+	c := f.findOwn(ctx, live, reported)
+	if c.IsKnown() || !owned.MayOwn(live) {
+		return c
+	}
+	return f.addOwned(ctx, c, live)
+}
+
+// findOwn looks at an object itself, and at the Pods of a workload.
+func (f Finder) findOwn(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	ref := object.RefOf(live.Object)

@@ -55,6 +55,7 @@ func (c Cause) Advise(with Commands) Advice {
 	if c.Trouble.Reason != "" {
 		advice = c.adviseOnPod(with)
 	}
+	advice.Failed = advice.Failed || c.isFailure
 	switch {
 	case c.Trouble.NeedsDeletion:
 		return Advice{advice.Step, true, with.spell("kubectl delete", c.Trouble.Pod.Unstructured)}
@@ -143,15 +144,10 @@ func (c Commands) spell(command string, u *unstructured.Unstructured) string {
 // Since returns when the Pod, or else the object, was last ready or available. If it never was,
 // that is its creation. The time is zero if no condition has that information.
 func (c Cause) Since(live *unstructured.Unstructured) time.Time {
-	conditions, _, _ := unstructured.NestedSlice(cmp.Or(c.Trouble.Pod.Unstructured, live).Object, "status", "conditions")
-	for _, item := range conditions {
-		condition, _ := item.(map[string]any)
-		text, _ := condition["lastTransitionTime"].(string)
-		kind, _ := condition["type"].(string)
-		at, err := time.Parse(time.RFC3339, text)
-		mainConditions := []string{"Ready", "Available", "PodScheduled"}
-		if err == nil && condition["status"] == "False" && slices.Contains(mainConditions, kind) {
-			return at
+	mainConditions := []string{"Ready", "Available", "PodScheduled"}
+	for _, condition := range readiness.Conditions(cmp.Or(c.Trouble.Pod.Unstructured, live).Object) {
+		if !condition.Changed.IsZero() && condition.Status == "False" && slices.Contains(mainConditions, condition.Type) {
+			return condition.Changed
 		}
 	}
 	return time.Time{}

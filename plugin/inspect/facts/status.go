@@ -121,7 +121,7 @@ type Dependent struct {
 
 // Warning is trouble in an object that counts as ready.
 type Warning struct {
-	// Type is restarts, job, link, replicas or autoscaler.
+	// Type is restarts, job, link, replicas, autoscaler or owned.
 	Type    string    `json:"type"`
 	Message string    `json:"message"`
 	Time    time.Time `json:"time,omitzero"`

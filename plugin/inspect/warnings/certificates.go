@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // minValidity is the remaining life below which a certificate gets a warning.
@@ -50,6 +51,33 @@ func checkCertificate(secret map[string]any, now time.Time) []finding {
 	end := certificate.NotAfter.UTC().Format("2006-01-02 at 15:04 MST")
 	text := fmt.Sprintf("the certificate in Secret %s %s on %s", ref.Name, verb, end)
 	return []finding{{kind: "link", text: text, cure: cure}}
+}
+
+// checkHosts reports the hosts of an Ingress that name a Secret, and that its certificate doesn't cover.
+func checkHosts(ingress, secret map[string]any) []finding {
+	const maxHosts = 3
+	name := object.RefOf(secret).Name
+	certificate := readCertificate(secret)
+	var uncovered []string
+	for _, entry := range fields.MapsAt(fields.MapAt(ingress, "spec"), "tls") {
+		if certificate == nil || entry["secretName"] != name {
+			continue
+		}
+		hosts, _ := entry["hosts"].([]any)
+		for _, host := range hosts {
+			if certificate.VerifyHostname(fmt.Sprint(host)) != nil {
+				uncovered = append(uncovered, fmt.Sprint(host))
+			}
+		}
+	}
+	if len(uncovered) == 0 {
+		return nil
+	}
+	return []finding{{
+		kind: "link",
+		text: "the certificate in Secret " + name + " doesn't cover " + wording.List(uncovered, maxHosts),
+		cure: cause.Cure{Advice: "get a certificate for these hosts, or correct them in spec.tls"},
+	}}
 }
 
 // readCertificate returns the first certificate of a TLS Secret, or nil. The rest of its chain may have expired

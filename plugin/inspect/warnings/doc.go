@@ -1,5 +1,6 @@
 // Package warnings finds trouble in objects that count as ready: recent restarts, failing Jobs of a CronJob,
-// broken links, stopped workloads, and autoscalers that can't scale. Each has a file, and a line in Finder.Find.
+// broken links, stopped workloads, autoscalers that can't scale, and owned objects that fail. Each has a file, and a
+// line in search.runChecks.
 //
 // Invariants:
 //

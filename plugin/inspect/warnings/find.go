@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
@@ -23,7 +24,7 @@ import (
 
 // Warning is trouble in an object that counts as ready.
 type Warning struct {
-	// Type is restarts, job, link, replicas or autoscaler.
+	// Type is restarts, job, link, replicas, autoscaler or owned.
 	Type    string
 	Message string
 	// Time is when the trouble was last seen to begin. It may be zero.
@@ -41,6 +42,8 @@ type finding struct {
 	cure       cause.Cure
 	// explain finds the rest of the text and a better cure. It may be nil.
 	explain func(context.Context, cause.Finder) cause.Cause
+	// usesHeadline is set if text doesn't name the object that the cause is about.
+	usesHeadline bool
 }
 
 // Subject is a live object that the user looks at.
@@ -53,7 +56,8 @@ type Subject struct {
 
 // Finder searches the cluster at one moment.
 type Finder struct {
-	Pods *pods.Reader
+	Pods  *pods.Reader
+	Owned owned.Search
 	// NewCauseFinder is only called for a finding.
 	NewCauseFinder func() (cause.Finder, error)
 	Now            time.Time
@@ -99,22 +103,12 @@ func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Resul
 		withoutPods:  findOperatedWithoutPods(subjects),
 		unread:       map[string]error{},
 	}
-	checks := []func(context.Context, object.Ref, *unstructured.Unstructured) []finding{
-		s.checkClaims,
-		s.checkReplicas,
-		s.checkRestarts,
-		s.checkJobs,
-		s.checkLinks,
-		checkAutoscaler,
-	}
 	refs := slices.SortedFunc(maps.Keys(subjects), object.CompareRefs)
 	found := make([][]finding, len(refs))
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, len(refs), func(i int) {
-		for _, check := range checks {
-			subject := subjects[refs[i]]
-			if subject.IsReady {
-				found[i] = append(found[i], check(ctx, refs[i], subject.Live)...)
-			}
+		subject := subjects[refs[i]]
+		if subject.IsReady {
+			found[i] = s.runChecks(ctx, refs[i], subject.Live)
 		}
 	})
 	all := s.complete(ctx, slices.Concat(found...))
@@ -127,6 +121,26 @@ func (f Finder) Find(ctx context.Context, subjects map[object.Ref]Subject) Resul
 		}
 	}
 	return result
+}
+
+// runChecks puts an owned object first, since it is often the cause of a broken link. Its lists are sent beside those
+// of the other checks, which saves a round trip.
+func (s *search) runChecks(ctx context.Context, ref object.Ref, live *unstructured.Unstructured) []finding {
+	aboutOwned := make(chan []finding, 1)
+	go func() { aboutOwned <- s.checkOwned(ctx, live) }()
+	checks := []func(context.Context, object.Ref, *unstructured.Unstructured) []finding{
+		s.checkClaims,
+		s.checkReplicas,
+		s.checkRestarts,
+		s.checkJobs,
+		s.checkLinks,
+		checkAutoscaler,
+	}
+	var found []finding
+	for _, check := range checks {
+		found = append(found, check(ctx, ref, live)...)
+	}
+	return append(<-aboutOwned, found...)
 }
 
 // complete explains and masks findings.
@@ -156,7 +170,11 @@ func (f finding) toWarning(ctx context.Context, finder cause.Finder) Warning {
 	}
 	c := f.explain(ctx, finder)
 	if c.IsKnown() {
-		w.Message += ": " + c.Summary[0]
+		line := c.Summary[0]
+		if f.usesHeadline {
+			line = c.Headline
+		}
+		w.Message += ": " + line
 		w.Details = c.Details
 		w.Advise = func(with cause.Commands) string { return c.Advise(with).Next }
 	}

@@ -63,6 +63,7 @@ func (s *search) checkLinks(ctx context.Context, ref object.Ref, live *unstructu
 		case mayHaveCertificate(l):
 			followed.Insert(l.Target)
 			ofTargets = append(ofTargets, checkCertificate(target, s.Now)...)
+			ofTargets = append(ofTargets, checkHosts(live.Object, target)...)
 		case l.Target.GroupKind() == kinds.Service:
 			followed.Insert(l.Target)
 			ofTargets = append(ofTargets, s.checkBackend(ctx, l.Target, target)...)

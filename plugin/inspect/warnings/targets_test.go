@@ -17,12 +17,12 @@ import (
 )
 
 // newTLSSecret returns the Secret t. Its certificate begins and ends some days from now.
-func newTLSSecret(t *testing.T, meta string, begin, end int) string {
+func newTLSSecret(t *testing.T, meta string, begin, end int, hosts ...string) string {
 	t.Helper()
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	public, private, err := ed25519.GenerateKey(nil)
 	require.NoError(t, err)
-	template := &x509.Certificate{NotBefore: now.AddDate(0, 0, begin), NotAfter: now.AddDate(0, 0, end)}
+	template := &x509.Certificate{NotBefore: now.AddDate(0, 0, begin), NotAfter: now.AddDate(0, 0, end), DNSNames: hosts}
 	raw, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	require.NoError(t, err)
 	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})
@@ -46,6 +46,20 @@ func TestCertificateThatEndsWithinAWeek(t *testing.T) {
 		"short-lived":    {ingress, newTLSSecret(t, managed, -3, 3), ""},
 		"not renewed":    {ingress, newTLSSecret(t, managed, -5, 1), ".* expires on .*"},
 		"no certificate": {ingress, newObject("v1", "Secret", "t", "", "data: {tls.crt: YQ==}"), ""},
+	})
+}
+
+func TestCertificateMustCoverItsHosts(t *testing.T) {
+	ingress := func(tls string) string {
+		return newObject("networking.k8s.io/v1", "Ingress", "i", "", "spec: {tls: ["+tls+"]}")
+	}
+	secret := newTLSSecret(t, "", 0, 90, "shop.example", "*.api.example")
+	const want = "the certificate in Secret t doesn't cover "
+	checkScenarios(t, map[string]scenario{
+		"covered":            {ingress("{secretName: t, hosts: [shop.example, v1.api.example, '*.api.example']}"), secret, ""},
+		"in a second entry":  {ingress("{secretName: t, hosts: [shop.example]}, {secretName: t, hosts: [new.example]}"), secret, want + "new.example"},
+		"below the wildcard": {ingress("{secretName: t, hosts: [a.v1.api.example]}"), secret, want + "a.v1.api.example"},
+		"without the Secret": {ingress("{secretName: t}, {hosts: [new.example]}"), secret, ""},
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
@@ -37,6 +38,8 @@ type Config struct {
 	IsMissing func(ctx context.Context, o *plan.Object, err error) bool
 	// ReadLogs returns the reader that masks all texts of causes.
 	ReadLogs func() *podlog.Reader
+	// Owned has the settings for the objects that a custom resource owns.
+	Owned owned.Search
 	// ManifestLabel is the key of the label that the run gives the objects of each manifest. Manifests is their number.
 	ManifestLabel string
 	Manifests     int

@@ -30,7 +30,7 @@ func (o *Observer) listPods(reader *pods.Reader, query wait.PodQuery) wait.Pods 
 	switch {
 	case query.IsSkipped:
 	case query.IsOperated:
-		found.All, found.Err = reader.FindOperated(o.ctx, object.RefOf(live.Object), query.Since)
+		found.All, found.Err = reader.FindOperated(o.ctx, live, query.Since)
 	default:
 		found.All, found.Err = reader.Find(o.ctx, live)
 	}
@@ -43,6 +43,12 @@ func (o *Observer) listPods(reader *pods.Reader, query wait.PodQuery) wait.Pods 
 	}
 	if len(found.Troubles) > 0 && !found.Troubles[0].IsOrdinary() {
 		found.Reason = finder.Describe(o.ctx, live, found.Troubles[0])
+	}
+	if found.Reason == "" && query.IsOperated && query.ReadsEvents {
+		below := o.Owned.Find(o.ctx, reader, live).Troubles // the cause of a failure reports an error
+		if len(below) > 0 && !below[0].Pod.IsOrdinary() {
+			found.Reason = finder.DescribeOwned(o.ctx, live, below[0])
+		}
 	}
 	found.LacksRoom = query.ChecksRoom && o.lacksRoom(reader, live, found.All)
 	return found
