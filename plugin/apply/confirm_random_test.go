@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,6 +30,7 @@ func TestDisturbedRunsGetTheRightVerdict(t *testing.T) {
 			d.addWorkloads()
 			d.addOperator()
 			d.addReloader()
+			hasFailedPart := d.addOwned()
 			r := d.apply(t.Context())
 			isGood := len(d.faults) == 0
 			about := fmt.Sprintf("seed %d, release %d, faults %v, after %s: %+v", seed, i, d.faults, r.Elapsed, r.Objects)
@@ -38,6 +40,7 @@ func TestDisturbedRunsGetTheRightVerdict(t *testing.T) {
 				return
 			}
 			good++
+			assert.Equal(t, hasFailedPart, strings.Contains(fmt.Sprint(r.Warnings), "Part p"), about)
 			for _, w := range d.workloads {
 				assert.True(t, w.isHealthy(), "%s: %s", w.name, about)
 			}
@@ -114,7 +117,28 @@ func (d *disturbedRelease) addReloader() {
 	if d.hasFault("crash after a reload") {
 		w.life = time.Second
 	}
-	if w.life > 0 || d.happens() {
-		d.at(d.between(0, readiness.MaxSilence-time.Second), func() { d.setImage(w, "app:reloaded") })
+	latest := readiness.MaxSilence
+	if d.happens() { // without a trace of a reloader, only the last look can find the restart
+		d.exec.Reloads[0].HasReloader = false
+		latest = d.busy
 	}
+	if w.life > 0 || d.happens() {
+		d.at(d.between(0, latest-time.Second), func() { d.restart(w) })
+	}
+}
+
+// addOwned adds a dependent of the custom resource that may fail late, and may recover.
+func (d *disturbedRelease) addOwned() (staysFailed bool) {
+	report := d.addPart()
+	report(0, "Ready")
+	if d.happens() {
+		return false
+	}
+	failure := d.between(time.Second, d.busy-2*time.Second)
+	report(failure, "Failed")
+	if d.happens() {
+		return true
+	}
+	report(d.between(failure, d.busy-time.Second), "Ready")
+	return false
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // releaseCase has the verdict of a run, its duration in whole seconds, and whether something was not checked.
@@ -112,7 +114,7 @@ func TestReloadedWorkloadIsAwaited(t *testing.T) {
 			return func(f *fakeRelease) {
 				w := &fakeWorkload{startup: 10 * time.Second, life: life}
 				f.addReloaded(w, isInPlan)
-				f.at(delay, func() { f.setImage(w, "app:reloaded") })
+				f.at(delay, func() { f.restart(w) })
 			}
 		}
 		checkReleases(t, map[string]releaseCase{
@@ -122,6 +124,22 @@ func TestReloadedWorkloadIsAwaited(t *testing.T) {
 				reloaded(0, 15*time.Second)(f)
 				f.addWorker(0, false)
 			}, "done 25s"},
+			"no trace of a reloader": {func(f *fakeRelease) {
+				reloaded(0, time.Hour)(f)
+				f.exec.Reloads[0].HasReloader = false
+			}, "done 0s"},
+			"no trace, but a restart before the last look": {func(f *fakeRelease) {
+				reloaded(0, 15*time.Second)(f)
+				f.exec.Reloads[0].HasReloader = false
+				f.addWorker(0, false)
+			}, "done 25s"},
+			"a slow operator writes the settings": {func(f *fakeRelease) {
+				reloaded(0, 24*time.Second)(f)
+				report := f.addWidget()
+				report(0, "False")
+				report(20*time.Second, "True")
+				f.exec.Reloads[0].Sources = []object.Ref{f.objects[len(f.objects)-1].Ref}
+			}, "done 34s"},
 			"no rollout": {reloaded(0, time.Hour), "done 5s"},
 			"no wait": {func(f *fakeRelease) {
 				reloaded(time.Second, 0)(f)
@@ -129,6 +147,21 @@ func TestReloadedWorkloadIsAwaited(t *testing.T) {
 			}, "done 0s"},
 		})
 	}
+}
+
+func TestReleaseOfAnotherUserIsNoRestart(t *testing.T) {
+	released := func(restart, release time.Duration) func(*fakeRelease) {
+		return func(f *fakeRelease) {
+			w := &fakeWorkload{startup: time.Hour}
+			f.addReloaded(w, false)
+			f.at(restart, func() { f.restart(w) })
+			f.at(release, func() { f.setImage(w, "app:other") })
+		}
+	}
+	checkReleases(t, map[string]releaseCase{
+		"alone":           {released(time.Hour, time.Second), "done 5s"},
+		"after a restart": {released(time.Second, 9*time.Second), "done 9s"},
+	})
 }
 
 func TestCustomResourceMustStayReady(t *testing.T) {

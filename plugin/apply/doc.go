@@ -37,6 +37,7 @@
 //   - Before the first deletion and before its end, the run lets the waiter confirm everything that it has
 //     set in motion (confirm.go). So an object may wait or fail after it was ready.
 //   - A workload that a reloader restarts is awaited like a written one, also outside the plan (reloads.go).
+//   - A failure below a ready object is a warning, and changes no outcome (owned.go).
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen. A workload that stops before its successor only needs that nothing
 //     has failed so far, and that the successor passes a dry run.

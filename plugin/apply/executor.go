@@ -36,7 +36,7 @@ type Executor struct {
 	Heartbeat time.Duration
 	// Gates are steps that run between objects, by the name of their group in the graph.
 	Gates map[string]Gate
-	// Reloads are the restarts that controllers start after the writes. The run waits for them.
+	// Reloads are the restarts that controllers may start after the writes. The run waits for those that begin.
 	Reloads []plan.Reload
 	// Replan plans one object again after a conflict. If it is nil, a conflict is final.
 	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)

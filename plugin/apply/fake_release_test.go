@@ -71,15 +71,16 @@ type fakeWorkload struct {
 	life  time.Duration
 	needs *fakeWorkload
 
-	name, image, reported     string
-	generation, restarts      int
-	started                   time.Duration
-	isDoomed, isDown, isReady bool
+	name, image, hash, reported string
+	generation, restarts        int
+	started                     time.Duration
+	isDoomed, isDown, isReady   bool
 }
 
 func (w *fakeWorkload) manifest() string {
 	return fmt.Sprintf(`{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %s, namespace: x}, spec: {
-  selector: {matchLabels: {app: %[1]s}}, template: {spec: {containers: [{name: c, image: %q}]}}}}`, w.name, w.image)
+  selector: {matchLabels: {app: %[1]s}}, template: {metadata: {annotations: {hash: %q}}, spec: {containers: [{name: c, image: %q}]}}}}`,
+		w.name, w.hash, w.image)
 }
 
 // install adds a healthy workload to the cluster. Its fields only describe later versions.
@@ -114,6 +115,12 @@ func (f *fakeRelease) update(name string, w *fakeWorkload) *fakeWorkload {
 func (f *fakeRelease) setImage(w *fakeWorkload, image string) {
 	w.replacePod(image, time.Since(f.start))
 	f.cluster.put(f.t, w.manifest())
+}
+
+// restart acts as a reloader.
+func (f *fakeRelease) restart(w *fakeWorkload) {
+	w.hash += "x"
+	f.setImage(w, w.image)
 }
 
 func (w *fakeWorkload) replacePod(image string, now time.Duration) {
@@ -190,5 +197,18 @@ func (f *fakeRelease) addReloaded(w *fakeWorkload, isInPlan bool) {
 	if isInPlan {
 		f.objects = append(f.objects, workload)
 	}
-	f.exec.Reloads = []plan.Reload{{Workload: workload, Configs: []object.Ref{config.Ref}}}
+	f.exec.Reloads = []plan.Reload{{Workload: workload, Sources: []object.Ref{config.Ref}, HasReloader: true, WasReady: true}}
+}
+
+// addPart gives the custom resource a dependent that an event names. The result sets its phase at some moment.
+func (f *fakeRelease) addPart() func(moment time.Duration, phase string) {
+	const partType = "apiVersion: example.com/v1, kind: Part"
+	f.cluster.put(f.t, "{apiVersion: v1, kind: Event, metadata: {name: e, namespace: x}, involvedObject: {"+partType+"}}")
+	return func(moment time.Duration, phase string) {
+		f.at(moment, func() {
+			f.cluster.put(f.t, fmt.Sprintf("{%s, metadata: {name: p, namespace: x, ownerReferences: [{%s, uid: %q}]}}",
+				partType, widgetType, f.uid("Widget x/a")))
+			f.cluster.change("Part x/p", func(u *unstructured.Unstructured) { u.Object["status"] = map[string]any{"phase": phase} })
+		})
+	}
 }

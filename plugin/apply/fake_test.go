@@ -155,9 +155,9 @@ func (f *fakeCluster) List(_ context.Context, m cluster.Mapping, o cluster.ListO
 	var out []*unstructured.Unstructured
 	for _, key := range slices.Sorted(maps.Keys(f.objects)) {
 		u := f.objects[key]
-		uid := strings.TrimPrefix(o.FieldSelector, "involvedObject.uid=")
+		uid, isForOne := strings.CutPrefix(o.FieldSelector, "involvedObject.uid=")
 		involved, _, _ := unstructured.NestedString(u.Object, "involvedObject", "uid")
-		if u.GetKind() == m.GVK.Kind && u.GetNamespace() == o.Namespace && (o.FieldSelector == "" || uid == involved) {
+		if u.GetKind() == m.GVK.Kind && u.GetNamespace() == o.Namespace && (!isForOne || uid == involved) {
 			out = append(out, u.DeepCopy())
 		}
 	}

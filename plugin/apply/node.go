@@ -47,10 +47,9 @@ type node struct {
 	position int // in the graph's sequence, counted from 1
 	// isOutside is set for a workload that isn't in the plan. It only has a result if it fails.
 	isOutside bool
-	// expectsReload is set once the run has written the configuration of a workload that a reloader restarts.
-	// generationBefore is 0 for other objects.
-	expectsReload    bool
-	generationBefore int64
+	// reload is set for a workload whose settings the run may change, and hasNewSettings after the first such write.
+	reload         *plan.Reload
+	hasNewSettings bool
 
 	dependants       []dependant
 	openDependencies int // number of open dependencies

@@ -221,7 +221,7 @@ func (r *run) recordUnchanged(n *node) {
 		e, ok := rec.Find(o.Ref)
 		isSameObject := ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
 			e.ResourceVersion == o.ResourceVersion
-		mayBeAwaited := e.Awaited || n.generationBefore > 0
+		mayBeAwaited := e.Awaited || n.reload != nil
 		isSettled := !mayBeAwaited && e.Secrecy == state.HiddenKnown
 		if isSameObject && e.InputKey == r.proof(o, o.Live) && isSettled &&
 			slices.EqualFunc(e.Hidden, r.exec.Hasher.Hidden(o.Desired.Body), slices.Equal) {

@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
 
-// indexReloads finds the workloads that follow each ConfigMap and Secret.
+// indexReloads finds the workloads that the write of each object may restart.
 func (r *run) indexReloads() {
 	if len(r.exec.Reloads) == 0 || r.exec.Policy.NoWait {
 		return
@@ -21,35 +21,31 @@ func (r *run) indexReloads() {
 	for _, reload := range r.exec.Reloads {
 		o := reload.Workload
 		n := nodes[o.Ref]
-		if n == nil {
+		if n == nil && reload.WasReady { // the user may be unable to repair another one
 			n = r.addOutsider(o)
 		}
 		if n == nil || n.planned.Strategy.NoWait || n.planned.Strategy.Noop {
 			continue
 		}
-		n.generationBefore = (&unstructured.Unstructured{Object: o.Live}).GetGeneration()
-		for _, config := range reload.Configs {
-			r.reloads[config] = append(r.reloads[config], n)
+		n.reload = &reload
+		for _, source := range reload.Sources {
+			r.reloads[source] = append(r.reloads[source], n)
 		}
 	}
 }
 
-// addOutsider adds a settled node for a workload outside the plan. It returns nil if the workload already wasn't ready,
-// since the user may be unable to repair it.
+// addOutsider adds a settled node for a workload outside the plan.
 func (r *run) addOutsider(o *plan.Object) *node {
-	if !o.HasOnlyMetadata() && !r.plan.WasReady(o) {
-		return nil
-	}
 	n := &node{id: wait.ID(len(r.objects)), planned: o, shown: o, isOutside: true, phase: phaseSettled, outcome: OutcomeUnchanged}
 	r.nodes = append(r.nodes, n)
 	r.objects = append(r.objects, n)
 	return n
 }
 
-// expectReloads follows the write of an object. The workloads that it restarts may be at any step.
-func (r *run) expectReloads(config *node) {
-	for _, n := range r.reloads[config.planned.Ref] {
-		n.expectsReload = true
+// expectReloads follows the write of an object. The workloads that it may restart can be at any step.
+func (r *run) expectReloads(source *node) {
+	for _, n := range r.reloads[source.planned.Ref] {
+		n.hasNewSettings = true
 		hasPassed := n.phase == phaseSettled && n.outcome.isSuccess()
 		if hasPassed {
 			n.applied = r.clock.Now()

@@ -40,7 +40,7 @@ type run struct {
 	waiter       waiter
 	newWaiter    func(*run) waiter
 	confirmation confirmation
-	// reloads has the workloads that the write of an object restarts.
+	// reloads has the workloads that the write of an object may restart.
 	reloads map[object.Ref][]*node
 	// lastGuards are those of the deletions that come after all writes.
 	lastGuards func() *guards

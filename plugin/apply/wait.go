@@ -68,18 +68,20 @@ func (r *run) handOver(n *node, live *unstructured.Unstructured, uid types.UID, 
 }
 
 func (n *node) newSubject(live *unstructured.Unstructured, uid types.UID) wait.Subject {
-	return wait.Subject{
-		ID:               n.id,
-		Planned:          n.planned,
-		Live:             live,
-		UID:              uid,
-		IsWritten:        n.written,
-		IsDeleted:        n.step == stepGone,
-		IsOutside:        n.isOutside,
-		NeededUntil:      n.findNeededProgress(),
-		ExpectsReload:    n.expectsReload,
-		GenerationBefore: n.generationBefore,
+	subject := wait.Subject{
+		ID:          n.id,
+		Planned:     n.planned,
+		Live:        live,
+		UID:         uid,
+		IsWritten:   n.written,
+		IsDeleted:   n.step == stepGone,
+		IsOutside:   n.isOutside,
+		NeededUntil: n.findNeededProgress(),
 	}
+	if n.hasNewSettings {
+		subject.Reload = n.reload
+	}
+	return subject
 }
 
 // readActivity describes the nodes that aren't with the waiter.
@@ -159,6 +161,9 @@ func (r *run) endWait(n *node, report wait.Report) {
 		n.isUnconfirmed = true
 		n.lacksAddress = report.LacksAddress
 		r.recordAwaited(n, n.holdsTraffic()) // the next run mustn't move the traffic either
+	}
+	if n.written && !n.isReopened && !kinds.IsBuiltIn(n.planned.Ref.Group) {
+		r.expectReloads(n) // its operator may only now have written the settings
 	}
 	if n.owner != nil && report.Live != nil {
 		n.owner = report.Live

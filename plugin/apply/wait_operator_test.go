@@ -62,7 +62,7 @@ func TestWaitForAnOperator(t *testing.T) {
 		want   string
 	}{
 		"silence":              {operated{}, nil, "done 5s"},
-		"silent Rollout":       {operated{objectType: rolloutType}, nil, "done 5s"},
+		"silent Rollout":       {operated{objectType: rolloutType}, nil, "done 35s"},
 		"kind without status":  {operated{}, func(_ *Policy, o *plan.Object) { o.Mapping.Subresources = nil }, "ready 0s"},
 		"never answers":        {operated{objectType: "apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor"}, nil, "ready 0s"},
 		"no subresource":       {operated{objectType: "apiVersion: velero.io/v1, kind: Schedule", answers: at{1: failed}}, func(_ *Policy, o *plan.Object) { o.Mapping.Subresources = nil }, "failed 1m1s"},

@@ -50,8 +50,8 @@ Then it lists the objects with a problem. Elsewhere, it lists every object as Re
 NotReady or Missing, and doesn't check for drift.
 
 A ready object gets a warning for recent restarts, a failing Job of a CronJob, a broken
-link, an expiring certificate, removed replicas, or an autoscaler that can't scale.
-Warnings don't change the exit code.
+link, a wrong or expiring certificate, removed replicas, an autoscaler that can't scale,
+or a failing object that it owns. Warnings don't change the exit code.
 
 With KIND/NAME it explains one object, or a Pod of one: its steps, why it isn't ready, and
 what to do next. If several objects match, it prefers the namespace of the context.

@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host/trace"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -33,10 +36,12 @@ type writer struct {
 	started time.Time
 	// ended is the last event of the first plan that the writer has executed, or nil.
 	ended *apply.Event
+	// readyBefore has the results of findReloads that were ready before the run.
+	readyBefore sets.Set[object.Ref]
 }
 
 func newWriter(o Options, observer Observer) *writer {
-	return &writer{options: o, observer: observer, result: &Result{}, held: locks{}}
+	return &writer{options: o, observer: observer, result: &Result{}, held: locks{}, readyBefore: sets.New[object.Ref]()}
 }
 
 // schedule is the work around the objects of a plan. The zero value has none.
@@ -111,11 +116,7 @@ func (w *writer) runExecutor(
 	ctx context.Context, executor *apply.Executor, c *comparison, graph order.Graph,
 ) (apply.Result, error) {
 	p := c.Plan
-	reloads, err := c.newFinder().FindReloads(ctx, p)
-	if err != nil {
-		w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "not checked: the workloads that a reloader restarts: %v", err))
-	}
-	executor.Reloads = reloads
+	executor.Reloads = w.findReloads(ctx, c)
 	receive, end, err := w.observer.Begin(executor.IsUndo)
 	if err != nil {
 		return apply.Result{}, err
@@ -130,6 +131,22 @@ func (w *writer) runExecutor(
 		receive(e)
 	}
 	return executor.Run(ctx, p, graph)
+}
+
+// findReloads returns the workloads that may restart. In an undo, those that the failed run has broken still count
+// as ready before the run.
+func (w *writer) findReloads(ctx context.Context, c *comparison) []plan.Reload {
+	reloads, err := c.newFinder().FindReloads(ctx, c.Plan)
+	if err != nil {
+		w.result.Findings.Add(plan.Warning(plan.TypeReadiness, "not checked: the workloads that a reloader restarts: %v", err))
+	}
+	for i, reload := range reloads {
+		if reload.WasReady {
+			w.readyBefore.Insert(reload.Workload.Ref)
+		}
+		reloads[i].WasReady = w.readyBefore.Has(reload.Workload.Ref)
+	}
+	return reloads
 }
 
 // judgeUnchanged ends a run that has nothing to write. If an object has failed since it was applied, that is an

@@ -25,10 +25,8 @@ type Subject struct {
 	IsOutside bool
 	// NeededUntil is the progress that lets the last dependant start. Until then, the run waits in any case.
 	NeededUntil Progress
-	// ExpectsReload is set if the run has written a ConfigMap or Secret for which a reloader restarts the object.
-	// GenerationBefore is its generation before the run.
-	ExpectsReload    bool
-	GenerationBefore int64
+	// Reload is nil unless the run may have changed a ConfigMap or Secret that the workload reads.
+	Reload *plan.Reload
 }
 
 // Progress is a stage of a wait that lets dependants start. Later stages are greater.
@@ -52,7 +50,7 @@ const (
 type Begin struct{ Subject }
 
 // Reload says that a reloader may now restart a subject that is waiting or has passed. Only a subject without a
-// Begin needs more than its ID.
+// Begin needs more than its ID and its Reload.
 type Reload struct{ Subject }
 
 // Drop says that the caller has decided the outcome of an object. There is no further report about it.
@@ -92,6 +90,7 @@ func (Confirm) handle(t *step) { t.confirmation.start(t) }
 func (Expire) handle(t *step) {
 	for _, s := range t.list(waiting) {
 		if s.isInconclusive(t.now) {
+			s.judge.mustAnswer = false // no confirmation follows
 			t.endUnconfirmed(s)
 		}
 	}

@@ -76,7 +76,7 @@ func (c *confirmation) lookAt(t *step, subjects []*subject, isComplete bool) {
 	for _, s := range c.due {
 		query := s.newPodQuery()
 		s.watch.isEarly = s.isReady && s.judge.hasNewSpec && t.since(s.watch.readyAt) < minReadyTime
-		query.IsSkipped = query.IsSkipped || s.watch.isEarly // another look follows in any case
+		query.IsSkipped = query.IsSkipped || s.watch.isEarly || s.isOnlyWatchedForRestart() // another look follows if they matter
 		queries = append(queries, query)
 	}
 	t.request(Look{Queries: queries})
@@ -108,9 +108,11 @@ func (c *confirmation) handle(t *step, sights Sights) {
 func (c *confirmation) decide(t *step) {
 	unsettled := slice.Filter(c.listRemaining(), isUnsettled)
 	mayRecover := slices.ContainsFunc(unsettled, func(s *subject) bool { return !s.watch.doubt.isHopeless(c.lastRecovery) })
+	isOtherWaiting := slices.ContainsFunc(unsettled, (*subject).isOpen)
 	hasRunFailed := t.hasFailure || t.ReadActivity().HasFailed
 	for _, s := range slice.Reject(unsettled, (*subject).isOpen) {
-		if !mayRecover || hasRunFailed || c.findTimeLeft(s, t.now) <= 0 {
+		isTooLate := s.watch.doubt.lacksAnswer && !isOtherWaiting && t.since(c.lastRecovery) >= maxLateAnswer
+		if !mayRecover || hasRunFailed || isTooLate || c.findTimeLeft(s, t.now) <= 0 {
 			endWatch(t, s)
 		}
 	}

@@ -15,14 +15,15 @@
 //	           ├─→ explaining ─→ ended        it has failed, and its cause is read
 //	           └─→ ended                      it is ready or deleted, or the wait ends with a note
 //
-// Only an object that the run has set in motion is watched: a workload with new Pods, or a custom resource with a
-// new spec. [Confirm] looks at all of them until one look finds them settled.
+// Only an object that the run has set in motion is watched: a workload with new Pods or new settings, or a custom
+// resource with a new spec. [Confirm] looks at all of them until one look finds them settled.
 //
 // # Files
 //
 //	first_wait.go, ending.go   the transitions of a waiting subject
 //	confirmation.go, doubt.go  those of a watched one
 //	judge.go, reload.go        the verdict on one state of an object
+//	first_answer.go            the longer wait for a known operator
 //	containers.go              the history of each container
 //	pods.go, stuck.go          what the Pods of a waiting subject show
 //

@@ -40,6 +40,8 @@ type watch struct {
 	isEarly bool
 	// hasLateAnswer is set if its operator has only answered after the wait, until the run waits again.
 	hasLateAnswer bool
+	// hasNewSettings is set if the run has changed the settings of the workload after its wait.
+	hasNewSettings bool
 }
 
 // doubt says why a subject hasn't settled. It is zero if the subject has.
@@ -47,6 +49,8 @@ type doubt struct {
 	reason string
 	// isRoutine is set if the user needn't know about the doubt.
 	isRoutine bool
+	// lacksAnswer is set if only the first answer of an operator is missing.
+	lacksAnswer bool
 	// fault is the failure if the watch ends now, and cause is the masked trouble of a Pod. Both may be empty.
 	fault, cause string
 	// failedAttempt is the start of the last attempt to recover that has failed. It may be zero.
@@ -81,7 +85,7 @@ func (s *subject) isSetInMotion() bool {
 	if s.first == nil || isTurnedOff {
 		return false
 	}
-	return s.judge.hasNewSpec || s.hasNewPods() || s.ExpectsReload
+	return s.judge.hasNewSpec || s.hasNewPods() || s.Reload != nil
 }
 
 // hasNewPods reports whether the run has started Pods of a workload that must keep running.
@@ -102,7 +106,9 @@ func (s *subject) needsLook(now time.Time) bool {
 		return true
 	case !s.watch.lookedAt.IsZero():
 		return now.Sub(s.watch.lookedAt) >= lookInterval
-	case s.judge.hasNewSpec, s.Planned.Awaited:
+	case s.judge.hasNewSpec, s.Planned.Awaited, s.watch.hasNewSettings:
+		return true
+	case s.isOnlyWatchedForRestart() && !s.hasReloader():
 		return true
 	default:
 		return now.Sub(s.watch.readyAt) >= lookInterval || now.Sub(s.begun) >= podsAfter
@@ -113,18 +119,21 @@ func (s *subject) needsLook(now time.Time) bool {
 // Pods settled?
 func (c *confirmation) examine(t *step, s *subject, found Sight) {
 	s.watch.lookedAt = t.now
-	onlyExpectsReload := !s.judge.hasNewSpec && !s.hasNewPods()
 	switch {
 	case c.retriesLook(t, s, found):
 	case found.IsMissing && !kinds.IsWorkload(s.Planned.Ref): // some operators delete a request that they have served
 		s.watch.doubt = doubt{reason: "another user or a controller has deleted it"}
 		endWatch(t, s)
-	case found.IsMissing:
+	case found.IsMissing && !s.isOnlyWatchedForRestart():
 		t.reopen(s)
 		t.handleMissing(s)
 	case found.Live == nil:
 		endWatch(t, s)
-	case onlyExpectsReload && found.Live.GetGeneration() == s.GenerationBefore:
+	case s.showsNewRestart(found.Live):
+		s.judge.isBinding = true
+		c.isComplete = false // the next look covers its new Pods
+		c.waitAgain(t, s, found.Live, "it restarts for its new settings")
+	case s.isOnlyWatchedForRestart(), s.IsOutside && !s.showsRestart(found.Live):
 		setDoubt(t, s, doubt{})
 	case s.isOverwritten(found.Live):
 		t.reopen(s)
@@ -178,9 +187,9 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Sight) {
 	case hasRelapsed || w.hasLateAnswer:
 		w.hasLateAnswer = false
 		w.relapses++
-		t.reopen(s)
-		t.wait(s, found.Live, verdict.Reason, max(c.findTimeLeft(s, t.now), lookInterval))
-		t.observe(s, found.Live)
+		c.waitAgain(t, s, found.Live, verdict.Reason)
+	case s.awaitsFirstAnswer() && !verdict.IsPaused:
+		setDoubt(t, s, doubt{reason: verdict.Reason, lacksAnswer: true})
 	case w.isEarly:
 		early := doubt{reason: "it has only just become ready", isRoutine: true}
 		if w.relapses > 1 {
@@ -190,6 +199,12 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Sight) {
 	default:
 		setDoubt(t, s, doubt{})
 	}
+}
+
+func (c *confirmation) waitAgain(t *step, s *subject, live *unstructured.Unstructured, reason string) {
+	t.reopen(s)
+	t.wait(s, live, reason, max(c.findTimeLeft(s, t.now), lookInterval))
+	t.observe(s, live)
 }
 
 // isScaled reports whether the replica count has changed. The run doesn't wait for the work of an autoscaler.
@@ -252,6 +267,10 @@ func endWatch(t *step, s *subject) {
 		s.latest = s.watch.live
 		s.podReason = last.cause
 		t.failWithCause(s, s.scrub(strings.TrimSuffix(last.fault+"; "+last.cause, "; ")))
+		return
+	}
+	if last.lacksAnswer {
+		t.giveUpFirstAnswer(s)
 		return
 	}
 	s.state = ended

@@ -22,7 +22,8 @@ func (t *step) end(s *subject, r Report) {
 	r.Live = s.latest
 	t.report(s, r)
 	hasPassed := r.Type == Ready || r.Type == Unconfirmed
-	if hasPassed && s.isSetInMotion() {
+	mayStillRestart := r.Type == Tolerated && s.Reload != nil && !s.IsOutside && s.isOnlyWatchedForRestart()
+	if (hasPassed || mayStillRestart) && s.isSetInMotion() {
 		t.confirmation.add(s, t.now)
 	}
 	t.confirmation.shortenPause(t)
@@ -104,7 +105,7 @@ func (t *step) tolerate(s *subject, reason string) {
 // the run neither changed it nor requires it ready.
 func (t *step) endPaused(s *subject, reason string) {
 	isMeant, _, _ := unstructured.NestedBool(s.Planned.Desired.Body, "spec", "paused")
-	mayCollectChanges := s.isReloaded() && !s.Planned.RestartsPods() // Reloader can pause a workload for that
+	mayCollectChanges := s.isReloaded() && !s.Planned.RestartsPods() // the run has no rollout of its own
 	if !isMeant && !mayCollectChanges && !s.mayStayUnready() {
 		t.failWithCause(s, reason+". The files don't pause it: resume it with kubectl rollout resume")
 		return
@@ -122,6 +123,8 @@ func (t *step) endUnconfirmed(s *subject) {
 	}
 	kind := s.Planned.Ref.GroupKind()
 	switch {
+	case s.awaitsFirstAnswer() && !verdict.IsPaused: // the confirmation goes on waiting
+		reason = s.reason
 	case s.judge.unanswered == nil:
 		t.silentKinds.Delete(kind)
 		t.note(s, reason)

@@ -28,7 +28,7 @@ func (t *step) begin(s *subject) {
 		t.wait(s, u, s.describeDeletion(u), s.findTimeout())
 		return
 	}
-	if s.judge.expectOperator(u, s.ExpectsReload) {
+	if s.judge.expectOperator(u, s.hasReloader()) {
 		t.whileWaiting(s, s.findOperatorLead(), func(t *step) { t.advance(s, LeadEnded) })
 	}
 	t.awaitReloader(s)
@@ -37,7 +37,7 @@ func (t *step) begin(s *subject) {
 	if isUnread && (readiness.NeedsStatus(s.Planned.Ref.GroupKind()) || s.judge.hasRule(u)) {
 		verdict = readiness.Verdict{State: readiness.Waiting, Reason: "not looked at yet"}
 	}
-	isInMotion := verdict.State != readiness.Ready || s.Planned.Awaited || s.judge.hasNewSpec
+	isInMotion := verdict.State != readiness.Ready || s.Planned.Awaited || s.judge.hasNewSpec || s.Reload != nil
 	if s.first == nil && isInMotion {
 		s.first = u
 		s.latest = u
@@ -67,7 +67,7 @@ func (t *step) wait(s *subject, u *unstructured.Unstructured, reason string, lim
 	s.latest = u
 	s.reason = reason
 	s.waits++
-	t.report(s, Report{Type: Began, IsResumable: s.requiresReady() || o.Op.Writes() || s.ExpectsReload})
+	t.report(s, Report{Type: Began, IsResumable: s.requiresReady() || o.Op.Writes() || s.hasReloader() || s.isReloaded()})
 	if t.stopped != 0 {
 		t.leave(s)
 		return
@@ -122,6 +122,8 @@ func (t *step) observe(s *subject, u *unstructured.Unstructured) {
 		t.setReason(s, s.describeDeletion(u))
 	case s.isOverwritten(u):
 		t.failOverwritten(s)
+	case s.IsOutside && !s.mustWait(t.now): // another user has released it meanwhile
+		t.end(s, Report{Type: Released})
 	default:
 		s.judge.noteAnswer(u)
 		t.handleVerdict(s, s.decide(u, t.now))

@@ -31,6 +31,8 @@ type judge struct {
 	isBinding bool
 	// hasNewSpec is set if the operator works on a change of this run, or of an earlier one that didn't finish.
 	hasNewSpec bool
+	// mustAnswer is set for a new object whose kind gets a status, by the table of operators.
+	mustAnswer bool
 	// unanswered is the object after the write, until the operator has answered it.
 	unanswered *unstructured.Unstructured
 }
@@ -70,7 +72,7 @@ func (j *judge) isRuledByUser(u *unstructured.Unstructured) bool {
 
 // expectOperator decides what the run expects from the operator of an object. u is Subject.Live. hasLead is set if
 // dependants only give the operator a head start. Otherwise they wait for as long as it takes.
-func (j *judge) expectOperator(u *unstructured.Unstructured, expectsReload bool) (hasLead bool) {
+func (j *judge) expectOperator(u *unstructured.Unstructured, hasReloader bool) (hasLead bool) {
 	o := j.planned
 	if kinds.IsBuiltIn(o.Ref.Group) {
 		return false
@@ -83,13 +85,14 @@ func (j *judge) expectOperator(u *unstructured.Unstructured, expectsReload bool)
 		j.hasNewSpec = hasNewSpec && j.isRuledByUser(u) && j.needsStatus(u)
 		return false
 	}
-	j.isBinding = isNew || o.Awaited || expectsReload || (j.isWritten && !j.wasUnhealthy(before))
+	j.isBinding = isNew || o.Awaited || hasReloader || (j.isWritten && !j.wasUnhealthy(before))
 	hasStatus := rules.ExpectsAnswer(u, o.Mapping.HasStatus())
 	if !isNew {
 		hasStatus = !readiness.IsSilent(before) && rules.ExpectsAnswer(u, true)
 	}
 	hasOwnStatus := o.Status != nil || o.Send["status"] != nil
 	isOperated := hasStatus && !hasOwnStatus
+	j.mustAnswer = isNew && rules.ExpectsAnswer(u, false)
 	j.unanswered = nil
 	if isOperated && (isNew || isChanged) {
 		j.unanswered = u

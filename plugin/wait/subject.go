@@ -134,6 +134,9 @@ func (s *subject) isInconclusive(now time.Time) bool {
 	if s.reload.isPending(now) && verdict.State == readiness.Ready {
 		return true
 	}
+	if s.awaitsResume() && s.isReloaded() && !s.Planned.RestartsPods() && !s.Planned.Awaited { // the user wants new settings to arrive late
+		return true
+	}
 	hasLasted := s.failing.isFailure && now.Sub(s.failing.since) >= verdict.EndsAfter
 	return endsWithoutFailure(verdict) || (verdict.Source == readiness.FromSigns && !hasLasted)
 }

@@ -25,6 +25,20 @@ func widget(status string) string {
 	return `{apiVersion: example.com/v1, kind: Widget, metadata: {name: web, namespace: x, uid: web, generation: 1}, spec: {}` + status + `}`
 }
 
+func database(status string) string {
+	return strings.Replace(widget(status), "example.com/v1, kind: Widget", "postgresql.cnpg.io/v1, kind: Database", 1)
+}
+
+func restart(workload string) string {
+	return strings.Replace(workload, " spec: {", " spec: {template: {metadata: {annotations: {hash: new}}}, ", 1)
+}
+
+func pausedBy(manager string) string {
+	return `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: x, uid: web, generation: 2,
+  managedFields: [{manager: ` + manager + `, operation: Update, fieldsV1: {"f:spec": {"f:paused": {}}}}]},
+  spec: {paused: true}, status: {observedGeneration: 2, replicas: 1}}`
+}
+
 func pod(restarts int, state string) string {
 	return fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {name: web-1, namespace: x, uid: pod}, spec: {containers: [{name: app}]},
   status: {phase: Running, containerStatuses: [{name: app, restartCount: %d, state: %s, lastState: {terminated: {exitCode: 1}}}]}}`,
@@ -48,6 +62,7 @@ func TestWaitEndsAtTheRightTime(t *testing.T) {
 	const second = time.Second
 	unready := deployment(1, 0)
 	ready := deployment(1, 1)
+	reload := Reload{Subject{Reload: &plan.Reload{Workload: &plan.Object{Live: parse(t, ready).Object}, HasReloader: true}}}
 	for name, c := range map[string]struct {
 		isUnchanged bool
 		// answer is the object at the Begin.
@@ -103,7 +118,28 @@ func TestWaitEndsAtTheRightTime(t *testing.T) {
 		},
 		"a reloader restarts it": {
 			isUnchanged: true, answer: ready, wanted: "0s ready, 1s reopened, 9s ready",
-			events: []event{{at: second, input: Reload{}}, {at: 2 * second, live: deployment(2, 0)}, {at: 9 * second, live: deployment(2, 1)}},
+			events: []event{{at: second, input: reload}, {at: 2 * second, live: restart(deployment(2, 0))}, {at: 9 * second, live: restart(deployment(2, 1))}},
+		},
+		"a new generation with the same Pods is no restart": {
+			isUnchanged: true, answer: ready, wanted: "0s ready, 1s reopened, 6s released",
+			events: []event{{at: second, input: reload}, {at: 2 * second, live: deployment(2, 0)}},
+		},
+		"a reloader pauses it": {
+			answer: unready, events: []event{{at: second, live: pausedBy("Reloader")}, {at: time.Minute, live: ready}}, wanted: "1m0s ready",
+		},
+		"a reloader never resumes it": {answer: unready, events: []event{{at: second, live: pausedBy("Reloader")}}, wanted: "5m0s failed"},
+		"a person pauses it":          {answer: unready, events: []event{{at: second, live: pausedBy("kubectl-rollout")}}, wanted: "1s failed"},
+		"a long pause only delays new settings": {
+			isUnchanged: true, answer: ready, wanted: "0s ready, 1s reopened, 5m1s note, 5m1s unconfirmed",
+			events: []event{{at: second, input: reload}, {at: 2 * second, live: restart(pausedBy("Reloader"))}},
+		},
+		"a known operator answers late": {
+			answer: database(""), policy: Policy{Stuck: WarnIfStuck}, wanted: "5s unconfirmed, 1m0s doubted, 1m21s reopened, 1m21s ready, 1m21s confirmed",
+			events: []event{{at: time.Minute, live: database(""), input: Confirm{}}, {at: 80 * second, live: database(", status: {applied: true}")}},
+		},
+		"a known operator never answers": {
+			answer: database(""), policy: Policy{Stuck: WarnIfStuck}, events: []event{{at: time.Minute, live: database(""), input: Confirm{}}},
+			wanted: "5s unconfirmed, 1m0s doubted, 1m30s reopened, 1m30s note, 1m30s unconfirmed, 1m30s confirmed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -116,7 +152,7 @@ func TestWaitEndsAtTheRightTime(t *testing.T) {
 			}
 			h := newHarness(t, c.policy, planned)
 			h.activity = c.activity
-			h.send(Begin{Subject{Planned: planned, Live: live, UID: "web", IsWritten: planned.Op.Writes(), NeededUntil: c.needed, GenerationBefore: 1}})
+			h.send(Begin{Subject{Planned: planned, Live: live, UID: "web", IsWritten: planned.Op.Writes(), NeededUntil: c.needed}})
 			for _, e := range c.events {
 				h.runUntil(e.at)
 				h.pods = cmp.Or(e.pods, h.pods)

@@ -23,47 +23,6 @@ const (
 	waveAnnotation = "wave.pusher.com/update-on-config-change"
 )
 
-// reload is a workload that Stakater's Reloader or Wave restarts.
-type reload struct {
-	body    map[string]any
-	configs []*view.Change
-}
-
-// FindReloads returns the restarts that controllers start after the writes of a plan. Without the right to list Pods
-// and workloads, it only finds those of the plan. Find reports that.
-func (f Finder) FindReloads(ctx context.Context, p *plan.Plan) ([]plan.Reload, error) {
-	if !slices.ContainsFunc(p.Objects, isConfigEdit) {
-		return nil, nil
-	}
-	w := newWorld(f, p)
-	found := w.listReloads(ctx)
-	var all []plan.Reload
-	for _, ref := range sortRefs(found) {
-		r := found[ref]
-		m, err := w.cluster.Mapping(ctx, ref.GroupKind(), "")
-		if err != nil {
-			return nil, err
-		}
-		workload := &plan.Object{
-			Manifest: r.configs[0].Manifest,
-			Ref:      ref,
-			Mapping:  m,
-			Desired:  object.Object{Body: r.body},
-			Live:     r.body,
-		}
-		if planned := w.FindPlanned(ref); planned != nil {
-			workload.Live = planned.Live
-			workload.Strategy = planned.Strategy
-		}
-		next := plan.Reload{Workload: workload}
-		for _, c := range r.configs {
-			next.Configs = append(next.Configs, c.Ref)
-		}
-		all = append(all, next)
-	}
-	return all, nil
-}
-
 func isConfigEdit(o *plan.Object) bool {
 	isConfig := o.Ref.GroupKind() == kinds.ConfigMap || o.Ref.GroupKind() == kinds.Secret
 	return isConfig && (o.Op == plan.OpUpdate || o.Op == plan.OpReplace)
@@ -76,7 +35,7 @@ func findReloads(ctx context.Context, w *world) (out []finding) {
 		if w.FindChange(ref).EndsAllPods() {
 			continue
 		}
-		configs := found[ref].configs
+		configs := found[ref]
 		var names []string
 		for _, c := range configs {
 			names = append(names, c.Ref.Kind+" "+c.Ref.Name)
@@ -86,12 +45,18 @@ func findReloads(ctx context.Context, w *world) (out []finding) {
 	return out
 }
 
-func (w *world) listReloads(ctx context.Context) map[object.Ref]reload {
-	found := map[object.Ref]reload{}
-	_, groups := w.groupByNamespace(func(c *view.Change) bool { return isConfigEdit(c.Object) && len(w.changedKeys[c]()) > 0 })
+func (w *world) changesSettings(c *view.Change) bool {
+	return isConfigEdit(c.Object) && len(w.changedKeys[c]()) > 0
+}
+
+// listReloads returns the changes for which each workload asks Stakater's Reloader or Wave for a restart.
+func (w *world) listReloads(ctx context.Context) map[object.Ref][]*view.Change {
+	found := map[object.Ref][]*view.Change{}
+	_, groups := w.groupByNamespace(w.changesSettings)
 	for namespace, configs := range groups {
-		for ref, used := range w.listConfigUsers(ctx, namespace, configs) {
-			if !kinds.FindWorkload(ref.GroupKind()).RollsOut {
+		for ref, used := range w.listConfigUsers(ctx, namespace) {
+			isUsed := func(c *view.Change) bool { return used.Has(c.Ref) }
+			if w.FindPlanned(ref) == nil && !slices.ContainsFunc(configs, isUsed) {
 				continue
 			}
 			body, err := w.FindAfter(ctx, ref)
@@ -102,39 +67,39 @@ func (w *world) listReloads(ctx context.Context) map[object.Ref]reload {
 			if len(annotations) == 0 {
 				continue
 			}
-			watched := slice.Filter(configs, func(c *view.Change) bool { return annotations.watches(c, used.Has(c.Ref)) })
+			watched := slice.Filter(configs, func(c *view.Change) bool { return annotations.watches(c, isUsed(c)) })
 			if len(watched) > 0 {
-				found[ref] = reload{body, watched}
+				found[ref] = watched
 			}
 		}
 	}
 	return found
 }
 
-// listConfigUsers returns the workloads of the plan, and others that read one of configs. Each has the objects that it uses.
-func (w *world) listConfigUsers(
-	ctx context.Context, namespace string, configs []*view.Change,
-) map[object.Ref]sets.Set[object.Ref] {
+// listConfigUsers returns the ConfigMaps and Secrets that each workload with rollouts reads. If the Pods can't be
+// listed, it only has the workloads of the plan, and the view has a gap.
+func (w *world) listConfigUsers(ctx context.Context, namespace string) map[object.Ref]sets.Set[object.Ref] {
 	users := map[object.Ref]sets.Set[object.Ref]{}
-	for _, ref := range w.ListKnownWorkloads(namespace) {
-		users[ref] = sets.New[object.Ref]()
-		for _, l := range links.Find(ref, w.FindKnown(ref)) {
-			users[ref].Insert(l.Target)
+	add := func(workload, holder object.Ref, body map[string]any) {
+		if kinds.FindWorkload(workload.GroupKind()).RollsOut {
+			users[workload] = sets.New(links.ListTargets(holder, body, isSetting)...).Union(users[workload])
 		}
 	}
-	for _, c := range configs {
-		readers, err := w.FindUsers(ctx, c.Ref, view.Active)
-		if err != nil { // findStaleConfig reports it
-			break
-		}
-		for _, p := range readers {
-			if users[p.Owner] == nil {
-				users[p.Owner] = sets.New[object.Ref]()
-			}
-			users[p.Owner].Insert(c.Ref)
-		}
+	for _, ref := range w.ListKnownWorkloads(namespace) {
+		add(ref, ref, w.FindKnown(ref))
+	}
+	running, err := w.ListPods(ctx, namespace, view.Active)
+	if err != nil {
+		return users
+	}
+	for _, pod := range running {
+		add(pod.Owner, pod.Ref, pod.Object)
 	}
 	return users
+}
+
+func isSetting(l links.Link) bool {
+	return l.IsContent() && l.Target.GroupKind() != kinds.PersistentVolumeClaim
 }
 
 func canRollOut(workload map[string]any) bool {
