@@ -11,6 +11,8 @@ import (
 type Options struct {
 	// Out receives the text.
 	Out io.Writer
+	// IsOfHelm is set if the result is about releases that Helm owns.
+	IsOfHelm bool
 	// Color enables colours. See ColorEnabled.
 	Color bool
 	// Context is the number of unchanged lines around a change. A negative value shows
@@ -98,4 +100,12 @@ func (o Options) fieldManager() string {
 		return defaultFieldManager
 	}
 	return o.FieldManager
+}
+
+// NameUnit returns the word for a named set of objects, with a capital letter.
+func (o Options) NameUnit() string {
+	if o.IsOfHelm {
+		return "Release"
+	}
+	return "Manifest"
 }

@@ -47,7 +47,7 @@ func (p *Printer) Text(parts ...string) { p.Line(p.Options.Fit(strings.Join(part
 // Manifest prints the heading above the objects of a manifest. name is escaped here.
 func (p *Printer) Manifest(name string) {
 	p.Part()
-	p.Line(strings.Join(Wrap(Paint(p.Paint.Comment, "Manifest "+CleanCell(name)), p.Options.TerminalColumns(), Gap), "\n"))
+	p.Line(strings.Join(Wrap(Paint(p.Paint.Comment, p.Options.NameUnit()+" "+CleanCell(name)), p.Options.TerminalColumns(), Gap), "\n"))
 }
 
 // Part starts a new part of the output.

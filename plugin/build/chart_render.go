@@ -122,11 +122,11 @@ func (b Builder) releaseNamespace(r release) string {
 // Home of every object.
 func (b Builder) toContent(r release, result *chart.Result) content {
 	var all content
-	all.Objects = slices.Concat(result.CRDs, result.Objects)
+	all.Objects, all.Warnings = keepLastCopies(slices.Concat(result.CRDs, result.Objects), b.releaseNamespace(r))
 	for i := range all.Objects {
 		all.Objects[i].Home = r.namespace
 	}
-	all.Warnings = result.Warnings
+	all.Warnings = slices.Concat(result.Warnings, all.Warnings)
 	if b.Cluster == nil && len(result.Lookups) > 0 {
 		all.Warnings = append(all.Warnings, object.Warning{Text: fmt.Sprintf(
 			"release %s: the chart looks up objects in the cluster (%s). Without a cluster it finds none, so its output may differ",

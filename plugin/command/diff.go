@@ -221,7 +221,7 @@ func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged",
 		flags.Input, flags.NotInPlan, flags.NotInUndo)
 	f.BoolVar(&p.AdoptApplied, "adopt", false,
-		"Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed",
+		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",
 		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
 		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them",

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
@@ -39,16 +40,21 @@ func (s *recordSource) suggestStatus(program string) shell.Command {
 }
 
 // addFromFlag adds --from to a command that only reads records.
-func addFromFlag(cmd *cobra.Command, source *recordSource) {
-	flags.For(cmd).Var(source, fromFlag, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE",
-		flags.Common)
+func addFromFlag(cmd *cobra.Command, env *cli.Env, source *recordSource) {
+	declareFromFlag(cmd, env, source, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE",
+		flags.NotWithHelm, "reads no files and no records: use --context and -n")
+}
+
+// declareFromFlag refuses the flags with the trait excluded beside --from helm. reason continues "which".
+func declareFromFlag(cmd *cobra.Command, env *cli.Env, source *recordSource, usage string, excluded flags.Trait, reason string) {
+	flags.For(cmd).Var(source, fromFlag, usage, flags.Common, flags.InShortHelp("diff"))
 	_ = cmd.RegisterFlagCompletionFunc(fromFlag, cobra.FixedCompletions([]string{string(sourceHelm)}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		conflict := flags.FindGiven(cmd.Flags(), flags.NotWithHelm)
-		if *source == sourceHelm && conflict != nil {
-			return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n",
-				conflict.Name)
+		env.IsOfHelm = *source == sourceHelm
+		conflict := flags.FindGiven(cmd.Flags(), excluded)
+		if env.IsOfHelm && conflict != nil {
+			return fmt.Errorf("--%s can't be used with --from helm, which %s", conflict.Name, reason)
 		}
 		return run(cmd, args)
 	}

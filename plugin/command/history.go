@@ -73,7 +73,7 @@ stay masked, because revisions have only their hashes. The command builds and wr
 		})
 	})
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, &o.from)
+	addFromFlag(cmd, env, &o.from)
 	acceptManifestArgument(cmd)
 	return cmd
 }

@@ -75,7 +75,7 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow", flags.Output)
 	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, &o.from)
+	addFromFlag(cmd, env, &o.from)
 	return cmd
 }
 

@@ -57,7 +57,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	})
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, &o.records.from)
+	addFromFlag(cmd, env, &o.records.from)
 	acceptManifestArgument(cmd)
 	return cmd
 }

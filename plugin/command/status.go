@@ -59,7 +59,8 @@ what to do next. If several objects match, it prefers the namespace of the conte
 --watch continues until everything is ready, and --follow until you end it. Both redraw a
 terminal, where Enter shows the log of a problem and q quits. Elsewhere they print changes.
 
-Exit codes: 0, or 1 with --exit-code if an object isn't ready, or there is no record to check.`,
+Exit codes: 0, or 1 with --exit-code if an object isn't ready, or there is no record to check.
+With --from helm, it is also 1 unless the last revision of each release is deployed.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 
@@ -84,7 +85,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready, or there is no re
 	})
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, &o.records.from)
+	addFromFlag(cmd, env, &o.records.from)
 	return cmd
 }
 
@@ -180,7 +181,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	default:
 		result, err = o.watchLines(ctx, env, set, result)
 	}
-	if err == nil && o.exitCode && (result.Ready < result.Total || covered.hasGap) {
+	if err == nil && o.exitCode && (result.Ready < result.Total || result.CountUndeployed() > 0 || covered.hasGap) {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err

@@ -2,17 +2,24 @@ package command
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
 // isOver reports whether a watch has nothing more to wait for.
-func (o *statusOptions) isOver(s *record.Status) bool { return !o.follow && s.Ready == s.Total }
+func (o *statusOptions) isOver(s *record.Status) bool {
+	awaitsHelm := slices.ContainsFunc(s.Manifests, func(m facts.ManifestStatus) bool {
+		return m.Helm.IsUndeployed() && m.Record.LastRun.Result == state.ResultRunning
+	})
+	return !o.follow && s.Ready == s.Total && (!awaitsHelm || !o.exitCode)
+}
 
 // watchLines prints the status, and then its changes. It returns the last status.
 func (o *statusOptions) watchLines(

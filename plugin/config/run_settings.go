@@ -7,7 +7,8 @@ func FailOnValues() []string {
 	return []string{
 		"added", "drift", "warning", "data", "endpoints", "missing-reference", "pods-refused",
 		"broken-link", "host", "no-node", "address", "no-eviction", "stored-objects", "rights", "takeover", "new-object", "stale-config", "restart",
-		"undone-rollback", "dropped-override", "helm-values", "-undone-rollback", "-dropped-override", "-helm-values",
+		"undone-rollback", "dropped-override", "helm-values", "install-hook", "lost-object",
+		"-undone-rollback", "-dropped-override", "-helm-values", "-install-hook", "-lost-object",
 		"older-commit", "-older-commit",
 	}
 }

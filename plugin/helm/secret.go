@@ -25,6 +25,9 @@ const (
 	VersionLabel = "version"
 )
 
+// Deployed is the status of the revision that Helm has last completed.
+const Deployed = "deployed"
+
 const (
 	// MaxReleaseBytes limits the size of an unpacked revision.
 	MaxReleaseBytes = 64 << 20

@@ -39,11 +39,10 @@ func FindInHelm(ctx context.Context, loader *input.Loader, names []string, scope
 	}
 	r.source = source
 
-	all := source.List()
-	if !scope.HasOnlyHistories {
-		all = slice.Filter(all, source.IsInstalled)
+	if source.LacksSecrets {
+		loader.Note("not checked: Helm's releases in Secrets, which you may not list")
 	}
-	selected := r.selectReleases(all, names, source.Namespace)
+	selected := r.selectReleases(source, names)
 	failures := make([]error, len(selected))
 	if !scope.HasOnlyHistories {
 		failures = source.ReadAhead(ctx, selected)
@@ -80,19 +79,28 @@ func (r *Set) openReleases(ctx context.Context, words []string) (*helmrecords.So
 		o.Namespace = cmp.Or(only, r.namespace)
 	}
 	source, err := helmrecords.Open(ctx, o)
-	if o.Namespace != "" || !apierrors.IsForbidden(err) || r.scope.IgnoresNamespace {
+	isLimited := apierrors.IsForbidden(err) || source.LacksSecrets
+	if o.Namespace != "" || !isLimited || r.scope.IgnoresNamespace {
 		return source, err
 	}
 	o.Namespace, _ = r.Client.Namespace()
+	near, err := helmrecords.Open(ctx, o)
+	if source.LacksSecrets && (apierrors.IsForbidden(err) || near.LacksSecrets) {
+		return source, nil // it has the ConfigMaps of all namespaces
+	}
 	if len(words) == 0 {
 		r.Loader.Note("not checked: Helm's releases outside namespace %s. Use -n for each namespace", o.Namespace)
 	}
-	return helmrecords.Open(ctx, o)
+	return near, err
 }
 
 // selectReleases returns the named releases, or all without names. As for Helm, a name means the release in the
-// context's namespace, if that has one. searched is the namespace of all, or "".
-func (r *Set) selectReleases(all []state.Address, words []string, searched string) (selected []state.Address) {
+// context's namespace, if that has one.
+func (r *Set) selectReleases(source *helmrecords.Source, words []string) (selected []state.Address) {
+	all := source.List()
+	if !r.scope.HasOnlyHistories {
+		all = slice.Filter(all, source.IsInstalled)
+	}
 	if len(words) == 0 && len(all) == 0 && r.namespace != "" {
 		r.gaps = append(r.gaps, fmt.Errorf("namespace %s has no Helm release: check -n, or use -A", r.namespace))
 	}
@@ -102,16 +110,21 @@ func (r *Set) selectReleases(all []state.Address, words []string, searched strin
 	current, _ := r.Client.Namespace()
 	for _, word := range words {
 		name, namespace, _ := strings.Cut(word, "/")
-		namespace = cmp.Or(namespace, searched, r.namespace)
+		namespace = cmp.Or(namespace, source.Namespace, r.namespace)
 		isInContext := slices.Contains(all, state.Address{Manifest: name, Qualifier: current})
 		if namespace == "" && isInContext && !r.scope.IgnoresNamespace {
 			namespace = current
 		}
-		found := slice.Filter(all, func(at state.Address) bool {
+		isNamed := func(at state.Address) bool {
 			return at.Manifest == name && at.Qualifier == cmp.Or(namespace, at.Qualifier)
-		})
-		if len(found) == 0 {
-			missing := state.Address{Manifest: name, Qualifier: namespace}
+		}
+		found := slice.Filter(all, isNamed)
+		missing := state.Address{Manifest: name, Qualifier: namespace}
+		switch {
+		case len(found) > 0:
+		case slices.ContainsFunc(source.List(), isNamed):
+			r.gaps = append(r.gaps, fmt.Errorf("release %s is uninstalled, and Helm only keeps its history", missing))
+		default:
 			r.gaps = append(r.gaps, fmt.Errorf("found no Helm release %s: check its name and -n", missing))
 		}
 		selected = append(selected, found...)

@@ -40,6 +40,8 @@ type Source interface {
 	Refresh(ctx context.Context) (hasChanged bool, err error)
 
 	SuggestRemedies(rec *state.Record) facts.Remedies
+	// DescribeRelease is nil unless a record that was read is a release of Helm.
+	DescribeRelease(at state.Address) *facts.HelmRelease
 }
 
 // ownRecords is the Source for the records of this tool.
@@ -124,6 +126,8 @@ func (*ownRecords) ListMarkers(all []state.Address) (markers []state.Entry) {
 	}
 	return markers
 }
+
+func (*ownRecords) DescribeRelease(state.Address) *facts.HelmRelease { return nil }
 
 func (*ownRecords) Refresh(context.Context) (bool, error) { return false, nil }
 

@@ -130,6 +130,7 @@ func (r *Set) judgeRecord(
 		Record:       rec,
 		Locked:       rec.Freeze,
 		Remedies:     r.source.SuggestRemedies(rec),
+		Helm:         r.source.DescribeRelease(at),
 	}
 	if r.IsOfTeam(at) {
 		m.RecordNamespace = at.Home.String()

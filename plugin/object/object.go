@@ -90,6 +90,10 @@ type Warning struct {
 	Text   string
 	// IsDetail is set if the input works as intended. A plan then only shows the text with --explain.
 	IsDetail bool
+	// LosesContent is set if a later object replaces one with other content.
+	LosesContent bool
+	// Lost is an object that the input describes but doesn't produce. It may be nil, and may lack its namespace.
+	Lost *Ref
 }
 
 // String returns position, object and text on one line.

@@ -97,6 +97,9 @@ func Detail(findingType, format string, args ...any) Finding {
 // NewInputFinding returns the remark for a message of a build.
 func NewInputFinding(w object.Warning) Finding {
 	f := Caution(TypeInput, "%s", w)
+	if w.LosesContent {
+		f = Warning(TypeLostObject, "%s", w)
+	}
 	if w.IsDetail {
 		f.Severity = SeverityDetail
 	}

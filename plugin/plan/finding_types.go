@@ -14,6 +14,8 @@ const (
 	TypeUndoneRollback  = "undone-rollback"
 	TypeDroppedOverride = "dropped-override"
 	TypeHelmValues      = "helm-values"
+	TypeInstallHook     = "install-hook"
+	TypeLostObject      = "lost-object"
 )
 
 // TypeOlderCommit is the type of a note that only stops a run if --fail-on names it.
@@ -21,7 +23,7 @@ const TypeOlderCommit = "older-commit"
 
 // ListWarningTypes returns the types of the remarks that --fail-on warning stops on.
 func ListWarningTypes() []string {
-	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues}
+	return []string{TypeUndoneRollback, TypeDroppedOverride, TypeHelmValues, TypeInstallHook, TypeLostObject}
 }
 
 // The types of the remarks that stop no run.

@@ -48,6 +48,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 
 	// Complete the policy and the inputs.
 	settings := f.preparePlanner(f.completePolicy(user))
+	settings.HelmHomes = f.helmHomes
 	settings.CheckGeneratedSecrets = charts.CheckGeneratedSecrets
 	settings.ExplainUnprunable = func(ctx context.Context, ref object.Ref) (string, error) {
 		return f.explainUnprunable(ctx, settings.Claims, ref)
@@ -89,6 +90,7 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 // may be incomplete.
 func (f *builtFiles) completePolicy(policy planner.Policy) planner.Policy {
 	policy.FailOn = f.loaded.FailOn(policy.FailOn)
+	policy.CanDropUndeclared = !policy.OnlyAdopts && !f.loaded.File.IsBuiltIn
 	policy.RemoveAdded = cmp.Or(policy.RemoveAdded, new(f.loaded.File.Tazuna.Spec.RemoveAdded))
 	policy.RecreateRuns = policy.RecreateRuns || f.loaded.File.RecreatesRuns
 	if policy.Prune {
@@ -194,6 +196,7 @@ func (p *Planned) planHooks(ctx context.Context) error {
 func (p *Planned) warnAboutMistakes(ctx context.Context) {
 	p.files.releases().WarnAboutOthers(p.Plan)
 	p.Plan.Findings.Add(input.ListUnusedValues(p.files.results)...)
+	warnAboutLostObjects(p.Plan, p.files.results)
 	p.warnAboutRolledBackFiles(ctx)
 	p.warnAboutOlderCommit(ctx)
 	p.warnAboutDroppedOverrides()

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -42,6 +43,7 @@ type builtFiles struct {
 	emptyFiles []string
 	// helmReleases has the releases of the run that Helm has installed and still lists.
 	helmReleases map[helm.Key]int
+	helmHomes    storage.Homes
 	// fingerprint allows the plan to skip objects that are unchanged according to their record or the
 	// local cache. It may be nil.
 	fingerprint func() (string, error)
@@ -58,9 +60,10 @@ type buildOptions struct {
 	saved *SavedPlan
 	// willPlan starts the requests that a plan needs.
 	willPlan bool
-	// hasPlanned is set for the second round of buildAndPlan. upgrades are the releases that the first one has found.
+	// hasPlanned is set for the second round of buildAndPlan. The first one has found upgrades and homes.
 	hasPlanned bool
 	upgrades   []releases.ID
+	homes      storage.Homes
 }
 
 // openFiles loads the manifests of a source, and reads their likely records. It writes nothing.
@@ -77,6 +80,7 @@ func openFiles(ctx context.Context, loader *input.Loader, o Options, b buildOpti
 		workspace:        ws,
 		built:            map[string]*target.Built{},
 		saved:            b.saved,
+		helmHomes:        b.homes,
 		upgrades:         releases.Upgrades{All: o.Plan.WriteUnchanged, Releases: b.upgrades},
 		changesNamespace: o.Plan.ChangeNamespace,
 	}
@@ -131,6 +135,7 @@ func (f *builtFiles) releases() releases.Set {
 	charts := f.newReleases(f.results)
 	charts.Saved = f.saved.releases()
 	charts.Upgrades = f.upgrades
+	charts.Homes = f.helmHomes
 	charts.Listed = f.helmReleases
 	return charts
 }

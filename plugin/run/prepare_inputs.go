@@ -27,7 +27,9 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 	}
 	for _, r := range f.results {
 		for _, w := range r.Warnings {
-			f.remarks.Add(plan.NewInputFinding(w).In(r.Manifest))
+			if w.Lost == nil { // see warnAboutLostObjects
+				f.remarks.Add(plan.NewInputFinding(w).In(r.Manifest))
+			}
 		}
 		f.addInput(planner.Input{
 			Manifest:         r.Manifest,

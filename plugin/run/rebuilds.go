@@ -39,17 +39,21 @@ func buildAndPlan(ctx context.Context, loader *input.Loader, o Options, b buildO
 		return nil, err
 	}
 
-	// The last reason: a release with the same chart and values has repeated its last rendering, so that an unchanged
-	// run finds no changes. But the plan upgrades it, for example for drift, so it must render its next revision.
-	// Planning has changed the records and the objects, so all starts over, once.
-	if b.hasPlanned || b.saved != nil || o.Plan.OnlyAdopts { // a saved plan has its revisions
+	// The last two reasons need a plan. Planning has changed the records and the objects, so all starts over, once.
+	// First, live workloads may name a release of Helm that another namespace stores.
+	b.homes, err = f.releases().FindHomes(ctx, p.Plan, o.Plan.AdoptApplied)
+	if err != nil {
+		return nil, err
+	}
+	// Second, a release with the same chart and values has repeated its last rendering, so that an unchanged run
+	// finds no changes. But the plan upgrades it, for example for drift, so it must render its next revision.
+	if b.saved == nil && !o.Plan.OnlyAdopts { // a saved plan has its revisions
+		b.upgrades = f.releases().FindUnrenderedUpgrades(p.Plan)
+	}
+	if b.hasPlanned || len(b.homes)+len(b.upgrades) == 0 {
 		return p, nil
 	}
-	b.upgrades = f.releases().FindUnrenderedUpgrades(p.Plan)
 	b.hasPlanned = true
-	if len(b.upgrades) == 0 {
-		return p, nil
-	}
 	err = loader.WithoutNotices(func() (err error) {
 		p, err = buildAndPlan(ctx, loader, o, b, makePlan)
 		return err

@@ -53,13 +53,14 @@ type historyColumn struct {
 	text       func(Revision) string
 }
 
-func historyColumns(now time.Time, hasOneManifest bool) []historyColumn {
+func historyColumns(o printers.Options, hasOneManifest bool) []historyColumn {
 	columns := []historyColumn{
-		{"MANIFEST", false, func(r Revision) string { return r.Manifest }},
+		{strings.ToUpper(o.NameUnit()), false, func(r Revision) string { return r.Manifest }},
 		{"REVISION", false, func(r Revision) string { return strconv.Itoa(r.Number) }},
-		{"APPLIED", false, func(r Revision) string { return formatAge(r.Time, now) }},
+		{"APPLIED", false, func(r Revision) string { return formatAge(r.Time, o.Now) }},
 		{"BY", false, func(r Revision) string { return r.User }},
 		{"RESULT", false, func(r Revision) string { return string(r.Result) }},
+		{"STATUS", true, func(r Revision) string { return r.HelmStatus }},
 		{"ENVIRONMENT", true, func(r Revision) string { return r.Environment }},
 		{"COMMIT", false, func(r Revision) string { return formatCommit(r.Commit, r.Uncommitted, "+") }},
 		{"CHART", true, Revision.summarizeCharts},
@@ -78,7 +79,7 @@ func (h *History) Print(o printers.Options, isNamed bool) error {
 	if len(h.Revisions) == 0 {
 		return nil
 	}
-	columns := slices.DeleteFunc(historyColumns(o.Now, isNamed), func(c historyColumn) bool {
+	columns := slices.DeleteFunc(historyColumns(o, isNamed), func(c historyColumn) bool {
 		hasText := func(r Revision) bool { return c.text(r) != "" }
 		return c.isOptional && !slices.ContainsFunc(h.Revisions, hasText)
 	})
@@ -185,8 +186,9 @@ func (r Revision) describeOperation() string {
 // Describe returns the facts of a revision as escaped lines, for the top of its diff.
 func (r Revision) Describe() []string {
 	c := r.Counts
-	lines := []string{fmt.Sprintf("Revision %d of manifest %s: %s",
-		r.Number, r.Manifest, joinTexts(", ", string(r.Result), r.describeOperation()))}
+	unit := strings.ToLower(printers.Options{IsOfHelm: r.HelmStatus != ""}.NameUnit())
+	lines := []string{fmt.Sprintf("Revision %d of %s %s: %s",
+		r.Number, unit, r.Manifest, joinTexts(", ", string(r.Result), r.describeOperation()))}
 	add := func(label, text string) {
 		if text != "" {
 			lines = append(lines, fmt.Sprintf("  %-13s%s", label+":", text))

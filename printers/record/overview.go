@@ -148,7 +148,7 @@ func (v Overview) explain(p *printer) {
 			}
 		}
 	}
-	v.printBody(p, v.listAllNotes())
+	v.printBody(p, v.listAllNotes(p))
 }
 
 func (v Overview) printBody(p *printer, rows []printers.ObjectRow) {
@@ -186,12 +186,12 @@ func (v Overview) listObjects(p *printer) []printers.ObjectRow {
 		}
 		byUrgency[urgencyUnchecked] = append(rows[:maxUnchecked-1], more)
 	}
-	byUrgency[urgencyUnchecked] = append(byUrgency[urgencyUnchecked], v.listAllNotes()...)
+	byUrgency[urgencyUnchecked] = append(byUrgency[urgencyUnchecked], v.listAllNotes(p)...)
 	return slices.Concat(byUrgency[:]...)
 }
 
-func (v Overview) listAllNotes() []printers.ObjectRow {
-	rows := listNotes(v.Manifests)
+func (v Overview) listAllNotes(p *printer) []printers.ObjectRow {
+	rows := p.listNotes(v.Manifests)
 	if v.WarningsNotChecked != "" {
 		rows = append(rows, printers.ObjectRow{
 			Mark:  printers.MarkUnknown,
@@ -203,12 +203,17 @@ func (v Overview) listAllNotes() []printers.ObjectRow {
 }
 
 // listNotes returns rows for unfinished and locked manifests, and for their facts that aren't checked.
-func listNotes(manifests []facts.ManifestStatus) []printers.ObjectRow {
+func (p *printer) listNotes(manifests []facts.ManifestStatus) []printers.ObjectRow {
 	var rows []printers.ObjectRow
 	for _, m := range manifests {
-		name := "Manifest " + printers.CleanCell(formatManifest(m))
-		if m.Remedies.ForRun != "" {
-			rows = append(rows, printers.ObjectRow{Mark: printers.MarkProblem, Name: name, Facts: printers.CleanCell(m.Remedies.ForRun)})
+		name := p.Options.NameUnit() + " " + printers.CleanCell(formatManifest(m))
+		if m.Helm.IsUndeployed() {
+			rows = append(rows, printers.ObjectRow{
+				Mark:    printers.MarkProblem,
+				Name:    name,
+				Facts:   describeRelease(m.Helm),
+				Details: []string{printers.CleanCell(m.Remedies.ForRun)},
+			})
 		}
 		if m.Locked != nil {
 			rows = append(rows, printers.ObjectRow{
@@ -318,6 +323,7 @@ func (v Overview) summarize(p *printer) string {
 	}
 	add(sum.failed, printers.MarkProblem, fmt.Sprintf("%d failing", sum.failed))
 	add(sum.missing, printers.MarkProblem, fmt.Sprintf("%d missing", sum.missing))
+	add(v.CountUndeployed(), printers.MarkProblem, wording.Count(v.CountUndeployed(), "release")+" not deployed")
 	add(sum.warnings, printers.MarkProblem, wording.Count(sum.warnings, "warning"))
 	add(sum.drifted, printers.MarkDrift, wording.Count(sum.drifted, "object")+" drifted")
 	add(len(v.Added), printers.MarkDrift, wording.Count(len(v.Added), "field")+" added by hand")

@@ -45,6 +45,7 @@ func (v Overview) newTable(p *printer, manifests []facts.ManifestStatus) *printe
 		t.Add(append([]printers.Cell{{Text: formatManifest(m)}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
 	}
 	fitTable(t, p.Options.TerminalColumns())
+	t.Header[0] = strings.ToUpper(p.Options.NameUnit())
 	return t
 }
 
@@ -101,6 +102,9 @@ func (p *printer) runCells(m facts.ManifestStatus) []printers.Cell {
 	}
 	if r.Result != history.Done {
 		result = printers.CleanCell(string(r.Result))
+	}
+	if m.Helm != nil {
+		result = printers.CleanCell(m.Helm.Status)
 	}
 	return []printers.Cell{
 		{Text: joinTexts(" ", number, result), Color: p.resultColor(r.Result)},

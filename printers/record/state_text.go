@@ -181,6 +181,10 @@ func (p *printer) printDrifted(o facts.DriftedObject, width int) {
 }
 
 func (p *printer) manifest(name, environment string, orphan bool) {
+	if p.Options.IsOfHelm {
+		p.Line("Release: ", printers.CleanCell(formatTitle(name, environment)))
+		return
+	}
 	note := ""
 	if orphan {
 		note = "  (no file names this manifest)"

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
@@ -68,6 +69,16 @@ func NewStatus(manifests []facts.ManifestStatus) *Status {
 	return s
 }
 
+// CountUndeployed counts the releases whose last revision Helm hasn't completed.
+func (s *Status) CountUndeployed() int {
+	return len(slice.Filter(s.Manifests, func(m facts.ManifestStatus) bool { return m.Helm.IsUndeployed() }))
+}
+
+// describeRelease returns an escaped text.
+func describeRelease(r *facts.HelmRelease) string {
+	return printers.CleanCell(joinTexts(": ", r.Status, r.Description))
+}
+
 // Names lists the objects that are not ready.
 func (s *Status) Names() []string {
 	var names []string
@@ -92,6 +103,9 @@ func (s *Status) Print(o printers.Options) error {
 				}
 				p.explainObject(formatManifest(m), printers.CleanCell(object.Kind+" "+object.Place()), withCauseFirst(object))
 			}
+			if m.Helm.IsUndeployed() {
+				p.Text("Helm's status: ", describeRelease(m.Helm))
+			}
 			continue
 		}
 		p.manifest(m.Manifest, m.Environment, m.Orphan)
@@ -109,6 +123,10 @@ func (s *Status) Print(o printers.Options) error {
 			p.dependents(object.Dependents)
 		}
 		p.lastRun(m.LastRun)
+		if m.Helm != nil {
+			p.Text("  Helm's status: ", describeRelease(m.Helm))
+			p.Text("  Drift: not checked. To check it: ", printers.CleanCell(m.DriftCommand.String()))
+		}
 		if m.Remedies.ForRun != "" {
 			p.Text("  ", printers.CleanCell(m.Remedies.ForRun))
 		}
@@ -148,7 +166,7 @@ func (p *printer) explainObject(manifest, name string, o facts.ObjectStatus) {
 	if !o.Since.IsZero() {
 		status += " for " + duration.HumanDuration(max(p.Options.Now.Sub(o.Since), 0))
 	}
-	p.Text(printers.Paint(p.Paint.Header, name), "  ", status, "  (manifest ", printers.CleanCell(manifest), ")")
+	p.Text(printers.Paint(p.Paint.Header, name), "  ", status, "  (", strings.ToLower(p.Options.NameUnit()), " ", printers.CleanCell(manifest), ")")
 	why := slices.Concat([]string{o.Reason}, o.Cause, listRemarks(o, p.Options.Now), []string{o.Note})
 	p.Steps(o.Steps, strings.TrimSpace(strings.Join(why, "\n")), o.Next)
 	p.dependents(o.Dependents)

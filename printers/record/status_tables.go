@@ -32,6 +32,9 @@ func (p *printer) printPreviews(all []Preview) {
 func (s *Status) PrintWide(o printers.Options) error {
 	p := newPrinter(o)
 	t := &printers.Table{Header: []string{"MANIFEST", "ENVIRONMENT", "NAMESPACES", "CHART", "VERSION", "READY", "REVISION", "APPLIED", "COMMIT"}}
+	if o.IsOfHelm {
+		copy(t.Header, []string{"RELEASE", "STORED IN"})
+	}
 	for _, m := range s.Manifests {
 		var charts, versions []string
 		for _, r := range m.Record.Renderings {
@@ -47,7 +50,7 @@ func (s *Status) PrintWide(o printers.Options) error {
 	if len(t.Rows) > 0 {
 		p.Table(t)
 	}
-	p.Objects(listNotes(s.Manifests))
+	p.Objects(p.listNotes(s.Manifests))
 	return p.Flush()
 }
 

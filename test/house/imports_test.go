@@ -51,7 +51,8 @@ var mayImport = map[string][]string{
 	"plugin/state/secrethistory": {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/state/history"},
 	// Helm's conventions, and its releases in a cluster.
 	"plugin/helm":         {"plugin/object", "plugin/text/yamlio"},
-	"plugin/helm/storage": {"plugin/helm", "plugin/object", "plugin/cluster"},
+	"plugin/helm/patch":   {"plugin/object"},
+	"plugin/helm/storage": {"plugin/mask", "plugin/helm", "plugin/object", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
 	"plugin/object/fields": {"plugin/object"},
 	"plugin/rules":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/object/fields", "plugin/rules/expression", "plugin/readiness"},
@@ -77,7 +78,7 @@ var mayImport = map[string][]string{
 	"plugin/apply":        {"plugin/inspect/owned", "plugin/inspect/cause", "plugin/wait", "plugin/wait/observe", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/helm", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inspect/inventory":   {"plugin/helm", "plugin/inspect/facts", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/cluster/pods", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/inspect/facts":       {"plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
+	"plugin/inspect/facts":       {"plugin/helm", "plugin/plan", "plugin/state", "plugin/state/history", "plugin/readiness"},
 	"plugin/inspect/helmrecords": {"plugin/helm", "plugin/host", "plugin/mask", "plugin/cluster", "plugin/plan/compare", "plugin/state", "plugin/state/history", "plugin/inspect/inventory", "plugin/inspect/facts"},
 	"plugin/inspect/logs":        {"plugin/cluster/podlog", "plugin/cluster/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inspect/inventory"},
 	"plugin/host":                {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},

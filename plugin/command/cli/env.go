@@ -49,6 +49,8 @@ type Env struct {
 	Verbosity int
 	// RecordNamespace is the value of --record-namespace.
 	RecordNamespace string
+	// IsOfHelm is set by --from helm.
+	IsOfHelm bool
 	// NewClaimsPreview connects plans with the packages controller. It may be nil.
 	NewClaimsPreview func(*Env) deletion.PreviewClaims
 	// profile has the value of --profile.

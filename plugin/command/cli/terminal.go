@@ -27,6 +27,7 @@ func (e *Env) layoutOptions(w io.Writer) printers.Options {
 	p := printers.DefaultOptions(w)
 	p.Columns = e.columns(w)
 	p.Terminal = IsTerminal(w)
+	p.IsOfHelm = e.IsOfHelm
 	names := e.process().names.Load()
 	if names != nil {
 		p.Names = *names

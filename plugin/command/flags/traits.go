@@ -58,6 +58,7 @@ const (
 const (
 	NotWithEnvironments Trait = "not with --environments"
 	NotWithHelm         Trait = "not with --from helm"
+	NotInHelmDiff       Trait = "not with diff --from helm"
 )
 
 const (

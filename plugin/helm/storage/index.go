@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -17,6 +18,7 @@ import (
 
 // Header has the labels of a stored revision.
 type Header struct {
+	// Key has the namespace that stores the revision.
 	helm.Key
 	Revision int
 	// Status is Helm's word, such as deployed, failed or pending-upgrade.
@@ -28,11 +30,6 @@ type Header struct {
 // IsPending reports whether Helm is still at work on the revision, or was killed.
 func (h Header) IsPending() bool {
 	return strings.HasPrefix(h.Status, "pending") || h.Status == "uninstalling"
-}
-
-// HasSucceeded reports whether Helm has deployed the revision completely.
-func (h Header) HasSucceeded() bool {
-	return h.Status == "deployed" || h.Status == "superseded" || h.IsUninstalled()
 }
 
 // IsUninstalled reports whether Helm only keeps the history of the release.
@@ -48,7 +45,8 @@ func (x Index) Keys() []helm.Key {
 	})
 }
 
-// ReadIndex lists the metadata of revisions with two lists. An empty namespace, or no names, select all.
+// ReadIndex lists the metadata of revisions with two lists. An empty namespace, or no names, select all. If the user may
+// not list Secrets, it returns that error together with the releases in ConfigMaps.
 func ReadIndex(ctx context.Context, c Reader, namespace string, names ...string) (Index, error) {
 	o := cluster.ListOptions{Namespace: namespace, LabelSelector: helm.OwnerLabel + "=" + helm.Owner, MetadataOnly: true}
 	if len(names) > 0 {
@@ -57,6 +55,9 @@ func ReadIndex(ctx context.Context, c Reader, namespace string, names ...string)
 	readConfigMaps := cluster.ReadAhead(func() (Index, error) { return readHeaders(ctx, c, "ConfigMap", o) })
 	inSecrets, err := readHeaders(ctx, c, "Secret", o)
 	inConfigMaps, configMapErr := readConfigMaps() // HELM_DRIVER=configmap
+	if apierrors.IsForbidden(err) {
+		return inConfigMaps, err
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -114,5 +115,5 @@ func ReadRevision(ctx context.Context, c *cluster.Client, h Header) (Release, er
 	if err != nil {
 		return Release{}, err
 	}
-	return decode(stored.Object)
+	return decode(stored)
 }

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,42 +17,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Reader is the part of *cluster.Client that reads releases.
 type Reader interface {
 	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
 	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
-}
-
-// Release is one revision of a release.
-type Release struct {
-	// Objects are the rendered objects. They have no namespace if the chart doesn't set one. It is
-	// empty if there is no such release.
-	Objects []object.Object
-	// ServerSide reports whether Helm applied them server-side. Helm then owns their fields.
-	ServerSide bool
-	// Revision is Helm's number. IsDeployed is false for a revision that failed.
-	Revision   int
-	IsDeployed bool
-	// Time is zero if it is unknown.
-	Time  time.Time
-	Chart Chart
-	// Values are those that the user has given to Helm. They may be secret.
-	Values map[string]any
-	// Defaults are the values of the chart, and Hooks the objects of its hooks.
-	Defaults map[string]any
-	Hooks    []object.Object
-	// Description is the user's text, or Helm's result. It may quote secret values.
-	Description string
-}
-
-// Chart has the fields of Chart.yaml that identify a chart.
-type Chart struct {
-	Name       string `json:"name"`
-	Version    string `json:"version"`
-	AppVersion string `json:"appVersion"`
 }
 
 // ErrUnavailable marks a read of a release that may succeed later, unlike one that is forbidden or finds damage.
@@ -94,56 +63,10 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 		}
 		newest, _ := findNewest(list)
 		if newest != nil {
-			return decode(newest.Object)
+			return decode(newest)
 		}
 	}
 	return Release{}, nil
-}
-
-func decode(stored map[string]any) (Release, error) {
-	var release struct {
-		Manifest    string         `json:"manifest"`
-		ApplyMethod string         `json:"apply_method"` // only Helm 4 has it
-		Version     int            `json:"version"`
-		Config      map[string]any `json:"config"`
-		Info        struct {
-			Status       string `json:"status"`
-			LastDeployed string `json:"last_deployed"`
-			Description  string `json:"description"`
-		} `json:"info"`
-		Chart struct {
-			Metadata Chart          `json:"metadata"`
-			Values   map[string]any `json:"values"`
-		} `json:"chart"`
-		Hooks []struct {
-			Manifest string `json:"manifest"`
-		} `json:"hooks"`
-	}
-	if err := helm.Decode(stored, &release, helm.MaxReleaseBytes); err != nil {
-		return Release{}, err
-	}
-	objects, unread := helm.ReadManifest(release.Manifest, "the manifest of the release")
-	if unread != "" {
-		return Release{}, errors.New(strings.TrimSuffix(unread, "; "))
-	}
-	var hooks []object.Object
-	for _, h := range release.Hooks {
-		found, _ := helm.ReadManifest(h.Manifest, "a hook") // Helm can't create a hook that isn't an object
-		hooks = append(hooks, found...)
-	}
-	deployed, _ := time.Parse(time.RFC3339, release.Info.LastDeployed) // zero if Helm left it empty
-	return Release{
-		Objects:     objects,
-		ServerSide:  release.ApplyMethod == "ssa",
-		Chart:       release.Chart.Metadata,
-		Values:      release.Config,
-		Defaults:    release.Chart.Values,
-		Hooks:       hooks,
-		Description: release.Info.Description,
-		Revision:    release.Version,
-		IsDeployed:  release.Info.Status != "failed",
-		Time:        deployed.UTC().Truncate(time.Second),
-	}, nil
 }
 
 // findNewest returns the revision with the highest number, or nil and 0.

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -24,6 +25,8 @@ type ManifestStatus struct {
 	Orphan       bool           `json:"orphan,omitempty"`
 	Objects      []ObjectStatus `json:"objects"`
 	Remedies     Remedies       `json:"-"`
+	// Helm is nil for a record of this tool.
+	Helm *HelmRelease `json:"helm,omitempty"`
 	// Locked is the mark of "state lock".
 	Locked *state.Freeze `json:"locked,omitempty"`
 	Record *state.Record `json:"-"`
@@ -38,6 +41,20 @@ type ManifestStatus struct {
 	// Notes name other facts that the comparison couldn't check.
 	Notes []string `json:"-"`
 }
+
+// HelmRelease is Helm's own report on the last revision of a release.
+type HelmRelease struct {
+	// Status is Helm's word, such as deployed or pending-upgrade. Description is masked.
+	Status      string `json:"status"`
+	Description string `json:"description,omitempty"`
+	// Namespace is that of the objects, which needn't store the release.
+	Namespace string `json:"namespace"`
+	// Controller names the owner of the release, such as a HelmRelease of Flux. It may be empty.
+	Controller string `json:"controller,omitempty"`
+}
+
+// IsUndeployed reports whether Helm hasn't completed the revision. r may be nil.
+func (r *HelmRelease) IsUndeployed() bool { return r != nil && r.Status != helm.Deployed }
 
 // Remedies are the next steps that depend on the tool that owns a record.
 type Remedies struct {

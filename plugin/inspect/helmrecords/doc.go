@@ -7,7 +7,7 @@
 //	                                             ─► ReadHistory     all revisions
 //	                                             ─► ReadRevisions   two revisions
 //
-// The address of a release has its name as the manifest, and its namespace as the qualifier.
+// The address of a release has its name as the manifest, and the namespace that stores it as the qualifier.
 //
 // # Invariants
 //

@@ -78,7 +78,7 @@ func (s *Source) readAll(ctx context.Context, headers []storage.Header) ([]stora
 }
 
 func (s *Source) buildHistory(at state.Address, headers []storage.Header, releases []storage.Release) (*history.History, error) {
-	hasher := mask.Hasher{Key: s.hashKey, Secrets: s.findSecrets(releases)}
+	hasher := mask.Hasher{Key: s.hashKey, Secrets: storage.FindSecrets(s.Host.Masker(false), releases...)}
 	past := history.NewInMemory(at, s.hashKey)
 	for i, release := range releases {
 		entries, err := toEntries(at.Manifest, release.Objects, hasher)
@@ -87,9 +87,10 @@ func (s *Source) buildHistory(at state.Address, headers []storage.Header, releas
 		}
 		r := history.DescribeLastRun(&state.Record{LastRun: describeRun(headers[i], release)})
 		r.Message = describeResult(release.Description, hasher.Secrets)
+		r.HelmStatus = release.Status
 		r.Charts = []history.Chart{{
 			Release:    at.Manifest,
-			Namespace:  at.Qualifier,
+			Namespace:  release.Namespace,
 			Name:       release.Chart.Name,
 			Version:    release.Chart.Version,
 			AppVersion: release.Chart.AppVersion,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -20,26 +21,25 @@ const maxUnsettledRevisions = 10
 type builtRecord struct {
 	record  *state.Record
 	secrets *mask.Secrets
+	// release is nil if the release isn't installed. lastGood is the last revision that succeeded, or 0.
+	release  *facts.HelmRelease
+	lastGood int
 }
 
 // buildRecord converts the revisions of a release that may be live.
 func (s *Source) buildRecord(ctx context.Context, headers []storage.Header) (builtRecord, error) {
 	newest := headers[len(headers)-1]
-	var releases []storage.Release
-	for _, h := range listUnsettled(headers) {
-		release, err := s.readRevision(ctx, h)
-		if err != nil {
-			return builtRecord{}, err
-		}
-		releases = append(releases, release)
+	releases, lastGood, err := s.readUnsettled(ctx, headers)
+	if err != nil {
+		return builtRecord{}, err
 	}
-	objects, unwritten, err := s.chooseObjects(ctx, releases, findLastGood(headers))
+	objects, unwritten, err := s.chooseObjects(ctx, releases, lastGood)
 	if err != nil {
 		return builtRecord{}, err
 	}
 
 	// A comparison masks the other secret values, so only Secrets need hashes in their bodies.
-	secrets := s.findSecrets(releases)
+	secrets := storage.FindSecrets(s.Host.Masker(false), releases...)
 	entries, err := toEntries(newest.Name, objects, mask.Hasher{Key: s.hashKey})
 	if err != nil {
 		return builtRecord{}, err
@@ -49,36 +49,37 @@ func (s *Source) buildRecord(ctx context.Context, headers []storage.Header) (bui
 			entries[i].ContentHash = ""
 		}
 	}
-	return builtRecord{newRecord(newest, releases[0], entries), secrets}, nil
+	release := &facts.HelmRelease{
+		Status:      releases[0].Status,
+		Description: describeResult(releases[0].Description, secrets),
+		Namespace:   releases[0].Namespace,
+		Controller:  releases[0].Controller.String(),
+	}
+	return builtRecord{record: newRecord(newest, releases[0], entries), secrets: secrets, release: release, lastGood: lastGood}, nil
 }
 
-// listUnsettled returns the last good revision and the later ones, the newest first.
-func listUnsettled(headers []storage.Header) (all []storage.Header) {
+// readUnsettled returns the last good revision and the later ones, the newest first. lastGood is 0 if there is none.
+func (s *Source) readUnsettled(ctx context.Context, headers []storage.Header) (all []storage.Release, lastGood int, err error) {
 	for _, h := range slices.Backward(headers) {
-		if h.HasSucceeded() {
-			return append(all, h)
+		if len(all) >= maxUnsettledRevisions && (h.Status == "failed" || h.IsPending()) {
+			continue
 		}
-		if len(all) < maxUnsettledRevisions {
-			all = append(all, h)
+		release, err := s.readRevision(ctx, h)
+		if err != nil {
+			return nil, 0, err
+		}
+		all = append(all, release)
+		if release.HasSucceeded() {
+			return all, h.Revision, nil
 		}
 	}
-	return all
-}
-
-// findLastGood returns the last revision that succeeded, or 0.
-func findLastGood(headers []storage.Header) int {
-	for _, h := range slices.Backward(headers) {
-		if h.HasSucceeded() {
-			return h.Revision
-		}
-	}
-	return 0
+	return all, 0, nil
 }
 
 func newRecord(h storage.Header, release storage.Release, entries []state.Entry) *state.Record {
 	rec := state.RecordOf(h.Name, entries)
 	rec.Qualifier = h.Namespace
-	rec.DefaultNamespace = h.Namespace
+	rec.DefaultNamespace = release.Namespace
 	rec.FieldManager = helm.Owner
 	rec.IsOfHelm = true
 	rec.Renderings = []state.Rendering{{Release: h.Name, Chart: release.Chart.Name, Version: release.Chart.Version}}
@@ -90,25 +91,12 @@ func describeRun(h storage.Header, release storage.Release) state.Run {
 	run := state.Run{Operation: "helm", Time: release.Time, Result: state.ResultFailed}
 	run.Revision = h.Revision
 	switch {
-	case h.HasSucceeded():
+	case release.HasSucceeded():
 		run.Result = state.ResultDone
 	case h.IsPending():
 		run.Result = state.ResultRunning
 	}
 	return run
-}
-
-// findSecrets returns the values with secret names, and those of the Secrets among the objects and hooks.
-func (s *Source) findSecrets(releases []storage.Release) *mask.Secrets {
-	var values []string
-	var bodies []map[string]any
-	for _, r := range releases {
-		values = slices.Concat(values, mask.FindInFlags(r.Values), mask.FindInFlags(r.Defaults))
-		for _, o := range slices.Concat(r.Objects, r.Hooks) {
-			bodies = append(bodies, o.Body)
-		}
-	}
-	return s.Host.Masker(false).With(bodies...).Secrets.With(mask.NewSecrets(values...))
 }
 
 // placeObjects gives objects their namespaces. Of two objects with one name, the later one stays.

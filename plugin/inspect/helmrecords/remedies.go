@@ -14,7 +14,15 @@ import (
 // SuggestRemedies returns Helm's commands for a release. A rollback to the current revision applies it again.
 func (s *Source) SuggestRemedies(rec *state.Record) facts.Remedies {
 	remedies := facts.Remedies{ForAdded: "kubectl edit", ForMissing: "run helm upgrade --install again, with the chart and its values"}
-	good := findLastGood(s.findHeaders(rec.Address()))
+	built := s.returned[rec.Address()]
+	if built.release != nil && built.release.Controller != "" { // a command of Helm could start a second copy
+		remedies.ForMissing = "let " + built.release.Controller + " apply the release again"
+		if rec.LastRun.Result != state.ResultDone {
+			remedies.ForRun = "Repair the release through its owner, " + built.release.Controller
+		}
+		return remedies
+	}
+	good := built.lastGood
 	flags := append(shell.Command{"-n", rec.Qualifier}, toHelmFlags(s.Host.ClusterFlags(host.Defaults{}))...)
 	if good == 0 {
 		remedies.ForRun = "No revision has succeeded. Helm's report: " + append(shell.NewCommand("helm status", rec.Manifest), flags...).String()

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -41,13 +42,15 @@ type Source struct {
 	hashKey  []byte
 	// records has the records by their newest revision.
 	records cluster.Cache[storage.Header, builtRecord]
-	// secrets has the secret values of the records that Read has returned.
-	secrets map[state.Address]*mask.Secrets
+	// returned has the records that Read has returned.
+	returned map[state.Address]builtRecord
+	// LacksSecrets is set if the user may only list the releases in ConfigMaps.
+	LacksSecrets bool
 }
 
 // Open lists the releases.
 func Open(ctx context.Context, o Options) (*Source, error) {
-	s := &Source{Options: o, hashKey: []byte(rand.Text()), secrets: map[state.Address]*mask.Secrets{}}
+	s := &Source{Options: o, hashKey: []byte(rand.Text()), returned: map[state.Address]builtRecord{}}
 	_, err := s.Refresh(ctx)
 	return s, err
 }
@@ -58,7 +61,8 @@ func (s *Source) Refresh(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	index, err := storage.ReadIndex(ctx, s.Client, s.Namespace, s.Names...)
-	if err != nil {
+	s.LacksSecrets = err != nil && len(index) > 0
+	if err != nil && !s.LacksSecrets {
 		return false, fmt.Errorf("list Helm's releases: %w", err)
 	}
 	hasChanged := !maps.EqualFunc(index, s.index, slices.Equal)
@@ -101,7 +105,7 @@ func (s *Source) Read(ctx context.Context, at state.Address) (*state.Record, err
 		s.records = cluster.Cache[storage.Header, builtRecord]{} // a watch tries again
 		return nil, err
 	}
-	s.secrets[at] = built.secrets
+	s.returned[at] = built
 	return built.record, nil
 }
 
@@ -124,7 +128,7 @@ func (s *Source) findRecord(ctx context.Context, at state.Address) (builtRecord,
 func (s *Source) readRevision(ctx context.Context, h storage.Header) (storage.Release, error) {
 	release, err := storage.ReadRevision(ctx, s.Client, h)
 	if err == nil {
-		release.Objects, err = s.placeObjects(ctx, h.Namespace, release.Objects)
+		release.Objects, err = s.placeObjects(ctx, release.Namespace, release.Objects)
 	}
 	if err != nil {
 		return release, fmt.Errorf("revision %d of Helm's release %s in namespace %s can't be read: %w", h.Revision, h.Name, h.Namespace, err)
@@ -141,10 +145,13 @@ func (s *Source) Hasher(context.Context, state.Address) (mask.Hasher, error) {
 func (s *Source) Secrets(all ...state.Address) *mask.Secrets {
 	var found []*mask.Secrets
 	for _, at := range all {
-		found = append(found, s.secrets[at])
+		found = append(found, s.returned[at].secrets)
 	}
 	return mask.Join(found)
 }
+
+// DescribeRelease returns Helm's own report on a release that Read has returned.
+func (s *Source) DescribeRelease(at state.Address) *facts.HelmRelease { return s.returned[at].release }
 
 // IsRunning is always true, since Helm has no lock that shows a killed run.
 func (*Source) IsRunning(context.Context, state.Address) bool { return true }

@@ -81,6 +81,17 @@ func foldStringData(set *fieldpath.Set) *fieldpath.Set {
 	return out
 }
 
+// WithFields returns a part of an entry.
+func (o Owner) WithFields(part *fieldpath.Set) (Owner, error) {
+	raw, err := part.ToJSON()
+	if err != nil {
+		return o, fmt.Errorf("encode the fields of manager %q: %w", o.Author.Manager, err)
+	}
+	o.Fields = part
+	o.Raw.FieldsV1 = metav1.NewFieldsV1(string(raw))
+	return o, nil
+}
+
 // Ownership returns the owners of a path. It distinguishes this tool, adopted managers whose fields
 // it may take over without a conflict, and all others.
 type Ownership struct {
@@ -202,6 +213,8 @@ type Author struct {
 	// OnlyAdded marks the part of an entry with the fields that were added by hand. It is never
 	// adopted.
 	OnlyAdded bool `json:"-"`
+	// IsTaken marks the part of an entry with the fields that --adopt takes over.
+	IsTaken bool `json:"-"`
 }
 
 // IsServerSideTool reports whether the author is a server-side apply of kubectl or Helm. Only

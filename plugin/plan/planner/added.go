@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -67,14 +66,12 @@ func exemptFromTakeover(c *comparison, list []plan.AddedField) error {
 			continue
 		}
 		own.Entries[i].Fields = rest
-		e.Fields = e.Fields.Difference(rest)
-		e.Author.OnlyAdded = true
-		raw, err := e.Fields.ToJSON()
+		byHand, err := e.WithFields(e.Fields.Difference(rest))
 		if err != nil {
-			return fmt.Errorf("encode the fields of manager %q: %w", e.Author.Manager, err)
+			return err
 		}
-		e.Raw.FieldsV1 = metav1.NewFieldsV1(string(raw))
-		own.Entries = append(own.Entries, e)
+		byHand.Author.OnlyAdded = true
+		own.Entries = append(own.Entries, byHand)
 	}
 	return nil
 }

@@ -137,6 +137,7 @@ func collectSubjects(ctx context.Context, d *draft) []*subject {
 	run := &planContext{
 		labels:      map[string]bool{},
 		definitions: findDefinedKinds(inputs),
+		releases:    takeover.Releases{Homes: p.HelmHomes},
 		ownReleases: map[helm.Key]bool{},
 		workloads:   indexWorkloads(inputs),
 		pruned:      findPruned(p, d.removed),

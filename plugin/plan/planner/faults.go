@@ -2,6 +2,7 @@ package planner
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -42,6 +43,9 @@ func newSchemaError(s *subject, faults []check.Fault) error {
 			text += ", found " + formatValue(f.Path, masked)
 		}
 		e.Lines = append(e.Lines, locate(s.Object, f.Path, text))
+	}
+	if s.planner.CanDropUndeclared && slices.ContainsFunc(faults, func(f check.Fault) bool { return f.Undeclared }) {
+		e.Lines = append(e.Lines, "to drop undeclared fields, use --validate warn")
 	}
 	return e
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/openapi"
@@ -53,6 +54,8 @@ type Planner struct {
 	Verdicts VerdictCache
 	// Claims finds other records that list an object. If it is nil, the check is skipped.
 	Claims Claims
+	// HelmHomes says where the last-applied objects of Helm's releases are stored.
+	HelmHomes storage.Homes
 	// Live has objects that the caller has just read. A kind is only read if one of its objects isn't here.
 	Live map[object.Ref]*unstructured.Unstructured
 	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.

@@ -48,7 +48,8 @@ type Policy struct {
 	// Adopted reports whether a manager is a tool that applied the same files earlier. Its fields
 	// count as ours.
 	Adopted func(compare.Author) bool
-	// AdoptApplied also adopts the server-side applies of kubectl and Helm.
+	// AdoptApplied also adopts the server-side applies of kubectl and Helm. From any other deployer, it adopts the
+	// fields that the files set.
 	AdoptApplied bool
 	// FindAdded reports the fields that people added to recorded objects. RemoveAdded also removes
 	// them. It is nil if the user hasn't chosen.
@@ -81,6 +82,8 @@ type Policy struct {
 	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
 	// they are only compared with the schema of their kind.
 	DryRunCreates bool
+	// CanDropUndeclared is set if the command has --validate.
+	CanDropUndeclared bool
 	// IgnoreSchema skips the schema check.
 	IgnoreSchema bool
 	// Only selects the objects of the plan, and Except omits some of them.
@@ -147,7 +150,8 @@ func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {
 
 // adopts reports whether a manager's fields count as ours.
 func (p Policy) adopts(a compare.Author) bool {
-	return !a.OnlyAdded && ((p.Adopted != nil && p.Adopted(a)) || (p.AdoptApplied && a.IsServerSideTool()))
+	isKnownTool := (p.Adopted != nil && p.Adopted(a)) || (p.AdoptApplied && a.IsServerSideTool())
+	return !a.OnlyAdded && (isKnownTool || a.IsTaken)
 }
 
 // digest changes whenever the policy may judge an object differently.

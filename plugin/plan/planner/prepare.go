@@ -15,20 +15,21 @@ import (
 // Each step is in a file prepare_*.go.
 func prepareSteps() []step {
 	return []step{
-		keepKappLabels,    // selectors and templates keep kapp's labels
-		findLastApplied,   // from the record, kapp, kubectl or Helm
-		ignoreMarks,       // the labels and annotations of other tools aren't compared
-		dropRepeatedItems, // a container names a variable or a port twice
-		applyRebaseRules,  // rules remove fields, or leave them to the cluster
-		leaveReplicas,     // an autoscaler decides spec.replicas
-		leaveExpandedSize, // a claim can't shrink
-		keepInjected,      // platforms add items to lists, and replace placeholders
-		keepAddedKeys,     // controllers add keys to a selector
-		acceptRespelled,   // controllers write 1h back as 1h0m0s
-		leaveStatus,       // controllers decide a status without a subresource
-		revealStatus,      // a status in the files keeps or shows the live values
-		findIgnoredFields, // rules exclude fields from the comparison
-		keepLiveValues,    // the fields that the steps above left to the cluster keep their values
+		keepKappLabels,     // selectors and templates keep kapp's labels
+		findLastApplied,    // from the record, kapp, kubectl or Helm
+		ignoreMarks,        // the labels and annotations of other tools aren't compared
+		dropRepeatedItems,  // a container names a variable or a port twice
+		applyRebaseRules,   // rules remove fields, or leave them to the cluster
+		leaveReplicas,      // an autoscaler decides spec.replicas
+		leaveExpandedSize,  // a claim can't shrink
+		keepInjected,       // platforms add items to lists, and replace placeholders
+		keepAddedKeys,      // controllers add keys to a selector
+		acceptRespelled,    // controllers write 1h back as 1h0m0s
+		leaveStatus,        // controllers decide a status without a subresource
+		revealStatus,       // a status in the files keeps or shows the live values
+		findIgnoredFields,  // rules exclude fields from the comparison
+		keepLiveValues,     // the fields that the steps above left to the cluster keep their values
+		takeDeployedFields, // --adopt takes the remaining fields of the files from other deployers
 	}
 }
 

@@ -24,6 +24,8 @@ type Reader interface {
 // Releases reads the releases that objects belong to, each once. It is safe for
 // concurrent use.
 type Releases struct {
+	Homes storage.Homes
+
 	mu   sync.Mutex
 	read map[helm.Key]*helmRelease
 }
@@ -46,7 +48,7 @@ func (h *Releases) LastApplied(
 	}
 	r := h.release(key)
 	r.once.Do(func() {
-		stored, err := storage.Read(ctx, c, key)
+		stored, err := storage.Read(ctx, c, h.Homes.Locate(key))
 		r.objects = stored.Objects
 		r.err = err
 	})

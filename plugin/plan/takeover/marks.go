@@ -47,8 +47,8 @@ func WithoutMarksExcept(body map[string]any, but []Mark) map[string]any {
 	return body
 }
 
-// isHistory reports whether a path is a history annotation or a mark of another tool.
-func isHistory(p fieldpath.Path) bool {
+// IsHistory reports whether a path is a history annotation or a mark of another tool.
+func IsHistory(p fieldpath.Path) bool {
 	hasThreeNames := len(p) == 3 && p[0].FieldName != nil && p[1].FieldName != nil && p[2].FieldName != nil
 	if !hasThreeNames || *p[0].FieldName != "metadata" {
 		return false

@@ -32,7 +32,7 @@ func (u Update) TakesOver() bool {
 	}
 	var finder fields.Finder
 	moves := func(p fieldpath.Path) bool {
-		return finder.Lookup(u.Send, p).OK || (isHistory(p) && fields.Lookup(u.Live, p).OK)
+		return finder.Lookup(u.Send, p).OK || (IsHistory(p) && fields.Lookup(u.Live, p).OK)
 	}
 	for _, entry := range u.Ownership.Entries {
 		if u.Ownership.IsOurs(entry.Author) || !u.Ownership.Adopted(entry.Author) {
@@ -58,7 +58,7 @@ func containsPath(set *fieldpath.Set, matches func(fieldpath.Path) bool) bool {
 // our entry of managedFields owns. Earlier versions left it behind if a takeover was interrupted.
 func holdsHistory(live, send map[string]any, ours *fieldpath.Set) bool {
 	return containsPath(ours, func(p fieldpath.Path) bool {
-		return isHistory(p) && fields.Lookup(live, p).OK && !fields.Lookup(send, p).OK
+		return IsHistory(p) && fields.Lookup(live, p).OK && !fields.Lookup(send, p).OK
 	})
 }
 

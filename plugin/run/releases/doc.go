@@ -15,6 +15,8 @@
 //	unstable_secrets.go generated values that the program helmfile would replace
 //	other_contexts.go   releases of a helmfile for another kubeContext
 //	takeover.go         releases that Helm has installed, and takeover_values.go for their values
+//	controlled.go       releases that a controller such as Flux owns, or stores elsewhere
+//	helm_hooks.go       the hooks of an upgrade that Helm itself runs
 //
 // A [Set] is a view of the run. Only [Set.FinishTakeovers] writes to the cluster. Package hooks runs
 // the hooks.

@@ -49,7 +49,7 @@ func (t Takeover) Revision(hasher mask.Hasher) (revisions.Revision, []state.Entr
 		}},
 		Settings: revisions.Settings{DefaultNamespace: t.Namespace},
 	}
-	if !stored.IsDeployed {
+	if !stored.HasSucceeded() {
 		r.Result = revisions.Failed
 	}
 	var entries []state.Entry

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -109,7 +110,7 @@ func (s takeoverPlanner) planTakeover(
 ) (*Takeover, error) {
 	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s",
 		manifest, key.Name, key.Namespace)
-	stored, err := storage.Read(ctx, s.Client, key)
+	stored, err := storage.Read(ctx, s.Client, s.Homes.Locate(key))
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -128,6 +129,8 @@ func (s takeoverPlanner) planTakeover(
 			incompleteErr: fmt.Errorf("the release can't be read: %w", err),
 		}, nil
 	}
+	s.Hide(storage.FindSecrets(mask.Default(), stored)) // the live objects still have these values
+	s.noteController(manifest, key, stored.Controller)
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {
 		s.Remarks.Add(plan.Note(plan.TypeHelmRelease,
@@ -321,17 +324,18 @@ func (t Takeover) hasFormer(ref object.Ref) bool {
 func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) (taken []helm.Key, err error) {
 	var failed []error
 	for _, t := range takeovers {
+		stored := s.Homes.Locate(t.Key)
 		err := t.incompleteErr
 		if err == nil {
-			err = storage.Unlist(ctx, s.Client, t.Key)
+			err = storage.Unlist(ctx, s.Client, stored)
 		}
 		if err != nil {
 			failed = append(failed, fmt.Errorf("the takeover of release %s is incomplete, and Helm still lists it: %w\n"+
 				"Fix the cause and apply again, or end the takeover yourself:\n"+
-				"  kubectl label secret,configmap -n %s -l owner=helm,name=%[1]s owner=tazuna --overwrite", t.Name, err, t.Namespace))
+				"  kubectl label secret,configmap -n %s -l owner=helm,name=%[1]s owner=tazuna --overwrite", t.Name, err, stored.Namespace))
 			continue
 		}
-		taken = append(taken, t.Key)
+		taken = append(taken, stored)
 	}
 	return taken, errors.Join(failed...)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -15,10 +14,8 @@ import (
 // maxNamedValues limits the keys in a warning.
 const maxNamedValues = 20
 
-// compareValues warns if the run lacks values that the user gave Helm. The live objects still have them, so it
-// also hides the secret ones.
+// compareValues warns if the run lacks values that the user gave Helm.
 func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release) {
-	s.Hide(mask.NewSecrets(mask.FindInFlags(stored.Values)...))
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
 		if newKey(r) != key || r.Values == nil {
@@ -30,7 +27,7 @@ func (s Set) compareValues(manifest string, key helm.Key, stored storage.Release
 			s.Remarks.Add(plan.Warning(plan.TypeHelmValues,
 				"manifest %s: Helm's release %s has values that this run lacks: %s. "+
 					"To keep them, add the output of: helm get values %[2]s -n %[4]s --revision %d -o yaml",
-				manifest, key.Name, wording.List(missing, maxNamedValues), key.Namespace, stored.Revision).In(manifest))
+				manifest, key.Name, wording.List(missing, maxNamedValues), s.Homes.Locate(key).Namespace, stored.Revision).In(manifest))
 		}
 	}
 }

@@ -51,6 +51,8 @@ type Revision struct {
 	Overrides []Override `json:"overrides,omitempty"`
 	// Imported names the source of a revision that no run has stored: FromRecord, or a Helm release.
 	Imported string `json:"imported,omitempty"`
+	// HelmStatus is only set for a release that Helm still owns, so it is never stored.
+	HelmStatus string `json:"helmStatus,omitempty"`
 	// RollbackTo is the revision that a rollback restored, and RollbackFrom the one that it left.
 	RollbackTo   int `json:"rollbackTo,omitempty"`
 	RollbackFrom int `json:"rollbackFrom,omitempty"`

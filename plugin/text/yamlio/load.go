@@ -69,6 +69,8 @@ type loader struct {
 	number  int
 	objects []object.Object
 	other   *Node
+	// glued are the objects that the document has lost.
+	glued []object.Ref
 }
 
 // load stops after the first step that finds a mistake, because later steps would only report
@@ -84,6 +86,7 @@ func (l *loader) load(isOther func(*Node) bool) {
 		value := l.value(root, nil)
 		if l.Findings() == 0 {
 			l.expand(value, root)
+			l.glued = findGlued(root)
 		}
 	}
 	l.reported = nil // it would keep the nodes in memory
@@ -91,6 +94,9 @@ func (l *loader) load(isOther func(*Node) bool) {
 
 // warnings assigns each warning to the last object that begins before it.
 func (l *loader) warnings() []object.Warning {
+	if len(l.glued) > 0 && len(l.objects) > 0 {
+		return describeGlued(l.glued, l.objects[0])
+	}
 	all := make([]object.Warning, len(l.Warnings))
 	for i, f := range l.Warnings {
 		f.Document = l.number

@@ -1,0 +1,37 @@
+package helm
+
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+
+// FluxManager is the field manager with which Flux writes a release and its objects.
+const FluxManager = "helm-controller"
+
+// Controller is a program that keeps a release as one of its objects describes it. It would undo a command of Helm.
+type Controller struct {
+	Exists, IsFlux bool
+	// Kind, Namespace and Name identify that object. They are empty if it is unknown.
+	Kind, Namespace, Name string
+}
+
+// FindFlux returns the HelmRelease that the labels of an object name. It is zero without these labels.
+func FindFlux(body map[string]any) Controller {
+	name, _ := object.Field(body, "metadata", "labels", "helm.toolkit.fluxcd.io/name").(string)
+	namespace, _ := object.Field(body, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace").(string)
+	if name == "" {
+		return Controller{}
+	}
+	return Controller{Exists: true, IsFlux: true, Kind: "HelmRelease", Namespace: namespace, Name: name}
+}
+
+// String names the controller as the subject of a sentence. It is empty if there is none.
+func (c Controller) String() string {
+	switch {
+	case !c.Exists:
+		return ""
+	case c.IsFlux:
+		return "Flux's HelmRelease " + c.Namespace + "/" + c.Name
+	case c.Name != "":
+		return c.Kind + " " + c.Namespace + "/" + c.Name
+	default:
+		return "a controller such as Flux"
+	}
+}
