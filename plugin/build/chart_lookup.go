@@ -3,9 +3,6 @@ package build
 import (
 	"context"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -31,15 +28,9 @@ func (b Builder) newLookup(r release) chart.LookupFunc {
 		}
 		for _, live := range found {
 			if helm.FindRelease(live) == (helm.Key{}) && b.History.Owns(key, live) {
-				addHelmMarks(live, key)
+				key.AddMarks(live)
 			}
 		}
 		return answer, nil
 	}
-}
-
-func addHelmMarks(live map[string]any, release helm.Key) {
-	u := unstructured.Unstructured{Object: live}
-	u.SetAnnotations(labels.Merge(u.GetAnnotations(), release.Annotations()))
-	u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{helm.ManagedByLabel: helm.ManagedBy}))
 }

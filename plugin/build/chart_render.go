@@ -49,18 +49,22 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	request := chart.Request{
+	request, err := b.HelmUpgrade.adapt(chart.Request{
 		Release:      chart.Release{Name: r.name, Namespace: b.releaseNamespace(r)},
 		Values:       r.values,
 		Capabilities: capabilities,
 		SkipCRDs:     !r.includeCRDs || b.SkipCRDs,
 		SkipSchema:   r.skipSchema || b.hasUnreadFiles(),
+	})
+	if err != nil {
+		return content{}, err
 	}
 	var answers chart.Answers
 	if b.Cluster != nil {
 		request.Lookup = answers.Record(b.newLookup(r))
 	}
-	all, err := modes{Builder: b, release: r, chart: c, request: request}.render(ctx)
+	renderer := modes{Builder: b, release: r, chart: c, request: request}
+	all, err := renderer.render(ctx)
 	if err != nil {
 		return content{}, mask.ScrubError(err, answers.Objects()...)
 	}
@@ -76,12 +80,6 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
 	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
-	renderer := modes{
-		Builder: b,
-		release: r,
-		chart:   c,
-		request: request,
-	}
 	of.InstallOnly = append(of.InstallOnly, renderer.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, describeUnread(c.FindMentionedAPIs(capabilities.Unread, r.values)))
 	of.OverriddenKeys = overriddenKeys

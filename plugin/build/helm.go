@@ -146,6 +146,8 @@ type ChartFlags struct {
 	Name, Version string
 	// Repository is the URL of the chart repository that has Name. It may be empty.
 	Repository string
+	// Release replaces the name of the manifest as that of the release. It may be empty.
+	Release string
 }
 
 // Path returns the local chart, or "".
@@ -162,7 +164,7 @@ func (c ChartFlags) Path() string {
 
 // Manifest returns the manifest that a tazuna.yaml would have for the release, without its name.
 func (c ChartFlags) Manifest() (Manifest, error) {
-	o := &helmOptions{version: c.Version, repository: c.Repository}
+	o := &helmOptions{version: c.Version, repository: c.Repository, release: c.Release}
 	m := Manifest{Type: TypeHelm, Path: c.Path(), Options: o}
 	if m.Path == "" {
 		o.chart = c.Name

@@ -50,6 +50,9 @@ func (m modes) render(ctx context.Context) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
+	if m.HelmUpgrade != nil {
+		return m.renderAs(ctx, m.HelmUpgrade.Revision, true, inputs)
+	}
 	if m.History == nil {
 		return m.renderWithoutHistory(ctx, inputs)
 	}
@@ -249,7 +252,7 @@ func (m modes) findOmittedSecrets(
 		})
 	}
 	found = slices.DeleteFunc(found, func(ref object.Ref) bool { return has(rendered, ref) })
-	if len(found) == 0 {
+	if len(found) == 0 || m.HelmUpgrade != nil { // Helm deletes them
 		return nil
 	}
 	lookup := m.request.Lookup

@@ -296,6 +296,8 @@ type Builder struct {
 	Repositories *chartsource.Repositories
 	// History decides whether charts are installed or upgraded. If it is nil, all are installed.
 	History History
+	// HelmUpgrade replaces History if Helm itself will upgrade the release.
+	HelmUpgrade *HelmUpgrade
 	// SkipCRDs leaves out crds/ of all charts.
 	SkipCRDs bool
 	// FindGenerated sets Object.Generated for the objects and hooks of charts.

@@ -29,7 +29,7 @@ func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
 	flags.For(cmd).Var(optionalBool{&o.RemoveAdded}, "remove-added",
 		"Remove the fields that people added to recorded objects"+defaultText,
-		flags.Changes, flags.SavedInPlan, flags.NotInUndo)
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
 func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {

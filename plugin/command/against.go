@@ -17,13 +17,13 @@ func addBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
 	f := flags.For(cmd)
 	f.StringSliceVar(&b.Files, "against", nil,
 		"Compare with these files, a kustomization or a tazuna.yaml instead of a cluster",
-		flags.Input, flags.NotInPlan, flags.NotWithEnvironments)
+		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.NotWithEnvironments)
 	f.Var((*requiredText)(&b.Ref), "against-ref",
 		"Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD",
-		flags.Input, flags.NotInPlan, flags.InShortHelp("diff"))
+		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.InShortHelp("diff"))
 	f.Var((*requiredText)(&b.Environment), "against-environment",
 		"Compare with this environment of the tazuna.yaml instead of a cluster",
-		flags.Input, flags.NotInPlan, flags.NotWithEnvironments)
+		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.NotWithEnvironments)
 }
 
 // requiredText is a flag that refuses an empty value. Otherwise an unset variable in a pipeline would

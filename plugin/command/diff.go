@@ -19,13 +19,15 @@ import (
 )
 
 type diffOptions struct {
-	source   input.Source
-	plan     planner.Policy
-	view     viewOptions
-	selected selectOptions
-	exitCode bool
-	against  input.Baseline
-	dryRun   string
+	source       input.Source
+	plan         planner.Policy
+	view         viewOptions
+	selected     selectOptions
+	exitCode     bool
+	against      input.Baseline
+	dryRun       string
+	from         recordSource
+	reusesValues bool
 	// save is the file for the saved plan. flags returns the flags that are saved with
 	// it.
 	save  string
@@ -48,6 +50,9 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
   # plain files, compared with the last apply of the manifest "web"
   %[1]s diff web -f manifests/ -R
 
+  # what helm upgrade --install would do
+  %[1]s diff web --from helm --chart ./chart --values prod.yaml
+
   # the changes of this branch, without a cluster
   %[1]s diff --against-ref origin/main...`, env.Name),
 		Args: noArgs,
@@ -56,6 +61,10 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	o.addFlags(cmd)
 	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
 	addEnvironmentsFlag(cmd, several)
+	declareFromFlag(cmd, env, &o.from, "Show what another tool would do with --chart: helm",
+		flags.NotInHelmDiff, "predicts helm upgrade: use --chart, the flags for values, --context and -n")
+	flags.For(cmd).BoolVar(&o.reusesValues, "reuse-values", false, "Merge the given values into those of the release. It needs --from helm",
+		flags.Input)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	shortenHelp(cmd)
@@ -123,6 +132,9 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 	if o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "" {
 		return nil, fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
 	}
+	if o.reusesValues && o.from == "" {
+		return nil, errors.New("--reuse-values needs --from helm: records store no values, so repeat --values and --set")
+	}
 	if err := o.view.validate(); err != nil {
 		return nil, err
 	}
@@ -157,6 +169,9 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
+	if o.from == sourceHelm {
+		return run.HelmUpgrade{Source: o.source, Policy: o.plan, ReusesValues: o.reusesValues}.Predict(ctx, env.Loader(), only)
+	}
 	o.source.FindGenerated = o.save != ""
 	planned, err := run.Plan(ctx, env.Loader(), o.source, o.plan)
 	if err != nil {
@@ -201,10 +216,10 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 func addDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
 	flags.For(cmd).BoolVar(&p.PruneProtected, "prune-protected", false,
 		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims",
-		flags.Deletion, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
 	flags.For(cmd).BoolVar(&p.PruneDependents, "prune-dependents", false,
 		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps",
-		flags.Deletion, flags.SavedInPlan, flags.KeptInUndo)
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 }
 
 // addPlanFlags adds the flags that decide what a plan may change.
@@ -214,23 +229,23 @@ func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
 		flags.Changes, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("rollback"))
 	f.BoolVar(&p.Recreate, "recreate", false,
 		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions",
-		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
-		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
 	addDeletionFlags(cmd, p)
 	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged",
 		flags.Input, flags.NotInPlan, flags.NotInUndo)
 	f.BoolVar(&p.AdoptApplied, "adopt", false,
 		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",
-		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
 		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them",
-		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
 }
 
 func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
 	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
 		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",
-		flags.Deletion, flags.SavedInNewerPlans, flags.NotInUndo)
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo)
 }

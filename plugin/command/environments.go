@@ -32,7 +32,7 @@ const (
 func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, names []string) error) {
 	var asked []string
 	flags.For(cmd).StringSliceVar(&asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all",
-		flags.Selection, flags.NotInUndo, flags.NotWithHelm)
+		flags.Selection, flags.NotInHelmDiff, flags.NotInUndo, flags.NotWithHelm)
 	single := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !cmd.Flags().Changed(environmentsFlag) {

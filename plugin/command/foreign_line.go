@@ -17,6 +17,8 @@ type foreignLine struct {
 	renamed   []string
 	arguments []string
 	flags     []typedFlag
+	// isHelmDiff is set for a line of the plugin helm-diff.
+	isHelmDiff bool
 }
 
 // typedFlag is a flag as the user has spelled it, with its dashes.
@@ -56,7 +58,8 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 		}
 	}
 	if line.cmd.Name() == "diff" && len(line.arguments) == 3 && line.arguments[0] == "upgrade" {
-		line.renamed = append(line.renamed, "diff upgrade: use diff")
+		line.renamed = append(line.renamed, "diff upgrade: use diff --from helm")
+		line.isHelmDiff = true
 		line.arguments = line.arguments[1:]
 	}
 	return line, !isGroup(line.cmd)
@@ -88,6 +91,8 @@ func takesValue(cmd *cobra.Command, f typedFlag, next string) bool {
 	equivalent, advice := findHabit(cmd, f.longName())
 	ours := findFlag(cmd, f.name)
 	switch {
+	case f.name == "--color": // helm-diff has a switch of that name
+		return slices.Contains([]string{"auto", "always", "never"}, next)
 	case ours != nil:
 		return ours.NoOptDefVal == ""
 	case slices.Contains(strings.Fields(foreignSwitches), f.longName()):

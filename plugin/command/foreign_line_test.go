@@ -29,12 +29,14 @@ func TestForeignLinesAreTranslated(t *testing.T) {
 		"upgrade --install web ./chart -n shop -f a.yaml -f b.yaml --version 1.2 --kube-context prod --wait-for-jobs": "apply web --chart ./chart -n shop --values a.yaml --values b.yaml --chart-version 1.2 --context prod --prune",
 		"--kube-context prod install web repo/web --wait=watcher -l team=a --insecure-skip-tls-verify":                "apply web --chart repo/web --context prod --prune",
 		"upgrade -i --ca-file ca.pem web oci://host/web --set a=1,b=2 --rollback-on-failure --dry-run":                "apply web --chart oci://host/web --set a=1,b=2 --atomic --dry-run --prune",
-		"apply web ./chart":                                  "apply web --chart ./chart --prune",
-		"diff upgrade web ./chart --allow-unreleased":        "diff web --chart ./chart --prune",
-		"template web ./chart --include-crds -s a.yaml":      "build web --chart ./chart",
-		"uninstall web --kube-context=prod":                  "destroy web --context prod",
-		"rollback web 3 --kube-context prod --wait-for-jobs": "rollback web 3 --context prod --prune",
-		"deploy -a web -f dir -c -y":                         "apply web -f dir -y --prune",
+		"apply web ./chart":                                         "apply web --chart ./chart --prune",
+		"diff upgrade web ./chart --allow-unreleased":               "diff web --chart ./chart --from helm",
+		"diff upgrade web ./chart --reuse-values --context 3":       "diff web --chart ./chart --from helm --reuse-values --context-lines 3",
+		"diff upgrade --color web ./chart --reset-values -f a.yaml": "diff web --chart ./chart --from helm --values a.yaml",
+		"template web ./chart --include-crds -s a.yaml":             "build web --chart ./chart",
+		"uninstall web --kube-context=prod":                         "destroy web --context prod",
+		"rollback web 3 --kube-context prod --wait-for-jobs":        "rollback web 3 --context prod --prune",
+		"deploy -a web -f dir -c -y":                                "apply web -f dir -y --prune",
 	} {
 		_, command, _ := strings.Cut(answerLine(t, line), "\nUse: kubectl tazuna ")
 		assert.Equal(t, want, command, line)

@@ -62,6 +62,9 @@ func translateLine(root *cobra.Command, words []string) string {
 		variables:   newSecretVariables(),
 	}
 	t.addArguments()
+	if t.isHelmDiff && !t.hasFlag("--from") {
+		t.words = append(t.words, "--from", string(sourceHelm))
+	}
 	for _, f := range line.flags {
 		t.addFlag(f)
 	}
@@ -70,7 +73,7 @@ func translateLine(root *cobra.Command, words []string) string {
 		return ""
 	}
 	deletesInOtherTool := t.hasChartArgument() || t.hasFlag("--chart", "-a", "--app") || t.cmd.Name() == "rollback"
-	if deletesInOtherTool && t.cmd.Flag("prune") != nil && !t.hasFlag("--prune") {
+	if deletesInOtherTool && !t.predictsHelm() && t.cmd.Flag("prune") != nil && !t.hasFlag("--prune") {
 		t.answer("--prune", "add it to delete the objects that leave the release")
 		t.words = append(t.words, "--prune")
 	}
@@ -138,6 +141,9 @@ func (t *translation) addArguments() {
 }
 
 func (t *translation) addFlag(f typedFlag) {
+	if t.predictsHelm() && t.addHelmDiffFlag(f) {
+		return
+	}
 	if t.hasChartArgument() && t.addFalseFriend(f) {
 		return
 	}

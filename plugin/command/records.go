@@ -201,5 +201,5 @@ const recordNamespaceFlag = "record-namespace"
 func addRecordNamespaceFlag(cmd *cobra.Command, env *cli.Env) {
 	flags.For(cmd).StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
 		"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)",
-		flags.Input, flags.SavedInNewerPlans, flags.NotInUndo, flags.NotWithHelm)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo, flags.NotWithHelm)
 }

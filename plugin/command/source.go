@@ -20,10 +20,10 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 	f := flags.For(cmd)
 	f.StringSliceVarP(&s.Files, "filename", "f", nil,
 		"A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)",
-		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm,
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm,
 		flags.InShortHelp("apply", "plan", "diff", "destroy"), flags.Briefly("Files, directories or URLs (default tazuna.yaml)"))
 	forBuild.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases",
-		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm,
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm,
 		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("A directory with a kustomization"))
 	forBuild.StringVar(&s.Chart.Name, "chart", "",
 		"A chart: a directory, an archive, oci://HOST/NAME, REPOSITORY/NAME, or a name in --repo",
@@ -39,26 +39,26 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 	forBuild.BoolVar(&s.SkipCRDs, "skip-crds", false, "Leave out crds/ of the charts. CRDs that are already installed stay",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVarP(&s.Recursive, "recursive", "R", false, "Read the directories of -f recursively",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	f.Var((*manifestNames)(&s.Manifests), "manifest",
 		"Name for the objects of -f, -k or --chart. With a tazuna.yaml, the manifests to select",
 		flags.Common, flags.SavedInPlan, flags.NotInUndo,
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags",
-		flags.Selection, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm)
+		flags.Selection, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithHelm)
 	forBuild.BoolVar(&s.AllowEmpty, "allow-empty", false, "Accept a manifest without objects",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if a file is empty",
-		flags.Deletion, flags.SavedInPlan, flags.NotInUndo)
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	addFileFlags(cmd, s)
 	forBuild.BoolVar(&s.Offline, "offline", false, "Use only cached charts and artifacts",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.RemoteBases, "remote-bases", false,
 		"Let kustomizations fetch remote files and bases on every run, using git for repositories",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.HelmfileProgram, "helmfile-program", false,
 		"Run the helmfile program for helmfiles that the built-in engine can't read",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.NoCache, "no-cache", false, "Fetch charts and artifacts without using the cache",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 }
@@ -69,7 +69,7 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	o := &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil,
 		"Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo,
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo,
 		flags.InShortHelp("apply", "plan", "diff"), flags.Briefly("Replace an image in all containers: NAME:TAG"))
 	f.StringSliceVar(&o.Values, override.FlagValues, nil,
 		"Merge these files over the values of the selected chart; - is standard input",
@@ -89,7 +89,7 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 		"Set one value of the selected chart to a text, also with commas: KEY=TEXT",
 		flags.Input, flags.NotInPlan, flags.NotInUndo)
 	f.StringArrayVar(&o.Vars, override.FlagVar, nil, "Set a variable that the environment declares: NAME=VALUE",
-		flags.Input, flags.NotInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.NotInPlan, flags.NotInUndo)
 }
 
 const (
@@ -103,13 +103,13 @@ func addClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	f := flags.For(cmd)
 	addKeepImagesFlag(cmd, s)
 	f.Var((*requiredText)(&s.ImagesFrom), imagesFromFlag, "Take the --image overrides that this environment runs",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
 func addKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
 	return flags.For(cmd).Var(optionalBool{&s.KeepImages}, keepImagesFlag,
 		"Repeat the --image overrides that are deployed (default spec.keepImages)",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
 // addFileFlags adds the flags for reading a tazuna.yaml.
@@ -117,11 +117,11 @@ func addFileFlags(cmd *cobra.Command, s *input.Source) {
 	f := flags.For(cmd)
 	f.VarP(environmentValue{s}, "environment", "e",
 		"Environment of the tazuna.yaml. Selects its context, namespace and variables",
-		flags.Common, flags.SavedInPlan, flags.NotInUndo, flags.NotWithEnvironments, flags.NotWithHelm,
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.NotWithEnvironments, flags.NotWithHelm,
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
 	f.BoolVar(&s.Lenient, "lenient", false,
 		"Only warn about mistakes that the original tazuna, kapp or Helm accept, such as unknown fields and unused keys of --set",
-		flags.Input, flags.SavedInPlan, flags.NotInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
 // addRecordFlags adds the flags that select records. Flags that only affect a build are
@@ -167,7 +167,7 @@ func addValidateFlag(cmd *cobra.Command, s *input.Source) {
 	s.Validate = "strict"
 	flags.For(cmd).Var((*validateLevel)(&s.Validate), "validate",
 		"Handling of unknown fields: strict (fail), warn (drop with a warning), ignore (drop)",
-		flags.Input, flags.DefaultFromPlan, flags.KeptInUndo)
+		flags.Input, flags.NotInHelmDiff, flags.DefaultFromPlan, flags.KeptInUndo)
 }
 
 func (v *validateLevel) String() string { return string(*v) }

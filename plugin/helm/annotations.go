@@ -1,6 +1,9 @@
 package helm
 
 import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 )
@@ -34,4 +37,16 @@ func FindRelease(live map[string]any) Key {
 // Annotations returns the annotations of the release's objects.
 func (k Key) Annotations() map[string]string {
 	return map[string]string{ReleaseNameAnnotation: k.Name, ReleaseNamespaceAnnotation: k.Namespace}
+}
+
+// AddMarks gives an object the label and the annotations that Helm adds to each object of the release.
+func (k Key) AddMarks(body map[string]any) {
+	u := unstructured.Unstructured{Object: body}
+	u.SetAnnotations(labels.Merge(u.GetAnnotations(), k.Annotations()))
+	u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{ManagedByLabel: ManagedBy}))
+}
+
+// HasMarked reports whether Helm accepts an existing object as part of the release.
+func (k Key) HasMarked(live map[string]any) bool {
+	return FindRelease(live) == k && object.Field(live, "metadata", "labels", ManagedByLabel) == ManagedBy
 }

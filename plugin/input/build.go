@@ -32,6 +32,8 @@ type BuildOptions struct {
 	// History returns how the releases of a manifest were rendered before. Without it, all charts
 	// are installed.
 	History func(manifest, namespace string) build.History
+	// HelmUpgrade is that of build.Builder.
+	HelmUpgrade *build.HelmUpgrade
 	// Images has more arguments of --image for each manifest. Those of the source take precedence.
 	Images map[string]override.Images
 	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
@@ -126,6 +128,7 @@ func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) 
 		b.Namespace = cmp.Or(o.Namespaces[m.Name], b.Namespace)
 		b.Overrides = l.selectOverrides(m.Name)
 		b.Overrides.Images = slices.Concat(b.Overrides.Images, o.Images[m.Name])
+		b.HelmUpgrade = o.HelmUpgrade
 		if o.History != nil {
 			b.History = o.History(m.Name, b.Namespace)
 		}

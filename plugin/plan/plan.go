@@ -27,6 +27,8 @@ type Plan struct {
 	// Actor has read the cluster for the plan.
 	Actor   Actor
 	Context cluster.ContextInfo
+	// IsOfHelm is set if the plan predicts a run of Helm. It is never applied.
+	IsOfHelm bool
 	// ClusterFlags select the same cluster and user in a printed command.
 	ClusterFlags []string
 	Manifests    []Manifest

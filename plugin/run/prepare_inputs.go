@@ -26,11 +26,7 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 		f.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
 	}
 	for _, r := range f.results {
-		for _, w := range r.Warnings {
-			if w.Lost == nil { // see warnAboutLostObjects
-				f.remarks.Add(plan.NewInputFinding(w).In(r.Manifest))
-			}
-		}
+		f.noteBuildWarnings(r)
 		f.addInput(planner.Input{
 			Manifest:         r.Manifest,
 			Objects:          r.Objects,

@@ -1,6 +1,7 @@
 package wait
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -187,7 +188,7 @@ func (c *confirmation) examineHealth(t *step, s *subject, found Sight) {
 	case hasRelapsed || w.hasLateAnswer:
 		w.hasLateAnswer = false
 		w.relapses++
-		c.waitAgain(t, s, found.Live, verdict.Reason)
+		c.waitAgain(t, s, found.Live, cmp.Or(verdict.Reason, "its operator has answered"))
 	case s.awaitsFirstAnswer() && !verdict.IsPaused:
 		setDoubt(t, s, doubt{reason: verdict.Reason, lacksAnswer: true})
 	case w.isEarly:

@@ -54,6 +54,10 @@ type historyColumn struct {
 }
 
 func historyColumns(o printers.Options, hasOneManifest bool) []historyColumn {
+	qualifier := "ENVIRONMENT"
+	if o.IsOfHelm {
+		qualifier = "STORED IN"
+	}
 	columns := []historyColumn{
 		{strings.ToUpper(o.NameUnit()), false, func(r Revision) string { return r.Manifest }},
 		{"REVISION", false, func(r Revision) string { return strconv.Itoa(r.Number) }},
@@ -61,7 +65,7 @@ func historyColumns(o printers.Options, hasOneManifest bool) []historyColumn {
 		{"BY", false, func(r Revision) string { return r.User }},
 		{"RESULT", false, func(r Revision) string { return string(r.Result) }},
 		{"STATUS", true, func(r Revision) string { return r.HelmStatus }},
-		{"ENVIRONMENT", true, func(r Revision) string { return r.Environment }},
+		{qualifier, true, func(r Revision) string { return r.Environment }},
 		{"COMMIT", false, func(r Revision) string { return formatCommit(r.Commit, r.Uncommitted, "+") }},
 		{"CHART", true, Revision.summarizeCharts},
 		{"CHANGES", false, Revision.summarizeChanges},

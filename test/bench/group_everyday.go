@@ -57,6 +57,10 @@ func listEverydayTasks() []task {
 			ours(append([]string{"diff"}, files...)...),
 			newJob("kubectl diff --server-side", 1, theirs("diff")),
 		}},
+		{"diff --from helm of one image", 9, []*job{
+			ours("diff", "day", "--from", "helm", "--chart", "./2", "-n", "helm-day"),
+			newJob("helm upgrade --dry-run=server", 1, helm("upgrade", "day", "./2", "-n", "helm-day", "--dry-run=server")),
+		}},
 		{"apply of one image", 16, []*job{
 			ours(append([]string{"apply", "--yes"}, files...)...),
 			newJob("kubectl apply, rollout status", 1.3, theirs("apply"), rollout("status")),

@@ -15,6 +15,7 @@
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and
 // TAZUNA_TEST_SEQUENCES (rounds) make them run longer. TestHelmOracle compares the lives of random
 // charts with Helm's. It uses the same seed, and TAZUNA_TEST_CHARTS is its number of charts.
+// Before each upgrade, it checks diff --from helm. TestHelmDiffOracle does that after edits by hand.
 // TestHelmOracleUnderAdmission does the same for moves of hosts and node ports.
 //
 // Scripts run concurrently, and fifty of them share a control plane. Each has its own name $ID, which

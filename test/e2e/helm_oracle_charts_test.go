@@ -127,15 +127,17 @@ func addLifeTemplates(files map[string]string, changesAlways bool) {
 		}
 	}
 	files["templates/life.yaml"] = strings.NewReplacer("LABEL", chartLabel, "CONTENT", contentAnnotation, "WEIGHT", weight).Replace(text)
-	files["crds/things.yaml"] = `apiVersion: apiextensions.k8s.io/v1
+	files["crds/things.yaml"] = thingsDefinition
+}
+
+const thingsDefinition = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: things.GROUP}
 spec:
   group: GROUP
   scope: Namespaced
   names: {kind: Thing, plural: things}
-  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]`
-}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]`
 
 // newRandomDocuments returns documents with few names and weights, so that their order needs every rule.
 func newRandomDocuments(random *rand.Rand, onlyHooks bool) (all []chartDocument) {

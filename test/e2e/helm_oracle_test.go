@@ -152,7 +152,13 @@ func (p *player) runHelm(t *testing.T, step lifeStep) result {
 	if step.isUnchanged {
 		args = append(args, "--no-hooks")
 	}
-	return p.run(t, p.env(), "helm", append(args, "-n", p.selectNamespace(step))...)
+	args = append(args, "-n", p.selectNamespace(step))
+	run := func() result { return p.run(t, p.env(), "helm", args...) }
+	if step.verb != "apply" || step.fails {
+		return run()
+	}
+	forDiff := slices.DeleteFunc(slices.Clone(args[4:]), func(word string) bool { return word == "--no-hooks" })
+	return p.checkHelmDiff(t, p.selectNamespace(step), forDiff, run)
 }
 
 func (p *player) runPlugin(t *testing.T, step lifeStep, usesFile bool) result {

@@ -57,6 +57,15 @@ func TestMaskingOfHelmReleases(t *testing.T) {
 			shown := w.exec(t, nil, append(strings.Fields(line), "--from", "helm", "-n", w.namespace)...)
 			assert.Contains(t, shown.stdout, wanted, "%s: %s", line, shown.stderr)
 		}
+		for _, flags := range []string{
+			"-o json -v=8",
+			"--view changes --explain --show-ignored",
+			"--reuse-values --set password=" + w.keep(w.word(12)) + " -o markdown",
+			"--set password=first-new,plain=" + w.keep(w.word(12)) + ",hooked=" + w.keep(w.word(12)) + " --context-lines=-1",
+		} {
+			shown := w.exec(t, nil, append([]string{"diff", "web", "--from", "helm", "--chart", filepath.Join(w.home, "chart")}, strings.Fields(flags)...)...)
+			assert.Contains(t, shown.stdout, "job-3", "%s: %s", flags, shown.stderr)
+		}
 		unmasked := w.must(t, "logs", "web", "--from", "helm", "-n", w.namespace, "--show-secrets")
 		assert.NotEmpty(t, w.leak(unmasked.stdout), "the test doesn't detect the secrets")
 	})

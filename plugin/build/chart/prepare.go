@@ -36,6 +36,9 @@ func (c *Chart) FindFinalValues(r Request) (map[string]any, error) {
 
 func (c *Chart) prepare(r Request) (*prepared, error) {
 	loaded := copyChart(c.loaded)
+	if r.Defaults != nil {
+		loaded.Values = MergeValues(nil, r.Defaults)
+	}
 	capabilities, err := r.Capabilities.toHelm()
 	if err != nil {
 		return nil, err

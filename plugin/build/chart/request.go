@@ -12,6 +12,8 @@ type Request struct {
 	Release      Release
 	Values       map[string]any // override the chart's own values; never changed
 	Capabilities Capabilities
+	// Defaults replace the chart's own values, unless they are nil.
+	Defaults map[string]any
 	// Roots are additional top-level names next to .Values, for the chart and its
 	// sub-charts. {"Platform": …} becomes .Platform. Names that the engine defines are
 	// refused.

@@ -19,7 +19,7 @@ func AddYesFlag(cmd *cobra.Command, yes *bool) {
 // AddFieldManagerFlag adds --field-manager.
 func AddFieldManagerFlag(cmd *cobra.Command, manager *string) {
 	flags.For(cmd).StringVar(manager, "field-manager", plan.DefaultFieldManager, "Field manager for server-side apply",
-		flags.Changes, flags.SavedInPlan, flags.KeptInUndo)
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
 }
 
 // AddDryRunFlag adds --dry-run. Without a value it means client, unless the command always makes a dry run.

@@ -27,9 +27,9 @@ type Header struct {
 	kind, name, resourceVersion string
 }
 
-// IsPending reports whether Helm is still at work on the revision, or was killed.
-func (h Header) IsPending() bool {
-	return strings.HasPrefix(h.Status, "pending") || h.Status == "uninstalling"
+// IsPending reports whether a status says that Helm is still at work on a revision, or was killed.
+func IsPending(status string) bool {
+	return strings.HasPrefix(status, "pending") || status == "uninstalling"
 }
 
 // IsUninstalled reports whether Helm only keeps the history of the release.

@@ -121,11 +121,19 @@ func decode(stored *unstructured.Unstructured) (Release, error) {
 		Hooks:       hooks,
 		Description: content.Info.Description,
 		Revision:    content.Version,
-		Status:      cmp.Or(content.Info.Status, stored.GetLabels()[helm.StatusLabel]),
+		Status:      chooseStatus(content.Info.Status, stored.GetLabels()[helm.StatusLabel]),
 		Time:        deployed.UTC().Truncate(time.Second),
 	}
 	release.Controller = findController(stored, release)
 	return release, nil
+}
+
+// chooseStatus only returns deployed if the content and the label agree, since Helm reads both. Either may be empty.
+func chooseStatus(content, label string) string {
+	if content == helm.Deployed {
+		return cmp.Or(label, content)
+	}
+	return cmp.Or(content, label)
 }
 
 func findController(stored *unstructured.Unstructured, r Release) helm.Controller {

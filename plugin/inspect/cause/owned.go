@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/owned"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
 
@@ -26,7 +28,7 @@ func (f Finder) addOwned(ctx context.Context, own Cause, live *unstructured.Unst
 		return own
 	}
 	t := found.Troubles[0]
-	c := f.nameOwned(t, f.findOwn(ctx, t.Live, t.Reason))
+	c := f.nameOwned(t, f.findOwn(ctx, t.Live, listKnownTexts(t)))
 	c.Details = slices.Concat(own.Details, c.Details)
 	c.Observations = slices.Concat(own.Observations, c.Observations)
 	return c
@@ -34,7 +36,18 @@ func (f Finder) addOwned(ctx context.Context, own Cause, live *unstructured.Unst
 
 // ExplainOwned returns the cause of an owned object. The cause is always known, and its Headline names an object.
 func (f Finder) ExplainOwned(ctx context.Context, t owned.Trouble) Cause {
-	return f.nameOwned(t, f.Find(ctx, t.Live, t.Reason))
+	return f.nameOwned(t, f.Find(ctx, t.Live, listKnownTexts(t)))
+}
+
+// listKnownTexts returns the reason of an owned object, and the conditions that wouldn't add to it.
+func listKnownTexts(t owned.Trouble) string {
+	texts := []string{t.Reason}
+	for _, c := range readiness.Conditions(t.Live.Object) {
+		if c.Status == "True" || t.Pod.Reason != "" {
+			texts = append(texts, c.Text())
+		}
+	}
+	return strings.Join(texts, "\n")
 }
 
 // nameOwned completes the cause of an owned object for a reader who only knows its owner.

@@ -1,15 +1,12 @@
 package helmrecords
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -61,7 +58,7 @@ func (s *Source) buildRecord(ctx context.Context, headers []storage.Header) (bui
 // readUnsettled returns the last good revision and the later ones, the newest first. lastGood is 0 if there is none.
 func (s *Source) readUnsettled(ctx context.Context, headers []storage.Header) (all []storage.Release, lastGood int, err error) {
 	for _, h := range slices.Backward(headers) {
-		if len(all) >= maxUnsettledRevisions && (h.Status == "failed" || h.IsPending()) {
+		if len(all) >= maxUnsettledRevisions && (h.Status == "failed" || storage.IsPending(h.Status)) {
 			continue
 		}
 		release, err := s.readRevision(ctx, h)
@@ -93,25 +90,10 @@ func describeRun(h storage.Header, release storage.Release) state.Run {
 	switch {
 	case release.HasSucceeded():
 		run.Result = state.ResultDone
-	case h.IsPending():
+	case storage.IsPending(release.Status):
 		run.Result = state.ResultRunning
 	}
 	return run
-}
-
-// placeObjects gives objects their namespaces. Of two objects with one name, the later one stays.
-func (s *Source) placeObjects(ctx context.Context, namespace string, rendered []object.Object) ([]object.Object, error) {
-	placed := map[object.Ref]object.Object{}
-	for _, o := range rendered {
-		m, err := inventory.Resolve(ctx, s.Client, state.KeyOf("", o))
-		isClusterScoped := err == nil && !m.Namespaced // the status of the object reports the error
-		o.Unstructured().SetNamespace(cmp.Or(o.Namespace(), namespace))
-		if isClusterScoped {
-			o.Unstructured().SetNamespace("")
-		}
-		placed[o.Ref()] = o
-	}
-	return slices.Collect(maps.Values(placed)), ctx.Err()
 }
 
 // toEntries returns sorted entries, whose bodies have hashes for the secret values of the hasher.

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -128,7 +129,7 @@ func (s *Source) findRecord(ctx context.Context, at state.Address) (builtRecord,
 func (s *Source) readRevision(ctx context.Context, h storage.Header) (storage.Release, error) {
 	release, err := storage.ReadRevision(ctx, s.Client, h)
 	if err == nil {
-		release.Objects, err = s.placeObjects(ctx, release.Namespace, release.Objects)
+		release.Objects, err = inventory.PlaceObjects(ctx, s.Client, release.Namespace, release.Objects)
 	}
 	if err != nil {
 		return release, fmt.Errorf("revision %d of Helm's release %s in namespace %s can't be read: %w", h.Revision, h.Name, h.Namespace, err)

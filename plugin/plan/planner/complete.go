@@ -24,6 +24,9 @@ import (
 //   - planHandovers: a workload would run beside a departing one that has its volume or host port, or the
 //     giver of a host or a node port stays.
 func complete(ctx context.Context, d *draft) error {
+	if d.planner.Helm != nil {
+		return completeForHelm(ctx, d)
+	}
 	if err := deferDryRuns(ctx, d); err != nil { // it plans objects again, so no guard may come before it
 		return err
 	}

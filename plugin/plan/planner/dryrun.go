@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -126,6 +127,9 @@ func dryRunPut(ctx context.Context, s *subject) (map[string]any, error) {
 // dryRunCreate returns the result of a dry-run creation.
 func dryRunCreate(ctx context.Context, s *subject, body map[string]any) (*unstructured.Unstructured, error) {
 	p := s.planner
+	if p.Helm != nil && !s.Mapping.SupportsOnlyPut() {
+		return dryRunHelmCreate(ctx, s, object.RefOf(body).Name)
+	}
 	if !s.Mapping.SupportsOnlyPut() {
 		return p.Cluster.Apply(ctx, s.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.Policy.FieldManager})
 	}

@@ -63,6 +63,9 @@ func because(j judged, c *comparison) string {
 	case plan.VerdictDrift:
 		return "the value was changed in the cluster since the last apply, and an apply restores it"
 	case plan.VerdictConflict:
+		if c.policy.Helm != nil {
+			return listManagers(c.ownership.Others(j.Finding)) + " owns the field with another value, so the server refuses Helm's apply"
+		}
 		return fmt.Sprintf("the files have a new value, but %s set a different one, so the object is refused",
 			listManagers(c.ownership.Others(j.Finding)))
 	case plan.VerdictRemove:

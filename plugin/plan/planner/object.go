@@ -101,6 +101,9 @@ func planExisting(ctx context.Context, s *subject) error {
 		prepareDesired, findAdded, compareWithLive, planTakeover, dryRunUpdate, keepAdmitted,
 		findOverwrittenAdded, removeAdded, decideOp, adjustOp,
 	}
+	if s.planner.Helm != nil {
+		stages = helmStages()
+	}
 	if err := runSteps(ctx, s, stages); err != nil {
 		return err
 	}

@@ -101,6 +101,8 @@ type Policy struct {
 	Preview PreviewBounds
 	// InspectsHelm compares objects that Helm still owns. Their managedFields replace the dry-runs.
 	InspectsHelm bool
+	// Helm is nil unless the plan predicts a run of Helm, see NewHelmPolicy.
+	Helm *HelmUpgrade
 	// OnlyAdopts refuses changes of values.
 	OnlyAdopts bool
 }

@@ -33,8 +33,12 @@ func prepareSteps() []step {
 	}
 }
 
-// prepareDesired starts the comparison of an existing object.
 func prepareDesired(ctx context.Context, s *subject) error {
+	return runSteps(ctx, s, append([]step{startComparison}, prepareSteps()...))
+}
+
+// startComparison starts the comparison of an existing object.
+func startComparison(ctx context.Context, s *subject) error {
 	entries, err := compare.Owners(s.Live)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.Ref, err)
@@ -56,7 +60,7 @@ func prepareDesired(ctx context.Context, s *subject) error {
 	}
 	s.comparison.lastRun = s.lastRun()
 	s.comparison.desired, s.comparison.status = buildRequest(s)
-	return runSteps(ctx, s, prepareSteps())
+	return nil
 }
 
 // rewrite changes the compared body and the body to send in the same way.

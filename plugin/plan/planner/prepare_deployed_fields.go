@@ -41,7 +41,7 @@ func takeDeployedFields(ctx context.Context, s *subject) error {
 		}
 		if !rest.Fields.Empty() {
 			c.ownership.Entries = append(c.ownership.Entries, rest)
-			noteStayingFields(s, rest)
+			noteStayingFields(s, rest, e.Fields.Leaves())
 		}
 	}
 	return nil
@@ -100,11 +100,11 @@ func omitDefaults(ctx context.Context, s *subject, owner compare.Author, owned *
 	})
 }
 
-// noteStayingFields names the fields outside the files, without their values.
-func noteStayingFields(s *subject, rest compare.Owner) {
+// noteStayingFields names the fields outside the files, without their values. leaves are those of the whole entry.
+func noteStayingFields(s *subject, rest compare.Owner, leaves *fieldpath.Set) {
 	c := s.comparison
 	names := sets.New[string]()
-	for p := range rest.Fields.Leaves().All() {
+	for p := range rest.Fields.Intersection(leaves).All() {
 		if c.finder.Lookup(c.live, p).OK && !c.finder.Lookup(c.desired, p).OK {
 			names.Insert(strings.TrimPrefix(findMissingElement(&c.finder, c.desired, rest.Fields, p).String(), "."))
 		}

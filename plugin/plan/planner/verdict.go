@@ -21,6 +21,9 @@ type judged struct {
 // judgeAll gives every finding a verdict.
 func judgeAll(c *comparison) []judged {
 	out := judgeValues(c)
+	if c.policy.Helm != nil {
+		return judgeForHelm(c, out)
+	}
 	overruleOwners(c, out)
 	excuseOwnWrites(c, out)
 	return out

@@ -64,6 +64,12 @@ func (b builder) build(p *plan.Plan) *Plan {
 		Leftover:   p.Leftover,
 		FailOn:     p.FailOn,
 	}
+	if p.IsOfHelm {
+		r.AddedRemedy = "kubectl edit"
+		for i := range r.Objects {
+			r.Objects[i].IsOfHelm = true
+		}
+	}
 	findings := slices.Clone(p.Findings)
 	for _, o := range p.Objects {
 		if len(o.Added) > 0 {

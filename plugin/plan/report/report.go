@@ -106,6 +106,8 @@ type Object struct {
 	names []string
 	// err is set if the object couldn't be planned. It has the object's name.
 	err error
+	// IsOfHelm is that of the plan.
+	IsOfHelm bool `json:"-"`
 }
 
 // Wait is an object that a write waits for.

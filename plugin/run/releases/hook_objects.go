@@ -2,6 +2,7 @@ package releases
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,13 +16,20 @@ func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
 	out := map[object.Ref]map[string]any{}
 	for _, r := range s.ToHook(current) {
 		result, _ := s.findResult(r.manifest)
-		for _, h := range slices.Concat(r.hooksAt(r.before), r.hooksAt(r.after)) {
-			ref := hookRef(h, cmp.Or(result.DefaultNamespace, r.RunNamespace))
-			if strings.HasPrefix(ref.Kind, "ClusterRole") {
-				ref.Namespace = ""
-			}
-			out[ref] = h.Object.Body
+		maps.Copy(out, r.ListHookObjects(cmp.Or(result.DefaultNamespace, r.RunNamespace)))
+	}
+	return out
+}
+
+// ListHookObjects returns the objects of the hooks that run. namespace is that of objects without one.
+func (r Hooked) ListHookObjects(namespace string) map[object.Ref]map[string]any {
+	out := map[object.Ref]map[string]any{}
+	for _, h := range slices.Concat(r.hooksAt(r.before), r.hooksAt(r.after)) {
+		ref := hookRef(h, namespace)
+		if strings.HasPrefix(ref.Kind, "ClusterRole") {
+			ref.Namespace = ""
 		}
+		out[ref] = h.Object.Body
 	}
 	return out
 }

@@ -8,6 +8,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
+// noteBuildWarnings adds the warnings of a build that don't depend on the plan.
+func (ws *workspace) noteBuildWarnings(r build.Result) {
+	for _, w := range r.Warnings {
+		if w.Lost == nil {
+			ws.remarks.Add(plan.NewInputFinding(w).In(r.Manifest))
+		}
+	}
+}
+
 // warnAboutLostObjects reports the objects that the files lose by mistake. That is a warning if the object is
 // installed, since the plan then treats it as removed.
 func warnAboutLostObjects(p *plan.Plan, results []build.Result) {

@@ -1,0 +1,111 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// HelmUpgrade has the facts about a release that decide what helm upgrade --install does.
+type HelmUpgrade struct {
+	Release helm.Key
+	// Deployed has the objects of the revision that Helm starts from, as the chart has rendered them.
+	Deployed map[object.Ref]map[string]any
+	// IsServerSide makes Helm apply each object. Otherwise it sends patches, which have no conflicts.
+	IsServerSide bool
+	// HasLaterRevisions is set if a failed run may have written other objects than Deployed.
+	HasLaterRevisions bool
+}
+
+// NewHelmPolicy returns the policy that predicts Helm. It takes the choices that Helm has too from user.
+func NewHelmPolicy(upgrade HelmUpgrade, user Policy) Policy {
+	return Policy{
+		Helm:           &upgrade,
+		FieldManager:   helm.Owner,
+		ForceConflicts: user.ForceConflicts,
+		Prune:          true,
+		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
+		Strategies:     func(map[string]any) (rules.Strategy, error) { return rules.Strategy{}, nil },
+		IgnoreSchema:   !upgrade.IsServerSide, // the server drops the undeclared fields of a patch
+		FindAdded:      true,
+		Excluded:       user.Excluded,
+		Refresh:        user.Refresh,
+		DryRunCreates:  user.DryRunCreates,
+		FailOn:         user.FailOn,
+	}
+}
+
+// helmStages replace those of planExisting. Helm has no rules, no takeover and no replacement.
+func helmStages() []step {
+	return []step{
+		startComparison, findDeployed, findAdded, compareWithLive, dryRunHelmUpdate, findOverwrittenAdded, decideOp,
+		markUnverified, blockRejected, refuseForHelm,
+	}
+}
+
+// findDeployed makes Helm's revision the last-applied object, and Helm's writes our own.
+func findDeployed(_ context.Context, s *subject) error {
+	c := s.comparison
+	upgrade := c.policy.Helm
+	c.ownership.Puts = !upgrade.IsServerSide
+	c.userMarks = takeover.MarksIn(c.desired, c.live)
+	c.files = c.desired
+	c.basis = plan.BasisHelm
+	if deployed := upgrade.Deployed[s.Ref]; deployed != nil {
+		c.applied = object.Copy(compare.NormalizeApplied(deployed))
+		upgrade.Release.AddMarks(c.applied)
+	}
+	c.last = c.applied
+	return nil
+}
+
+// refuseForHelm gives the reasons for which Helm fails at an object.
+func refuseForHelm(_ context.Context, s *subject) error {
+	release := s.planner.Helm.Release
+	isNewToRelease := !s.recorded && release.HasMarked(s.Desired.Body) // Helm neither marks nor checks crds/
+	switch {
+	case isNewToRelease && !release.HasMarked(s.Live):
+		s.SetOp(plan.OpRefuse, "Helm fails, because the object exists and doesn't belong to release "+release.Name)
+		s.Remedy = ""
+	case s.Op == plan.OpRefuse:
+		s.Reason = "Helm fails with a conflict, unless it gets --force-conflicts"
+	}
+	return nil
+}
+
+// completeForHelm replaces complete. Helm has no handovers, and only one guard for its deletions.
+func completeForHelm(ctx context.Context, d *draft) error {
+	if err := deferDryRuns(ctx, d); err != nil {
+		return err
+	}
+	d.plan.IsOfHelm = true
+	for _, s := range d.subjects {
+		s.Missing = s.Op == plan.OpCreate && s.recorded && !d.planner.Helm.HasLaterRevisions
+		s.Handover = plan.Handover{}
+	}
+	listManifests(d)
+	planDeletions(d, []prune.Filter{prune.Unread{}, prune.UnservedKind{Asked: true}, keptByHelm{}})
+	(&plan.SettingsSchemas{Cluster: d.planner.Cluster}).AddMasking(ctx, d.plan.Objects)
+	checkDeletions(ctx, d)
+	return nil
+}
+
+// keptByHelm keeps the live objects with Helm's annotation.
+type keptByHelm struct{}
+
+func (keptByHelm) Name() string { return "resource-policy" }
+
+func (f keptByHelm) Keep(c prune.Candidate) *prune.Kept {
+	if fields.TextAt(c.Live, "metadata", "annotations", helm.ResourcePolicyAnnotation) != "keep" {
+		return nil
+	}
+	return &prune.Kept{Filter: f.Name(), Reason: "Helm keeps it because of " + helm.ResourcePolicyAnnotation}
+}

@@ -1,0 +1,210 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// HelmUpgrade is a run of helm upgrade --install.
+type HelmUpgrade struct {
+	// Source has the chart and its values. Its only manifest is RELEASE or RELEASE/NAMESPACE.
+	Source       input.Source
+	Policy       planner.Policy
+	ReusesValues bool
+}
+
+// helmPrediction collects the input for the plan of a HelmUpgrade. It uses no record, so its manifest has no name.
+type helmPrediction struct {
+	*workspace
+	// key has the namespace of the objects.
+	key helm.Key
+	// revisions are those of storage.ReadForUpgrade. first and last are zero for an installation.
+	revisions   []storage.Release
+	first, last storage.Release
+	result      build.Result
+}
+
+// Predict has all steps to the plan of what Helm would do. It writes nothing. only selects the objects for the effects.
+func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only report.Selection) (*plan.Plan, error) {
+	h, err := u.open(ctx, loader)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.readRelease(ctx); err != nil {
+		return nil, err
+	}
+	if err := h.render(ctx, u.ReusesValues); err != nil {
+		return nil, err
+	}
+	c, err := h.compareWithRelease(ctx, u.Policy)
+	if err != nil {
+		return nil, err
+	}
+	release := releases.ForHelm(h.result.Releases[0])
+	release.ShowHelmHooks(c.Plan, h.first.Hooks)
+	h.addRemarks(c.Plan)
+	h.hideEditedSecrets(c.Plan)
+	c.completePlan()
+	finder := c.newFinder()
+	finder.Hooks = release.ListHookObjects(h.key.Namespace)
+	return c.Plan, addEffects(ctx, finder, c.Plan, report.SelectObjects(c.Plan, only))
+}
+
+func (u HelmUpgrade) open(ctx context.Context, loader *input.Loader) (*helmPrediction, error) {
+	source := u.Source
+	if len(source.Manifests) != 1 || source.Chart.Name == "" {
+		return nil, errors.New("--from helm needs one release and its chart: use diff RELEASE --from helm --chart CHART")
+	}
+	name, namespace, _ := strings.Cut(source.Manifests[0], "/")
+	if namespace != "" && cmp.Or(loader.TypedNamespace, namespace) != namespace {
+		return nil, fmt.Errorf("release %s isn't in namespace %s: check -n, or omit it", source.Manifests[0], loader.TypedNamespace)
+	}
+	source.Manifests = nil
+	source.Chart.Release = name
+	source.AllowEmpty = true
+	source.AllowEmptyFiles = true
+	loaded, err := loader.Load(source)
+	if err != nil {
+		return nil, err
+	}
+	ws, err := openWorkspace(ctx, loader, loaded, Options{})
+	if err != nil {
+		return nil, err
+	}
+	ws.client.ReadSchemasAhead(ctx)
+	current, _ := ws.client.Namespace()
+	return &helmPrediction{workspace: ws, key: helm.Key{Name: name, Namespace: cmp.Or(namespace, current)}}, nil
+}
+
+// readRelease also hides the secret values of the release, which an error of the chart may quote.
+func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
+	h.revisions, err = storage.ReadForUpgrade(ctx, h.client, h.key)
+	if err != nil {
+		return fmt.Errorf("read Helm's release %s in namespace %s: %w", h.key.Name, h.key.Namespace, err)
+	}
+	if len(h.revisions) > 0 {
+		h.first = h.revisions[0]
+		h.last = h.revisions[len(h.revisions)-1]
+		h.key.Namespace = h.first.Namespace
+	}
+	h.hideLiveSecrets(storage.FindSecrets(mask.Default(), h.revisions...))
+	return nil
+}
+
+func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
+	options := input.BuildOptions{Client: h.client, Namespaces: map[string]string{"": h.key.Namespace}}
+	if len(h.revisions) > 0 {
+		options.HelmUpgrade = &build.HelmUpgrade{
+			Revision:     h.last.Revision + 1,
+			Earlier:      chart.EarlierValues{Given: h.first.Values, Defaults: h.first.Defaults},
+			ReusesValues: reusesValues,
+		}
+	}
+	built, err := h.loader.Build(ctx, h.loaded, options)
+	if err != nil {
+		return err
+	}
+	results, err := build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: h.client}, h.key.Namespace)
+	if err != nil {
+		return err
+	}
+	results, err = withoutExisting(ctx, h.client, results, nil)
+	if err != nil {
+		return err
+	}
+	h.result = results[0]
+	next := storage.Release{Objects: h.result.Objects, Values: h.result.Releases[0].Values}
+	for _, hook := range h.result.Releases[0].Hooks {
+		next.Hooks = append(next.Hooks, hook.Object)
+	}
+	h.hideLiveSecrets(storage.FindSecrets(mask.Default(), next).With(h.result.Secrets))
+	return nil
+}
+
+func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*comparison, error) {
+	deployed, err := inventory.PlaceObjects(ctx, h.client, h.key.Namespace, h.first.Objects)
+	if err != nil {
+		return nil, err
+	}
+	upgrade := planner.HelmUpgrade{
+		Release:           h.key,
+		Deployed:          map[object.Ref]map[string]any{},
+		IsServerSide:      h.last.ServerSide || len(h.revisions) == 0,
+		HasLaterRevisions: h.last.Status != helm.Deployed,
+	}
+	var entries []state.Entry
+	for _, o := range deployed {
+		upgrade.Deployed[o.Ref()] = o.Body
+		entries = append(entries, state.Entry{Key: state.KeyOf("", o)})
+	}
+	slices.SortFunc(entries, func(a, b state.Entry) int { return state.CompareKeys(a.Key, b.Key) })
+	policy := planner.NewHelmPolicy(upgrade, user)
+	policy.Rules = h.rules
+	policy.FailOn = h.loaded.FailOn(policy.FailOn)
+	settings := planner.Planner{Cluster: h.client, Policy: policy, Hasher: mask.Hasher{Secrets: h.liveSecrets}}
+	in := planner.Input{Objects: h.markObjects(), Record: state.RecordOf("", entries), DefaultNamespace: h.key.Namespace}
+	result, err := settings.Plan(ctx, []planner.Input{in})
+	if err != nil {
+		return nil, err
+	}
+	result.Plan.ClusterFlags = h.lookup.ClusterFlags()
+	return &comparison{workspace: h.workspace, Plan: result.Plan, result: *result}, nil
+}
+
+// markObjects returns the objects as Helm sends them. crds/ and a created Namespace aren't part of the release.
+func (h *helmPrediction) markObjects() []object.Object {
+	definitions := sets.New(h.result.Releases[0].Definitions...)
+	for _, o := range h.result.Objects {
+		isFromCRDs := kinds.IsDefinition(o.Ref()) && definitions.Has(o.Name())
+		if !isFromCRDs && !o.IfMissing {
+			h.key.AddMarks(o.Body)
+		}
+	}
+	return h.result.Objects
+}
+
+// hideEditedSecrets hides the values of the live Secrets, which no revision has after a rotation by hand.
+func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
+	var live []map[string]any
+	for _, o := range p.Objects {
+		live = append(live, o.Live)
+	}
+	h.hideLiveSecrets(mask.Default().With(live...).Secrets)
+}
+
+func (h *helmPrediction) addRemarks(p *plan.Plan) {
+	results := []build.Result{h.result}
+	h.noteBuildWarnings(h.result)
+	warnAboutLostObjects(p, results)
+	p.Findings.Add(input.ListUnusedValues(results)...)
+	switch {
+	case len(h.revisions) == 0:
+		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "namespace %s has no release %s, so Helm installs it", h.key.Namespace, h.key.Name))
+	case storage.IsPending(h.last.Status):
+		p.Findings.Add(plan.Caution(plan.TypeHelmRelease, "release %s is %s, and Helm refuses an upgrade until that ends", h.key.Name, h.last.Status))
+	}
+	if h.last.Controller.Exists {
+		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "%s owns release %s, and would undo an upgrade with Helm", h.last.Controller, h.key.Name))
+	}
+}
