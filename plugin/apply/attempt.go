@@ -182,7 +182,8 @@ func (r *run) handleUnchanged(n *node) {
 		return
 	}
 	if o.Strategy.Noop || o.Finished {
-		n.ready = true // the object's state doesn't matter
+		n.ready = o.JobEnd != readiness.JobFailed // the live state doesn't matter
+		r.recordFinishedJob(n)
 		r.setOutcome(n, OutcomeUnchanged, explanation{})
 		return
 	}

@@ -49,6 +49,8 @@ type Session interface {
 	Removed(k state.Key)
 	// Failed notes that an object has failed.
 	Failed()
+	// NoteFailedChanges notes that the run has changed the manifest, and has failed in this or another one.
+	NoteFailedChanges()
 	// Pending reports whether Save would write anything.
 	Pending(final bool) bool
 	// Save writes the record. final says that the manifest was applied completely.

@@ -254,6 +254,7 @@ func (r *run) handleDeleted(n *node) {
 	if s != nil {
 		s.Removed(n.planned.Key)
 	}
+	r.recordFinishedJob(n)
 	r.setOutcome(n, OutcomeDeleted, explanation{})
 }
 

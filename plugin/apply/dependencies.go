@@ -143,11 +143,14 @@ func (r *run) startNode(n *node) {
 	case plan.OpError:
 		r.fail(n, r.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:
-		if n.planned.Handover.StopsFirst() {
+		switch {
+		case n.planned.Finished: // like a replacement, it doesn't wait for the other objects
+			r.startDeletion(n, &guards{})
+		case n.planned.Handover.StopsFirst():
 			r.startDeletion(n, r.buildGuards(r.findFailure()))
-			return
+		default:
+			r.deleteAfterConfirmation(n)
 		}
-		r.deleteAfterConfirmation(n)
 	case plan.OpCreate, plan.OpUpdate, plan.OpAdopt, plan.OpReplace, plan.OpExists:
 		r.enqueue(n)
 	default:

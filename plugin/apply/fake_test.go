@@ -494,6 +494,8 @@ func (s *fakeSession) Hold(context.Context) error { return s.Alive() }
 
 func (*fakeSession) Failed() {}
 
+func (*fakeSession) NoteFailedChanges() {}
+
 func (*fakeSession) Pending(bool) bool { return true }
 
 func (s *fakeSession) WriteAhead(_ context.Context, wanted []state.Key) error {

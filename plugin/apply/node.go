@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wait"
 )
@@ -78,7 +79,8 @@ type node struct {
 	guards *guards
 	// entry is the new entry of the record; nil if it doesn't change.
 	entry *state.Entry
-
+	// jobEnd is what the run has seen of a Job with a TTL.
+	jobEnd  readiness.JobEnd
 	outcome Outcome
 	ready   bool
 	written bool

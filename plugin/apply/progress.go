@@ -129,6 +129,7 @@ func (r *run) result(others ...ObjectResult) Result {
 			IsUndone:   n.isUndone,
 			IsRestored: n.isRestored,
 			IsOutside:  n.isOutside,
+			JobEnd:     n.jobEnd,
 		})
 	}
 	out.Objects = append(out.Objects, others...)

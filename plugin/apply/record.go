@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -104,6 +105,7 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 	ctx, cancel := newSaveContext(ctx)
 	defer cancel()
 	var failed []error
+	hasRunFailed := slices.ContainsFunc(r.plan.Manifests, func(m plan.Manifest) bool { return !r.hasSucceeded(m.Name) })
 	for _, m := range r.plan.Manifests {
 		session := r.exec.Sessions[m.Name]
 		if session == nil {
@@ -112,6 +114,9 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 		metadata, complete := r.metadata(m.Name)
 		if r.hasFailed(m.Name) || (len(r.failedGates) > 0 && !complete) {
 			session.Failed()
+		}
+		if hasRunFailed && r.hasChanged(m) {
+			session.NoteFailedChanges()
 		}
 		if !session.Pending(complete) {
 			continue
@@ -124,6 +129,12 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 		r.send(Event{Type: EventSaved, Manifest: m.Name})
 	}
 	return unsaved, errors.Join(failed...)
+}
+
+// hasChanged reports whether the run has done any of its work on a manifest.
+func (r *run) hasChanged(m plan.Manifest) bool {
+	isWritten := func(n *node) bool { return n.written && n.planned != nil && n.planned.Manifest == m.Name }
+	return len(m.Gone) > 0 || r.hasSucceeded(m.Name) || slices.ContainsFunc(r.nodes, isWritten)
 }
 
 // hasFailed reports whether an object of a manifest has failed.
@@ -221,7 +232,7 @@ func (r *run) recordUnchanged(n *node) {
 		e, ok := rec.Find(o.Ref)
 		isSameObject := ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
 			e.ResourceVersion == o.ResourceVersion
-		mayBeAwaited := e.Awaited || n.reload != nil
+		mayBeAwaited := e.Awaited || n.reload != nil || readiness.HasTTL(o.Desired.Body)
 		isSettled := !mayBeAwaited && e.Secrecy == state.HiddenKnown
 		if isSameObject && e.InputKey == r.proof(o, o.Live) && isSettled &&
 			slices.EqualFunc(e.Hidden, r.exec.Hasher.Hidden(o.Desired.Body), slices.Equal) {
@@ -263,6 +274,7 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 		ResourceVersion: u.GetResourceVersion(),
 		InputKey:        r.proof(o, live),
 		Admitted:        o.Admitted,
+		JobEnd:          findJobEnd(o, &u),
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // Outcome is the result for one object.
@@ -41,6 +42,8 @@ type ObjectResult struct {
 	IsRestored bool `json:"-"`
 	// IsOutside is set for a workload outside the plan that has failed after a reload.
 	IsOutside bool `json:"-"`
+	// JobEnd is what the run has seen of a Job with a TTL.
+	JobEnd readiness.JobEnd `json:"-"`
 	// HasLog is set if the object failed, and the container in trouble has a log.
 	HasLog bool `json:"-"`
 	// Reason explains every outcome except a plain success.
@@ -96,7 +99,7 @@ type Result struct {
 	Unsaved []string `json:"unsaved,omitempty"`
 	// HasStarted is false if the run ended before it could write an object.
 	HasStarted bool `json:"-"`
-	// Succeeded tells for each recorded manifest whether all of its objects and gates succeeded.
+	// Succeeded tells for each manifest of the plan whether all of its objects and gates succeeded.
 	Succeeded map[string]bool `json:"-"`
 	// TimedOut is set if Policy.Timeout ended the run.
 	TimedOut bool `json:"timedOut,omitempty"`

@@ -105,7 +105,7 @@ func (e example) check(t *testing.T) string {
 		_, _, err := secretsource.Parse([]byte(e.text), e.name, false)
 		require.NoError(t, err, "%s:\n%s", e.name, e.text)
 		return "GenesisSecret"
-	case kind == "" && top["data"] != nil: // part of a ConfigMap
+	case kind == "" && (top["data"] != nil || strings.Contains(e.text, "script:")): // of a ConfigMap, or of a pipeline
 		return "part"
 	case kind == "" && top["vars"] != nil:
 		_, err := helmfile.ParseHint([]byte(e.text), e.name, false)

@@ -62,7 +62,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
 	addEnvironmentsFlag(cmd, several)
 	declareFromFlag(cmd, env, &o.from, "Show what another tool would do with --chart: helm",
-		flags.NotInHelmDiff, "predicts helm upgrade: use --chart, the flags for values, --context and -n")
+		flags.NotInHelmDiff, refuseInHelmDiff)
 	flags.For(cmd).BoolVar(&o.reusesValues, "reuse-values", false, "Merge the given values into those of the release. It needs --from helm",
 		flags.Input)
 	addRecordNamespaceFlag(cmd, env)

@@ -42,11 +42,15 @@ func (s *recordSource) suggestStatus(program string) shell.Command {
 // addFromFlag adds --from to a command that only reads records.
 func addFromFlag(cmd *cobra.Command, env *cli.Env, source *recordSource) {
 	declareFromFlag(cmd, env, source, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE",
-		flags.NotWithHelm, "reads no files and no records: use --context and -n")
+		flags.NotWithHelm, func(flag string) error {
+			return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n", flag)
+		})
 }
 
-// declareFromFlag refuses the flags with the trait excluded beside --from helm. reason continues "which".
-func declareFromFlag(cmd *cobra.Command, env *cli.Env, source *recordSource, usage string, excluded flags.Trait, reason string) {
+// declareFromFlag refuses the flags with the trait excluded beside --from helm. refuse gets the name of such a flag.
+func declareFromFlag(
+	cmd *cobra.Command, env *cli.Env, source *recordSource, usage string, excluded flags.Trait, refuse func(string) error,
+) {
 	flags.For(cmd).Var(source, fromFlag, usage, flags.Common, flags.InShortHelp("diff"))
 	_ = cmd.RegisterFlagCompletionFunc(fromFlag, cobra.FixedCompletions([]string{string(sourceHelm)}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	run := cmd.RunE
@@ -54,7 +58,7 @@ func declareFromFlag(cmd *cobra.Command, env *cli.Env, source *recordSource, usa
 		env.IsOfHelm = *source == sourceHelm
 		conflict := flags.FindGiven(cmd.Flags(), excluded)
 		if env.IsOfHelm && conflict != nil {
-			return fmt.Errorf("--%s can't be used with --from helm, which %s", conflict.Name, reason)
+			return refuse(conflict.Name)
 		}
 		return run(cmd, args)
 	}
@@ -79,4 +83,9 @@ func readFromFlag(cmd *cobra.Command) recordSource {
 		return ""
 	}
 	return *source
+}
+
+func refuseInHelmDiff(flag string) error {
+	return cli.Exit(cli.ExitDiffFailed, fmt.Errorf(
+		"--%s can't be used with --from helm, which predicts helm upgrade: use --chart, the flags for values, --context and -n", flag))
 }

@@ -27,7 +27,7 @@ func (d *display) execute(ctx context.Context, r run.Run) error {
 		Details: !d.streamsEvents() && d.progress.progress != progressNone,
 	}
 	err = errors.Join(host.Shorten(err, seen), d.streamEnd(result.LastEvents))
-	lines := formatNext(result, d.drawsTable())
+	lines := slices.Concat(result.Next.Notes, formatNext(result, d.drawsTable()))
 	if err != nil && len(lines) > 0 {
 		return fmt.Errorf("%w\n%s", err, strings.Join(lines, "\n"))
 	}

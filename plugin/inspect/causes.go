@@ -47,7 +47,7 @@ func (r *Set) findCauses(ctx context.Context, l look, objects []*facts.ObjectSta
 	for _, o := range objects {
 		u := o.Live
 		c := known[o.Key]
-		if o.Status != inventory.NotReady {
+		if o.Status != inventory.NotReady || u == nil {
 			continue
 		}
 		if !kinds.IsBuiltIn(o.Key.Group) {
@@ -119,7 +119,9 @@ func explainObject(o *facts.ObjectStatus, c *foundCause, commands cause.Commands
 	names := append([]string{"recorded", exists}, cause.Steps(o.Live)...)
 	advice := cause.Advice{Next: "nothing to do"}
 	switch {
-	case o.Status == inventory.Missing:
+	case len(o.Warnings) > 0:
+		advice.Next = o.Warnings[0].Next
+	case o.Status == inventory.Missing, o.Failed && o.Live == nil:
 		advice = cause.Advice{
 			Step:   exists,
 			Failed: true,

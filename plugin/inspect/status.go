@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -156,6 +157,9 @@ func (r *Set) judgeRecord(
 			Drift:    drift.objects[e.Key.Ref()],
 		}
 		o := &m.Objects[i]
+		if v.IsUnseenJob {
+			o.Warnings = []facts.Warning{{Type: "job", Message: v.Reason + "; " + plan.UnseenJobAdvice, Next: plan.UnseenJobAdvice}}
+		}
 		if r.pod != nil {
 			o.Note = "a Pod of " + r.pod.owner.Brief()
 			continue

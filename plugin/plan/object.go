@@ -117,8 +117,11 @@ type Object struct {
 	FollowsHook bool
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool
-	// Finished is set for a Job that was deleted after it finished. It isn't recreated.
+	// Finished is set for a Job with a TTL that has run with the desired content. It is only recorded. An undo
+	// deletes a later Job of its name.
 	Finished bool
+	// JobEnd is the known end of the Job from before the run.
+	JobEnd readiness.JobEnd
 	// Awaited is set if the run that last wrote the object ended before it was ready. Later runs
 	// keep waiting for it.
 	Awaited bool
@@ -172,6 +175,9 @@ type Patch struct {
 	// Owner is this tool's entry of managedFields after the change.
 	Owner metav1.ManagedFieldsEntry
 }
+
+// IsFirstCreation reports whether the run creates an object that its record has never applied.
+func (o *Object) IsFirstCreation() bool { return o.Op == OpCreate && !o.Missing && o.JobEnd == "" }
 
 // IsRemovedFromFiles reports whether the object was removed from the files. A filter may still refuse its
 // deletion.

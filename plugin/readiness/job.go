@@ -32,11 +32,33 @@ func isComplete(job *unstructured.Unstructured) bool {
 	return FindCondition(job.Object, "Complete").Status == "True"
 }
 
-// CleansUp reports whether an object is a Job that Kubernetes deletes some time after it
-// has finished.
-func CleansUp(u *unstructured.Unstructured) bool {
-	_, found, _ := unstructured.NestedFieldNoCopy(u.Object, "spec", "ttlSecondsAfterFinished")
-	return found && u.GetKind() == kinds.Job.Kind
+// HasTTL reports whether an object is a Job that Kubernetes removes some time after its end.
+func HasTTL(body map[string]any) bool {
+	return body["kind"] == kinds.Job.Kind && object.Field(body, "spec", "ttlSecondsAfterFinished") != nil
+}
+
+// JobEnd is what runs have seen of the end of a Job. Its TTL removes that fact from the cluster.
+type JobEnd string
+
+// The ends of a Job.
+const (
+	JobCompleted JobEnd = "completed"
+	JobFailed    JobEnd = "failed"
+	JobUnseen    JobEnd = "unseen" // a run has waited for the Job, and didn't see its end
+)
+
+// ReadJobEnd returns the end that a live Job with a TTL shows. It is empty for an unfinished Job, and for other objects.
+func ReadJobEnd(live map[string]any) JobEnd {
+	has := func(condition string) bool { return FindCondition(live, condition).Status == "True" }
+	switch {
+	case !HasTTL(live):
+		return ""
+	case has("Failed"), has("FailureTarget"):
+		return JobFailed
+	case has("Complete"):
+		return JobCompleted
+	}
+	return ""
 }
 
 // IsUnfinishedJob reports whether an object runs to completion, and may still have running Pods.

@@ -54,7 +54,7 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	}
 	reason := UnwantedDeletion(live.Object)
 	if reason != "" {
-		if CleansUp(live) && isComplete(live) {
+		if ReadJobEnd(live.Object) == JobCompleted {
 			return Verdict{State: Ready}
 		}
 		return failed(reason)

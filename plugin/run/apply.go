@@ -95,7 +95,14 @@ func planWrites(ctx context.Context, f *builtFiles, o Options) (*Planned, error)
 	if err := f.placeRecords(ctx); err != nil {
 		return nil, err
 	}
-	return f.plan(ctx, o.Plan)
+	p, err := f.plan(ctx, o.Plan)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.refuseFrozen(ctx, p.formerOwners); err != nil && !o.DryRun {
+		return nil, fmt.Errorf("%s: %w", takesFrozenObject, err)
+	}
+	return p, nil
 }
 
 // propose makes a plan the current one.
@@ -170,13 +177,16 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 		err = explainStop(ctx, j.outcome, err)
 	}
 	_, isLockedOut := errors.AsType[*state.LockedError](err)
+	if a.mayWrite() && !isLockedOut {
+		w.storeJobEnds(ctx, a.planned, j)
+	}
 	if err != nil && isConfirmed && !isLockedOut {
 		a.storeRejection(ctx, w, j.held)
 	}
 	if a.planned.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
 		w.result.Next = a.planned.suggestInspection(j.outcome)
 		if a.mayWrite() && !host.IsRefused(ctx, err) {
-			w.result.Next.Rollbacks = suggestRollbacks(ctx, a.planned, j.histories)
+			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, j.histories)
 		}
 	}
 	return w.completeResult(ctx, a.planned, err), err
@@ -232,7 +242,7 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 		w.updateFormerOwners(ctx, p.comparison, j.outcome)
 	}
 	if err == nil {
-		w.confirmAwaited(ctx, p.comparison, j, describe)
+		w.confirmUnchanged(ctx, p.comparison, j, describe)
 		err = p.renameMovedInstallations(ctx)
 	}
 	return j, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
@@ -258,8 +268,6 @@ func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe d
 	if err := newTester(w, p.comparison).runAll(ctx); err != nil {
 		return err
 	}
-	if !p.Plan.HasUnready() {
-		w.confirmAwaited(ctx, p.comparison, &journal{}, describe)
-	}
+	w.confirmUnchanged(ctx, p.comparison, &journal{}, describe)
 	return nil
 }

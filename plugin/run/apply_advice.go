@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -51,48 +52,37 @@ func (f *builtFiles) readUndoneAhead(ctx context.Context) {
 	}
 }
 
-// suggestRollbacks returns the command that undoes a failed apply in all manifests that it has changed. A manifest
-// without a good revision to return to is left out.
-func suggestRollbacks(ctx context.Context, c *comparison, written map[string]*history.Writer) []string {
-	var names []string
-	var failures []history.Revision
-	histories := readFailedHistories(ctx, c, written)
-	for _, past := range histories {
-		last, _ := past.Last()
-		if last.Result == history.Failed {
-			failures = append(failures, last)
-		}
-	}
-	for _, past := range histories {
-		timeline := rollback.Timeline(past.Revisions)
-		isOfRun := written[past.Manifest] != nil && written[past.Manifest].Number() > 0
-		isOfFailure := (isOfRun && len(failures) > 0) || slices.ContainsFunc(failures, timeline.Current().IsSameRun)
-		if timeline.CanUndoFailure(past.HasRun) || (isOfFailure && timeline.CanUndoChange(past.HasRun)) {
-			names = append(names, past.Manifest)
-		}
-	}
-	return c.listRollbackCommands(names)
-}
-
-// readFailedHistories returns the histories that a failed run has written. If it has only waited again for a manifest,
-// they include those that the process of the first failure has written.
-func readFailedHistories(ctx context.Context, c *comparison, written map[string]*history.Writer) []*history.History {
-	var earlier []state.Run
+// suggestRollbacks returns the commands that undo a failed apply and the failed runs before it, and notes about them.
+func (c *comparison) suggestRollbacks(ctx context.Context, written map[string]*history.Writer) (commands, notes []string) {
+	series := rollback.Series{}
+	var order, involved []string
 	for _, m := range c.Plan.Manifests {
-		hadFailed := m.Record != nil && m.Record.LastRun.Result == state.ResultFailed
-		if hadFailed && written[m.Name] == nil && c.Plan.HasUnready() {
-			earlier = append(earlier, m.Record.LastRun)
+		if m.Record == nil {
+			continue
+		}
+		order = append(order, m.Name)
+		isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == m.Name }
+		if written[m.Name] != nil || m.Record.LastRun.HasFailedChanges || slices.ContainsFunc(c.Plan.Objects, isAwaited) {
+			involved = append(involved, m.Name)
+		}
+		if written[m.Name] != nil {
+			series[m.Name] = written[m.Name].History()
 		}
 	}
-	var histories []*history.History
-	for _, m := range c.Plan.Manifests {
-		isSameProcess := func(r state.Run) bool { return r.Host == m.Record.LastRun.Host && r.PID == m.Record.LastRun.PID }
-		switch {
-		case written[m.Name] != nil:
-			histories = append(histories, written[m.Name].History())
-		case m.Record != nil && slices.ContainsFunc(earlier, isSameProcess):
-			histories = append(histories, c.readHistory(ctx, m.Record))
+	if len(involved) == 0 {
+		return nil, nil
+	}
+	beside := c.records[involved[0]].Address()
+	readErr := c.completeSeries(ctx, series, beside, order...)
+	advice := series.Advise(involved, order)
+	if readErr != nil && len(advice.Manifests) > 0 {
+		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", unreadSeries, readErr))
+	}
+	for _, name := range advice.Manifests {
+		if _, isKnown := c.targets[name]; !isKnown {
+			beside.Manifest = name
+			c.targets[name] = c.lookup.Describe(ctx, beside)
 		}
 	}
-	return histories
+	return c.listRollbackCommands(advice.Manifests, advice.Flags...), advice.Notes
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
 
@@ -17,6 +18,8 @@ type comparison struct {
 	Plan *plan.Plan
 	// result plans single objects of Plan again.
 	result planner.Result
+	// formerOwners are the records outside Plan that lose an object to it.
+	formerOwners []*state.Record
 }
 
 // preparePlanner returns the planner that every type of run uses. The caller may add checks to it.
@@ -70,8 +73,12 @@ func (ws *workspace) compare(
 	wantsPruning := settings.Prune || settings.WhyUnpruned != ""
 	ws.announceStrays(result.Plan, wantsPruning)
 	announceKilledRenames(result.Plan)
-	warnAboutFreezes(result.Plan)
-	return &comparison{workspace: ws, Plan: result.Plan, result: *result}, ctx.Err()
+	owners, err := ws.readFormerOwners(ctx, result.Plan)
+	if err != nil {
+		return nil, err
+	}
+	warnAboutFreezes(result.Plan, owners)
+	return &comparison{workspace: ws, Plan: result.Plan, result: *result, formerOwners: owners}, ctx.Err()
 }
 
 // completePlan gives the plan the remarks and the secret values that the workspace has collected.

@@ -6,17 +6,25 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// confirmAwaited stores a good revision for the manifests whose last run ended while it waited. This run has
-// succeeded without a write to their records. written is the journal of the other records. The writer must hold no lock.
-func (w *writer) confirmAwaited(ctx context.Context, c *comparison, written *journal, describe describer) {
-	if w.options.Apply.NoWait {
-		return
-	}
+// confirmUnchanged stores a good revision for the manifests whose last run has failed, or ended while it waited. This
+// run has succeeded without a write to their records. written is the journal of the other records. The writer must
+// hold no lock.
+func (w *writer) confirmUnchanged(ctx context.Context, c *comparison, written *journal, describe describer) {
+	hasSeenReady := !w.options.Apply.NoWait && (written.outcome.HasStarted || !c.Plan.HasUnready())
 	for _, m := range c.Plan.Manifests {
-		if written.held[m.Name] != nil || m.Record == nil || !c.hasEndedInWait(ctx, m) || c.Plan.Partial(m.Name) {
+		if written.held[m.Name] != nil || m.Record == nil || c.omitsOpenWork(m.Name) {
+			continue
+		}
+		last := m.Record.LastRun
+		isOfManifest := func(o *plan.Object) bool { return o.Manifest == m.Name }
+		isSelected := len(c.Plan.Omitted) == 0 || slices.ContainsFunc(c.Plan.Objects, isOfManifest)
+		hasFailedChanges := last.HasFailedChanges && isSelected && last.Result != state.ResultRunning
+		isReady := hasSeenReady || last.Result == state.ResultDone
+		if !isReady || (!hasFailedChanges && !c.hasEndedInWait(ctx, m)) {
 			continue
 		}
 		if err := w.confirm(ctx, c, m, written.outcome.Objects, describe); err != nil {
@@ -26,13 +34,19 @@ func (w *writer) confirmAwaited(ctx context.Context, c *comparison, written *jou
 	}
 }
 
+// omitsOpenWork reports whether the user's selection omits an object of a manifest that differs or is awaited.
+func (c *comparison) omitsOpenWork(manifest string) bool {
+	isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == manifest }
+	return c.Plan.Partial(manifest) || slices.ContainsFunc(c.Plan.Omitted, isAwaited)
+}
+
 func (c *comparison) hasEndedInWait(ctx context.Context, m plan.Manifest) bool {
 	isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == m.Name }
 	switch m.Record.LastRun.Result {
 	case state.ResultRunning:
 		return !c.store.IsRunning(ctx, m.Record.Address())
 	case state.ResultFailed, state.ResultPartial:
-		return slices.ContainsFunc(c.Plan.Objects, isAwaited) && !slices.ContainsFunc(c.Plan.Omitted, isAwaited)
+		return slices.ContainsFunc(c.Plan.Objects, isAwaited)
 	}
 	return false
 }
@@ -64,6 +78,11 @@ func (w *writer) confirm(
 	if err := session.Save(ctx, true, state.Metadata{GitCommitHash: j.commit}); err != nil {
 		return err
 	}
-	w.result.Confirmed = append(w.result.Confirmed, m.Name)
+	isUnseen := func(o *plan.Object) bool {
+		return o.Manifest == m.Name && o.Finished && o.JobEnd == readiness.JobUnseen
+	}
+	if m.Record.LastRun.Result != state.ResultDone && !slices.ContainsFunc(c.Plan.Objects, isUnseen) {
+		w.result.Confirmed = append(w.result.Confirmed, m.Name)
+	}
 	return nil
 }

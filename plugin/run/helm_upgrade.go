@@ -108,7 +108,7 @@ func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
 		h.last = h.revisions[len(h.revisions)-1]
 		h.key.Namespace = h.first.Namespace
 	}
-	h.hideLiveSecrets(storage.FindSecrets(mask.Default(), h.revisions...))
+	h.hideLiveSecrets(storage.FindSecrets(h.loader.Masker(false), h.revisions...))
 	return nil
 }
 
@@ -138,7 +138,7 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 	for _, hook := range h.result.Releases[0].Hooks {
 		next.Hooks = append(next.Hooks, hook.Object)
 	}
-	h.hideLiveSecrets(storage.FindSecrets(mask.Default(), next).With(h.result.Secrets))
+	h.hideLiveSecrets(storage.FindSecrets(h.loader.Masker(false), next).With(h.result.Secrets))
 	return nil
 }
 
@@ -190,7 +190,7 @@ func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
 	for _, o := range p.Objects {
 		live = append(live, o.Live)
 	}
-	h.hideLiveSecrets(mask.Default().With(live...).Secrets)
+	h.hideLiveSecrets(h.loader.Masker(false).With(live...).Secrets)
 }
 
 func (h *helmPrediction) addRemarks(p *plan.Plan) {

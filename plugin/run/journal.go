@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/secrethistory"
@@ -154,7 +155,9 @@ func (j *journal) beginRevision(
 	if past.History().HasNeverReady() {
 		wasReady := map[object.Ref]bool{}
 		for _, o := range c.findObjects(manifest) {
-			wasReady[o.Ref] = c.Plan.WasReady(o) && !slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
+			hasDrift := slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
+			isAccepted := o.Finished && o.JobEnd == readiness.JobUnseen // otherwise no later revision would be good
+			wasReady[o.Ref] = (c.Plan.WasReady(o) && !hasDrift) || isAccepted
 		}
 		past.NoteReadiness(func(ref object.Ref) (bool, bool) { return wasReady[ref], false })
 	}
@@ -230,8 +233,23 @@ func (j *journal) finishRevision(ctx context.Context, manifest string) error {
 		return nil
 	}
 	return past.Finish(ctx, func(rev *history.Revision) {
+		rev.Settings.FailedWith = j.listFailedWith(manifest)
 		j.planned.completeRevision(rev, manifest, session, j.outcome)
 	})
+}
+
+// listFailedWith returns history.Settings.FailedWith for one manifest.
+func (j *journal) listFailedWith(manifest string) []string {
+	failed := sets.New[string]()
+	for name, hasSucceeded := range j.outcome.Succeeded {
+		if !hasSucceeded {
+			failed.Insert(name)
+		}
+	}
+	if len(failed) == 0 {
+		return nil
+	}
+	return sets.List(failed.Union(sets.KeySet(j.histories)).Delete(manifest))
 }
 
 // deleteRecord deletes an empty record, with its history and its earlier secret values. These are first, since

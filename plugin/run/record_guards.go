@@ -9,20 +9,71 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
-// checkFrozen refuses a run that would write a selected manifest with the mark of "state lock". It names all
-// manifests that have the first mark.
+const takesFrozenObject = "the run takes an object from another manifest"
+
+// checkFrozen refuses a run that would write a selected manifest with the mark of "state lock".
 func (ws *workspace) checkFrozen(ctx context.Context) error {
+	var selected []*state.Record
+	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
+		if !ws.findInput(name).Unselected {
+			selected = append(selected, ws.records[name])
+		}
+	}
+	return ws.refuseFrozen(ctx, selected)
+}
+
+// readFormerOwners returns the records outside a plan that lose an object to it.
+func (ws *workspace) readFormerOwners(ctx context.Context, p *plan.Plan) ([]*state.Record, error) {
+	var owners []*state.Record
+	for _, in := range ws.inputs {
+		isTaken := func(o *plan.Object) bool { return ws.isMovedOut(in, o) }
+		if in.Unselected && in.Record != nil && slices.ContainsFunc(p.Objects, isTaken) {
+			owners = append(owners, in.Record)
+		}
+	}
+	for _, o := range p.Objects {
+		for _, at := range o.TakenFrom {
+			if slices.ContainsFunc(owners, func(rec *state.Record) bool { return rec.Address() == at }) {
+				continue
+			}
+			rec, err := ws.store.Read(ctx, at)
+			if err != nil {
+				return nil, fmt.Errorf("%s: check whether manifest %s is locked: %w", o.Ref, at, err)
+			}
+			owners = append(owners, rec)
+		}
+	}
+	return owners, nil
+}
+
+// isMovedOut reports whether a write takes an object from another manifest of the files. An unchanged object that
+// both have in their files is only shared.
+func (ws *workspace) isMovedOut(former planner.Input, o *plan.Object) bool {
+	if !o.Op.Writes() {
+		return false
+	}
+	theirs, _ := former.Record.Find(o.Ref)
+	own, _ := cmp.Or(ws.records[o.Manifest], &state.Record{}).Find(o.Ref)
+	if theirs.ContentHash == "" || own.ContentHash != "" {
+		return false
+	}
+	isInFiles := slices.ContainsFunc(former.Objects, func(kept object.Object) bool { return kept.Ref() == o.Ref })
+	return !isInFiles || theirs.ContentHash != o.ContentHash
+}
+
+// refuseFrozen returns an error if a record has a mark. It names all manifests that have the first mark.
+func (ws *workspace) refuseFrozen(ctx context.Context, written []*state.Record) error {
 	var first *state.Record
 	var locked []target.Target
-	for _, name := range slices.Sorted(maps.Keys(ws.records)) {
-		rec := ws.records[name]
-		if rec.Freeze == nil || ws.findInput(name).Unselected {
+	for _, rec := range written {
+		if rec.Freeze == nil {
 			continue
 		}
 		first = cmp.Or(first, rec)
@@ -38,10 +89,15 @@ func (ws *workspace) checkFrozen(ctx context.Context) error {
 }
 
 // warnAboutFreezes is for the runs that a mark doesn't stop, such as a dry run and a rollback.
-func warnAboutFreezes(current *plan.Plan) {
+func warnAboutFreezes(current *plan.Plan, formerOwners []*state.Record) {
 	for _, m := range current.Manifests {
 		if m.Record != nil && m.Record.Freeze != nil {
 			current.Findings.Add(plan.Caution(plan.TypeLock, "%s", describeFreeze(m.Record)).In(m.Name))
+		}
+	}
+	for _, rec := range formerOwners {
+		if rec.Freeze != nil {
+			current.Findings.Add(plan.Caution(plan.TypeLock, "%s: %s", takesFrozenObject, describeFreeze(rec)))
 		}
 	}
 }

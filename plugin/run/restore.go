@@ -103,6 +103,7 @@ func (b wayBack) compare(ctx context.Context, ws *workspace, r *rollback.Restora
 		in.Kept = r.Kept
 		in.Refused = maps.Clone(r.Refused)
 		in.Hidden = hidden
+		in.JobEnds = r.JobEnds
 		ws.addInput(in, nil)
 	}
 	policy := b.policy

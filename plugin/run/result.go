@@ -81,4 +81,6 @@ type NextCommands struct {
 	Logs, Status string
 	// Rollbacks undo a failed apply, or get past the refusals of a rollback.
 	Rollbacks []string
+	// Notes say how far back the rollback of a failed apply goes, and what it leaves.
+	Notes []string
 }

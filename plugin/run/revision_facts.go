@@ -44,7 +44,7 @@ func (c *comparison) completeRevision(
 	rev.Result = judgeRevision(session.Result(), result.Succeeded[manifest], result.Interrupted)
 	rev.Settings.Replaced = c.listReplaced(manifest, isWritten)
 	rev.Settings.Unfinished = history.Unfinished{}
-	if rev.Result == history.Interrupted {
+	if rev.HasRunFailed() {
 		rev.Settings.Unfinished = c.describeUnfinished(manifest, isWritten)
 	}
 }
@@ -171,7 +171,7 @@ func (c *comparison) planEntries(manifest string, rec *state.Record, withBodies 
 	}
 	for _, o := range c.Plan.Objects {
 		old, _ := rec.Find(o.Ref)
-		isRecordedAgain := o.Op == plan.OpNone && o.UID != "" && !o.Strategy.LeftAlone()
+		isRecordedAgain := o.Op == plan.OpNone && (o.UID != "" || o.Finished) && !o.Strategy.LeftAlone()
 		if o.Manifest != manifest {
 			continue
 		}
@@ -248,7 +248,7 @@ func (c *comparison) findMovedIn(
 	return r, slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
 }
 
-// describeUnfinished returns what a later run must know if this one is interrupted.
+// describeUnfinished returns what a later run must know if this one fails or is interrupted.
 func (c *comparison) describeUnfinished(manifest string, isWritten func(*plan.Object) bool) (u history.Unfinished) {
 	for _, o := range c.Plan.Objects {
 		switch {

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -40,6 +41,9 @@ type Rollback struct {
 	// file selects and guards the cluster, and orders the manifests.
 	file      *input.Loaded
 	manifests []string
+	// series is only set if several manifests return from a failed run. untouched are the named ones that it hasn't changed.
+	series    rollback.Series
+	untouched []string
 	// current is the plan of the proposal, with its revisions.
 	current *revisionPlan
 }
@@ -196,7 +200,7 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	w.warnAboutUnready(ctx, p.comparison, j.outcome)
 	w.updateFormerOwners(ctx, p.comparison, j.outcome)
 	if err == nil {
-		w.confirmAwaited(ctx, p.comparison, j, p.describe)
+		w.confirmUnchanged(ctx, p.comparison, j, p.describe)
 	}
 	return j.outcome, err
 }
@@ -207,8 +211,6 @@ func finishUnchangedRollback(ctx context.Context, w *writer, p *revisionPlan) er
 	if err := w.judgeUnchanged(p.Plan); err != nil {
 		return err
 	}
-	if !p.Plan.HasUnready() {
-		w.confirmAwaited(ctx, p.comparison, &journal{}, p.describe)
-	}
+	w.confirmUnchanged(ctx, p.comparison, &journal{}, p.describe)
 	return nil
 }

@@ -2,7 +2,6 @@ package run
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // checkOneEnvironment refuses names without -e whose records belong to different environments.
@@ -33,47 +32,59 @@ func checkOneEnvironment(all targets) error {
 
 // planManifests chooses a revision for each manifest, and plans all of them together.
 func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionPlan, error) {
-	histories := make([]*history.History, len(r.manifests))
-	failed := forEachHistory(r.manifests, func(i int) (err error) {
-		histories[i], err = history.Read(ctx, ws.store, ws.records[r.manifests[i]], ws.hasher)
-		return err
-	})
-	if err := errors.Join(failed...); err != nil {
+	histories := rollback.Series{}
+	if err := ws.addHistories(ctx, histories, state.Address{}, r.manifests); err != nil {
 		return nil, fmt.Errorf("roll back: %w", err)
+	}
+	if r.current == nil && len(r.manifests) > 1 {
+		if err := r.findSeries(ctx, ws, histories); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range r.untouched {
+		ws.remarks.Add(plan.Note(plan.TypeRollback, "manifest %s keeps its objects, because it has no changes of the failed runs", name))
 	}
 
 	var steps []rollback.Step
 	var destinations []rollback.Destination
-	for i, past := range histories {
-		own := r.own
-		own.To = r.findFixedRevision(histories, i)
-		p, err := chooseRevision(ctx, ws, past, r.options.Plan, own)
+	for _, name := range r.manifests {
+		p, err := r.planManifest(ctx, ws, histories, name)
 		if err != nil {
-			return nil, fmt.Errorf("roll back manifest %s: %w", past.Manifest, err)
+			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
-		if len(histories) == 1 {
+		if len(r.manifests) == 1 {
 			return p, nil
 		}
 		steps = append(steps, p.steps...)
 		destinations = append(destinations, p.destinations...)
 	}
-	if slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.From.IsSameRun(steps[0].From) }) {
+	switch {
+	case r.series != nil:
+		destinations = r.series.OmitMovedIn(steps, destinations)
+	case slices.ContainsFunc(steps, func(s rollback.Step) bool { return !s.From.IsSameRun(steps[0].From) }):
 		ws.remarks.Add(plan.Caution(plan.TypeRollback,
 			"different runs have last changed these manifests, so their earlier revisions may never have run together"))
 	}
 	return planSteps(ctx, ws, steps, destinations, r.options.Plan)
 }
 
-// findFixedRevision returns the revision that a manifest must return to, or 0 for the default.
-func (r *Rollback) findFixedRevision(histories []*history.History, i int) int {
-	isOpen := func(past *history.History) bool { return !rollback.Timeline(past.Revisions).IsRolledBack() }
+// planManifest chooses the revision of one manifest.
+func (r *Rollback) planManifest(ctx context.Context, ws *workspace, histories rollback.Series, name string) (*revisionPlan, error) {
+	isOpen := func(manifest string) bool { return !rollback.Timeline(histories[manifest].Revisions).IsRolledBack() }
+	own := r.own
 	switch {
 	case r.current != nil: // a second plan must not choose another revision
-		return r.current.steps[i].To.Number
-	case !isOpen(histories[i]) && slices.ContainsFunc(histories, isOpen): // the rollback only has to finish the others
-		return rollback.Timeline(histories[i].Revisions).Current().RollbackTo
+		own.To = r.current.steps[slices.Index(r.manifests, name)].To.Number
+	case r.series != nil:
+		start, err := r.series.FindStart(name)
+		if err != nil {
+			return nil, ws.suggestHistory(name, host.Refuse("%w", err))
+		}
+		own.To = start.Number
+	case !isOpen(name) && slices.ContainsFunc(r.manifests, isOpen): // the rollback only has to finish the others
+		own.To = rollback.Timeline(histories[name].Revisions).Current().RollbackTo
 	}
-	return r.own.To
+	return chooseRevision(ctx, ws, histories[name], r.options.Plan, own)
 }
 
 // orderStages orders the manifests as an apply does. The tazuna.yaml decides if it has a manifest, and otherwise the

@@ -147,6 +147,7 @@ func (ws *workspace) newReleases(results []build.Result) releases.Set {
 		Selected: ws.loaded.Selected,
 		Hasher:   ws.hasher,
 		Remarks:  &ws.remarks,
+		Masker:   ws.loader.Masker(false),
 		Hide:     ws.hideLiveSecrets,
 	}
 }

@@ -91,6 +91,9 @@ type Run struct {
 	// IsCancelled is set if the user has stopped the run. OldCopy is that of the Record.
 	IsCancelled bool     `json:"cancelled,omitempty"`
 	OldCopy     *OldCopy `json:"oldCopy,omitempty"`
+	// HasFailedChanges is set if the manifest has changes of a failed run, and no run has succeeded with it since. The
+	// failure may have been that of another manifest.
+	HasFailedChanges bool `json:"failedChanges,omitempty"`
 	// OutdatedUIDs has the first digits of the recorded UIDs whose objects a run has begun to create again.
 	OutdatedUIDs []string `json:"outdatedUIDs,omitempty"`
 	// TypedNamespaces are the values of -n that successful runs had, and that no object used. Older versions drop them.

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 const (
@@ -26,13 +27,14 @@ const (
 
 // bodyEntry is an Entry in the Secret with the bodies.
 type bodyEntry struct {
-	Key             string `json:"key"`
-	ContentHash     string `json:"contentHash"`
-	UID             string `json:"uid,omitempty"`
-	ResourceVersion string `json:"resourceVersion,omitempty"`
-	InputKey        string `json:"inputKey,omitempty"`
-	Order           int    `json:"order,omitempty"`
-	Awaited         bool   `json:"awaited,omitempty"`
+	Key             string           `json:"key"`
+	ContentHash     string           `json:"contentHash"`
+	UID             string           `json:"uid,omitempty"`
+	ResourceVersion string           `json:"resourceVersion,omitempty"`
+	InputKey        string           `json:"inputKey,omitempty"`
+	Order           int              `json:"order,omitempty"`
+	Awaited         bool             `json:"awaited,omitempty"`
+	JobEnd          readiness.JobEnd `json:"jobEnd,omitempty"`
 	// Environments are all that have the object. Owner is one of them, if several records share the Secret.
 	Environments []string        `json:"environments,omitempty"`
 	Owner        *string         `json:"owner,omitempty"`
@@ -109,6 +111,7 @@ func (b bodyEntry) entry(k Key) Entry {
 		Order:           b.Order,
 		Hidden:          b.Hidden,
 		Awaited:         b.Awaited,
+		JobEnd:          b.JobEnd,
 		environments:    b.Environments,
 		Admitted:        b.Admitted,
 		packed:          b.Body,
@@ -179,6 +182,7 @@ func encodeBody(e Entry) (text []byte, note string, err error) {
 		Order:           e.Order,
 		Hidden:          e.Hidden,
 		Awaited:         e.Awaited,
+		JobEnd:          e.JobEnd,
 		Environments:    e.environments,
 		Owner:           e.owner,
 		Admitted:        e.Admitted,

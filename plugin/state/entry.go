@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // Entry is the part of a record about one object.
@@ -47,6 +48,9 @@ type Entry struct {
 	owner        *string
 	// Awaited says that the run ended while it waited for the object to become ready.
 	Awaited bool
+	// JobEnd is only set for a Job with a TTL. It is empty if no run has waited for the Job, and in entries of older
+	// versions.
+	JobEnd readiness.JobEnd
 	// Admitted has the fields that the server stored with another value than was sent. It is empty in
 	// entries of older versions.
 	Admitted []Admitted

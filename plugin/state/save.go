@@ -363,6 +363,7 @@ func (s *Session) run(result string) Run {
 			Origin:      s.origin,
 			Earlier:     s.record.LastRun.keepFor(s.origin),
 		}
+		run.HasFailedChanges = s.keepsFailedChanges(result)
 	}
 	run.Session = s.lease.session
 	run.ListsHidden = s.listsHidden()

@@ -39,10 +39,12 @@ type Session struct {
 	failed bool
 	// hasFailure says that an object has failed, also after that was recorded.
 	hasFailure bool
-	parts      []bodyPart
-	info       RunInfo
-	origin     Origin
-	notes      []string
+	// hasFailedChanges is set by NoteFailedChanges.
+	hasFailedChanges bool
+	parts            []bodyPart
+	info             RunInfo
+	origin           Origin
+	notes            []string
 	// inherited is the last run that the record keeps instead of this one.
 	inherited Run
 	oldCopy   *OldCopy
@@ -189,6 +191,24 @@ func (s *Session) Alive() error { return s.lease.alive() }
 // Hold does the same as Alive, but first waits for a slow renewal. No write may start after an
 // error, so call Hold before every write.
 func (s *Session) Hold(ctx context.Context) error { return s.lease.hold(ctx) }
+
+// NoteFailedChanges notes that the run has changed the manifest, and has failed in this or another one.
+func (s *Session) NoteFailedChanges() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hasFailedChanges = true
+}
+
+// keepsFailedChanges returns Run.HasFailedChanges for a result of the manifest.
+func (s *Session) keepsFailedChanges(result string) bool {
+	switch result {
+	case ResultDone, ResultPartial:
+		return s.hasFailedChanges
+	case ResultUndone:
+		return s.record.LastRun.HasFailedChanges
+	}
+	return s.hasFailedChanges || s.record.LastRun.HasFailedChanges
+}
 
 // Failed notes that an object has failed. Save then records the run even if no entry has changed.
 // The run of a saved plan is an exception: a new version of the record would outdate the plan.

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -87,10 +88,23 @@ func (t *step) handleMissing(s *subject) {
 	switch {
 	case s.IsDeleted:
 		t.end(s, Report{Type: Deleted})
-	case s.latest != nil && readiness.CleansUp(s.latest):
-		t.end(s, Report{Type: Ready, Reason: "it finished and was cleaned up before its result could be read"})
+	case s.latest != nil && readiness.HasTTL(s.latest.Object):
+		t.endRemovedJob(s)
 	default:
 		t.failUnseen(s, "another user or a controller deleted it while the run waited for it", nil)
+	}
+}
+
+// endRemovedJob judges a Job with a TTL by the last state that the run has seen.
+func (t *step) endRemovedJob(s *subject) {
+	switch readiness.ReadJobEnd(s.latest.Object) {
+	case readiness.JobCompleted:
+		t.end(s, Report{Type: Ready})
+	case readiness.JobFailed:
+		t.failWithCause(s, "it failed, and was deleted after its TTL")
+	default:
+		t.note(s, plan.UnseenJobReason)
+		t.end(s, Report{Type: Released, Reason: plan.UnseenJobReason})
 	}
 }
 

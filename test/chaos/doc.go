@@ -14,6 +14,7 @@
 //	owners_test.go            several actors compete for objects; a [model] says who owns them
 //	deletions_test.go         environments prune objects with claims, owners and references
 //	rollback_test.go          random applies and rollbacks, with kills; a second cluster is the oracle
+//	rollback_projects_test.go failed releases of three manifests, and the rollback that they advise
 //	environments_test.go      two environments in one cluster; two clusters are the oracle
 //	migration_test.go         a shared record of format 3, and SIGKILL of its migration
 //	controller_test.go        SIGKILL of the packages controller at random moments

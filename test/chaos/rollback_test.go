@@ -25,6 +25,7 @@ import (
 //nolint:tparallel // the tests of this package start their control planes in turn
 func TestRollbacksFollowTheModel(t *testing.T) {
 	p, twin := startPlane(t, "--without-controllers"), startPlane(t, "--without-controllers")
+	withNodes := startPlane(t)
 	seed, steps := readSteps(t, 40)
 	t.Run("random steps", func(t *testing.T) {
 		t.Parallel()
@@ -36,6 +37,13 @@ func TestRollbacksFollowTheModel(t *testing.T) {
 	t.Run("recovery", func(t *testing.T) {
 		t.Parallel()
 		m := newRecovery(t, p, twin, seed)
+		for range steps / 2 {
+			m.step()
+		}
+	})
+	t.Run("projects", func(t *testing.T) {
+		t.Parallel()
+		m := newProject(t, withNodes, seed)
 		for range steps / 2 {
 			m.step()
 		}

@@ -150,7 +150,7 @@ func newRandomDocuments(random *rand.Rand, onlyHooks bool) (all []chartDocument)
 		case slices.ContainsFunc(all, func(other chartDocument) bool { return other.kind == d.kind && other.name == d.name }):
 			continue
 		case onlyHooks || role > 2 || d.kind == "Job":
-			d.annotations = newHookAnnotations(random)
+			d.annotations = newHookAnnotations(random, d.kind)
 		case role == 0:
 			d.annotations = choose(random, nil, []string{"helm.sh/resource-policy: keep"})
 		case role == 1: // both a hook and an ordinary object
@@ -164,14 +164,18 @@ func newRandomDocuments(random *rand.Rand, onlyHooks bool) (all []chartDocument)
 	return all
 }
 
-func newHookAnnotations(random *rand.Rand) []string {
+func newHookAnnotations(random *rand.Rand, kind string) []string {
 	events := []string{"pre-install", "post-install", "pre-upgrade", "post-upgrade", "pre-delete", "post-delete", "test", "pre-rollback"}
 	random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
 	annotations := []string{"helm.sh/hook: " + strings.Join(events[:1+random.IntN(4)], ",")}
 	if weight := choose(random, "", "", "0", "-1", "2", "10"); weight != "" {
 		annotations = append(annotations, fmt.Sprintf("helm.sh/hook-weight: %q", weight))
 	}
-	if policy := choose(random, "", "before-hook-creation", "hook-succeeded", "hook-failed", "before-hook-creation,hook-succeeded"); policy != "" {
+	policy := choose(random, "", "before-hook-creation", "hook-succeeded", "hook-failed", "before-hook-creation,hook-succeeded")
+	if kind == "Job" && policy == "hook-failed" { // Helm would keep the completed Job, and run nothing
+		policy += ",before-hook-creation"
+	}
+	if policy != "" {
 		annotations = append(annotations, "helm.sh/hook-delete-policy: "+policy)
 	}
 	return annotations

@@ -26,6 +26,7 @@ func differencesFromHelm() []string {
 		"An object that is also a `pre-delete` hook stays after `destroy`, unless the hook's policy deletes it.", // the same
 		"`destroy` needs the chart and the values of its deletion hooks.",                                        // it gets them
 		"After a rollback that changed no object, `destroy` still needs the values of the last `apply`.",         // an object changes with each deletion hook
+		"A finished Job or Pod of an earlier run is replaced, whatever the hook's delete policy.",                // no policy keeps a completed Job
 		"A failed installation is installed again.",                                                              // only upgrades fail
 	}
 }

@@ -144,7 +144,8 @@ func (c Comparison) compareBodies(
 		added := c.maskAdded(o)
 		out.Added = append(out.Added, added...)
 		status := ClassifyDrift(shown)
-		if status == "" || o.IsRemovedFromFiles() || o.Op == plan.OpError {
+		isRemovedJob := o.Live == nil && o.JobEnd != ""
+		if status == "" || isRemovedJob || o.IsRemovedFromFiles() || o.Op == plan.OpError {
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)

@@ -5,6 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -23,14 +25,21 @@ type ObjectStatus struct {
 	Status, Reason string
 	// Failed is set if waiting won't make the object ready.
 	Failed bool
+	// IsUnseenJob is set for a removed Job whose end no run has seen.
+	IsUnseenJob bool
 }
 
 // Judge returns the status of an entry's object. It gives the judge the strategy of the live object.
 func Judge(e state.Entry, f Found, judge rules.Judge) ObjectStatus {
+	end := judgeRemovedJob(e, f.Object)
 	switch {
 	case f.Err != nil:
 		return ObjectStatus{Status: Unknown, Reason: f.Err.Error()}
-	case (f.Object == nil || f.Object.GetDeletionTimestamp() != nil) && hasRun(e):
+	case end == readiness.JobFailed:
+		return ObjectStatus{Status: NotReady, Reason: "failed, and deleted after its TTL", Failed: true}
+	case end == readiness.JobUnseen:
+		return ObjectStatus{Status: Ready, Reason: plan.UnseenJobReason, IsUnseenJob: true}
+	case end == readiness.JobCompleted:
 		return ObjectStatus{Status: Ready, Reason: "finished, and deleted after its TTL"}
 	case f.Object == nil:
 		return ObjectStatus{Status: Missing}
@@ -51,9 +60,10 @@ func Judge(e state.Entry, f Found, judge rules.Judge) ObjectStatus {
 	return ObjectStatus{Status: NotReady, Reason: v.Describe()}
 }
 
-// hasRun reports whether a missing object was applied earlier and is of a kind that
-// deletes itself.
-func hasRun(e state.Entry) bool {
-	body := e.LastApplied()
-	return e.ContentHash != "" && body != nil && readiness.CleansUp(&unstructured.Unstructured{Object: body})
+// judgeRemovedJob returns the end of a Job that its TTL has removed, or "".
+func judgeRemovedJob(e state.Entry, live *unstructured.Unstructured) readiness.JobEnd {
+	if e.Key.Ref().GroupKind() != kinds.Job { // its body needn't be decoded
+		return ""
+	}
+	return plan.JudgeRemovedJob(e, e.LastApplied(), live)
 }

@@ -158,7 +158,7 @@ func (a arranged) listExpected() []drift.Object {
 	for _, p := range a.parts {
 		switch {
 		case p.hook != nil, !p.rules.During(nelm.Upgrade), p.rules.Passing(), p.rules.Has(nelm.SkipCreate):
-		case readiness.CleansUp(p.object.Unstructured()):
+		case readiness.HasTTL(p.object.Body):
 		default:
 			out = append(out, drift.Object{Ref: p.object.Ref(), Version: p.object.GVK().Version})
 		}

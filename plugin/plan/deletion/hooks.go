@@ -83,3 +83,15 @@ func (g Gate) NoteRegeneratedSecret(ctx context.Context, run *plan.Plan, o *plan
 			"not checked: whether Pods use %s, which a hook regenerates, because they can't be listed", o.Ref).About(o.Ref))
 	}
 }
+
+// CheckHookAccount returns the reason why a hook must not delete its ServiceAccount, or "".
+func (g Gate) CheckHookAccount(ctx context.Context, run *plan.Plan, account object.Ref) string {
+	users, err := newLosses(g.Pods, run).findUsingPods(ctx, account)
+	switch {
+	case len(users) > 0:
+		return describeUsers(users) + ", and a deletion would revoke its tokens"
+	case err != nil:
+		return "Pods can't be listed, and a deletion would revoke their tokens"
+	}
+	return ""
+}

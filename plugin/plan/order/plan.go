@@ -18,7 +18,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 			Manifest:           o.Manifest,
 			Body:               o.Desired.Body,
 			IsRemovedFromFiles: o.IsRemovedFromFiles(),
-			Deleted:            o.Op == plan.OpDelete,
+			Deleted:            o.Op == plan.OpDelete && !o.Finished,
 			IsInOtherManifest:  o.IsInOtherManifest,
 			Handover:           o.Handover,
 			FollowsDryRuns:     settings[o] != nil,

@@ -80,7 +80,7 @@ func findPredecessors(desired, removed []*plan.Object) map[*plan.Object]object.R
 		old, isReferenced := renames[ref]
 		family := withoutSuffix(ref)
 		last := newest[family]
-		isNew := o.Op == plan.OpCreate && !o.Missing
+		isNew := o.IsFirstCreation()
 		hasPredecessor := last != nil && last.Manifest == o.Manifest
 		switch {
 		case o.Predecessor != nil || o.Op == plan.OpError:

@@ -25,8 +25,8 @@ func planNew(ctx context.Context, s *subject) error {
 	s.SetOp(plan.OpCreate, "")
 	s.Status = status
 	s.Diff.After = desired
-	wasApplied := s.entry.UID != "" && s.entry.ContentHash != ""
-	s.Missing = wasApplied && s.lastRun().Result != state.ResultRunning // a killed run may have deleted it
+	mustExist := s.entry.UID != "" && s.entry.ContentHash != "" && s.JobEnd == ""
+	s.Missing = mustExist && s.lastRun().Result != state.ResultRunning // a killed run may have deleted it
 	n := s.Strategy.ReplicasOnCreation
 	if n != nil {
 		s.Send = fields.Set(s.Send, replicasPath(), *n)

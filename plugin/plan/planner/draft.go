@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/handover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -42,6 +43,9 @@ type draft struct {
 // subject is a desired object that is being planned.
 type subject struct {
 	*plan.Object
+	// restoredJobEnd is that of Input.JobEnds.
+	restoredJobEnd readiness.JobEnd
+
 	planner *Planner
 	run     *planContext
 	// record is nil for an object that isn't tracked. hasCharts is set if its manifest has releases.
@@ -184,7 +188,8 @@ func newSubject(ctx context.Context, p *Planner, run *planContext, in Input, o o
 	if s.previous.ref != (object.Ref{}) {
 		s.previous.entry, _ = in.findEntry(s.previous.ref)
 	}
-	s.Awaited = s.entry.Awaited
+	s.Awaited = s.entry.Awaited || s.entry.JobEnd == readiness.JobFailed
+	s.restoredJobEnd = in.JobEnds[ref]
 	s.Masking = newMasking(p, s.entry, s.previous.entry)
 	s.Masking.Recorded = append(s.Masking.Recorded, in.Hidden[ref]...)
 	var err error

@@ -88,7 +88,7 @@ func completeForHelm(ctx context.Context, d *draft) error {
 	}
 	d.plan.IsOfHelm = true
 	for _, s := range d.subjects {
-		s.Missing = s.Op == plan.OpCreate && s.recorded && !d.planner.Helm.HasLaterRevisions
+		s.Missing = s.Op == plan.OpCreate && s.recorded && s.JobEnd == "" && !d.planner.Helm.HasLaterRevisions
 		s.Handover = plan.Handover{}
 	}
 	listManifests(d)

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -39,6 +40,8 @@ type Input struct {
 	Refused map[object.Ref]string
 	// Kept has recorded objects that aren't among Objects, and stay as they are.
 	Kept []object.Ref
+	// JobEnds has the ends of the Jobs that an undo restores. They don't run again.
+	JobEnds map[object.Ref]readiness.JobEnd
 	// OnlyNamespace is set for a record with two installations. Objects outside this namespace aren't deleted.
 	OnlyNamespace string
 	// Hidden selects secret values of Objects that neither the rules nor the record may know.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // maxRereads limits the retries for an object that changes between the read and the dry-run, usually
@@ -66,9 +65,8 @@ func planObject(ctx context.Context, s *subject, live *unstructured.Unstructured
 }
 
 func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstructured) error {
-	isBeingDeleted := live != nil && live.GetDeletionTimestamp() != nil
-	if isBeingDeleted && hasFinished(s) && readiness.Of(live).State == readiness.Ready {
-		live = nil // the Job is complete, and Kubernetes deletes its Pods first
+	if planEndedJob(s, live) {
+		return nil
 	}
 	if live != nil {
 		setLive(s.Object, live)
@@ -81,10 +79,6 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 		if live == nil && !s.Strategy.Noop {
 			s.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
 		}
-	case live == nil && hasFinished(s):
-		s.Finished = true
-		s.AddFinding(plan.Note(plan.TypeComparison,
-			"the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again"))
 	case live == nil:
 		return runSteps(ctx, s, []step{planNew, respectEnvironments})
 	case live.GetDeletionTimestamp() != nil:
@@ -99,7 +93,7 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 func planExisting(ctx context.Context, s *subject) error {
 	stages := []step{
 		prepareDesired, findAdded, compareWithLive, planTakeover, dryRunUpdate, keepAdmitted,
-		findOverwrittenAdded, removeAdded, decideOp, adjustOp,
+		findOverwrittenAdded, removeAdded, decideOp, adjustOp, deleteLaterJob,
 	}
 	if s.planner.Helm != nil {
 		stages = helmStages()
@@ -137,12 +131,6 @@ func setLive(o *plan.Object, live *unstructured.Unstructured) {
 	o.Live = live.Object
 	o.UID = live.GetUID()
 	o.ResourceVersion = live.GetResourceVersion()
-}
-
-// hasFinished reports whether a deleted Job was applied with the desired content and has
-// ttlSecondsAfterFinished. Recreating such a Job would run it again.
-func hasFinished(s *subject) bool {
-	return s.recorded && readiness.CleansUp(s.Desired.Unstructured()) && s.hasRecordedContent()
 }
 
 // describeTerminating returns the reason why a terminating object is blocked. A write wouldn't stop its

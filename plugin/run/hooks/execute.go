@@ -133,6 +133,7 @@ type unrecorded struct{ apply.Lock }
 
 // The methods that would change the record do nothing.
 func (unrecorded) Failed()                                          {}
+func (unrecorded) NoteFailedChanges()                               {}
 func (unrecorded) Pending(bool) bool                                { return false }
 func (unrecorded) WriteAhead(context.Context, []state.Key) error    { return nil }
 func (unrecorded) Applied(state.Entry)                              {}

@@ -7,24 +7,20 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 )
 
-// PlanDeletion passes the live object that a hook's delete policy would remove through the gate. It adds the
-// result to the plan of the run. Jobs, ConfigMaps, accounts and similar hooks cause no request.
+// PlanDeletion decides what happens to the object that an earlier run of a hook has left. It adds the result to the
+// plan of the run.
 func (r Runner) PlanDeletion(
 	ctx context.Context, gate deletion.Gate, run *plan.Plan, release string, desired helm.Hook,
 ) error {
-	ref := desired.Object.Ref()
-	isSecret := object.IsSecret(desired.Object.Body)
-	keepsRunning := kinds.IsWorkload(ref) && ref.GroupKind() != kinds.Pod && !kinds.FindWorkload(ref.GroupKind()).Ends
-	isHarmless := !deletion.MayHoldData(ref) && !isSecret && !keepsRunning
-	if !slices.ContainsFunc(desired.DeletePolicies, desired.Deletes) || isHarmless {
+	if followsPolicy(desired) {
 		return nil
 	}
+	ref := desired.Object.Ref()
 	h := &hook{Runner: r, Hook: desired, release: release}
 	o, err := h.readDeletion(ctx)
 	if cluster.IsFailedRead(err) && kinds.IsBuiltIn(ref.Group) { // otherwise this run may repair the API of the kind
@@ -36,11 +32,45 @@ func (r Runner) PlanDeletion(
 	if o == nil {
 		return nil
 	}
-	if isSecret {
+	switch ref.GroupKind() {
+	case kinds.Job, kinds.Pod:
+		h.announceEarlierRun(run, o)
+	case kinds.Secret:
 		gate.NoteRegeneratedSecret(ctx, run, o)
-		return nil
+	case kinds.ServiceAccount:
+		if reason := gate.CheckHookAccount(ctx, run, o.Ref); reason != "" {
+			h.spare(run, reason)
+		}
+	default:
+		return h.judgeDeletion(ctx, gate, run, o)
 	}
-	return h.judgeDeletion(ctx, gate, run, o)
+	return nil
+}
+
+// followsPolicy reports whether the delete policy of a hook decides alone. Its earlier object then causes no request.
+func followsPolicy(h helm.Hook) bool {
+	ref := h.Object.Ref()
+	isNeverDeleted := !slices.ContainsFunc(h.DeletePolicies, h.Deletes)
+	switch ref.GroupKind() {
+	case kinds.Job, kinds.Pod:
+		return h.Deletes(helm.BeforeCreation)
+	case kinds.Secret, kinds.ServiceAccount:
+		return isNeverDeleted
+	}
+	keepsRunning := kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends
+	return isNeverDeleted || (!deletion.MayHoldData(ref) && !keepsRunning)
+}
+
+// announceEarlierRun is for a Job or a Pod that the delete policy keeps.
+func (h *hook) announceEarlierRun(run *plan.Plan, o *plan.Object) {
+	f := plan.Note(plan.TypeHook, "manifest %s: the hook %s has finished in an earlier run, so it is replaced and runs again",
+		h.Manifest, o.Ref)
+	if !hasFinished(o.Live) {
+		f = plan.Note(plan.TypeHook,
+			"manifest %s: the hook %s of an earlier run hasn't finished, and isn't replaced before that. If it is stuck, delete it",
+			h.Manifest, o.Ref)
+	}
+	run.Findings.Add(f.In(h.Manifest).About(o.Ref))
 }
 
 // readDeletion returns the deletion or replacement of the live object, or nil if the hook has none.

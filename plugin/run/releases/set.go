@@ -37,8 +37,9 @@ type Set struct {
 	Hasher mask.Hasher
 	// Remarks collects the messages for the plan.
 	Remarks *plan.Findings
-	// Hide receives secret values that only live objects have.
-	Hide func(*mask.Secrets)
+	// Masker finds the secret values that only live objects have, and Hide receives them.
+	Masker mask.Masker
+	Hide   func(*mask.Secrets)
 }
 
 func newKey(r build.Release) helm.Key {

@@ -10,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -129,7 +128,7 @@ func (s takeoverPlanner) planTakeover(
 			incompleteErr: fmt.Errorf("the release can't be read: %w", err),
 		}, nil
 	}
-	s.Hide(storage.FindSecrets(mask.Default(), stored)) // the live objects still have these values
+	s.Hide(storage.FindSecrets(s.Masker, stored)) // the live objects still have these values
 	s.noteController(manifest, key, stored.Controller)
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {

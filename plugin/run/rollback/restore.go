@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -28,7 +29,8 @@ type Restoration struct {
 	Kept []object.Ref
 	// Refused has the objects that can't be restored, with the reason. Objects has only their names.
 	Refused map[object.Ref]string
-
+	// JobEnds has the known ends of the Jobs among Objects.
+	JobEnds     map[object.Ref]readiness.JobEnd
 	destination Destination
 	// manifests has the manifest of each of Objects.
 	manifests map[object.Ref]string
@@ -55,6 +57,7 @@ func newRestoration(d Destination) *Restoration {
 		manifests:   map[object.Ref]string{},
 		hidden:      map[object.Ref][]object.Path{},
 		Refused:     map[object.Ref]string{},
+		JobEnds:     map[object.Ref]readiness.JobEnd{},
 		restorable:  map[object.Ref]bool{},
 	}
 }
@@ -117,6 +120,7 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	case body == nil:
 		r.refuse(e, "the history doesn't have its content")
 	default:
+		r.JobEnds[ref] = e.JobEnd
 		r.restoreValues(e, now.LastApplied(), live)
 	}
 }
@@ -150,7 +154,11 @@ func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
 
 // IsLive reports whether the cluster already has all objects of the revision, and no later ones.
 func (r *Restoration) IsLive(p *plan.Plan) bool {
-	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.IsRemovedFromFiles() }
+	differs := func(o *plan.Object) bool {
+		now, _ := r.destination.Record.Find(o.Ref)
+		isOtherJob := o.Finished && now.ContentHash != o.ContentHash
+		return o.Op != plan.OpNone || o.IsRemovedFromFiles() || isOtherJob
+	}
 	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 &&
 		!slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)
 }

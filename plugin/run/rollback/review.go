@@ -18,6 +18,8 @@ import (
 const blockedSetNote = "a rollback reads no files, so it can't get the annotation. " +
 	"Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its Pods and claims, and roll back again"
 
+const timeLayout = "2006-01-02 15:04Z"
+
 // Step is the way of one manifest from its newest revision to an earlier one.
 type Step struct {
 	Manifest string
@@ -83,7 +85,7 @@ func (s Step) announce(p *plan.Plan) {
 func describe(r history.Revision) string {
 	text := string(r.Result)
 	if !r.Time.IsZero() {
-		text += ", " + r.Time.UTC().Format("2006-01-02 15:04Z")
+		text += ", " + r.Time.UTC().Format(timeLayout)
 	}
 	if r.User != "" {
 		text += ", by " + r.User

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -77,7 +78,7 @@ func (r FailedRun) FindStart() *Start {
 			s.add(o, earlier.findOrigin(o))
 		case r.Written[o.Ref]:
 			s.add(o, r.findOrigin(o))
-		case o.Op == plan.OpCreate && !o.Missing, o.IsNewToRecord && !o.Untracked:
+		case o.IsFirstCreation(), o.IsNewToRecord && !o.Untracked:
 			s.onlyRecorded.Insert(o.Ref)
 		}
 	}
@@ -139,11 +140,16 @@ type origin struct {
 }
 
 func (r FailedRun) findOrigin(o *plan.Object) origin {
-	found := origin{manifest: o.Manifest, wasReady: o.Live == nil || r.Plan.WasReady(o)}
+	wasMissing := o.Live == nil && o.JobEnd != readiness.JobFailed
+	found := origin{manifest: o.Manifest, wasReady: wasMissing || r.Plan.WasReady(o)}
 	entry, manifest := r.findEntryBefore(o)
 	switch {
 	case manifest != "":
 		found.entry = entry
+		found.entry.JobEnd = o.JobEnd
+		if o.Live != nil { // an unfinished Job must run again
+			found.entry.JobEnd = readiness.ReadJobEnd(o.Live)
+		}
 		found.manifest = manifest
 	case o.Err != nil: // it may have existed
 	case o.Live == nil:

@@ -38,6 +38,7 @@ func (s *Start) noteLosses(o *plan.Object, to origin) {
 		return
 	}
 	switch {
+	case to.entry.JobEnd != "": // the Job has run, and isn't recreated
 	case o.Op == plan.OpUpdate && slices.ContainsFunc(o.Added, o.Removes):
 		s.lose(o.Ref, "fields that were added by hand were removed, and are not restored")
 	case o.Op == plan.OpDelete && o.Live != nil && !o.Handover.StopsFirst(): // a handover loses no claim

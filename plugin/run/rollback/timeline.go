@@ -41,10 +41,7 @@ func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers 
 		return nil, errors.New("it has no earlier revision")
 	}
 	for _, r := range slices.Backward(t[:len(t)-1]) {
-		isLeft := slices.ContainsFunc(t, func(later history.Revision) bool {
-			return later.RollbackFrom == r.Number && later.RollbackTo != r.Number
-		})
-		if !isLeft && hasRun(r) {
+		if !t.isLeft(r) && hasRun(r) {
 			numbers = append(numbers, r.Number)
 		}
 	}
@@ -58,26 +55,10 @@ func (t Timeline) ListDestinations(hasRun func(history.Revision) bool) (numbers 
 	return numbers, nil
 }
 
-// CanUndoFailure reports whether the current revision has failed, and objects were written since the
-// default destination.
-func (t Timeline) CanUndoFailure(hasRun func(history.Revision) bool) bool {
-	destinations, err := t.ListDestinations(hasRun)
-	return err == nil && t.Current().Result == history.Failed && slices.ContainsFunc(t, func(r history.Revision) bool {
-		return r.Number > destinations[0] && r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
-	})
-}
-
-// CanUndoChange reports whether the current revision has written other files than those of the default destination.
-// After a run that only overwrote drift, a rollback would go back too far.
-func (t Timeline) CanUndoChange(hasRun func(history.Revision) bool) bool {
-	current := t.Current()
-	destinations, err := t.ListDestinations(hasRun)
-	if err != nil {
-		return false
-	}
-	hasWritten := current.Counts.Created+current.Counts.Updated+current.Counts.Deleted > 0
-	return hasWritten && slices.ContainsFunc(t, func(r history.Revision) bool {
-		return r.Number == destinations[0] && r.FilesDigest != current.FilesDigest
+// isLeft reports whether a rollback has left a revision.
+func (t Timeline) isLeft(r history.Revision) bool {
+	return slices.ContainsFunc(t, func(later history.Revision) bool {
+		return later.RollbackFrom == r.Number && later.RollbackTo != r.Number
 	})
 }
 

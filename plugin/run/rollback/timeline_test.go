@@ -69,14 +69,6 @@ func TestOnlyAGoodRevisionHasFurtherDestinations(t *testing.T) {
 	}
 }
 
-func TestOnlyAFailureThatWroteCanBeUndone(t *testing.T) {
-	for revisions, want := range map[string]bool{"done failed": true, "done failed failed": true, "done done": false, "done done failed": false, "failed failed": false} {
-		all := timeline(revisions)
-		all[1].Counts.Updated = 1
-		assert.Equal(t, want, all.CanUndoFailure(history.Revision.IsGood), revisions)
-	}
-}
-
 func TestFindRolledBack(t *testing.T) {
 	for _, c := range []struct {
 		revisions, files string

@@ -13,11 +13,22 @@ import (
 // revision r for them.
 func (w *Writer) Backdate(r Revision, entries []state.Entry) {
 	h := w.history
+	known := len(h.versions)
 	if len(h.Revisions) == 0 || len(entries) == 0 {
 		w.Import(r, entries)
-		return
+	} else {
+		h.backdate(entries)
 	}
-	h.backdate(entries)
+	last, _ := h.Last()
+	for i := known; i < len(h.versions); i++ {
+		h.versions[i].MovedAfter = last.Number
+	}
+}
+
+// ListMovedInAfter returns the objects that a revision only has because of Backdate.
+func (h *History) ListMovedInAfter(number int) []object.Ref {
+	isMovedLater := func(v version) bool { return v.MovedAfter >= number }
+	return listRefs(slice.Filter(h.versions.at(runEnd(number)), isMovedLater))
 }
 
 // AddTakenOver is like Backdate for objects that had no record. It adds no revision for them, but the run gets one.

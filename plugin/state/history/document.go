@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -42,9 +43,10 @@ type document struct {
 
 // storedBody is one content of an object.
 type storedBody struct {
-	Key         string `json:"key"`
-	ContentHash string `json:"contentHash"`
-	Order       int    `json:"order,omitempty"`
+	Key         string           `json:"key"`
+	ContentHash string           `json:"contentHash"`
+	Order       int              `json:"order,omitempty"`
+	JobEnd      readiness.JobEnd `json:"jobEnd,omitempty"`
 	// Hidden has the places that the apply of this content hid. Body can have more hashes.
 	Hidden []object.Path   `json:"hidden,omitempty"`
 	Body   json.RawMessage `json:"body,omitempty"`
@@ -52,7 +54,7 @@ type storedBody struct {
 
 // encodeBody hides the values of an entry. It omits a body that still has a secret value.
 func encodeBody(e state.Entry, x hider) (storedBody, error) {
-	b := storedBody{Key: e.Key.String(), ContentHash: e.ContentHash, Order: e.Order, Hidden: e.Hidden}
+	b := storedBody{Key: e.Key.String(), ContentHash: e.ContentHash, Order: e.Order, JobEnd: e.JobEnd, Hidden: e.Hidden}
 	body := x.hide(e)
 	isNew := e.Body != nil
 	if body == nil || (isNew && !state.IsStorable(body, e.Hidden)) { // stored bodies were checked before
@@ -123,6 +125,7 @@ func (d document) toHistory(rec *state.Record) (*History, error) {
 			Key:         key,
 			ContentHash: b.ContentHash,
 			Order:       b.Order,
+			JobEnd:      b.JobEnd,
 			Hidden:      b.Hidden,
 		}
 		h.learn([]state.Entry{entry.WithPackedBody(b.Body)})

@@ -32,7 +32,14 @@ func (h *History) HasRun(r Revision) bool {
 }
 
 func (h *History) isFromFailedRun(v version) bool {
-	return slices.ContainsFunc(h.Revisions, func(r Revision) bool { return v.From == runEnd(r.Number) && !r.IsGood() })
+	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return v.From <= runEnd(r.Number) })
+	switch {
+	case i < 0:
+		return false
+	case v.From < runStart(h.Revisions[i].Number): // its revision was dropped before an older one
+		return i > 0
+	}
+	return v.From == runEnd(h.Revisions[i].Number) && !h.Revisions[i].IsGood()
 }
 
 // hasSucceededWith reports whether a run has succeeded that had selected a content.

@@ -27,6 +27,8 @@ type History struct {
 	// encoded caches the stored form of bodies between the writes of one run.
 	encoded map[contentID]storedBody
 	hasher  mask.Hasher
+	// droppedBeforeRun has the revisions that the running one inherits from when it ends.
+	droppedBeforeRun []Revision
 	// desired has the objects of the current build, by family.
 	desired map[object.Ref][]map[string]any
 }
@@ -106,6 +108,18 @@ func (h *History) Before(number int) ([]state.Entry, error) {
 	return h.entriesAt(runStart(number)), nil
 }
 
+// HasChangedSince reports whether the record has other objects than it had after a revision.
+func (h *History) HasChangedSince(number int) bool {
+	changes := countChanges(h.versions.at(runEnd(number)), h.versions.at(latest))
+	return changes != Counts{} || len(h.ListMovedInAfter(number)) > 0
+}
+
+// ListRefs returns the objects after a revision.
+func (h *History) ListRefs(number int) []object.Ref { return listRefs(h.versions.at(runEnd(number))) }
+
+// ListRecorded returns the objects that the record has now.
+func (h *History) ListRecorded() []object.Ref { return listRefs(h.versions.at(latest)) }
+
 // FindLastChange returns the newest revision whose run changed an object, or 0.
 func (h *History) FindLastChange(ref object.Ref) int {
 	readHash := func(at moment) string {
@@ -140,6 +154,7 @@ func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 		if known, ok := h.bodies[v.contentID]; ok {
 			e.ContentHash = known.ContentHash
 			e.Order = known.Order
+			e.JobEnd = known.JobEnd
 			e.Body = hider.hide(known)
 			e.Hidden = findHashes(e.Body)
 		}
@@ -153,7 +168,10 @@ func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 func (h *History) learn(entries []state.Entry) {
 	for _, e := range entries {
 		id := identify(e)
-		_, known := h.bodies[id]
+		old, known := h.bodies[id]
+		if old.JobEnd != e.JobEnd {
+			delete(h.encoded, id)
+		}
 		if e.ContentHash != "" && (e.HasBody() || (!known && len(e.Hidden) > 0)) {
 			h.bodies[id] = e
 		}

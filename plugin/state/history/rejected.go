@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -23,6 +24,8 @@ func (w *Writer) Reject(ctx context.Context, r Revision, rejected int) error {
 	r.Settings = last.Settings
 	r.Settings.Started = started
 	r.Settings.Replaced = nil
+	r.Settings.DroppedSince = time.Time{}
+	r.Settings.FailedWith = nil
 	r.Settings.Unfinished = Unfinished{}
 	r.Settings.IsRejected = true
 	entries := w.record.Entries()

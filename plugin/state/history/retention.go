@@ -14,12 +14,12 @@ import (
 // DefaultMaxRevisions is the number of revisions that a history keeps, unless the user sets another.
 const DefaultMaxRevisions = 10
 
-// pack drops the oldest revisions until the history is within its limits, and returns the document, also
+// pack drops revisions until the history is within its limits, and returns the document, also
 // compressed. The result exceeds maxBytes if the protected revisions need more. recorded are the
 // contents that the record has and keeps.
 func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []byte, error) {
 	for len(h.Revisions) > cmp.Or(h.maxRevisions, DefaultMaxRevisions) {
-		if !h.dropOldest() {
+		if !h.dropOne() {
 			break
 		}
 	}
@@ -47,7 +47,7 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []
 		if err != nil {
 			return &d, packed, err
 		}
-		if len(packed) <= maxBytes || (!withSpares && !h.dropOldest()) {
+		if len(packed) <= maxBytes || (!withSpares && !h.dropOne()) {
 			return &d, packed, nil
 		}
 	}
@@ -79,21 +79,18 @@ func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []c
 	return slices.Collect(maps.Keys(selected))
 }
 
-// dropOldest drops the oldest revision that isn't protected, and reports whether there was one. It drops rejected
-// revisions first, so that the retries of a pipeline don't replace the revisions that a rollback can restore.
-func (h *History) dropOldest() bool {
-	protected := findProtected(h.Revisions, h.HasRun)
-	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return r.Settings.IsRejected && !protected[r.Number] })
-	if i < 0 {
-		i = slices.IndexFunc(h.Revisions, func(r Revision) bool { return !protected[r.Number] })
-	}
+// dropOne drops a revision that isn't protected, and reports whether there was one.
+func (h *History) dropOne() bool {
+	i := h.chooseToDrop()
 	if i < 0 {
 		return false
 	}
-	if i > 0 { // a rollback to an older revision still undoes its replacements
-		next := &h.Revisions[i+1].Settings
-		replaced := sets.New(next.Replaced...).Insert(h.Revisions[i].Settings.Replaced...)
-		next.Replaced = slices.SortedFunc(maps.Keys(replaced), object.CompareRefs)
+	if i > 0 {
+		next := &h.Revisions[i+1]
+		next.inherit(h.Revisions[i])
+		if next.Result == Running {
+			h.droppedBeforeRun = append(h.droppedBeforeRun, h.Revisions[i])
+		}
 	}
 	h.Revisions = slices.Delete(h.Revisions, i, i+1)
 	h.dropVersions(func(v version) bool {
@@ -102,6 +99,55 @@ func (h *History) dropOldest() bool {
 		})
 	})
 	return true
+}
+
+// chooseToDrop returns the index of the least useful revision, or -1. The retries of a pipeline must not replace the
+// revisions that a rollback can restore.
+func (h *History) chooseToDrop() int {
+	last, _ := h.Last()
+	lastSuccess := 0
+	for _, r := range h.Revisions {
+		if !r.HasRunFailed() {
+			lastSuccess = r.Number
+		}
+	}
+	isSpareFailure := func(r Revision) bool {
+		isNeeded := r.RollbackTo > 0 || r.Number == last.RollbackFrom    // they tell which files were rolled back
+		mayBeUndone := r.Result == Interrupted && r.Number > lastSuccess // by the next run with --atomic
+		return !r.IsGood() && !isNeeded && !mayBeUndone
+	}
+	protected := findProtected(h.Revisions, h.HasRun)
+	for _, matches := range []func(Revision) bool{
+		func(r Revision) bool { return r.Settings.IsRejected },
+		isSpareFailure,
+		func(r Revision) bool { return r.Number != lastSuccess },
+		func(Revision) bool { return true },
+	} {
+		i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return matches(r) && !protected[r.Number] })
+		if i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// inherit keeps the facts of the dropped revision before r that a rollback past both of them needs.
+func (r *Revision) inherit(dropped Revision) {
+	own := &r.Settings
+	earlier := dropped.Settings
+	own.Replaced = joinRefs(own.Replaced, earlier.Replaced)
+	if dropped.IsGood() {
+		own.DroppedSince = dropped.StartTime()
+	}
+	own.DroppedSince = cmp.Or(earlier.DroppedSince, own.DroppedSince)
+	if r.Result != Running && r.HasRunFailed() {
+		own.Unfinished.Created = joinRefs(own.Unfinished.Created, earlier.Unfinished.Created)
+		own.FailedWith = sets.List(sets.New(own.FailedWith...).Insert(earlier.FailedWith...))
+	}
+}
+
+func joinRefs(a, b []object.Ref) []object.Ref {
+	return slices.SortedFunc(maps.Keys(sets.New(a...).Insert(b...)), object.CompareRefs)
 }
 
 // findProtected returns the newest revision and the targets of a rollback from it: the last good one

@@ -151,11 +151,16 @@ type Settings struct {
 	// IsRejected is set if the server rejected the run before its first write. The other settings are then those of the
 	// revision before.
 	IsRejected bool `json:"rejected,omitempty"`
-	// Unfinished is only set while the result is Running or Interrupted.
+	// FailedWith is set if the run has failed as a whole, even if this revision is good. It has the other manifests that
+	// the run has changed, or in which it has failed.
+	FailedWith []string `json:"failedWith,omitempty"`
+	// DroppedSince is the start of the oldest good revision that was dropped between this one and the one before.
+	DroppedSince time.Time `json:"droppedSince,omitzero"`
+	// Unfinished is zero once the run has succeeded.
 	Unfinished Unfinished `json:"unfinished,omitzero"`
 }
 
-// Unfinished has the facts that a later run needs to undo an interrupted one.
+// Unfinished has the facts that a later run needs to undo a failed or interrupted one.
 type Unfinished struct {
 	// Created are the objects that didn't exist before the run. Other objects that are new to the record were adopted.
 	Created []object.Ref `json:"created,omitempty"`
@@ -165,6 +170,9 @@ type Unfinished struct {
 
 // IsGood reports whether the run succeeded.
 func (r Revision) IsGood() bool { return r.Result == Done || r.Result == Partial }
+
+// HasRunFailed reports whether the run hasn't succeeded, in this manifest or in another one.
+func (r Revision) HasRunFailed() bool { return !r.IsGood() || len(r.Settings.FailedWith) > 0 }
 
 // StartTime returns the most exact time that is known for the run.
 func (r Revision) StartTime() time.Time {

@@ -44,6 +44,8 @@ type version struct {
 	Environments []string `json:"environments,omitempty"`
 	// IsNeverReady is set if a run has waited for this content in vain, and none has seen it ready.
 	IsNeverReady bool `json:"neverReady,omitempty"`
+	// MovedAfter is the last revision before the object came from another manifest. See Backdate.
+	MovedAfter int `json:"movedAfter,omitempty"`
 	// From is the first moment with this entry, and To the first one without it. To is 0 for an
 	// entry that the record still has.
 	From moment `json:"from"`
@@ -106,6 +108,13 @@ func (t timeline) set(at moment, wanted []version) timeline {
 		}
 	}
 	return out
+}
+
+func listRefs(versions []version) (refs []object.Ref) {
+	for _, v := range versions {
+		refs = append(refs, v.ref())
+	}
+	return refs
 }
 
 func collectIDs(versions []version) map[contentID]bool {

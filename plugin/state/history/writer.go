@@ -107,7 +107,7 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
 	hasChanges := r.Counts != (Counts{}) || changes != (Counts{})
 	differsFromLast := exists &&
-		(!last.IsGood() || w.needsRevision || hasOtherCharts(last, r) || hasOtherImages(last, r))
+		(last.HasRunFailed() || w.needsRevision || hasOtherCharts(last, r) || hasOtherImages(last, r))
 	if hasChanges || differsFromLast {
 		r.Number = w.record.Record().LastRun.Revision + 1
 		r.Result = Running
@@ -147,7 +147,11 @@ func (w *Writer) MarkEnd() {
 func (w *Writer) Finish(ctx context.Context, complete func(*Revision)) error {
 	revisions := w.history.Revisions
 	if w.number > 0 {
-		complete(&revisions[len(revisions)-1])
+		last := &revisions[len(revisions)-1]
+		complete(last)
+		for _, dropped := range w.history.droppedBeforeRun {
+			last.inherit(dropped)
+		}
 	}
 	return w.amend(ctx, w.record.Entries())
 }

@@ -138,7 +138,7 @@ func TestLimitsKeepTheLastGoodRevision(t *testing.T) {
 		}
 		got := w.describe()
 		assert.Len(t, got, DefaultMaxRevisions)
-		assert.Equal(t, []string{"2 done", "6 failed"}, got[:2])
+		assert.Equal(t, []string{"1 done", "2 done", "7 failed"}, got[:3])
 		assert.Equal(t, []map[string]any{settings("good")}, w.bodies(2))
 		_, text := w.stored()
 		assert.NotContains(t, text, `"bad-0"`)

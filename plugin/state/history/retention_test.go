@@ -1,0 +1,41 @@
+package history
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+func TestFullHistoryKeepsTheLastRunThatSucceededAsAWhole(t *testing.T) {
+	w := newWorld(t)
+	w.options.MaxRevisions = 3
+	w.apply(Done, settings("first"))
+	w.apply(Done, settings("good"))
+	for i := range 4 {
+		run := Settings{FailedWith: []string{"other"}, Started: time.Unix(int64(100+i), 0)}
+		_, err := w.run(Revision{Result: Done, Settings: run}, settings(strconv.Itoa(i)))
+		require.NoError(t, err)
+	}
+	assert.Equal(t, []string{"2 done", "5 done", "6 done"}, w.describe())
+	assert.EqualValues(t, 100, w.read().Revisions[1].Settings.DroppedSince.Unix())
+}
+
+func TestFailedRevisionInheritsFromDroppedOnes(t *testing.T) {
+	w := newWorld(t)
+	w.options.MaxRevisions = 2
+	w.apply(Done, settings("good"))
+	refs := []object.Ref{{Kind: "Service", Name: "new"}}
+	facts := Settings{FailedWith: []string{"other"}, Replaced: refs, Unfinished: Unfinished{Created: refs}}
+	_, err := w.run(Revision{Result: Failed, Settings: facts}, settings("bad"))
+	require.NoError(t, err)
+
+	w.apply(Failed, settings("worse"))
+	assert.Equal(t, facts, w.read().Revisions[1].Settings)
+	w.apply(Done, settings("fixed"))
+	assert.Equal(t, Settings{Replaced: refs}, w.read().Revisions[1].Settings)
+}
