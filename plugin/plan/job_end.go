@@ -19,8 +19,8 @@ func JudgeRemovedJob(e state.Entry, applied map[string]any, live *unstructured.U
 	switch {
 	case e.ContentHash == "" || !readiness.HasTTL(applied):
 		return ""
-	case live != nil && live.GetDeletionTimestamp() != nil && readiness.ReadJobEnd(live.Object) == readiness.JobCompleted:
-		return readiness.JobCompleted // Kubernetes deletes its Pods first
+	case live != nil && live.GetDeletionTimestamp() != nil:
+		return readiness.ReadJobEnd(live.Object) // Kubernetes deletes its Pods first
 	case live != nil:
 		return ""
 	case e.JobEnd != "":

@@ -3,7 +3,9 @@ package planner
 import (
 	"cmp"
 	"context"
+	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -37,6 +39,25 @@ func planEndedJob(s *subject, live *unstructured.Unstructured) bool {
 		keepJobRemoved(s, end)
 	}
 	return s.Finished
+}
+
+// isRemovedByTTL reports whether a recorded Job has ended, and only stays until Kubernetes has deleted its Pods.
+func isRemovedByTTL(s *subject, live *unstructured.Unstructured) bool {
+	awaitsOnlyPods := slices.Equal(live.GetFinalizers(), []string{metav1.FinalizerDeleteDependents})
+	isOwn := s.entry.UID == string(live.GetUID())
+	return isOwn && live.GetDeletionTimestamp() != nil && awaitsOnlyPods && readiness.ReadJobEnd(live.Object) != ""
+}
+
+// planAfterRemoval plans a new Job as a replacement, so that the run first waits for the end of the deletion.
+func planAfterRemoval(ctx context.Context, s *subject) error {
+	s.whyDeferred = "the earlier Job still has its name"
+	err := planNew(ctx, s)
+	if s.Op == plan.OpCreate {
+		s.SetOp(plan.OpReplace, "the earlier Job has ended, and is being deleted")
+		s.Missing = false
+		s.Strategy.Propagation = metav1.DeletePropagationForeground
+	}
+	return err
 }
 
 // deleteLaterJob changes the replacement of a Job into its deletion, if an undo restores a Job that has already run.

@@ -81,6 +81,8 @@ func planAgainstLive(ctx context.Context, s *subject, live *unstructured.Unstruc
 		}
 	case live == nil:
 		return runSteps(ctx, s, []step{planNew, respectEnvironments})
+	case isRemovedByTTL(s, live):
+		return planAfterRemoval(ctx, s)
 	case live.GetDeletionTimestamp() != nil:
 		s.SetOp(plan.OpBlocked, describeTerminating(live))
 	default:
