@@ -98,7 +98,10 @@ func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
 	out.Unsaved = unsaved
 	out.HasStarted = true
 	out.Succeeded = map[string]bool{}
-	for _, m := range r.plan.Manifests {
+	for name := range r.exec.Sessions {
+		out.Succeeded[name] = r.hasSucceeded(name)
+	}
+	for _, m := range r.plan.Manifests { // an unchanged one has no session
 		out.Succeeded[m.Name] = r.hasSucceeded(m.Name)
 	}
 	return out, err

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
@@ -330,7 +331,8 @@ func TestAJobThatCleansItselfUpHasFinished(t *testing.T) {
 				r := h.run(creates(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: x}, spec: {"+c.spec+"}}")...)
 				assert.Equal(t, c.outcome, of(r, "j").Outcome)
 				if c.outcome == OutcomeApplied {
-					assert.Equal(t, []string{"it finished and was cleaned up before its result could be read"}, of(r, "j").Notes)
+					assert.Equal(t, []string{plan.UnseenJobReason}, of(r, "j").Notes)
+					assert.Equal(t, readiness.JobUnseen, of(r, "j").JobEnd)
 				} else {
 					assert.Equal(t, "another user or a controller deleted it while the run waited for it", of(r, "j").Reason)
 				}

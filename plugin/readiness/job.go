@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 )
 
@@ -65,4 +66,16 @@ func ReadJobEnd(live map[string]any) JobEnd {
 func IsUnfinishedJob(ref object.Ref, live map[string]any) bool {
 	kind := kinds.FindWorkload(ref.GroupKind())
 	return kind.Ends && kind.Child.Empty() && !isComplete(&unstructured.Unstructured{Object: live})
+}
+
+// HasFinished reports whether an object is a Job or a Pod that has ended. An update wouldn't run it again.
+func HasFinished(live map[string]any) bool {
+	switch object.RefOf(live).GroupKind() {
+	case kinds.Job:
+		return FindCondition(live, "Complete").Status == "True" || FindCondition(live, "Failed").Status == "True"
+	case kinds.Pod:
+		phase := fields.TextAt(live, "status", "phase")
+		return phase == "Succeeded" || phase == "Failed"
+	}
+	return false
 }

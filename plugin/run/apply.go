@@ -186,7 +186,7 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 	if a.planned.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
 		w.result.Next = a.planned.suggestInspection(j.outcome)
 		if a.mayWrite() && !host.IsRefused(ctx, err) {
-			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, j.histories)
+			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, j)
 		}
 	}
 	return w.completeResult(ctx, a.planned, err), err

@@ -9,7 +9,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // warnAboutRolledBackFiles warns if the plan applies the files again that a rollback has undone. It only
@@ -53,7 +52,9 @@ func (f *builtFiles) readUndoneAhead(ctx context.Context) {
 }
 
 // suggestRollbacks returns the commands that undo a failed apply and the failed runs before it, and notes about them.
-func (c *comparison) suggestRollbacks(ctx context.Context, written map[string]*history.Writer) (commands, notes []string) {
+func (c *comparison) suggestRollbacks(ctx context.Context, j *journal) (commands, notes []string) {
+	written := j.histories
+	isRetry := j.outcome.HasStarted // otherwise this run hasn't tried the objects of earlier failures
 	series := rollback.Series{}
 	var order, involved []string
 	for _, m := range c.Plan.Manifests {
@@ -62,7 +63,7 @@ func (c *comparison) suggestRollbacks(ctx context.Context, written map[string]*h
 		}
 		order = append(order, m.Name)
 		isAwaited := func(o *plan.Object) bool { return o.Awaited && o.Manifest == m.Name }
-		if written[m.Name] != nil || m.Record.LastRun.HasFailedChanges || slices.ContainsFunc(c.Plan.Objects, isAwaited) {
+		if written[m.Name] != nil || (isRetry && m.Record.LastRun.HasFailedChanges) || slices.ContainsFunc(c.Plan.Objects, isAwaited) {
 			involved = append(involved, m.Name)
 		}
 		if written[m.Name] != nil {

@@ -103,8 +103,7 @@ func (t *step) endRemovedJob(s *subject) {
 	case readiness.JobFailed:
 		t.failWithCause(s, "it failed, and was deleted after its TTL")
 	default:
-		t.note(s, plan.UnseenJobReason)
-		t.end(s, Report{Type: Released, Reason: plan.UnseenJobReason})
+		t.end(s, Report{Type: Ready, Reason: plan.UnseenJobReason})
 	}
 }
 

@@ -46,8 +46,8 @@ var mayImport = map[string][]string{
 	"plugin/inspect/owned":       {"plugin/cluster", "plugin/cluster/pods", "plugin/readiness", "plugin/rules"},
 	"plugin/inspect/cause":       {"plugin/inspect/owned", "plugin/object/fields", "plugin/cluster/pods", "plugin/cluster/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/inspect/warnings":    {"plugin/inspect/owned", "plugin/plan", "plugin/plan/view", "plugin/cluster", "plugin/cluster/pods", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},
-	"plugin/state":               {"plugin/object", "plugin/mask", "plugin/cluster"},
-	"plugin/state/history":       {"plugin/mask", "plugin/cluster", "plugin/state"},
+	"plugin/state":               {"plugin/readiness", "plugin/object", "plugin/mask", "plugin/cluster"},
+	"plugin/state/history":       {"plugin/readiness", "plugin/mask", "plugin/cluster", "plugin/state"},
 	"plugin/state/secrethistory": {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/state/history"},
 	// Helm's conventions, and its releases in a cluster.
 	"plugin/helm":         {"plugin/object", "plugin/text/yamlio"},
@@ -93,8 +93,8 @@ var mayImport = map[string][]string{
 	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
-	"plugin/run/hooks":     {"plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
-	"plugin/run/rollback":  {"plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	"plugin/run/hooks":     {"plugin/readiness", "plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/rollback":  {"plugin/readiness", "plugin/cluster", "plugin/state/history", "plugin/object/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that plan nothing.
 	"plugin/records":            {"plugin/helm", "plugin/object/fields", "plugin/target", "plugin/host", "plugin/input", "plugin/config", "plugin/state", "plugin/state/history", "plugin/plan", "plugin/mask", "plugin/cluster", "plugin/inspect/inventory"},
 	"plugin/inspect":            {"plugin/inspect/owned", "plugin/build/override", "plugin/records", "plugin/inspect/facts", "plugin/inspect/warnings", "plugin/object/fields", "plugin/target", "plugin/cluster/podlog", "plugin/cluster/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/state/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inspect/inventory", "plugin/inspect/cause", "plugin/object/fields", "plugin/readiness"},

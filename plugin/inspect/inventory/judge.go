@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -62,7 +61,7 @@ func Judge(e state.Entry, f Found, judge rules.Judge) ObjectStatus {
 
 // judgeRemovedJob returns the end of a Job that its TTL has removed, or "".
 func judgeRemovedJob(e state.Entry, live *unstructured.Unstructured) readiness.JobEnd {
-	if e.Key.Ref().GroupKind() != kinds.Job { // its body needn't be decoded
+	if live != nil && live.GetDeletionTimestamp() == nil { // its body needn't be decoded
 		return ""
 	}
 	return plan.JudgeRemovedJob(e, e.LastApplied(), live)

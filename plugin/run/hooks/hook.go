@@ -17,8 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -49,7 +47,7 @@ func (h *hook) run(ctx context.Context) error {
 	if old != nil && !h.belongsToRelease(old) {
 		return errors.New("an object of this name already exists and is kept, because it is neither a hook nor part of the release")
 	}
-	h.replaces = old != nil && (h.mayDelete(helm.BeforeCreation) || hasFinished(old.Object))
+	h.replaces = old != nil && (h.mayDelete(helm.BeforeCreation) || readiness.HasFinished(old.Object))
 	if h.replaces {
 		if err := h.delete(ctx, old); err != nil {
 			return fmt.Errorf("delete the object of an earlier run: %w", err)
@@ -58,19 +56,6 @@ func (h *hook) run(ctx context.Context) error {
 	err = h.writeAndWait(ctx)
 	h.replaces = false
 	return err
-}
-
-// hasFinished reports whether an object is a Job or a Pod that has ended. An update wouldn't run it again.
-func hasFinished(live map[string]any) bool {
-	switch object.RefOf(live).GroupKind() {
-	case kinds.Job:
-		return readiness.FindCondition(live, "Complete").Status == "True" ||
-			readiness.FindCondition(live, "Failed").Status == "True"
-	case kinds.Pod:
-		phase := fields.TextAt(live, "status", "phase")
-		return phase == "Succeeded" || phase == "Failed"
-	}
-	return false
 }
 
 // locate finds the resource and the namespace of the hook.

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // PlanDeletion decides what happens to the object that an earlier run of a hook has left. It adds the result to the
@@ -65,7 +66,7 @@ func followsPolicy(h helm.Hook) bool {
 func (h *hook) announceEarlierRun(run *plan.Plan, o *plan.Object) {
 	f := plan.Note(plan.TypeHook, "manifest %s: the hook %s has finished in an earlier run, so it is replaced and runs again",
 		h.Manifest, o.Ref)
-	if !hasFinished(o.Live) {
+	if !readiness.HasFinished(o.Live) {
 		f = plan.Note(plan.TypeHook,
 			"manifest %s: the hook %s of an earlier run hasn't finished, and isn't replaced before that. If it is stuck, delete it",
 			h.Manifest, o.Ref)
