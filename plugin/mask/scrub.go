@@ -3,7 +3,10 @@ package mask
 import (
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -57,9 +60,15 @@ func (m Masker) With(bodies ...map[string]any) Masker {
 		return m
 	}
 	var contents []string
+	// A file in a Secret often names an object, such as a Service. Names are printed anyway.
+	names := sets.New[string]()
+	for _, body := range bodies {
+		names.Insert(object.RefOf(body).Name)
+	}
 	for _, value := range m.secretValues(bodies) {
 		text := string(value)
-		contents = append(append(contents, text, strings.TrimSpace(text)), splitIntoPieces(text)...)
+		contents = append(contents, text, strings.TrimSpace(text))
+		contents = append(contents, slices.DeleteFunc(splitIntoPieces(text), names.Has)...)
 	}
 	if len(contents) > 0 { // every printed line is scrubbed, and a matcher is costly to create
 		m.Secrets = m.Secrets.With(newSecrets(nil, contents))

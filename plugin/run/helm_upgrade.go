@@ -63,6 +63,7 @@ func (u HelmUpgrade) Predict(ctx context.Context, loader *input.Loader, only rep
 	}
 	release := releases.ForHelm(h.result.Releases[0])
 	release.ShowHelmHooks(c.Plan, h.first.Hooks)
+	h.placeHooks(ctx, c.Plan)
 	h.addRemarks(c.Plan)
 	h.hideEditedSecrets(c.Plan)
 	c.completePlan()
@@ -108,7 +109,7 @@ func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
 		h.last = h.revisions[len(h.revisions)-1]
 		h.key.Namespace = h.first.Namespace
 	}
-	h.hideLiveSecrets(storage.FindSecrets(h.loader.Masker(false), h.revisions...))
+	h.hideReleaseSecrets(h.revisions...)
 	return nil
 }
 
@@ -134,11 +135,22 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 		return err
 	}
 	h.result = results[0]
-	next := storage.Release{Objects: h.result.Objects, Values: h.result.Releases[0].Values}
-	for _, hook := range h.result.Releases[0].Hooks {
+	return h.hideRenderedSecrets()
+}
+
+// hideRenderedSecrets treats the rendered chart like a stored revision.
+func (h *helmPrediction) hideRenderedSecrets() error {
+	release := h.result.Releases[0]
+	values, err := release.FindFinalValues()
+	if err != nil {
+		return err
+	}
+	next := storage.Release{Objects: h.result.Objects, Values: release.Values, Defaults: values}
+	for _, hook := range release.Hooks {
 		next.Hooks = append(next.Hooks, hook.Object)
 	}
-	h.hideLiveSecrets(storage.FindSecrets(h.loader.Masker(false), next).With(h.result.Secrets))
+	h.hideReleaseSecrets(next)
+	h.hideLiveSecrets(h.result.Secrets)
 	return nil
 }
 
@@ -184,6 +196,16 @@ func (h *helmPrediction) markObjects() []object.Object {
 	return h.result.Objects
 }
 
+// placeHooks gives the release's namespace to the changed hooks that need one.
+func (h *helmPrediction) placeHooks(ctx context.Context, p *plan.Plan) {
+	for _, hook := range p.Hooks {
+		mapping, err := h.client.Mapping(ctx, hook.Ref.GroupKind(), "")
+		if err == nil && mapping.Namespaced { // the upgrade may only now define the kind
+			hook.Ref.Namespace = cmp.Or(hook.Ref.Namespace, h.key.Namespace)
+		}
+	}
+}
+
 // hideEditedSecrets hides the values of the live Secrets, which no revision has after a rotation by hand.
 func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
 	var live []map[string]any
@@ -203,6 +225,9 @@ func (h *helmPrediction) addRemarks(p *plan.Plan) {
 		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "namespace %s has no release %s, so Helm installs it", h.key.Namespace, h.key.Name))
 	case storage.IsPending(h.last.Status):
 		p.Findings.Add(plan.Caution(plan.TypeHelmRelease, "release %s is %s, and Helm refuses an upgrade until that ends", h.key.Name, h.last.Status))
+	}
+	if next := h.result.Releases[0]; next.SkipsCRDs && len(h.revisions) > 0 && next.Chart.Version != h.first.Chart.Version {
+		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "Helm doesn't upgrade the CRDs in the chart's crds/ folder, so they aren't compared"))
 	}
 	if h.last.Controller.Exists {
 		p.Findings.Add(plan.Note(plan.TypeHelmRelease, "%s owns release %s, and would undo an upgrade with Helm", h.last.Controller, h.key.Name))

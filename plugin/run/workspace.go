@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -131,6 +132,10 @@ func (ws *workspace) hideLiveSecrets(secrets *mask.Secrets) {
 	}
 }
 
+func (ws *workspace) hideReleaseSecrets(revisions ...storage.Release) {
+	ws.hideLiveSecrets(storage.FindSecrets(ws.loader.Masker(false), revisions...))
+}
+
 // newHasherForLive returns the hasher for objects from before the run. It also hides the values that only they have.
 func (ws *workspace) newHasherForLive() mask.Hasher {
 	hasher := ws.hasher
@@ -147,8 +152,7 @@ func (ws *workspace) newReleases(results []build.Result) releases.Set {
 		Selected: ws.loaded.Selected,
 		Hasher:   ws.hasher,
 		Remarks:  &ws.remarks,
-		Masker:   ws.loader.Masker(false),
-		Hide:     ws.hideLiveSecrets,
+		Hide:     ws.hideReleaseSecrets,
 	}
 }
 

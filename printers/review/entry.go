@@ -90,11 +90,19 @@ func (o layout) describeObject(r report.Object) entry {
 	}
 	o.head(&e, changes)
 	if len(r.HookEvents) > 0 {
-		e.facts = append(e.facts, piece{Text: ", " + printers.DescribeHook(r)})
+		e.addFact(printers.DescribeHook(r))
 	}
 	o.addPredecessor(&e)
 	e.advise()
 	return e
+}
+
+// addFact appends a text to the first line of an entry.
+func (e *entry) addFact(text string) {
+	if slices.ContainsFunc(e.facts, func(p piece) bool { return p.Text != "" }) {
+		text = ", " + text
+	}
+	e.facts = append(e.facts, piece{Text: text})
 }
 
 func isDescription(c report.Change) bool {
@@ -230,7 +238,7 @@ func (o layout) head(e *entry, changes []report.Change) {
 	}
 	text := describeWaits(r.WaitsFor)
 	if text != "" {
-		e.facts = append(e.facts, piece{Text: ", " + text})
+		e.addFact(text)
 	}
 }
 

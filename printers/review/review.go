@@ -191,6 +191,9 @@ func closing(r *report.Plan) styled {
 	add(s.Failed, "failed", styleBad)
 	if out == nil {
 		out = styled{{}, {Text: "No object changes"}}
+		if n := len(r.Hooks); n > 0 {
+			out = append(out, piece{Text: ", "}, piece{wording.Count(n, "changed hook"), styleUpdate})
+		}
 	}
 	add(s.Leftover, "left over", "")
 	if n := r.Remarks.Count(plan.TypeRemovedManifest); n > 0 {

@@ -77,6 +77,8 @@ func refuseForHelm(_ context.Context, s *subject) error {
 		s.Remedy = ""
 	case s.Op == plan.OpRefuse:
 		s.Reason = "Helm fails with a conflict, unless it gets --force-conflicts"
+	case s.Op == plan.OpBlocked:
+		s.Reason = "Helm fails: " + s.Reason
 	}
 	return nil
 }

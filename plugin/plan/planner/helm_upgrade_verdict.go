@@ -59,6 +59,8 @@ func markConflicts(c *comparison, list []judged) []judged {
 func guessHelmVerdict(c *comparison, j judged) plan.FieldVerdict {
 	isServerSide := c.policy.Helm.IsServerSide
 	switch {
+	case j.verdict == plan.VerdictDrift && isBlank(j.Desired.V) && len(c.ownership.Others(j.Finding)) == 0:
+		return plan.VerdictIneffective
 	case isServerSide && j.verdict == plan.VerdictRelease:
 		return plan.VerdictIneffective
 	case isServerSide && j.verdict == plan.VerdictDrift && len(c.ownership.Others(j.Finding)) > 0:
@@ -74,4 +76,10 @@ func guessHelmVerdict(c *comparison, j judged) plan.FieldVerdict {
 	default:
 		return j.verdict
 	}
+}
+
+// isBlank reports whether a value is an empty text or list, which the server usually drops or replaces by a default.
+func isBlank(value any) bool {
+	list, isList := value.([]any)
+	return value == "" || (isList && len(list) == 0)
 }

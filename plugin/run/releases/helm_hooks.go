@@ -2,6 +2,7 @@ package releases
 
 import (
 	"path/filepath"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
 // ForHelm returns a release with the hooks that helm upgrade --install runs.
@@ -48,11 +50,24 @@ func (r Hooked) ShowHelmHooks(current *plan.Plan, deployed []object.Object) {
 		}
 	}
 	if len(current.Hooks) > 0 {
-		changed := plan.Detail(plan.TypeHook, "a hook of release %s has changed", r.Name)
+		changed := plan.Detail(plan.TypeHook, "release %s has new, changed or removed hooks", r.Name)
 		changed.IsDifference = true
 		current.Findings.Add(changed)
 	}
-	current.Findings.AddEach(plan.SeverityInfo, plan.TypeHook, r.describeHooks("Helm runs the %s hook %s"))
+	r.noteHelmHooks(current)
+}
+
+func (r Hooked) noteHelmHooks(current *plan.Plan) {
+	for _, event := range []helm.Event{r.before, r.after} {
+		var names []string
+		for _, h := range r.hooksAt(event) {
+			names = append(names, nameHook(h).String())
+		}
+		if len(names) > 0 {
+			hooks := wording.Count(len(names), string(event)+" hook")
+			current.Findings.Add(plan.Note(plan.TypeHook, "Helm runs %s: %s", hooks, strings.Join(names, ", ")))
+		}
+	}
 }
 
 // addHookDiff adds a hook to the plan unless both sides are equal. One side may be empty.

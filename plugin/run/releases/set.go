@@ -37,9 +37,8 @@ type Set struct {
 	Hasher mask.Hasher
 	// Remarks collects the messages for the plan.
 	Remarks *plan.Findings
-	// Masker finds the secret values that only live objects have, and Hide receives them.
-	Masker mask.Masker
-	Hide   func(*mask.Secrets)
+	// Hide masks the secret values of Helm's revisions in all later output.
+	Hide func(...storage.Release)
 }
 
 func newKey(r build.Release) helm.Key {

@@ -128,7 +128,7 @@ func (s takeoverPlanner) planTakeover(
 			incompleteErr: fmt.Errorf("the release can't be read: %w", err),
 		}, nil
 	}
-	s.Hide(storage.FindSecrets(s.Masker, stored)) // the live objects still have these values
+	s.Hide(stored) // the live objects still have these values
 	s.noteController(manifest, key, stored.Controller)
 	s.compareValues(manifest, key, stored)
 	if stored.ServerSide && !adopt {
