@@ -61,7 +61,7 @@ func FindRevision(past *history.History, number int, rec *state.Record) (Destina
 		return Destination{}, err
 	}
 	if revision.Settings.IsRejected {
-		return Destination{}, fmt.Errorf("the server rejected revision %d, so it has no objects of its own: choose another one", number)
+		return Destination{}, fmt.Errorf("revision %d ended before its first write, so it has no objects of its own: choose another one", number)
 	}
 	entries, err := past.Objects(number)
 	if err != nil {

@@ -21,6 +21,17 @@ func (h *History) catchUp(rec *state.Record) {
 	if countChanges(h.versions.at(latest), h.versions.convert(latest, rec.Entries)) != (Counts{}) {
 		h.add(describeRecord(rec), rec.Entries)
 	}
+	if h.lacksRunningRevision(rec) {
+		killed := DescribeLastRun(rec)
+		killed.Result = Interrupted
+		h.addUnstarted(killed, rec.Entries)
+	}
+}
+
+// lacksRunningRevision reports whether a run has marked the record, but hasn't stored its revision.
+func (h *History) lacksRunningRevision(rec *state.Record) bool {
+	last, hasRevisions := h.Last()
+	return hasRevisions && rec.LastRun.Result == state.ResultRunning && rec.LastRun.Revision > last.Number
 }
 
 // endKilledRun ends the newest revision. If the record has the end of its run, the revision gets that

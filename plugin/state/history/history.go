@@ -51,7 +51,8 @@ func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mas
 	h.hasher = hasher
 	recorded := DescribeLastRun(rec)
 	hasEnded := recorded.Number == last.Number && recorded.IsGood()
-	if last.Result == Running && rec.Exists && !hasEnded && store.IsRunning(ctx, rec.Address()) {
+	isOpen := last.Result == Running || h.lacksRunningRevision(rec)
+	if isOpen && rec.Exists && !hasEnded && store.IsRunning(ctx, rec.Address()) {
 		h.learn(rec.Entries)
 		return h, nil
 	}

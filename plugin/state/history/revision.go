@@ -148,8 +148,8 @@ type Settings struct {
 	CommitTime time.Time `json:"commitTime,omitzero"`
 	// Replaced are the objects that the run has deleted and created again. A rollback may replace them too.
 	Replaced []object.Ref `json:"replaced,omitempty"`
-	// IsRejected is set if the server rejected the run before its first write. The other settings are then those of the
-	// revision before.
+	// IsRejected is set if the server rejected the run before its first write, or if the run was killed before it stored
+	// its revision. The other settings are then those of the revision before.
 	IsRejected bool `json:"rejected,omitempty"`
 	// FailedWith is set if the run has failed as a whole, even if this revision is good. It has the other manifests that
 	// the run has changed, or in which it has failed.

@@ -45,8 +45,7 @@ type Writer struct {
 	record  LockedRecord
 	// number is the revision of the run, or 0.
 	number int
-	// needsRevision is set if the last revision had an object that had failed, if a killed run has only marked
-	// the record, or if the run takes an object over.
+	// needsRevision is set if the last revision had an object that had failed, or if the run takes an object over.
 	needsRevision bool
 	// takenOver are the versions of AddTakenOver.
 	takenOver []version
@@ -77,7 +76,7 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 	}
 	last, _ := h.Last()
 	w.history = h
-	w.needsRevision = !h.HasRun(last) || (rec.LastRun.Result == state.ResultRunning && rec.LastRun.Revision > last.Number)
+	w.needsRevision = !h.HasRun(last)
 	return w, nil
 }
 
@@ -124,7 +123,7 @@ func (w *Writer) Begin(r Revision, planned []state.Entry) {
 
 // MustPrecedeRecord reports whether SaveBeginning has to end before the run marks the record as running. That isn't
 // necessary if the history already has the good run that the mark replaces, and if the record gets no new object. A kill
-// between the two writes then only loses the revision of a run that has written no object.
+// between the two writes then only loses the details of a run that has written no object.
 func (w *Writer) MustPrecedeRecord() bool {
 	rec := w.record.Record()
 	isNew := func(e state.Entry) bool {
