@@ -133,7 +133,7 @@ func (e example) check(t *testing.T) string {
 
 // withoutVars replaces each variable of an environment with a word, so that the text is YAML.
 func withoutVars(text string) []byte {
-	return regexp.MustCompile(`\{\{ \.(Vars\.\w+|Environment) }}`).ReplaceAll([]byte(text), []byte("word"))
+	return regexp.MustCompile(`\{\{ \.Vars\.\w+ }}`).ReplaceAll([]byte(text), []byte("word"))
 }
 
 func (e example) checkTazuna(t *testing.T) {

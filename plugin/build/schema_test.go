@@ -264,3 +264,13 @@ func TestSchemaOfIncludes(t *testing.T) {
 		assert.Equal(t, good, schema.Validate(document) == nil, text)
 	}
 }
+
+func TestSchemaAllowsATemplateAsANamespace(t *testing.T) {
+	schema := schemaOf(t, "tazuna.v1.json")
+	for namespace, isValid := range map[string]bool{"site": true, "site-{{ .Environment }}": true, "Site": false} {
+		text := "spec: {manifests: [{name: a, type: kustomize, path: a, kustomize: {namespace: '" + namespace + "'}}]}"
+		var document any
+		require.NoError(t, yaml.Unmarshal([]byte(text), &document))
+		assert.Equal(t, isValid, schema.Validate(document) == nil, namespace)
+	}
+}
