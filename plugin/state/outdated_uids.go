@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -37,13 +38,15 @@ func (s *Session) listOutdatedUIDs() []string {
 	marked := sets.New(s.outdatedUIDs...)
 	marked.Insert(s.record.LastRun.OutdatedUIDs...)
 	marked.Insert(s.inherited.OutdatedUIDs...)
-	var uids []string
-	for _, e := range s.bodies {
-		if marked.Has(shortenUID(e.UID)) {
-			uids = append(uids, shortenUID(e.UID))
-		}
+	entries := slices.Collect(maps.Values(s.bodies))
+	if s.bodiesDirty { // the Secret with the UIDs may not have been saved
+		entries = append(entries, s.record.Entries...)
 	}
-	slices.Sort(uids)
+	recorded := sets.New[string]()
+	for _, e := range entries {
+		recorded.Insert(shortenUID(e.UID))
+	}
+	uids := sets.List(marked.Intersection(recorded))
 	return uids[:min(len(uids), maxOutdatedUIDs)]
 }
 
