@@ -121,7 +121,7 @@ func changeOwners(t *testing.T, s site, before, after map[string][]int, tool str
 	deploy := func(owners map[string][]int) result {
 		values, err := json.Marshal(map[string]any{"owners": owners})
 		require.NoError(t, err)
-		step := lifeStep{verb: "apply", values: string(values)}
+		step := lifeStep{verb: "apply", values: string(values), mayFail: true}
 		if tool != "helm" {
 			return p.runPlugin(t, step, false)
 		}

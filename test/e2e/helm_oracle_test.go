@@ -61,6 +61,8 @@ type lifeStep struct {
 	image string
 	// isSecond selects the second namespace, which the step creates.
 	isSecond, isUnchanged, fails bool
+	// mayFail is set if the result depends on the order of Helm's writes, which no preview predicts.
+	mayFail bool
 }
 
 // newRandomLife returns the steps for a chart. changesAlways is set if each rendering has new values.
@@ -155,7 +157,7 @@ func (p *player) runHelm(t *testing.T, step lifeStep) result {
 	}
 	args = append(args, "-n", p.selectNamespace(step))
 	run := func() result { return p.run(t, p.env(), "helm", args...) }
-	if step.verb != "apply" || step.fails {
+	if step.verb != "apply" || step.fails || step.mayFail {
 		return run()
 	}
 	forDiff := slices.DeleteFunc(slices.Clone(args[4:]), func(word string) bool { return word == "--no-hooks" })
