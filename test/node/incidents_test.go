@@ -24,6 +24,8 @@ type incident struct {
 	cause, next string
 	// A command at the end of the advice prints shows. After that and the cure, no trouble is left.
 	shows string
+	// editor stands in for the user if that command is kubectl edit.
+	editor string
 	// cure follows the advice: a command of kubectl, or a text of the files and its replacement.
 	cure []string
 }
@@ -79,13 +81,14 @@ func listIncidentsOfUnreadyObjects() map[string]incident {
 		"edited configuration": {
 			files: settings + deploy(runs(`[ $MODE = fast ] || { echo error: unknown mode; echo bye; exit 1; }; `+forever, mode)),
 			edits: []string{strings.Replace(repair, "fast", "fats", 1), restart},
-			cause: `unknown mode.*kubectl-patch changed ConfigMap settings`, next: `logs`, shows: `unknown mode`,
+			cause: `unknown mode.*ConfigMap settings MODE changed by kubectl-patch`,
+			next:  `kubectl edit`, editor: "sed -i.old s/fats/fast/", shows: `settings edited`, cure: []string{restart},
 		},
 		"removed key": {
 			files: settings + deploy(runs(forever, mode)), edits: []string{strings.Replace(repair, `"fast"`, "null", 1), restart},
 			cause: `key MODE`, next: `key.*ConfigMap settings`, cure: []string{repair},
 		},
-		"image set by hand": {files: deploy(runs(forever)), edits: []string{"set image deployment/web app=MISSING"}, cause: `ImagePull.*kubectl-set changed`, next: `tag of the image`, cure: []string{"rollout undo deployment/web"}},
+		"image set by hand": {files: deploy(runs(forever)), edits: []string{"set image deployment/web app=MISSING"}, cause: `ImagePull.*changed by kubectl-set`, next: `tag of the image`, cure: []string{"rollout undo deployment/web"}},
 		"storage class":     {files: strings.Replace(set, "spec: {", claims, 1), object: "statefulset/web", cause: `data-web-0.*StorageClass ssd`, next: `StorageClass ssd`},
 		"deleted account": {
 			files: deploy(runs(forever) + ", serviceAccountName: robot"), edits: []string{"delete serviceaccount robot", restart},
@@ -141,7 +144,7 @@ func (s *scenario) followAdvice(i incident) {
 	s.Log("Next: " + next)
 	require.Regexp(s, i.next, next)
 	if command := regexp.MustCompile(`kubectl.*`).FindString(next); command != "" || i.shows != "" {
-		out, code := s.run("", "sh", "-c", strings.TrimSuffix(command, " --follow"))
+		out, code := s.run("", "env", "KUBE_EDITOR="+i.editor, "sh", "-c", strings.TrimSuffix(command, " --follow"))
 		require.Zero(s, code, out)
 		assert.Regexp(s, i.shows, out)
 	}

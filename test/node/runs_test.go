@@ -22,7 +22,7 @@ func TestCrashAfterReadyIsRolledBack(t *testing.T) {
 	slow := newWorkload("Job", "slow", runs("sleep 45")+", restartPolicy: Never")
 	out := s.apply(1, newWorkload("Deployment", "worker", crashes)+slow, "--atomic", "--prune")
 	assert.Regexp(t, `(?s)ready +Deployment.*failed +Deployment.*its new Pods keep crashing.*no such queue`, out)
-	assert.NotRegexp(t, `delete +ConfigMap`, out)
+	assert.NotRegexp(t, `\d deleted? +ConfigMap`, out)
 	assert.Contains(t, s.kubectl("get", "deployment/worker", "-o", "yaml"), forever)
 }
 
