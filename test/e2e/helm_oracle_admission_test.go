@@ -118,10 +118,10 @@ func changeOwners(t *testing.T, s site, before, after map[string][]int, tool str
 		"templates/all.yaml": ownersTemplate,
 	})
 	defer p.kubectl(t, "delete", "services", "--all")
-	deploy := func(owners map[string][]int) result {
+	deploy := func(owners map[string][]int, step lifeStep) result {
 		values, err := json.Marshal(map[string]any{"owners": owners})
 		require.NoError(t, err)
-		step := lifeStep{verb: "apply", values: string(values), mayFail: true}
+		step.values = string(values)
 		if tool != "helm" {
 			return p.runPlugin(t, step, false)
 		}
@@ -131,7 +131,7 @@ func changeOwners(t *testing.T, s site, before, after map[string][]int, tool str
 		}
 		return p.runHelm(t, step) // Helm doesn't wait for the quota controller
 	}
-	installed := deploy(before)
+	installed := deploy(before, lifeStep{verb: "apply"})
 	require.Zero(t, installed.code, installed.stderr)
 	p.kubectl(t, "apply", "-f", p.file(t, "policy.yaml", hostPolicy))
 	p.kubectl(t, "label", "namespace", p.namespace, "example.com/each-host-once=true")
@@ -140,6 +140,6 @@ func changeOwners(t *testing.T, s site, before, after map[string][]int, tool str
 		probe := p.run(t, p.env(), "kubectl", "create", "ingress", "probe", "--rule=host-a.example/=a:80", "--dry-run=server")
 		return strings.Contains(probe.stderr, "already has the host")
 	}, time.Minute, 200*time.Millisecond)
-	upgraded := deploy(after)
+	upgraded := deploy(after, lifeStep{verb: "apply", mayFail: true})
 	return upgraded, p.kubectl(t, "get", "ingresses,services", "-o", `jsonpath={range .items[*]}{.metadata.name} {..host}{..nodePort}{"\n"}{end}`)
 }

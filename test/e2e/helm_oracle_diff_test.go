@@ -192,7 +192,11 @@ func (p *player) checkHelmDiff(t *testing.T, namespace string, flags []string, r
 func (p *player) readReleased(t *testing.T, namespace string) map[string]map[string]any {
 	t.Helper()
 	all := map[string]map[string]any{}
-	for _, resource := range []string{"configmaps.v1.", "secrets.v1.", "serviceaccounts.v1.", "services.v1.", "deployments.v1.apps", "things.v1." + p.group()} {
+	resources := []string{
+		"configmaps.v1.", "secrets.v1.", "serviceaccounts.v1.", "services.v1.", "resourcequotas.v1.",
+		"deployments.v1.apps", "ingresses.v1.networking.k8s.io", "things.v1." + p.group(),
+	}
+	for _, resource := range resources {
 		gvr, _ := schema.ParseResourceArg(resource)
 		list, err := p.client.Resource(*gvr).Namespace(namespace).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/managed-by=Helm"})
 		if apierrors.IsNotFound(err) { // the first installation creates the kind
