@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -174,14 +175,13 @@ func TestServerVersion(t *testing.T) {
 
 func TestDiscoverySharesUserAgentAndWarnings(t *testing.T) {
 	s := &groupServer{groups: []servedGroup{coreGroup, appsGroup}}
-	agents := map[string]bool{}
-	var warned collected
+	var agents, warned collected
 	c := connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		agents[r.Header.Get("User-Agent")] = true
+		agents.add(r.Header.Get("User-Agent"))
 		w.Header().Add("Warning", `299 - "this server is old"`)
 		s.ServeHTTP(w, r)
 	}), func(o *Options) { o.Warn = warned.add })
 	mustMap(t, c, "apps", "Deployment", "v1")
-	assert.Equal(t, map[string]bool{"kubectl-tazuna/test": true}, agents)
+	assert.Equal(t, []string{"kubectl-tazuna/test"}, slices.Compact(agents.all()))
 	assert.Equal(t, []string{"this server is old"}, warned.all())
 }
