@@ -6,6 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster/pods"
@@ -14,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/view"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
@@ -37,7 +39,8 @@ func (s *search) checkLoss(ctx context.Context, x Exchange) error {
 	return nil
 }
 
-// describeLoss returns "" if the deletion of a giver loses no data, Secret, Pod or count of replicas.
+// describeLoss returns "" if the deletion of a giver loses no data, Pod or count of replicas, and no Secret of an
+// operator's object. A Service or an Ingress can't pass its Secrets on, so the plan only names them.
 func (s *search) describeLoss(ctx context.Context, giver *plan.Object) (string, error) {
 	switch {
 	case len(giver.ListLostClaims()) > 0:
@@ -47,22 +50,29 @@ func (s *search) describeLoss(ctx context.Context, giver *plan.Object) (string, 
 	case giver.Strategy.Propagation == metav1.DeletePropagationOrphan, giver.Ref.Namespace == "":
 		return "", nil
 	}
-	owned, err := s.findOwnedSecretOrPod(ctx, giver)
+	owned, err := s.listOwnedSecretsAndPods(ctx, giver)
 	if err != nil {
 		return "", err
 	}
-	if owned == nil {
-		return "", nil
+	for _, ref := range owned {
+		if ref.GroupKind() == kinds.Pod || !kinds.IsBuiltIn(giver.Ref.Group) {
+			return "its deletion would also delete " + ref.Brief(), nil
+		}
 	}
-	return "its deletion would also delete " + owned.Brief(), nil
+	unnamed := slice.Reject(owned, sets.New(giver.Owned...).Has)
+	if len(unnamed) > 0 {
+		giver.Owned = append(giver.Owned, unnamed...)
+		giver.AddFinding(plan.Note(plan.TypeDeletion, "deleting it also deletes %s", wording.List(unnamed, maxNames)))
+	}
+	return "", nil
 }
 
 func describeLostClaims(o *plan.Object) string {
 	return "its deletion would also delete the claim " + wording.List(o.NameLostClaims(), maxNames)
 }
 
-// findOwnedSecretOrPod returns an object that the cluster deletes together with a giver, or nil.
-func (s *search) findOwnedSecretOrPod(ctx context.Context, giver *plan.Object) (*object.Ref, error) {
+// listOwnedSecretsAndPods returns the Secrets and Pods that the cluster deletes together with a giver.
+func (s *search) listOwnedSecretsAndPods(ctx context.Context, giver *plan.Object) (owned []object.Ref, _ error) {
 	roots := view.NewRoots()
 	roots.Add(giver.Ref, giver.UID, giver)
 	for _, kind := range []schema.GroupKind{kinds.Secret, kinds.Pod} {
@@ -76,9 +86,9 @@ func (s *search) findOwnedSecretOrPod(ctx context.Context, giver *plan.Object) (
 				return nil, err
 			}
 			if len(owners) > 0 {
-				return &object.Ref{Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}, nil
+				owned = append(owned, object.Ref{Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()})
 			}
 		}
 	}
-	return nil, nil
+	return owned, nil
 }
