@@ -23,15 +23,25 @@ type Project struct {
 	// built has the objects of each manifest. recorded keeps the results of listRecorded.
 	built    map[string]sets.Set[object.Ref]
 	recorded map[string]map[place]string
+	// stopped has the built workloads with zero replicas.
+	stopped sets.Set[object.Ref]
 }
 
 // NewProject takes the records by manifest, also those of manifests that were removed from the file.
 func NewProject(records map[string]*state.Record, results []build.Result) Project {
-	p := Project{records: records, built: map[string]sets.Set[object.Ref]{}, recorded: map[string]map[place]string{}}
+	p := Project{
+		records:  records,
+		built:    map[string]sets.Set[object.Ref]{},
+		recorded: map[string]map[place]string{},
+		stopped:  sets.New[object.Ref](),
+	}
 	for _, r := range results {
 		p.built[r.Manifest] = sets.New[object.Ref]()
 		for _, o := range r.Objects {
 			p.built[r.Manifest].Insert(o.Ref())
+			if hasZeroReplicas(o.Body) {
+				p.stopped.Insert(o.Ref())
+			}
 		}
 	}
 	return p
@@ -149,18 +159,30 @@ func (p Project) listLostNames(manifest string) (names []string) {
 	return names
 }
 
-// isRunning reports whether a recorded workload has one of the images. A Job or a bare Pod doesn't count, since it may
-// have ended long ago.
+// isRunning reports whether a recorded workload runs one of the images.
 func (p Project) isRunning(images []string) bool {
 	for manifest := range p.records {
 		for at, image := range p.listRecorded(manifest) {
-			kind := at.ref.GroupKind()
-			if kind != kinds.Job && kind != kinds.Pod && slices.Contains(images, image) {
+			if slices.Contains(images, image) && p.hasPods(manifest, at.ref) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// hasPods is false for a workload with zero replicas, and for a Job or a bare Pod, which may have ended long ago.
+func (p Project) hasPods(manifest string, ref object.Ref) bool {
+	if ref.GroupKind() == kinds.Job || ref.GroupKind() == kinds.Pod || p.stopped.Has(ref) {
+		return false
+	}
+	e, _ := p.records[manifest].Find(ref)
+	return !hasZeroReplicas(e.LastApplied())
+}
+
+func hasZeroReplicas(body map[string]any) bool {
+	replicas, _ := object.NumberText(object.Field(body, "spec", "replicas"))
+	return replicas == "0"
 }
 
 // dropRepeated keeps one of the manifests that have recorded the same images, since each history costs requests.

@@ -12,15 +12,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// parseWorkloads reads words of the form NAME=IMAGE.
+// parseWorkloads reads words of the form NAME=IMAGE. With a leading minus, the workload has zero replicas.
 func parseWorkloads(text string) (workloads []object.Object) {
 	for word := range strings.FieldsSeq(text) {
-		name, image, _ := strings.Cut(word, "=")
+		name, image, _ := strings.Cut(strings.TrimPrefix(word, "-"), "=")
+		replicas := int64(1)
+		if word[0] == '-' {
+			replicas = 0
+		}
 		workloads = append(workloads, object.Object{Body: map[string]any{
 			"apiVersion": "v1",
 			"kind":       "ReplicationController",
 			"metadata":   map[string]any{"name": name},
-			"spec":       map[string]any{"containers": []any{map[string]any{"name": "app", "image": image}}},
+			"spec":       map[string]any{"replicas": replicas, "containers": []any{map[string]any{"name": "app", "image": image}}},
 		}})
 	}
 	return workloads
@@ -75,6 +79,8 @@ func TestNewWorkloadsInheritOverrides(t *testing.T) {
 		"new beside the image of the files":         {manifests: []string{"b=web:base>b=web:base d=web:base", staying}},
 		"moved beside the image of the files":       {manifests: []string{"b=web:base>b=web:base d=web:base", "a=web:7>"}, isRefused: true},
 		"new while the image of the files runs":     {manifests: []string{">b=web:base", staying, running}},
+		"new while that image has no replicas":      {manifests: []string{">b=web:base", staying, "-d=web:base>-d=web:base"}, image: "web:9"},
+		"new while that image is scaled down":       {manifests: []string{">b=web:base", staying, "d=web:base>-d=web:base"}, image: "web:9"},
 		"new while an unrelated workload leaves":    {manifests: []string{">b=web:base", "c=web:9 e=cache:1>c=web:base", running}},
 		"renamed without an override":               {manifests: []string{">b=web:base", "a=web:base>", staying}},
 		"renamed while the image of the files runs": {manifests: []string{">b=web:base", "a=web:7>", running}, image: "web:7"},
