@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/gobuild"
@@ -35,10 +36,16 @@ func buildGoPrograms(
 			continue
 		}
 		err := builder.Build(ctx, p, packageCopy)
+		hasGo := !errors.Is(err, gobuild.ErrNoGo)
 		switch {
 		case err == nil:
-		case !errors.Is(err, gobuild.ErrNoGo):
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case hasGo && (p.IsMissing || p.IsOutdated):
 			return nil, err
+		case hasGo:
+			reason, _, _ := strings.Cut(err.Error(), "\n")
+			warnings = append(warnings, fmt.Sprintf("the prebuilt %s runs, because its sources don't compile here: %s", p.File, reason))
 		case p.IsMissing:
 			warnings = append(warnings, fmt.Sprintf("the hooks in %s aren't compiled, and %v", p.Dir, err))
 		case p.IsOutdated:
