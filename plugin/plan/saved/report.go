@@ -3,11 +3,12 @@ package saved
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
+	"maps"
 	"slices"
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -99,16 +100,53 @@ func sameValues(a, b report.Object, left []fieldpath.Path) bool {
 			left = append(slices.Clip(left), d.At)
 		}
 	}
-	a.After = fields.Remove(a.After, left...)
-	b.After = fields.Remove(b.After, left...)
-	return sameMasked(a.After, b.After) && slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
-		return y.Added || (sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired))
+	shown, _ := fillMarks(a.After, b.After).(map[string]any) // a path only finds an item whose key is visible
+	current, _ := fillMarks(b.After, a.After).(map[string]any)
+	if !sameMasked(fields.Remove(shown, left...), fields.Remove(current, left...)) {
+		return false
+	}
+	return slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
+		return y.Added || (sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired)) || isBelowMaskedKey(a, x, y.At)
 	})
 }
 
-// sameMasked compares values as their JSON, in which marks have no numbers. The numbers depend on
-// fields that aren't compared.
+// isBelowMaskedKey reports whether a difference has no values, because an older version masked the key of its item.
+func isBelowMaskedKey(o report.Object, d plan.Difference, at fieldpath.Path) bool {
+	isFound := fields.Lookup(o.Before, at).OK || fields.Lookup(o.After, at).OK
+	return d.Live == nil && d.Desired == nil && !isFound
+}
+
+// fillMarks returns a copy of a value in which each mark is replaced by the other version's value at its place.
+func fillMarks(value, other any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		out := maps.Clone(v)
+		for key, item := range v {
+			out[key] = fillMarks(item, object.Child(other, key))
+		}
+		return out
+	case []any:
+		others, _ := other.([]any)
+		if len(others) != len(v) {
+			return v
+		}
+		out := slices.Clone(v)
+		for i, item := range v {
+			out[i] = fillMarks(item, others[i])
+		}
+		return out
+	}
+	if mask.IsMark(value) && other != nil {
+		return other
+	}
+	return value
+}
+
+// sameMasked compares values as their JSON. A mark equals any value, since the digests cover the masked values, and
+// two versions of the plugin may mask different ones.
 func sameMasked(a, b any) bool {
+	a = fillMarks(a, b)
+	b = fillMarks(b, a)
 	encode := func(value any) string {
 		data, err := json.Marshal(value)
 		var rounded any // a file is read with float64
@@ -116,9 +154,7 @@ func sameMasked(a, b any) bool {
 			return ""
 		}
 		data, _ = json.Marshal(rounded) // it was just decoded
-		return markNumber.ReplaceAllString(string(data), "")
+		return string(data)
 	}
 	return encode(a) == encode(b)
 }
-
-var markNumber = regexp.MustCompile(` \(#\d+\)`)

@@ -36,3 +36,20 @@ func TestSavedHookHasNoFieldThatOlderVersionsRefuse(t *testing.T) {
 	require.Len(t, file.Report.Hooks, 1)
 	assert.Empty(t, file.Report.Hooks[0].HookEvents)
 }
+
+func TestValueThatOneVersionMasksIsNoChange(t *testing.T) {
+	const mark = "<-- value not shown (#1)"
+	showing := func(name, image string, desired any) report.Object {
+		at := fieldpath.MakePathOrDie("containers", fieldpath.KeyByFields("name", "shop"), "image")
+		return report.Object{
+			After:       map[string]any{"containers": []any{map[string]any{"name": name, "image": image}}},
+			Differences: []plan.Difference{{At: at, HasDesired: true, Desired: desired}},
+		}
+	}
+	plain := showing("shop", "shop:2", "shop:2")
+	assert.True(t, sameValues(showing("shop", mark, mark), plain, nil))
+	assert.True(t, sameValues(plain, showing("shop", mark, mark), nil))
+	assert.True(t, sameValues(showing(mark, mark, nil), plain, nil))
+	assert.False(t, sameValues(showing("shop", "shop:2", nil), plain, nil))
+	assert.False(t, sameValues(showing(mark, "shop:1", nil), plain, nil))
+}
