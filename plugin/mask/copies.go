@@ -41,7 +41,7 @@ func secretsAmong(found []maskedValue, bodies []map[string]any) *Secrets {
 			}
 		}
 	}
-	return newSecrets(values, nil)
+	return newSecrets(secretLists{values: values})
 }
 
 // findDisclosingPaths returns the paths of annotations and labels that reveal values hidden by

@@ -5,11 +5,13 @@
 //   - [Masker] hides values in objects, in texts of programs ([Masker.Scrub]) and in messages of
 //     API servers ([Masker.ScrubAnswer]).
 //   - [Rule] selects secret values by their place. [Secrets] finds them by their content.
+//   - [Tracker] finds the secrets of an application that no schema marks.
 //   - [Hasher] replaces secret values with keyed hashes, so that a record can store an object.
 //
 // # Invariants
 //
 //   - If a value can't be parsed, it is masked completely.
+//   - A guess doesn't hide an image. It doesn't hash a value that a record has in plain text.
 //   - Only one walk applies the rules. Marks, keyed hashes and scrubbed texts all use it.
 //   - Scrubbing hides complete secrets, or values that the form of a message reveals as
 //     quotes. It never reacts to a part of a secret, because an attacker could then

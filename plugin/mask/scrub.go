@@ -71,7 +71,7 @@ func (m Masker) With(bodies ...map[string]any) Masker {
 		contents = append(contents, slices.DeleteFunc(splitIntoPieces(text), names.Has)...)
 	}
 	if len(contents) > 0 { // every printed line is scrubbed, and a matcher is costly to create
-		m.Secrets = m.Secrets.With(newSecrets(nil, contents))
+		m.Secrets = m.Secrets.With(newSecrets(secretLists{contents: contents}))
 	}
 	return m
 }
@@ -92,11 +92,11 @@ func (s *Secrets) hideIn(text string) string {
 	return replaceHidden(text, hidden)
 }
 
-// secretValues returns the decoded masked values of the bodies.
+// secretValues returns the decoded masked values of the bodies. A guess doesn't make the text around it a secret.
 func (m Masker) secretValues(bodies []map[string]any) [][]byte {
 	var values [][]byte
 	for _, body := range bodies {
-		m.replace(nil, func(v maskedValue) any {
+		m.WithoutGuesses().replace(nil, func(v maskedValue) any {
 			values = append(values, m.secretParts(v)...)
 			return nil
 		}, body)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/yamlio"
@@ -23,12 +24,24 @@ import (
 //	4 to 7 bytes      as a word: without a letter, digit or one of -_./ next to it
 //	1 to 3 bytes      only if it is the whole text, or quoted in a message
 //
-// The values that [Masker.With] takes from objects are found anywhere from 4 bytes on.
+// The values that [Masker.With] takes from objects are found anywhere from 4 bytes on. These and guessed values may be
+// ordinary words, so they don't hide the name or the image of a container.
 type Secrets struct {
-	// values come from secret sources, and contents from the masked places of objects.
-	values, contents []string
-	short            map[string]bool
-	matcher          matcher
+	secretLists
+	short   map[string]bool
+	matcher matcher
+	// sources returns the Secrets that have only values.
+	sources func() *Secrets
+}
+
+// secretLists has secrets by their origin.
+type secretLists struct {
+	// values come from secret sources.
+	values []string
+	// guesses are only likely to be secret, for example because of their names.
+	guesses []string
+	// contents come from the masked places of objects.
+	contents []string
 }
 
 const (
@@ -50,30 +63,38 @@ func NewSecrets(values ...string) *Secrets {
 	for _, value := range values {
 		all = append(all, splitSourceValue(value)...)
 	}
-	return newSecrets(all, nil)
+	return newSecrets(secretLists{values: all})
 }
 
 // newSecrets returns the secrets with these values, or nil if there is nothing to hide.
-func newSecrets(values, contents []string) *Secrets {
+func newSecrets(lists secretLists) *Secrets {
 	s := &Secrets{short: map[string]bool{}}
-	for _, value := range sortedSet(values) {
-		bare := strings.TrimSpace(value)
-		if isDistinctive(bare) {
-			s.values = append(s.values, value)
-			s.add(bare, len(bare) < minSubstringBytes)
-			s.addEncodings(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
-		}
-	}
-	for _, content := range sortedSet(contents) {
+	s.values = s.addValues(lists.values)
+	s.guesses = s.addValues(lists.guesses)
+	for _, content := range sortedSet(slices.Clone(lists.contents)) {
 		if content != "" && content != Value { // from output that was masked before
 			s.contents = append(s.contents, content)
 			s.add(content, false)
 		}
 	}
-	if len(s.values)+len(s.contents) == 0 {
+	if len(s.values)+len(s.guesses)+len(s.contents) == 0 {
 		return nil
 	}
+	s.sources = sync.OnceValue(func() *Secrets { return newSecrets(secretLists{values: s.values}) })
 	return s
+}
+
+// addValues returns the values that it has added.
+func (s *Secrets) addValues(values []string) (added []string) {
+	for _, value := range sortedSet(slices.Clone(values)) {
+		bare := strings.TrimSpace(value)
+		if isDistinctive(bare) {
+			added = append(added, value)
+			s.add(bare, len(bare) < minSubstringBytes)
+			s.addEncodings(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
+		}
+	}
+	return added
 }
 
 // isDistinctive reports whether a value isn't one of the few words that occur in every file.
@@ -93,7 +114,7 @@ func (s *Secrets) With(more *Secrets) *Secrets {
 	case more == nil || more == s:
 		return s
 	}
-	return newSecrets(slices.Concat(s.values, more.values), slices.Concat(s.contents, more.contents))
+	return Join([]*Secrets{s, more})
 }
 
 // Join returns the union of many sets of secrets.
@@ -101,14 +122,15 @@ func Join(all []*Secrets) *Secrets {
 	if len(all) == 1 {
 		return all[0]
 	}
-	var values, contents []string
+	var joined secretLists
 	for _, s := range all {
 		if s != nil {
-			values = append(values, s.values...)
-			contents = append(contents, s.contents...)
+			joined.values = append(joined.values, s.values...)
+			joined.guesses = append(joined.guesses, s.guesses...)
+			joined.contents = append(joined.contents, s.contents...)
 		}
 	}
-	return newSecrets(values, contents)
+	return newSecrets(joined)
 }
 
 func (s *Secrets) add(value string, word bool) {
@@ -198,11 +220,15 @@ func (s *Secrets) In(value any) bool {
 		number, ok := object.NumberText(value)
 		return ok && s.matcher.isIn(number)
 	}
-	if s.short[strings.TrimSpace(text)] || s.matcher.isIn(text) || (len(s.contents) > 0 && s.hideIn(text) != text) {
+	if s.isInText(text) {
 		return true
 	}
 	layers, complete := unpack(text)
 	return !complete || slices.ContainsFunc(layers, s.matcher.isIn)
+}
+
+func (s *Secrets) isInText(text string) bool {
+	return s.short[strings.TrimSpace(text)] || s.matcher.isIn(text) || (len(s.contents) > 0 && s.hideIn(text) != text)
 }
 
 // paths returns the paths of all values in the bodies. The fields that identify an
@@ -222,7 +248,10 @@ func (s *Secrets) paths(bodies ...map[string]any) []object.Path {
 					all = findScalars(metadata[inner], object.Path{key, inner}, all, s.In)
 				}
 			default:
-				all = findScalars(body[key], object.Path{key}, all, s.In)
+				found := findScalars(body[key], object.Path{key}, nil, s.In)
+				all = append(all, slices.DeleteFunc(found, func(at object.Path) bool {
+					return isImageOrContainerName(at) && !s.withoutGuesses().In(at.In(body))
+				})...)
 			}
 		}
 	}

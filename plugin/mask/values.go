@@ -16,6 +16,11 @@ const (
 	Value = "<" + notShown + ">"
 )
 
+// HasPlaceholder reports whether a text is masked output. JSON may escape the brackets.
+func HasPlaceholder(text string) bool {
+	return IsMark(text) || strings.Contains(text, Hidden) || strings.Contains(text, `\u003chidden\u003e`)
+}
+
 // AsSecret returns a Secret with all texts and numbers of the values. Pass it to [Masker.With] or
 // [Masker.Scrub].
 func AsSecret(values ...any) map[string]any {

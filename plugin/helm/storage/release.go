@@ -63,15 +63,14 @@ func (r Release) HasSucceeded() bool {
 
 // FindSecrets returns the values with secret names, and those of the Secrets among the objects and hooks.
 func FindSecrets(masker mask.Masker, releases ...Release) *mask.Secrets {
-	var values []string
-	var bodies []map[string]any
+	var values, bodies []map[string]any
 	for _, r := range releases {
-		values = slices.Concat(values, mask.FindInFlags(r.Values), mask.FindInFlags(r.Defaults))
+		values = append(values, r.Values, r.Defaults)
 		for _, o := range slices.Concat(r.Objects, r.Hooks) {
 			bodies = append(bodies, o.Body)
 		}
 	}
-	return masker.With(bodies...).Secrets.With(mask.NewSecrets(values...))
+	return masker.With(bodies...).Secrets.With(mask.GuessByName(values...))
 }
 
 // storedRelease has the fields of Helm's type that a Release needs.

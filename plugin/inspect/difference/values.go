@@ -69,8 +69,12 @@ func (s *search) describe(c change, masked sides, isFromFiles bool) item {
 		before = removed
 		after = added
 	}
-	before = s.scrubValue(before)
-	after = s.scrubValue(after)
+	masker := s.Masker
+	if hasField(c.path, "image") {
+		masker = masker.WithoutGuesses()
+	}
+	before = mask.ScrubValue(masker, before)
+	after = mask.ScrubValue(masker, after)
 	isText := hasField(c.path, "env", "annotations", "httpHeaders")
 	switch {
 	case isText && mask.IsSecretName(name), hasField(c.path, "annotations") && !isFromFiles:
@@ -83,8 +87,8 @@ func (s *search) describe(c change, masked sides, isFromFiles bool) item {
 		return it
 	}
 	last := c.path[len(c.path)-1]
-	it.Before = s.Masker.Scrub(formatValue(withoutKey(before, last)))
-	it.After = s.Masker.Scrub(formatValue(withoutKey(after, last)))
+	it.Before = masker.Scrub(formatValue(withoutKey(before, last)))
+	it.After = masker.Scrub(formatValue(withoutKey(after, last)))
 	it.terms = append(it.terms, splitTerms(it.Before, it.After)...)
 	it.Before, it.After = shorten(it.Before, it.After)
 	return it
@@ -98,13 +102,6 @@ func (s *search) describeEdit(c change, masked sides, by author) item {
 		it.terms = it.terms[:1]
 	}
 	return it
-}
-
-func (s *search) scrubValue(value any) any {
-	if value == nil {
-		return nil
-	}
-	return mask.ScrubValue(s.Masker, value)
 }
 
 func nameAction(before, after any) string {

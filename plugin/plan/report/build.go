@@ -11,6 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
@@ -161,9 +162,9 @@ func (b builder) object(o *plan.Object) Object {
 	if plan.HasGeneratedName(o.Desired) {
 		out.Name = plan.GeneratedValue
 	}
-	out.Differences = maskDifferences(markAdded(o, masker), out.Before, out.After, masker, o)
+	out.Differences = maskDifferences(markAdded(o, masker), side{before, out.Before}, side{after, out.After}, masker, o)
 	out.Predecessor = b.predecessor(o)
-	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
+	out.Hidden = maskDifferences(o.Hidden, side{}, side{}, masker, o)
 	return out
 }
 
@@ -233,24 +234,37 @@ func visibleLabels(body map[string]any, masker mask.Masker) map[string]string {
 	return all
 }
 
+// side is one version of an object.
+type side struct{ plain, masked map[string]any }
+
+// findMasked returns the masked value at a path, or nil. It also finds a list item whose key is masked.
+func (s side) findMasked(finder *fields.Finder, at fieldpath.Path) any {
+	if found := finder.Lookup(s.masked, at); found.OK {
+		return found.V
+	}
+	place := finder.Locate(s.plain, at)
+	if len(place) < len(at) {
+		return nil
+	}
+	return place.In(s.masked)
+}
+
 // maskDifferences takes the values of a path from the masked bodies, so that masking happens
 // in one place. It omits values that it can't find there.
-func maskDifferences(
-	list []plan.Difference, before, after map[string]any, masker mask.Masker, o *plan.Object,
-) []plan.Difference {
+func maskDifferences(list []plan.Difference, before, after side, masker mask.Masker, o *plan.Object) []plan.Difference {
 	if len(list) == 0 {
 		return nil // the common case, which needs no masking
 	}
-	if before == nil && after == nil {
-		before, after = masker.Pair(o.Live, o.Desired.Body)
+	if before.masked == nil && after.masked == nil {
+		before.plain = o.Live
+		after.plain = o.Desired.Body
+		before.masked, after.masked = masker.Pair(before.plain, after.plain)
 	}
 	var finder fields.Finder
 	out := make([]plan.Difference, 0, len(list))
 	for _, d := range list {
-		live := finder.Lookup(before, d.At)
-		want := finder.Lookup(after, d.At)
-		d.Live = live.V
-		d.Desired = want.V
+		d.Live = before.findMasked(&finder, d.At)
+		d.Desired = after.findMasked(&finder, d.At)
 		out = append(out, d)
 	}
 	return out

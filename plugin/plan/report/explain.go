@@ -42,11 +42,10 @@ func explain(o *plan.Object, shown Object, masker mask.Masker) Explanation {
 	var finder fields.Finder
 	bodies := masker.All(o.Live, e.Files, e.Applied)
 	for _, p := range e.Paths {
-		last := finder.Lookup(bodies[2], p.At)
-		p.Live = finder.Lookup(bodies[0], p.At).V
-		p.Desired = finder.Lookup(bodies[1], p.At).V
-		p.Applied = last.V
-		p.HasApplied = last.OK
+		p.Live = side{o.Live, bodies[0]}.findMasked(&finder, p.At)
+		p.Desired = side{e.Files, bodies[1]}.findMasked(&finder, p.At)
+		p.Applied = side{e.Applied, bodies[2]}.findMasked(&finder, p.At)
+		p.HasApplied = p.Applied != nil || finder.Lookup(bodies[2], p.At).OK
 		out.Paths = append(out.Paths, p)
 	}
 	return out

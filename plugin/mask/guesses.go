@@ -1,0 +1,111 @@
+package mask
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
+)
+
+// A Secret also holds users and names of databases, and teams use the same word in images and labels. So a copy of its
+// value is only guessed to be secret. A wrong guess costs little on a screen, but a stored hash can't be rolled back.
+
+// GuessByName returns the values with secret names, as [FindInFlags] finds them.
+func GuessByName(values ...map[string]any) *Secrets {
+	var guesses []string
+	for _, one := range values {
+		for _, text := range FindInFlags(one) {
+			guesses = append(guesses, splitSourceValue(text)...)
+		}
+	}
+	return newSecrets(secretLists{guesses: guesses})
+}
+
+// WithoutGuesses returns a Masker that has only the rules, and the values of secret sources.
+func (m Masker) WithoutGuesses() Masker {
+	m.Secrets = m.Secrets.withoutGuesses()
+	return m
+}
+
+func (s *Secrets) withoutGuesses() *Secrets {
+	if s == nil || len(s.guesses)+len(s.contents) == 0 {
+		return s
+	}
+	return s.sources()
+}
+
+var imageOrContainerName = regexp.MustCompile(
+	`/((containers|initContainers|ephemeralContainers)/\d+/(name|image)|volumes/\d+/image/reference)$|^spec/(.+/)?image$`)
+
+func isImageOrContainerName(at object.Path) bool {
+	hasKey := slices.Contains([]string{"name", "image", "reference"}, at[len(at)-1])
+	return hasKey && imageOrContainerName.MatchString(strings.Join(at, "/"))
+}
+
+// DropRecorded returns secrets without the guesses that a record of the bodies has in plain text. An uncommon value
+// with a secret name stays, so that the history doesn't print it.
+func (h Hasher) DropRecorded(s *Secrets, bodies []map[string]any) *Secrets {
+	if s == nil {
+		return nil
+	}
+	var texts, names []string
+	for _, body := range bodies {
+		plain := Masker{Rules: h.listHidingRules(body)}.One(body)
+		texts = append(texts, slice.Reject(leafTexts(plain), func(text string) bool { return IsMark(text) })...)
+		names = append(names, listPublicNames(body)...)
+	}
+	texts = sortedSet(texts)
+	words := slice.Filter(s.guesses, func(guess string) bool { return isOrdinary(guess, names) })
+	recordedWords := findPresent(words, texts, asGuesses)
+	recordedContents := findPresent(s.contents, texts, asContents)
+	return newSecrets(secretLists{
+		values:   s.values,
+		guesses:  slice.Reject(s.guesses, sets.New(recordedWords...).Has),
+		contents: slice.Reject(s.contents, sets.New(recordedContents...).Has),
+	})
+}
+
+func asGuesses(texts []string) *Secrets  { return newSecrets(secretLists{guesses: texts}) }
+func asContents(texts []string) *Secrets { return newSecrets(secretLists{contents: texts}) }
+
+// findPresent returns the candidates that occur in the texts. Most occur in none, so it searches for many at once.
+func findPresent(candidates, texts []string, compile func([]string) *Secrets) []string {
+	s := compile(candidates)
+	if s == nil {
+		return nil
+	}
+	texts = slice.Filter(texts, s.isInText)
+	switch {
+	case len(texts) == 0:
+		return nil
+	case len(candidates) == 1:
+		return candidates
+	}
+	half := len(candidates) / 2
+	return slices.Concat(findPresent(candidates[:half], texts, compile), findPresent(candidates[half:], texts, compile))
+}
+
+// listPublicNames returns the name and the namespace of an object, the names that it refers to, and its images.
+func listPublicNames(body map[string]any) []string {
+	ref := object.RefOf(body)
+	names := []string{ref.Name, ref.Namespace}
+	for _, link := range links.Find(ref, body) {
+		names = append(names, link.Target.Name)
+		names = append(names, link.Keys...)
+	}
+	for _, at := range slice.Filter(FindTexts(body), isImageOrContainerName) {
+		names = append(names, leafTexts(at.In(body))...)
+	}
+	return names
+}
+
+// isOrdinary reports whether a value is a common word, or a part of a name that is printed anyway.
+func isOrdinary(value string, publicNames []string) bool {
+	isCommonWord := len(value) < minSecretBytes || slices.Contains(commonWords(), strings.ToLower(value))
+	return isCommonWord || slices.ContainsFunc(publicNames, func(name string) bool { return strings.Contains(name, value) })
+}
