@@ -103,6 +103,9 @@ properties:
     default: {}
     properties:
       key: {type: string, x-secret: true}
+      adminPassword: {type: string, default: ""}
+      cookie: {type: string, default: ""}
+      user: {type: string, default: ""}
 `
 	maskedObjects = `apiVersion: v1
 kind: Secret
@@ -110,6 +113,9 @@ metadata: {name: d8a-{{ .Application.Instance.Name }}-s}
 stringData:
   password: {{ .Values.password | quote }}
   key: {{ .Values.internal.key | quote }}
+  cookie: {{ .Values.internal.cookie | quote }}
+  user: {{ .Values.internal.user | quote }}
+  database: {{ .Values.internal.user | quote }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -122,6 +128,7 @@ data:
   coded: {{ .Values.password | b64enc | quote }}
   nested: {{ .Values.nested | toJson | quote }}
   key: {{ printf "key=%s;" .Values.internal.key | quote }}
+  unmarked: {{ printf "%s %s" .Values.internal.cookie .Values.internal.adminPassword | quote }}
   open: {{ .Values.open | quote }}
 ---
 apiVersion: apps/v1
@@ -134,7 +141,7 @@ spec:
     spec:
       containers:
       - name: server
-        image: example.com/server:1
+        image: example.com/{{ .Release.Namespace }}/server:1
         env: [{name: PASSWORD, value: {{ .Values.password | quote }}}]
         args: {{ .Values.tokens | toJson }}
 `
@@ -155,6 +162,17 @@ echo
 cat "$BINDING_CONTEXT_PATH" >&2
 cat "$CONFIG_VALUES_PATH"
 ` + do + "\n"
+}
+
+// newUnmarkedHook returns a program that sets secrets without a mark in the schema. Its user is an ordinary word.
+func (w *packagesMasking) newUnmarkedHook() string {
+	patch := encode(m{"op": "add", "path": "/internal/adminPassword", "value": w.next()}) +
+		encode(m{"op": "add", "path": "/internal/cookie", "value": w.next()}) +
+		encode(m{"op": "add", "path": "/internal/user", "value": w.namespace})
+	return `#!/bin/sh
+[ "$1" != --config ] || exec echo '{"configVersion": "v1", "beforeHelm": 2}'
+cat >"$VALUES_JSON_PATCH_PATH" <<'END'
+` + patch + "\nEND\n"
 }
 
 // json returns a command that prints a secret as JSON.
@@ -182,6 +200,7 @@ func (w *packagesMasking) write(t *testing.T, name string) {
 	switch name {
 	case "good":
 		files["hooks/h.sh"] = w.hook(name, "beforeHelm: 1\nafterDeleteHelm: 1", key+secret(made))
+		files["hooks/unmarked.sh"] = w.newUnmarkedHook()
 	case "fails":
 		files["hooks/h.sh"] = w.hook(name, "beforeHelm: 1", secret(made)+"exit 1")
 	case "template":
@@ -358,6 +377,11 @@ func (w *packagesMasking) lookInside(t *testing.T) {
 		}
 	}
 	good := w.namespace + ".good"
+	rendered := w.must(t, "packages", "render", good, "--socket", w.socket)
+	assert.Contains(t, rendered.stdout, "example.com/"+w.namespace+"/server:1")
+	assert.Contains(t, rendered.stdout, "name: d8a-good-server")
+	w.ask(t, "values", good)
+	w.ask(t, "hooks", "runs", good, "-o", "yaml")
 	w.ask(t, "snapshots", good, "-o", "yaml")
 	w.ask(t, "status", good, "-o", "json", "-v=8")
 	w.ask(t, "render", good, "-o", "json", "-v=8")

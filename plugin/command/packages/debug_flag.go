@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
 )
@@ -43,6 +44,7 @@ func (o *hookOptions) newRunner(env *cli.Env, l hook.Loader) (*hook.Runner, erro
 		Env:          l.Env,
 		Limits:       l.Limits,
 		Masker:       env.Masker(false),
+		Tracker:      mask.NewTracker(l.Instance.String()),
 		FailsOnPanic: true,
 	}
 	if o.debug == "" || o.debug == debugOff {

@@ -27,7 +27,7 @@ func newFollow(env *cli.Env) *cobra.Command {
 		Use:   "follow NAME",
 		Short: "Show a live timeline of an application",
 		Long: `Prints each step as it happens, until Ctrl-C: the trigger of a run, hooks and their output,
-changed values, changed objects, the revision, and the objects that the apply waits for.
+the paths of changed values, changed objects, the revision, and what the apply waits for.
 It continues after a restart of the controller. Times are in UTC. Secrets are masked.
 NAME is ` + nameUsage + `.`,
 		Example:           fmt.Sprintf("  %s packages follow demo.shop --since 10m", env.Name),

@@ -1,12 +1,10 @@
 package packages
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"math"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -74,7 +72,7 @@ func readInput(env *cli.Env, flag, path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
-	if bytes.Contains(data, []byte(strings.Trim(mask.Value, "<>"))) { // JSON escapes the brackets
+	if mask.HasPlaceholder(string(data)) {
 		env.Warn(fmt.Sprintf(`%s has masked values, which are used as text. Save it with --show-secrets, or use "packages hooks replay"`, path))
 	}
 	return data, nil

@@ -40,7 +40,8 @@ The controller knows an application only after its package and version exist. li
 explain and events also work without a controller.
 
 Unless you use --show-secrets, the commands mask secret settings, repository credentials and
-the data of Secrets, also inside other texts. Deckhouse doesn't mark secrets, so all strings
+the data of Secrets, also inside other texts. They also mask values with secret names, and
+the values of hooks that reach a Secret. Deckhouse doesn't mark secrets, so all strings
 in its settings, values and filter results are masked.
 
 Manual: ` + manual.WritePackages,

@@ -39,7 +39,7 @@ func (d *Debugger) attach(q Request, c process.Command) process.Command {
 
 // ReadInput returns a result with only the contexts and the secrets that a run would get. It starts no program.
 func (r *Runner) ReadInput(ctx context.Context, q Request) (Result, error) {
-	result := Result{Hook: q.Hook, Masker: r.Masker}
+	result := Result{Hook: q.Hook, Masker: r.newMasker(q, Result{})}
 	input, err := q.contexts(ctx)
 	if err != nil {
 		return result, r.failure(q.Hook, q.Triggers, err)

@@ -38,6 +38,8 @@ type Runner struct {
 	Now func() time.Time
 	// Masker hides secrets in the output of hooks. Each run adds its own secrets.
 	Masker mask.Masker
+	// Tracker adds the secrets of the application that no schema marks. It may be nil.
+	Tracker *mask.Tracker
 	// FailsOnPanic makes Result.Panic an error. A controller leaves it unset, and goes on like Deckhouse.
 	FailsOnPanic bool
 	// Debugger may be nil. With a debugger, the user sees the output, and results don't repeat it.
@@ -106,7 +108,7 @@ type Result struct {
 func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) {
 	h := q.Hook
 	result.Hook = h
-	result.Masker = r.Masker
+	result.Masker = r.newMasker(q, Result{})
 	if err := r.Pace.wait(ctx, h, q.Triggers); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
@@ -127,16 +129,18 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	got, readErr := r.collect(f)
 
 	secrets := q.secrets(r.Masker, input, got)
-	r.emit(q, lines, secrets, false)
+	result.Masker = r.newMasker(q, got)
+	scrub := result.Masker.Scrubber(secrets...)
+	q.emit(lines, scrub, false)
 	result.Took = ran.Took
 	result.Secrets = secrets
 	result.Dir = f.dir
 	result.input = input
 	if r.Debugger == nil {
-		result.Stdout = r.Masker.Scrub(string(ran.Stdout.Bytes()), secrets...)
-		result.Stderr = r.Masker.Scrub(string(ran.Stderr.Bytes()), secrets...)
+		result.Stdout = scrub(string(ran.Stdout.Bytes()))
+		result.Stderr = scrub(string(ran.Stderr.Bytes()))
 	}
-	result.Panic = findPanic(ran, r.Masker, secrets)
+	result.Panic = findPanic(ran, result.Masker, secrets)
 	var exit *process.ExitError
 	switch {
 	case errors.As(runErr, &exit):
@@ -195,7 +199,7 @@ func (r *Runner) process(
 			if q.Output != nil && lines.due() {
 				// Lines are held back while a file is incomplete, because the file may hold a secret.
 				if got, err := r.collect(f); err == nil {
-					r.emit(q, lines, q.secrets(r.Masker, input, got), true)
+					q.emit(lines, r.newMasker(q, got).Scrubber(q.secrets(r.Masker, input, got)...), true)
 				}
 			}
 			return f.tooLarge()
@@ -205,11 +209,11 @@ func (r *Runner) process(
 	return process.Run(ctx, r.Debugger.attach(q, command))
 }
 
-func (r *Runner) emit(q Request, lines *stream, secrets []map[string]any, early bool) {
+func (q Request) emit(lines *stream, scrub func(string) string, early bool) {
 	if q.Output == nil {
 		return
 	}
-	for _, line := range lines.take(r.Masker.Scrubber(secrets...), early) {
+	for _, line := range lines.take(scrub, early) {
 		q.Output(line)
 	}
 }
@@ -275,7 +279,7 @@ func (r *Runner) programFailure(q Request, err error, ran process.Result, secret
 	if q.Hook.Kind == Batch {
 		text = cmp.Or(sdkMessage(ran.Stderr.Last(1, len(ran.Stderr.Head)+len(ran.Stderr.Tail))), text)
 	}
-	failure.Stderr = r.Masker.Scrub(text, secrets...)
+	failure.Stderr = r.Tracker.AddTo(r.Masker).Scrub(text, secrets...)
 	return failure
 }
 

@@ -1,6 +1,8 @@
 package hook
 
 import (
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
@@ -53,6 +55,30 @@ func (q Request) secrets(masker mask.Masker, input *contexts, written Result) []
 		marked = append(marked, q.Secrets(patched)...)
 	}
 	return append(all, mask.AsSecret(marked))
+}
+
+// newMasker returns the masker of the application, after it has seen the values that a run has read and set so far.
+func (r *Runner) newMasker(q Request, written Result) mask.Masker {
+	patched, _, err := written.Patch.Replay(q.Values)
+	if err != nil { // Take reports the error
+		patched = nil
+	}
+	r.Tracker.NoteValues(q.Settings, q.Values, patched)
+	return r.Tracker.AddTo(r.Masker)
+}
+
+// ListReadNames returns the names and namespaces of the objects that the run has read. A filter on Secrets may return them.
+func (r Result) ListReadNames() sets.Set[string] {
+	names := sets.New[string]()
+	if r.input == nil {
+		return names
+	}
+	for _, entries := range r.input.snapshots {
+		for _, e := range entries {
+			names.Insert(e.Ref.Name, e.Ref.Namespace)
+		}
+	}
+	return names
 }
 
 // Contexts returns the binding contexts of the run, as the hook read them. hide replaces the

@@ -12,30 +12,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// DescribeValues returns an act for each value that the patch of the run changes. Acts are printed
-// unasked, so they also hide values with secret names.
+// DescribeValues returns an act for each value that the patch of the run changes.
 func (r Run) DescribeValues() []report.Act {
-	m := r.Result.Masker.With(r.Result.Secrets...)
-	hideMarked := r.newValuesMasker(m)
-	hide := func(values map[string]any) map[string]any { return mask.ByName(hideMarked(values)) }
+	m := newMasker(r.Result)
 	var acts []report.Act
-	for _, change := range r.listValueChanges(hide) {
+	for _, change := range r.listValueChanges(r.newValuesMasker(m)) {
 		acts = append(acts, report.Act{
 			Hook:    r.Request.Hook.ID,
 			Verb:    report.ActSet,
 			Target:  m.Scrub(change.Path),
-			Content: m.Scrub(hideSuspect(change.Path, change.Old) + " → " + hideSuspect(change.Path, change.New)),
+			Content: m.Scrub(change.Old + " → " + change.New),
 		})
 	}
 	return acts
-}
-
-// hideSuspect hides the text of a value that no schema marks, but that may be a secret, such as a private key.
-func hideSuspect(path, text string) string {
-	if text != report.Unset && mask.MayAssignSecret(path, strings.Trim(text, `"`)) {
-		return mask.Value
-	}
-	return text
 }
 
 // Write is an operation that has sent a successful write request for an object.
@@ -49,7 +38,7 @@ func DescribeWrites(result hook.Result, writes []Write) []report.Act {
 	if len(writes) == 0 {
 		return nil
 	}
-	m := result.Masker.With(result.Secrets...)
+	m := newMasker(result)
 	var acts []report.Act
 	for _, w := range writes {
 		act := report.Act{Hook: result.Hook.ID, Verb: report.ActWrote, Target: m.Scrub(w.Ref.Brief())}
@@ -77,10 +66,10 @@ func describeContent(m mask.Masker, o output.Operation) string {
 			delete(body, key)
 		}
 	}
-	leaves := report.Leaves(mask.ByName(mask.ScrubValue(m, body)))
+	leaves := report.Leaves(mask.ScrubValue(m, mask.HideNamed(body)))
 	var fields []string
 	for _, path := range slices.Sorted(maps.Keys(leaves)) {
-		fields = append(fields, path+"="+hideSuspect(path, report.ValueText(leaves[path].Value)))
+		fields = append(fields, path+"="+report.ValueText(leaves[path].Value))
 	}
 	return strings.Join(fields, ", ")
 }

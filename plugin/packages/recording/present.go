@@ -58,7 +58,7 @@ func (r Replayer) ComposeRun(ctx context.Context, h *hook.Hook, p Present) (repo
 		Hook:      h.ID,
 		Binding:   hook.Doing(q.Triggers),
 		Version:   p.Instance.Definition.Version,
-		Input:     run.input(read.Masker.With(read.Secrets...).With(login), hideValues, math.MaxInt),
+		Input:     run.input(newMasker(read).With(login), hideValues, math.MaxInt),
 		IsPresent: true,
 	}, nil
 }

@@ -30,7 +30,7 @@ type Run struct {
 
 // Record returns the run without its secrets.
 func (r Run) Record() report.RecordedRun {
-	m := r.Result.Masker.With(r.Result.Secrets...)
+	m := newMasker(r.Result)
 	hideValues := r.newValuesMasker(m)
 	result := report.RunResult{
 		ExitCode: exitCode(r.Err),
@@ -69,6 +69,9 @@ func (r Run) listValueChanges(hide func(map[string]any) map[string]any) []report
 	return report.ValueChanges(r.Request.Values, after, hide)
 }
 
+// newMasker returns the masker of the application, with the Secrets that a run has read and written.
+func newMasker(result hook.Result) mask.Masker { return result.Masker.With(result.Secrets...) }
+
 func (r Run) newValuesMasker(m mask.Masker) func(map[string]any) map[string]any {
 	return func(values map[string]any) map[string]any { return mask.ScrubValue(m, r.Schemas.Mask(values)) }
 }
@@ -79,7 +82,7 @@ func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any
 	in.Contexts = r.Result.Contexts(maxBytes, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {
-			masked["object"] = r.Result.Masker.One(body)
+			masked["object"] = r.Result.Masker.Object(body)
 		}
 		result, ok := fields["filterResult"]
 		if ok && ofSecret {
@@ -105,7 +108,7 @@ func (r Run) describeOperation(o output.Operation) map[string]any {
 	fields := map[string]any{"operation": string(o.Verb) + " " + o.Ref().String()}
 	switch {
 	case o.Object != nil:
-		fields["object"] = r.Result.Masker.One(o.Object)
+		fields["object"] = r.Result.Masker.Object(o.Object)
 	case mask.IsSecretKind(o.Kind):
 	case o.MergePatch != nil:
 		fields["mergePatch"] = o.MergePatch

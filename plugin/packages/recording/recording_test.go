@@ -24,9 +24,14 @@ func TestStoreKeepsItsLimits(t *testing.T) {
 		add("large", strings.Repeat("h", i), strings.Repeat("x", 900<<10))
 	}
 	assert.LessOrEqual(t, s.size, maxStoreBytes)
-	assert.Len(t, s.Runs("small", 0, now), runsPerHook+1)
-	assert.Len(t, s.Runs("small", 1, now), 1, "the last failed run stays")
-	assert.Empty(t, s.Runs("small", 0, now.Add(25*time.Hour)))
+	read := func(number int, at time.Time) []report.RecordedRun {
+		runs, err := s.Runs("small", number, at)
+		require.NoError(t, err)
+		return runs
+	}
+	assert.Len(t, read(0, now), runsPerHook+1)
+	assert.Len(t, read(1, now), 1, "the last failed run stays")
+	assert.Empty(t, read(0, now.Add(25*time.Hour)))
 	s.Forget("large")
 	assert.Zero(t, s.size)
 }

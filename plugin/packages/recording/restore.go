@@ -2,7 +2,6 @@ package recording
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -26,45 +25,16 @@ func restoreSecrets(run report.RecordedRun, p Present) (*report.RunInput, []any)
 	in.Settings = r.restoreMap(run.Input.Settings, p.Instance.Status.Settings, "settings")
 	in.Values = r.restoreMap(run.Input.Values, p.Instance.Values, "values")
 	for _, context := range run.Input.Contexts {
-		in.Contexts = append(in.Contexts, r.restoreContext(asMap(context)))
+		in.Contexts = append(in.Contexts, rewriteEntries(asMap(context), r.restoreEntry))
 	}
 	slices.Sort(r.missing)
 	in.StandIns = slices.Compact(r.missing)
 	return in, r.secrets
 }
 
-func (r *restorer) restoreContext(recorded map[string]any) map[string]any {
-	name, _ := recorded["binding"].(string)
-	out := maps.Clone(recorded)
-	if recorded["watchEvent"] != nil { // the context has the fields of one entry
-		canCount := recorded["watchEvent"] != "Deleted" && len(r.bindings[name].Snapshot) == 1
-		out = r.restoreEntry(name, recorded, 0, canCount)
-	}
-	if entries, ok := recorded["objects"]; ok {
-		out["objects"] = r.restoreSnapshot(name, entries)
-	}
-	if snapshots, ok := recorded["snapshots"]; ok {
-		restored := map[string]any{}
-		for name, entries := range asMap(snapshots) {
-			restored[name] = r.restoreSnapshot(name, entries)
-		}
-		out["snapshots"] = restored
-	}
-	return out
-}
-
-func (r *restorer) restoreSnapshot(name string, recorded any) []any {
-	entries, _ := recorded.([]any)
-	canCount := len(entries) == len(r.bindings[name].Snapshot)
-	out := make([]any, len(entries))
-	for i, entry := range entries {
-		out[i] = r.restoreEntry(name, asMap(entry), i, canCount)
-	}
-	return out
-}
-
 // restoreEntry takes the secrets of the same object. An entry without a visible name only has its position.
-func (r *restorer) restoreEntry(name string, recorded map[string]any, position int, canCount bool) map[string]any {
+func (r *restorer) restoreEntry(name string, recorded map[string]any, position, count int) map[string]any {
+	canCount := recorded["watchEvent"] != "Deleted" && count == len(r.bindings[name].Snapshot)
 	ref := object.RefOf(asMap(recorded["object"]))
 	hasName := ref.Name != "" && !strings.Contains(ref.String(), standIn) // a filter on a Secret may return its name
 	var present map[string]any

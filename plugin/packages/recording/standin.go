@@ -27,7 +27,7 @@ func WithStandIns(
 		return q, err
 	}
 	run := Run{Request: q, Result: read, Schemas: schemas}
-	m := read.Masker.With(read.Secrets...).With(secrets...)
+	m := newMasker(read).With(secrets...)
 	in := run.input(m, run.newValuesMasker(m), math.MaxInt)
 	q.Contexts = in.Contexts
 	q.Settings = in.Settings

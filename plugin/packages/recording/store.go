@@ -1,7 +1,9 @@
 package recording
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -103,22 +105,33 @@ func (s *Store) drop(h *history, i int) {
 	h.runs = slices.Delete(h.runs, i, i+1)
 }
 
-// Runs returns the runs of an application as JSON of report.RecordedRun, the newest last. A
-// number other than 0 selects one run.
-func (s *Store) Runs(name string, number int, now time.Time) []json.RawMessage {
+// Runs returns the runs of an application, the newest last. A number other than 0 selects one run.
+func (s *Store) Runs(name string, number int, now time.Time) ([]report.RecordedRun, error) {
+	all := []report.RecordedRun{}
+	for _, k := range s.listKept(name, now) {
+		if number != 0 && k.number != number {
+			continue
+		}
+		var run report.RecordedRun
+		decoder := json.NewDecoder(bytes.NewReader(k.data))
+		decoder.UseNumber()
+		if err := decoder.Decode(&run); err != nil {
+			return nil, fmt.Errorf("read run %d: %w", k.number, err)
+		}
+		all = append(all, run)
+	}
+	return all, nil
+}
+
+func (s *Store) listKept(name string, now time.Time) []kept {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all := []json.RawMessage{}
 	h := s.apps[name]
-	if h != nil {
-		s.trim(h, now)
-		for _, k := range h.runs {
-			if number == 0 || k.number == number {
-				all = append(all, k.data)
-			}
-		}
+	if h == nil {
+		return nil
 	}
-	return all
+	s.trim(h, now)
+	return slices.Clone(h.runs)
 }
 
 // Forget drops the runs of an application.

@@ -9,9 +9,11 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -47,36 +49,46 @@ func (s seal) attachValues(secret *unstructured.Unstructured, r *Revision) error
 	return unstructured.SetNestedField(secret.Object, base64.StdEncoding.EncodeToString(c.Seal(nil, nil, r.hookValues, nil)), "data", hookValuesKey)
 }
 
-// SavedValues returns Request.HookValues of the newest revision. It returns nil if that revision
+// Saved has the values of hooks, and the objects that were rendered with them.
+type Saved struct {
+	HookValues []byte
+	Objects    []object.Object
+}
+
+// SavedValues returns Request.HookValues of the newest revision. It returns none if that revision
 // has another package or version, or no values that this controller wrote.
-func (s *Service) SavedValues(ctx context.Context, of Request) ([]byte, error) {
+func (s *Service) SavedValues(ctx context.Context, of Request) (Saved, error) {
 	r, err := s.record(ctx, identity{of.Namespace, of.Instance, api.InstanceName(of.Namespace, of.Instance)})
 	if err != nil {
-		return nil, err
+		return Saved{}, err
 	}
 	last := latest(r.revisions)
 	if last == nil || last.trust != proven {
-		return nil, nil
+		return Saved{}, nil
 	}
 	err = r.store.load(ctx, r.seal, last)
 	switch {
 	case errors.Is(err, errContent):
-		return nil, nil // the next upgrade reports this
+		return Saved{}, nil // the next upgrade reports this
 	case err != nil:
-		return nil, err
+		return Saved{}, err
 	}
 	text, _, _ := unstructured.NestedString(last.stored.Object, "data", hookValuesKey)
 	if text == "" || last.Package != of.Package || last.Version != of.Version {
-		return nil, nil
+		return Saved{}, nil
 	}
 	c, err := r.seal.cipherFor(last)
 	if err != nil {
-		return nil, err
+		return Saved{}, err
 	}
 	sealed, _ := base64.StdEncoding.DecodeString(text) // Open refuses damaged data
 	values, err := c.Open(nil, nil, sealed, nil)
 	if err != nil {
 		s.warn(r.id, []string{"the saved values of hooks were changed by another user, and are ignored"})
 	}
-	return values, nil
+	saved := Saved{HookValues: values, Objects: slices.Clone(last.Objects)}
+	for _, h := range last.Hooks {
+		saved.Objects = append(saved.Objects, h.Object)
+	}
+	return saved, nil
 }

@@ -57,6 +57,7 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 	if t.Guessed {
 		t.madeUp = append(t.Schemas.Secrets(t.Values), t.Schemas.Secrets(t.Settings)...)
 	}
+	t.Runner.Tracker = t.newTracker()
 	t.Values = values.Merge(t.Values, t.Given)
 	for _, phase := range phases {
 		held := all.Failed()
@@ -74,6 +75,18 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 	}
 	all.Values = t.maskValues(t.Values, t.secrets())
 	return all, nil
+}
+
+// newTracker returns nil if the user wants to see secrets. Examples aren't secret.
+func (t *Hooks) newTracker() *mask.Tracker {
+	if t.Masker.Show {
+		return nil
+	}
+	public := []string{t.Runner.Instance.String(), t.Package}
+	if t.Guessed {
+		public = append(public, report.ValueText(t.Settings), report.ValueText(t.Values))
+	}
+	return mask.NewTracker(public...)
 }
 
 // Play plays events in their order, and adds the runs that they trigger to all. filter selects
@@ -134,6 +147,7 @@ func (t *Hooks) runOnce(ctx context.Context, call hook.Pending) report.HookRun {
 		t.Values = taken.Values
 	}
 	secrets = slices.Concat(secrets, t.secrets(), result.Secrets)
+	t.Masker = t.Runner.Tracker.AddTo(t.Masker)
 	run := report.HookRun{
 		Hook:    call.Hook.ID,
 		Binding: listTriggerNames(call.Triggers),

@@ -409,4 +409,4 @@ func (shop) Platform(context.Context) (map[string]any, error) {
 	return map[string]any{"proxy": map[string]any{"password": "hunter2"}}, nil
 }
 
-func (shop) Runs(string, int) []json.RawMessage { return nil }
+func (shop) Runs(string, int) ([]report.RecordedRun, error) { return nil, nil }

@@ -2,7 +2,6 @@ package debug
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -42,7 +41,7 @@ type Provider interface {
 	// Hide returns the secrets to mask for an application.
 	Hide(name string) Hide
 	// Runs returns recorded runs of its hooks, already masked: one, or all if number is 0.
-	Runs(name string, number int) []json.RawMessage
+	Runs(name string, number int) ([]report.RecordedRun, error)
 	// Journal returns the latest log lines, or nil if none are kept.
 	Journal() *journal.Journal
 	// Queues returns the queues of one instance, or all queues if name is "".
@@ -78,6 +77,6 @@ type Hide struct {
 	// Secrets hold values that must not appear in any text, such as those that the schemas
 	// mark. They have the form of a Secret's data (mask.AsSecret).
 	Secrets []map[string]any
-	// Masker is that of the process. The other fields add to it.
+	// Masker is that of the application, or else that of the process. The other fields add to it.
 	Masker mask.Masker
 }

@@ -18,7 +18,8 @@ func (s server) serveRuns(_ context.Context, q question) (any, error) {
 	if err != nil {
 		return nil, &statusError{http.StatusBadRequest, "run: wanted a number"}
 	}
-	return map[string]any{"items": s.Runs(q.name, number)}, nil
+	runs, err := s.Runs(q.name, number)
+	return report.RecordedRuns{Items: runs}, err
 }
 
 // Runs returns recorded runs of an application's hooks: one, or all if number is 0.

@@ -150,8 +150,8 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, renderTime)
 	defer cancel()
-	m := maskFor(s, q.name, q.show)
 	result, err := s.Render(ctx, q.name)
+	m := maskFor(s, q.name, q.show) // the rendering may have found further secrets
 	switch {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}
@@ -184,9 +184,8 @@ func (s server) serveDiff(ctx context.Context, q question) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, diffTime)
 	defer cancel()
-	m := maskFor(s, q.name, q.show)
 	c, err := s.Diff(ctx, q.name, wanted)
-	m = m.withSecrets(c.Secrets...)
+	m := maskFor(s, q.name, q.show).withSecrets(c.Secrets...)
 	switch {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}

@@ -28,6 +28,8 @@ type Options struct {
 	Catalogues map[string]schema.Catalogue
 	// Masker is that of the process.
 	Masker mask.Masker
+	// Tracker outlives the loaded package. It may be nil.
+	Tracker *mask.Tracker
 }
 
 // HookOptions are passed to hook.Loader and hook.Runner.
@@ -51,6 +53,7 @@ type Instance struct {
 	sources *values.Sources
 	id      hook.Instance
 	masker  mask.Masker
+	tracker *mask.Tracker
 
 	// effects is a lock for changes of settings or values.
 	effects chan struct{}
@@ -104,8 +107,10 @@ func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Opti
 			FailsOnPanic: o.Hooks.FailsOnPanic,
 			Pace:         pace,
 			Masker:       o.Masker,
+			Tracker:      o.Tracker,
 		},
-		masker: o.Masker,
+		masker:  o.Masker,
+		tracker: o.Tracker,
 		sources: &values.Sources{
 			Schemas:     shared.Schemas,
 			Conversions: shared.Package.Conversions,

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 )
@@ -20,7 +19,12 @@ func (i *Instance) Render(ctx context.Context, r render.Request) (*render.Result
 	i.mu.Unlock()
 	r.Instance = render.Instance{Namespace: i.id.Namespace, Name: i.id.Name}
 	r.Secrets = i.Secrets()
-	return i.shared.render(ctx, r)
+	result, err := i.shared.render(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	i.noteRendered(r.Values, i.accepted(), result.All())
+	return result, nil
 }
 
 // render renders with the settings and values of the request.
@@ -40,17 +44,6 @@ func (s *Shared) render(ctx context.Context, r render.Request) (*render.Result, 
 	}
 	return s.Template.Render(ctx, r)
 }
-
-// Secrets returns the settings and values that the schemas mark as secret.
-func (i *Instance) Secrets() []any {
-	return append(i.shared.Schemas.Secrets(i.Settings()), i.shared.Schemas.Secrets(i.Values())...)
-}
-
-// Scrub masks secret settings and values in a text.
-func (i *Instance) Scrub(text string) string { return i.masker.Scrub(text, mask.AsSecret(i.Secrets())) }
-
-// MaskValues returns a copy of settings or values with secrets masked.
-func (i *Instance) MaskValues(of map[string]any) map[string]any { return i.shared.Schemas.Mask(of) }
 
 // IsInvalid reports whether an error is about the user's settings. Only a change of the
 // settings can fix it.

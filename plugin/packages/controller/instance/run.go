@@ -50,6 +50,7 @@ func (r *Reservation) Run(ctx context.Context, c Cluster, lines func(hook.Line))
 	} else if operateErr := result.Operate(ctx, c); operateErr != nil {
 		err = errors.Join(err, operateErr)
 	}
+	i.noteSecrets(i.Values(), i.accepted(), result.Secrets, result.ListReadNames())
 	finished := recording.Run{Request: q, Result: result, Err: err, Schemas: i.shared.Schemas}
 	ran.Record = finished.Record()
 	if ran.Changed {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
@@ -38,8 +39,9 @@ func (i *Instance) Save() ([]byte, error) {
 	return json.Marshal(all)
 }
 
-// Restore applies the result of Save. Call it after Configure, before any hook runs.
-func (i *Instance) Restore(ctx context.Context, saved []byte) error {
+// Restore applies the result of Save. Call it after Configure, before any hook runs. rendered are the objects that
+// were rendered with these values.
+func (i *Instance) Restore(ctx context.Context, saved []byte, rendered []object.Object) error {
 	var all []savedStep
 	if err := json.Unmarshal(saved, &all); err != nil {
 		return err
@@ -59,6 +61,7 @@ func (i *Instance) Restore(ctx context.Context, saved []byte) error {
 	if err := i.sources.Check(ctx, computed.Values, schema.Check{}); err != nil {
 		return err
 	}
+	i.noteRendered(computed.Values, patches, rendered)
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.values = computed.Values

@@ -16,29 +16,44 @@ const maxKeptActs = 500
 
 // Acts returns the acts of a guest since its package was loaded. It has the last one for each target.
 func (r *Runtime) Acts(name string) []report.Act {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if a, ok := r.apps[name]; ok {
-		return slices.Clone(a.acts)
+	var acts []report.Act
+	r.set(func() {
+		if a, ok := r.apps[name]; ok {
+			acts = slices.Clone(a.acts)
+		}
+	})
+	masker := r.Hide(name).Masker // a rendering may have found further secrets
+	for i := range acts {
+		acts[i].Content = masker.Scrub(acts[i].Content)
 	}
-	return nil
+	return acts
 }
 
-// reportActs writes acts to the log, but without their content: more users can read a log than the values.
+// reportActs writes the acts of one run to the log, but without their content: more users can read a log than the values.
 func (r *Runtime) reportActs(ctx context.Context, a *app, acts []report.Act) {
+	if len(acts) == 0 {
+		return
+	}
+	masker := r.newMasker(r.view(a))
+	var paths []string
 	for _, act := range acts {
-		act.Target = r.scrub(a, act.Target)
+		act.Target = masker.Scrub(act.Target)
 		actor := "the apply"
 		if act.Hook != "" {
 			actor = "hook " + act.Hook
 		}
 		r.Log.InfoContext(journal.Skip(ctx), "change", "application", a.name, "by", actor, "action", string(act.Verb), "target", act.Target)
-		if act.Verb != report.ActSet { // the timeline has the values of the recorded run
+		if act.Verb == report.ActSet {
+			paths = append(paths, act.Target)
+		} else {
 			r.addToTimeline(a, "%s %s %s", actor, act.Verb, act.Target)
 		}
 		if r.Guest {
 			r.set(func() { a.keepAct(act) })
 		}
+	}
+	for _, path := range shortenList(paths, maxListed) {
+		r.addToTimeline(a, "hook %s sets %.300s", acts[0].Hook, path)
 	}
 }
 

@@ -3,6 +3,7 @@ package runtime
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/hookstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
@@ -39,6 +40,8 @@ type app struct {
 	monitor Monitor
 	// hooks has the states of the loaded package's hooks. Runtime.publishHooks reports their changes.
 	hooks *hookstate.States
+	// tracker has the secrets that no schema marks. It is never replaced.
+	tracker *mask.Tracker
 	// acts are those since the package was loaded. Only a guest keeps them.
 	acts []report.Act
 	// armed reports whether events trigger the hooks.
@@ -78,6 +81,7 @@ func newApp(d Desired) *app {
 		instance:    d.Name,
 		desired:     d,
 		hooks:       &hookstate.States{},
+		tracker:     mask.NewTracker(d.InstanceName(), d.Package),
 		stopTimer:   func() {},
 		releaseLock: make(chan struct{}, 1),
 	}
@@ -102,6 +106,7 @@ type view struct {
 	dir     string
 	loaded  *instance.Instance
 	monitor Monitor
+	tracker *mask.Tracker
 	armed   bool
 	stopped string
 	change  values.Change
@@ -129,6 +134,7 @@ func (r *Runtime) view(a *app) view {
 		dir:     a.dir,
 		loaded:  a.loaded,
 		monitor: a.monitor,
+		tracker: a.tracker,
 		armed:   a.armed,
 		stopped: a.stopped,
 		taken:   a.taken,

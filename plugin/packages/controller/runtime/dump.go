@@ -2,7 +2,6 @@ package runtime
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/recording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -103,8 +103,14 @@ func listWatchWarnings(v view) []string {
 }
 
 // Runs returns recorded runs of an application's hooks: one, or all if number is 0.
-func (r *Runtime) Runs(name string, number int) []json.RawMessage {
-	return r.recorded.Runs(name, number, r.Clock.Now())
+func (r *Runtime) Runs(name string, number int) ([]report.RecordedRun, error) {
+	v, _ := r.find(name)
+	masker := r.newMasker(v)
+	runs, err := r.recorded.Runs(name, number, r.Clock.Now())
+	for i, run := range runs {
+		runs[i] = recording.MaskAgain(run, masker)
+	}
+	return runs, err
 }
 
 func (r *Runtime) addHookStates(i *report.Instance, name string) {
@@ -183,21 +189,21 @@ func (r *Runtime) Render(ctx context.Context, name string) (*render.Result, erro
 
 // Hide returns the secrets to mask for an application.
 func (r *Runtime) Hide(name string) debug.Hide {
-	var hide debug.Hide
-	if v, ok := r.find(name); ok {
-		hide = v.hide()
+	v, _ := r.find(name)
+	hide := debug.Hide{Masker: r.newMasker(v)}
+	if v.loaded != nil {
+		hide.Values = v.loaded.MaskValues
 	}
-	hide.Masker = r.Masker
 	return hide
 }
 
-func (v view) hide() debug.Hide {
-	hide := debug.Hide{Secrets: []map[string]any{mask.AsSecret(v.desired.Registry.Password, v.desired.Registry.DockerCfg)}}
-	if v.loaded != nil {
-		hide.Values = v.loaded.MaskValues
-		hide.Secrets = append(hide.Secrets, mask.AsSecret(v.loaded.Secrets()))
+// newMasker returns the masker for all output about an application.
+func (r *Runtime) newMasker(v view) mask.Masker {
+	login := mask.AsSecret(v.desired.Registry.Password, v.desired.Registry.DockerCfg)
+	if v.loaded == nil {
+		return v.tracker.AddTo(r.Masker).With(login)
 	}
-	return hide
+	return v.loaded.Masker().With(login)
 }
 
 // Journal returns the latest log lines.

@@ -176,5 +176,5 @@ func (r *Runtime) scrubError(a *app, err error) string {
 
 // scrub removes secrets of the package and credentials of the repository from a text.
 func (r *Runtime) scrub(a *app, text string) string {
-	return r.Masker.Scrub(text, r.view(a).hide().Secrets...)
+	return r.newMasker(r.view(a)).Scrub(text)
 }

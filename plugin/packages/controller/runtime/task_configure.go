@@ -51,7 +51,7 @@ func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
 		if err != nil {
 			return err
 		}
-		if saved != nil && v.loaded.Restore(ctx, saved) != nil { // the error may quote a value
+		if saved.HookValues != nil && v.loaded.Restore(ctx, saved.HookValues, saved.Objects) != nil { // the error may quote a value
 			r.Log.Warn("ignoring saved hook values that don't match the package", "application", a.name)
 		}
 	}

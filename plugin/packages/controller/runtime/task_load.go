@@ -52,6 +52,7 @@ func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) 
 		Name:      d.Name,
 		Hooks:     r.Options.Run,
 		Masker:    r.Masker,
+		Tracker:   v.tracker,
 	})
 	if err != nil {
 		return nil, err

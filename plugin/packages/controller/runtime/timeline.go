@@ -54,7 +54,7 @@ func (r *Runtime) runObserved(
 		queue.SetActivity(ctx, doing)
 	})
 	if early {
-		r.Lines.Scrub(a.name, doing.Since, r.Masker.Scrubber(ran.Result.Secrets...))
+		r.Lines.Scrub(a.name, doing.Since, ran.Result.Masker.Scrubber(ran.Result.Secrets...))
 	}
 	r.reportActs(ctx, a, recording.DescribeWrites(ran.Result, c.writes))
 	r.reportActs(ctx, a, ran.ValueActs)
@@ -69,11 +69,6 @@ func (r *Runtime) runObserved(
 		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", recordErr.Error())
 	}
 	ran.Record.Number = number
-	if ran.Changed {
-		for _, change := range shortenList(ran.Record.Result.Values, maxListed) {
-			r.addToTimeline(a, "hook %s sets %.300s", id, change)
-		}
-	}
 	failure := ran.Record.Result.Failure()
 	if failure != "" && !quiet {
 		r.addToTimeline(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
