@@ -59,6 +59,12 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
+	if b.HideValues != nil {
+		b.HideValues(request.Values)
+		if final, err := c.FindFinalValues(request); err == nil { // the rendering reports the error
+			b.HideValues(final)
+		}
+	}
 	var answers chart.Answers
 	if b.Cluster != nil {
 		request.Lookup = answers.Record(b.newLookup(r))

@@ -298,6 +298,8 @@ type Builder struct {
 	History History
 	// HelmUpgrade replaces History if Helm itself will upgrade the release.
 	HelmUpgrade *HelmUpgrade
+	// HideValues gets the values of each chart before its templates can quote them in an error. It may be nil.
+	HideValues func(values map[string]any)
 	// SkipCRDs leaves out crds/ of all charts.
 	SkipCRDs bool
 	// FindGenerated sets Object.Generated for the objects and hooks of charts.

@@ -71,6 +71,9 @@ func (d *display) printResult(r *run.Result) {
 	if r.IsUnchanged {
 		env.Note("%s", d.describeUnchanged(r))
 	}
+	for _, kept := range r.KeptFields {
+		env.Note("Not rolled back: %s keeps its current %s", kept.Ref.Brief(), kept.Path)
+	}
 	for _, taken := range r.TakenObjects {
 		env.Note("Taken over from manifest %s: %s.", taken.From, wording.List(taken.Objects, len(taken.Objects)))
 	}
@@ -110,6 +113,8 @@ func (d *display) describeUnchanged(r *run.Result) string {
 		return "Nothing to do for the selected objects."
 	case d.view.destroys:
 		return "Nothing to do: no object was deleted."
+	case len(r.KeptFields) > 0:
+		return "Nothing was written."
 	case r.Destination != "":
 		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match %s. To go further back, use --to.",
 			r.Destination)

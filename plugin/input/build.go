@@ -32,8 +32,9 @@ type BuildOptions struct {
 	// History returns how the releases of a manifest were rendered before. Without it, all charts
 	// are installed.
 	History func(manifest, namespace string) build.History
-	// HelmUpgrade is that of build.Builder.
+	// HelmUpgrade and HideValues are those of build.Builder.
 	HelmUpgrade *build.HelmUpgrade
+	HideValues  func(values map[string]any)
 	// Images has more arguments of --image for each manifest. Those of the source take precedence.
 	Images map[string]override.Images
 	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
@@ -129,6 +130,7 @@ func (loader *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) 
 		b.Overrides = l.selectOverrides(m.Name)
 		b.Overrides.Images = slices.Concat(b.Overrides.Images, o.Images[m.Name])
 		b.HelmUpgrade = o.HelmUpgrade
+		b.HideValues = o.HideValues
 		if o.History != nil {
 			b.History = o.History(m.Name, b.Namespace)
 		}

@@ -55,7 +55,7 @@ func (f *builtFiles) readUndoneAhead(ctx context.Context) {
 func (c *comparison) suggestRollbacks(ctx context.Context, j *journal) (commands, notes []string) {
 	written := j.histories
 	isRetry := j.outcome.HasStarted // otherwise this run hasn't tried the objects of earlier failures
-	series := rollback.Series{}
+	histories := rollback.Histories{}
 	var order, involved []string
 	for _, m := range c.Plan.Manifests {
 		if m.Record == nil {
@@ -67,23 +67,26 @@ func (c *comparison) suggestRollbacks(ctx context.Context, j *journal) (commands
 			involved = append(involved, m.Name)
 		}
 		if written[m.Name] != nil {
-			series[m.Name] = written[m.Name].History()
+			histories[m.Name] = written[m.Name].History()
 		}
 	}
 	if len(involved) == 0 {
 		return nil, nil
 	}
 	beside := c.records[involved[0]].Address()
-	readErr := c.completeSeries(ctx, series, beside, order...)
-	advice := series.Advise(involved, order)
-	if readErr != nil && len(advice.Manifests) > 0 {
-		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", unreadSeries, readErr))
-	}
-	for _, name := range advice.Manifests {
-		if _, isKnown := c.targets[name]; !isKnown {
+	series, readErr := c.readSeries(ctx, histories, beside, order...)
+	for name := range histories {
+		if _, isKnown := c.targets[name]; !isKnown && series.Has(name) {
 			beside.Manifest = name
 			c.targets[name] = c.lookup.Describe(ctx, beside)
 		}
 	}
-	return c.listRollbackCommands(advice.Manifests, advice.Flags...), advice.Notes
+	manager := c.result.Planner.FieldManager
+	advice := series.Advise(involved, order, func(names []string) bool {
+		return len(c.targets.formatRollbacks(manager, rollback.Command{Manifests: names})) == 1
+	})
+	if readErr != nil && len(advice.Commands) > 0 {
+		advice.Notes = append(advice.Notes, fmt.Sprintf("Not checked: %s: %v", unreadSeries, readErr))
+	}
+	return c.targets.formatRollbacks(manager, advice.Commands...), advice.Notes
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // A pipeline may roll back after any failed apply. If the server has rejected the apply before its first write, that
@@ -29,7 +28,7 @@ func (a *Apply) storeRejection(ctx context.Context, w *writer, written locks) {
 		if written[m.Name] != nil || ctx.Err() != nil {
 			continue
 		}
-		if err := storeRejectedRevision(ctx, w, a.planned, m, describe(m).revision); err != nil {
+		if err := storeRejectedRevision(ctx, w, a.planned, m, describe(m)); err != nil {
 			w.result.Findings.Add(plan.Warning(plan.TypeHistory,
 				"manifest %s: the history lacks this failed run, so a rollback would undo the run before it: %v",
 				m.Name, err).In(m.Name))
@@ -63,16 +62,16 @@ func countRejected(p *plan.Plan, manifest string) (count int) {
 }
 
 // storeRejectedRevision only writes the history. The record still describes the release that is live.
-func storeRejectedRevision(ctx context.Context, w *writer, c *comparison, m plan.Manifest, rev history.Revision) error {
+func storeRejectedRevision(ctx context.Context, w *writer, c *comparison, m plan.Manifest, it intent) error {
 	w.askForUsername(ctx, c.client)
 	if err := w.lockRecords(ctx, c.connection, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)
-	past, err := c.openHistory(ctx, m.Name, w.held[m.Name], w.options.MaxRevisions)
+	past, err := openHistory(ctx, w.held[m.Name], it.marks, w.options.MaxRevisions)
 	if err != nil {
 		return err
 	}
-	rev = w.signRevision(c, rev, w.findUsername(ctx, c.client))
+	rev := w.signRevision(c, it.revision, w.findUsername(ctx, c.client))
 	return past.Reject(ctx, rev, countRejected(c.Plan, m.Name))
 }

@@ -94,13 +94,13 @@ func (u *undo) describeFailedRun() rollback.FailedRun {
 		Interrupted: u.interrupted,
 		Before:      p.records,
 		FromHelm:    map[object.Ref]state.Entry{},
-		Hasher:      p.hasher,
+		Hasher:      p.newHasherForUndo(),
 	}
 	for _, o := range u.journal.outcome.Objects {
 		failed.Undone[o.Ref] = o.IsUndone
 	}
 	for _, t := range p.takeovers {
-		_, entries := t.Revision(p.hasher)
+		_, entries := t.Revision(failed.Hasher)
 		for _, e := range entries {
 			failed.FromHelm[e.Key.Ref()] = e
 		}

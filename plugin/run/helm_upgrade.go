@@ -114,7 +114,11 @@ func (h *helmPrediction) readRelease(ctx context.Context) (err error) {
 }
 
 func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
-	options := input.BuildOptions{Client: h.client, Namespaces: map[string]string{"": h.key.Namespace}}
+	options := input.BuildOptions{
+		Client:     h.client,
+		Namespaces: map[string]string{"": h.key.Namespace},
+		HideValues: func(values map[string]any) { h.hideLiveSecrets(mask.GuessByName(values)) },
+	}
 	if len(h.revisions) > 0 {
 		options.HelmUpgrade = &build.HelmUpgrade{
 			Revision:     h.last.Revision + 1,
@@ -135,23 +139,18 @@ func (h *helmPrediction) render(ctx context.Context, reusesValues bool) error {
 		return err
 	}
 	h.result = results[0]
-	return h.hideRenderedSecrets()
+	h.hideRenderedSecrets()
+	return nil
 }
 
 // hideRenderedSecrets treats the rendered chart like a stored revision.
-func (h *helmPrediction) hideRenderedSecrets() error {
-	release := h.result.Releases[0]
-	values, err := release.FindFinalValues()
-	if err != nil {
-		return err
-	}
-	next := storage.Release{Objects: h.result.Objects, Values: release.Values, Defaults: values}
-	for _, hook := range release.Hooks {
+func (h *helmPrediction) hideRenderedSecrets() {
+	next := storage.Release{Objects: h.result.Objects}
+	for _, hook := range h.result.Releases[0].Hooks {
 		next.Hooks = append(next.Hooks, hook.Object)
 	}
 	h.hideReleaseSecrets(next)
 	h.hideLiveSecrets(h.result.Secrets)
-	return nil
 }
 
 func (h *helmPrediction) compareWithRelease(ctx context.Context, user planner.Policy) (*comparison, error) {

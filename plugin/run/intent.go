@@ -13,6 +13,8 @@ type intent struct {
 	record state.RunInfo
 	// revision lacks the facts that the writer knows: the time, the user, the operation and the message.
 	revision history.Revision
+	// marks has the values that the files mark as secret. The earlier revisions then hide them too.
+	marks history.Marks
 	// earlierOverrides names the overrides of the last run that some objects still have.
 	earlierOverrides []string
 	// helmTakeovers and takenOver have the earlier content of objects that are new to the record.
@@ -31,6 +33,7 @@ func (c *comparison) newIntent(m plan.Manifest) intent {
 	policy := c.result.Planner.Policy
 	isWritten := func(o *plan.Object) bool { return o.Op.Writes() }
 	it := intent{
+		marks: history.Marks{Hasher: c.hasher, Desired: c.findDesired(m.Name)},
 		record: state.RunInfo{
 			DefaultNamespace:  c.namespaceToRecord(m),
 			FieldManager:      policy.FieldManager,

@@ -142,11 +142,8 @@ func (j *journal) nameHistory(manifest string) string {
 }
 
 // openHistory reads the history of a locked manifest.
-func (c *comparison) openHistory(
-	ctx context.Context, manifest string, session *state.Session, maxRevisions int,
-) (*history.Writer, error) {
-	options := history.Options{Hasher: c.newHasherForLive(), Desired: c.findDesired(manifest), MaxRevisions: maxRevisions}
-	return history.Open(ctx, session.Client(), session, options)
+func openHistory(ctx context.Context, session *state.Session, marks history.Marks, maxRevisions int) (*history.Writer, error) {
+	return history.Open(ctx, session.Client(), session, history.Options{Marks: marks, MaxRevisions: maxRevisions})
 }
 
 // beginRevision notes in the intent whether the run keeps secret values.
@@ -155,7 +152,7 @@ func (j *journal) beginRevision(
 ) (*history.Writer, error) {
 	c := j.planned
 	rec := j.held[manifest].Record()
-	past, err := c.openHistory(ctx, manifest, j.held[manifest], maxRevisions)
+	past, err := openHistory(ctx, j.held[manifest], it.marks, maxRevisions)
 	if err != nil {
 		return nil, err
 	}

@@ -2,9 +2,11 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
@@ -42,14 +44,17 @@ func (c *comparison) inspectCommand(verb string, o apply.ObjectResult) string {
 	return c.targets[o.Manifest].ObjectCommand(verb, kind, ref.Namespace, ref.Name).String()
 }
 
-func (c *comparison) listRollbackCommands(manifests []string, flags ...string) []string {
-	manager := c.result.Planner.FieldManager
-	if manager != plan.DefaultFieldManager {
-		flags = append(flags, "--field-manager", manager)
+// formatRollbacks returns the command lines. A command needs several if different flags select its manifests.
+func (all targets) formatRollbacks(fieldManager string, commands ...rollback.Command) (lines []string) {
+	for _, c := range commands {
+		if fieldManager != plan.DefaultFieldManager {
+			c.Flags = append(slices.Clip(c.Flags), "--field-manager", fieldManager)
+		}
+		var selected []target.Target
+		for _, name := range c.Manifests {
+			selected = append(selected, all[name])
+		}
+		lines = append(lines, target.JoinCommands(selected, "rollback", c.Flags...)...)
 	}
-	var all []target.Target
-	for _, name := range manifests {
-		all = append(all, c.targets[name])
-	}
-	return target.JoinCommands(all, "rollback", flags...)
+	return lines
 }

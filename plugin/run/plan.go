@@ -61,6 +61,8 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 		return nil, err
 	}
 
+	f.helmOnlySecrets = f.findHelmOnlySecrets()
+
 	// Compare them with the cluster.
 	c, err := f.compareWithCache(ctx, settings, inputs)
 	if err != nil {

@@ -45,9 +45,17 @@ type restorePlan struct {
 
 // newWayBack begins the way back to the start of a run, with the rules of its plan.
 func (c *comparison) newWayBack() wayBack {
-	way := wayBack{rules: c.rules, hasher: c.hasher, policy: c.newRestoringPolicy()}
+	way := wayBack{rules: c.rules, hasher: c.newHasherForUndo(), policy: c.newRestoringPolicy()}
 	way.policy.Prune = true
 	return way
+}
+
+// newHasherForUndo needs no key that the run itself could do without.
+func (ws *workspace) newHasherForUndo() mask.Hasher {
+	if len(ws.hasher.Key) == 0 {
+		return ws.hasher
+	}
+	return ws.newHasherForLive()
 }
 
 func (b *wayBack) addManifest(m plan.Manifest, current *state.Record) {

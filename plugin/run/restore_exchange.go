@@ -31,7 +31,6 @@ func (u *exchangeUndo) restore(ctx context.Context, written []*plan.Object) (los
 	defer u.mu.Unlock()
 	c := u.applied
 	way := c.newWayBack()
-	way.hasher = c.newHasherForLive()
 	way.policy.NoWait = true
 	for _, m := range c.Plan.Manifests {
 		if session, isHeld := u.journal.held[m.Name]; isHeld {

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -52,6 +53,8 @@ type Result struct {
 	HasFailedObjects bool
 	// Destination names the revisions that a rollback returns to. It is empty in other runs.
 	Destination string
+	// KeptFields are the fields outside Secrets that a rollback has left as they are, because of --keep-current-secrets.
+	KeptFields []rollback.KeptField
 	// Confirmed has the manifests that got a good revision because their objects have become ready.
 	Confirmed      []string
 	RemovedRecords []string

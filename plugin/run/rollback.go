@@ -43,7 +43,7 @@ type Rollback struct {
 	file      *input.Loaded
 	manifests []string
 	// series is only set if several manifests return from a failed run. untouched are the named ones that it hasn't changed.
-	series    rollback.Series
+	series    *rollback.Series
 	untouched []string
 	// current is the plan of the proposal, with its revisions.
 	current *revisionPlan
@@ -156,10 +156,13 @@ func (r *Rollback) Execute(ctx context.Context, observer Observer) (*Result, err
 		outcome, err = r.write(ctx, w)
 	}
 	w.result.Destination = r.current.describeDestination()
+	if err == nil && r.mayWrite() {
+		w.result.KeptFields = r.current.restoration.ListKeptFields(r.Plan())
+	}
 	if r.planned.needsAdvice(ctx, err) {
 		w.result.Next = r.planned.suggestInspection(outcome)
 		if host.IsRefused(ctx, err) || len(r.Plan().Failed()) > 0 {
-			w.result.Next.Rollbacks = r.planned.listRollbackCommands(r.manifests, r.findRetryFlags()...)
+			w.result.Next.Rollbacks = r.suggestRetry()
 		}
 	}
 	return w.completeResult(ctx, r.planned, err), err

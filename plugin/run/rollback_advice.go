@@ -10,7 +10,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 )
+
+// suggestRetry returns the commands for a refused rollback. None helps if it would leave the current image.
+func (r *Rollback) suggestRetry() []string {
+	p := r.current
+	if !r.own.KeepSecrets && len(p.restoration.AdviseOnSecrets(p.Plan).LostImages) > 0 {
+		return nil
+	}
+	return p.targets.formatRollbacks(r.options.Plan.FieldManager, rollback.Command{Manifests: r.manifests, Flags: r.findRetryFlags()})
+}
 
 // findRetryFlags returns the flags with which a refused rollback gets as far as it can.
 func (r *Rollback) findRetryFlags() []string {

@@ -33,7 +33,7 @@ func checkOneEnvironment(all targets) error {
 
 // planManifests chooses a revision for each manifest, and plans all of them together.
 func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionPlan, error) {
-	histories := rollback.Series{}
+	histories := rollback.Histories{}
 	if err := ws.addHistories(ctx, histories, state.Address{}, r.manifests); err != nil {
 		return nil, fmt.Errorf("roll back: %w", err)
 	}
@@ -43,7 +43,7 @@ func (r *Rollback) planManifests(ctx context.Context, ws *workspace) (*revisionP
 		}
 	}
 	for _, name := range r.untouched {
-		ws.remarks.Add(plan.Note(plan.TypeRollback, "manifest %s keeps its objects, because it has no changes of the failed runs", name))
+		ws.remarks.Add(plan.Note(plan.TypeRollback, "manifest %s keeps its objects, because the undone runs haven't changed it", name))
 	}
 
 	var choices []*choice
@@ -101,7 +101,7 @@ func (r *Rollback) planChoices(ctx context.Context, ws *workspace, choices []*ch
 }
 
 // startChoice finds the revisions that one manifest may return to.
-func (r *Rollback) startChoice(ctx context.Context, ws *workspace, histories rollback.Series, name string) (*choice, error) {
+func (r *Rollback) startChoice(ctx context.Context, ws *workspace, histories rollback.Histories, name string) (*choice, error) {
 	isOpen := func(manifest string) bool { return !rollback.Timeline(histories[manifest].Revisions).IsRolledBack() }
 	own := r.own
 	switch {

@@ -195,6 +195,7 @@ func (p *revisionPlan) describe(m plan.Manifest) intent {
 	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
 	to := p.steps[i].To
 	it := p.newIntent(m)
+	it.marks = history.Marks{Hasher: mask.Hasher{Key: p.hasher.Key}} // the hashes of the revision may be guesses
 	it.setCommit(commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, hasChanges: to.Uncommitted})
 	it.setCharts(m.Record, to.Charts, to.Settings.Renderings)
 	it.revision.RollbackFrom = p.steps[i].From.Number

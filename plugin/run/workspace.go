@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
@@ -56,8 +57,10 @@ type workspace struct {
 	inputs  []planner.Input
 	rules   *rules.Config
 	hasher  mask.Hasher
-	// liveSecrets are masked in the plan and the history. Unlike those of hasher, they don't change what a record stores.
+	// liveSecrets are guessed from Helm's releases. They are only masked in the output.
 	liveSecrets *mask.Secrets
+	// helmOnlySecrets are those of liveSecrets that neither the files nor the records have in plain text.
+	helmOnlySecrets *mask.Secrets
 	// remarks become warnings and notes of the plan.
 	remarks plan.Findings
 }
@@ -138,10 +141,29 @@ func (ws *workspace) hideReleaseSecrets(revisions ...storage.Release) {
 	ws.hideLiveSecrets(storage.FindSecrets(ws.loader.Masker(false), revisions...))
 }
 
+// findHelmOnlySecrets returns the value for the field helmOnlySecrets.
+func (ws *workspace) findHelmOnlySecrets() *mask.Secrets {
+	if ws.liveSecrets == nil {
+		return nil
+	}
+	var bodies []map[string]any
+	for _, in := range ws.inputs {
+		for _, o := range in.Objects {
+			bodies = append(bodies, o.Body)
+		}
+	}
+	for _, rec := range ws.records {
+		for _, e := range slice.Filter(rec.Entries, state.Entry.HasBody) {
+			bodies = append(bodies, e.LastApplied())
+		}
+	}
+	return ws.hasher.DropRecorded(ws.liveSecrets, bodies)
+}
+
 // newHasherForLive returns the hasher for objects from before the run. It also hides the values that only they have.
 func (ws *workspace) newHasherForLive() mask.Hasher {
 	hasher := ws.hasher
-	hasher.Secrets = hasher.Secrets.With(ws.liveSecrets)
+	hasher.Secrets = hasher.Secrets.With(ws.helmOnlySecrets)
 	return hasher
 }
 

@@ -2,11 +2,9 @@ package chaos
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -185,12 +183,7 @@ func (e *episode) applyTogether() {
 // call runs kubectl or helm in the namespace.
 func (e *episode) call(program string, args ...string) {
 	e.log("%s %v", program, args)
-	ctx, cancel := context.WithTimeout(e.t.Context(), longestRun)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, filepath.Join(e.bin, program), append(args, "-n", e.id)...)
-	cmd.Env = append(os.Environ(), "HOME="+e.home, "KUBECONFIG="+e.kubeconfig)
-	out, err := cmd.CombinedOutput()
-	require.NoError(e.t, err, string(out))
+	e.callTool(e.t, program, args...)
 }
 
 // byKubectl creates a missing object, deletes one without an owner, or annotates one.

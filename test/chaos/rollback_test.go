@@ -48,6 +48,13 @@ func TestRollbacksFollowTheModel(t *testing.T) {
 			m.step()
 		}
 	})
+	t.Run("subsets", func(t *testing.T) {
+		t.Parallel()
+		m := newAdoptedCharts(t, withNodes, seed)
+		for range steps / 8 {
+			m.playIncident()
+		}
+	})
 	t.Run("kills", func(t *testing.T) {
 		t.Parallel()
 		newPast(t, p, twin, "killed", seed).killAtEveryRequest()

@@ -157,3 +157,14 @@ func readSteps(t *testing.T, usual int) (seed uint64, steps int) {
 	require.NoError(t, err)
 	return seedOf(t), steps
 }
+
+// callTool runs kubectl or helm in the namespace.
+func (w *world) callTool(t *testing.T, program string, args ...string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), longestRun)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, filepath.Join(w.bin, program), append(args, "-n", w.id)...)
+	cmd.Env = append(os.Environ(), "HOME="+w.home, "KUBECONFIG="+w.kubeconfig)
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, string(out))
+}

@@ -11,9 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// leakyChart repeats a value with a secret name, a value of its Secret and one of a hook's Secret in plain places.
+// leakyChart repeats a value with a secret name, a value of its Secret and one of a hook's Secret in plain places. Its
+// namespace is also the user, the database and a part of the image.
 const leakyChart = `{{- $all := printf "%s %s %s" .Values.password .Values.plain .Values.hooked }}
-{apiVersion: v1, kind: Secret, metadata: {name: own}, stringData: {a: {{ .Values.plain }}}}
+{apiVersion: v1, kind: Secret, metadata: {name: own}, stringData: {a: {{ .Values.plain }}, user: {{ .Release.Namespace }}, db: {{ .Release.Namespace }}}}
 ---
 apiVersion: v1
 kind: Secret
@@ -32,7 +33,7 @@ spec:
   backoffLimit: 0
   template:
     metadata: {annotations: {standin.tazuna.dev/fail: "1", standin.tazuna.dev/log: "denied for {{ $all }}"}}
-    spec: {restartPolicy: Never, containers: [{name: a, image: "a:1", args: [{{ .Values.plain }}]}]}
+    spec: {restartPolicy: Never, containers: [{name: a, image: "{{ .Release.Namespace }}/a:1", args: [{{ .Values.plain }}]}]}
 `
 
 // TestMaskingOfHelmReleases plants secrets in a release of the real Helm, and runs all commands with --from helm.
@@ -53,6 +54,7 @@ func TestMaskingOfHelmReleases(t *testing.T) {
 			"history --revision 1 -o json":            "public",
 			"history --revision 2 --context-lines=-1": "public",
 			"history --revision 2 -o markdown":        "ConfigMap",
+			"history --revision 2 -o json":            w.namespace + "/a:1",
 		} {
 			shown := w.exec(t, nil, append(strings.Fields(line), "--from", "helm", "-n", w.namespace)...)
 			assert.Contains(t, shown.stdout, wanted, "%s: %s", line, shown.stderr)
@@ -65,6 +67,7 @@ func TestMaskingOfHelmReleases(t *testing.T) {
 		} {
 			shown := w.exec(t, nil, append([]string{"diff", "web", "--from", "helm", "--chart", filepath.Join(w.home, "chart")}, strings.Fields(flags)...)...)
 			assert.Contains(t, shown.stdout, "job-3", "%s: %s", flags, shown.stderr)
+			assert.Contains(t, shown.stdout, w.namespace+"/a:1", flags)
 		}
 		unmasked := w.must(t, "logs", "web", "--from", "helm", "-n", w.namespace, "--show-secrets")
 		assert.NotEmpty(t, w.leak(unmasked.stdout), "the test doesn't detect the secrets")

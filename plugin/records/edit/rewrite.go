@@ -77,7 +77,7 @@ func followRecord(ctx context.Context, lookup *records.Lookup, store *state.Stor
 		Hasher: mask.Hasher{Key: key},
 		Labels: rec.Labels,
 	}
-	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: kept.Hasher})
+	w, err := history.Open(ctx, store.Client, session, history.Options{Marks: history.Marks{Hasher: kept.Hasher}})
 	var past *history.History
 	if err == nil {
 		past = w.History()

@@ -6,6 +6,7 @@
 // Both ways have a Destination, and only differ in its fields.
 //
 //	revisions ─ Timeline.ListDestinations, FindRevision ─► Destination    timeline.go, destination.go
+//	Histories ─ NewSeries ─► Series: revisions before failed runs, Advice runs.go, series.go, series_advice.go
 //	those of several manifests ─ Join ─► Destination                      join.go
 //	FailedRun ─ FindStart, Start.NewDestination ─► Destination            start.go, taken_over.go, interrupted.go
 //

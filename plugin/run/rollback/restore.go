@@ -38,6 +38,8 @@ type Restoration struct {
 	hidden map[object.Ref][]object.Path
 	// secrets are the objects whose secret values differ from the revision.
 	secrets []Lost
+	// keptFields has the fields of those objects that keep their live values. It lacks the keys of Secrets.
+	keptFields map[object.Ref][]KeptField
 	// restored are the objects that get earlier secret values. restorable has those that RestoresSecrets would help.
 	restored   []object.Ref
 	restorable map[object.Ref]bool
@@ -59,6 +61,7 @@ func newRestoration(d Destination) *Restoration {
 		Refused:     map[object.Ref]string{},
 		JobEnds:     map[object.Ref]readiness.JobEnd{},
 		restorable:  map[object.Ref]bool{},
+		keptFields:  map[object.Ref][]KeptField{},
 	}
 }
 

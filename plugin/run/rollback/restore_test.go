@@ -195,3 +195,18 @@ func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
 	assert.Len(t, p.Findings.Mistakes().Messages(), 3)
 	assert.NoError(t, r.Check(p, false))
 }
+
+func TestEachKeptFieldIsNamedAndALostImageNeedsTheFiles(t *testing.T) {
+	const text = "{apiVersion: x.io/v1, kind: App, metadata: {name: a}, spec: {a: V, b: V, c: V, d: V, e: V, f: V, image: V}}"
+	then := entries(t, strings.ReplaceAll(text, ": V", ": hunter-one"))
+	now := strings.ReplaceAll(text, ": V", ": hunter-two")
+	ref := then[0].Key.Ref()
+	r := newDestination(then, entries(t, now)).Restore(map[object.Ref]Live{ref: {Body: body(t, now)}})
+
+	p := &plan.Plan{}
+	assert.Len(t, r.ListKeptFields(p), 7)
+	assert.Equal(t, []object.Ref{ref}, r.AdviseOnSecrets(p).LostImages)
+	require.ErrorContains(t, r.Check(p, false), "earlier files")
+	assert.NotContains(t, r.Check(p, false).Error(), "--keep-current-secrets")
+	assert.NoError(t, r.Check(p, true))
+}

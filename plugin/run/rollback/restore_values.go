@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -37,7 +39,7 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 		r.restorable[ref] = !containsHash(earlier)
 	}
 	if len(keys) > 0 {
-		r.secrets = append(r.secrets, Lost{ref, r.describeChange(keys, live)})
+		r.secrets = append(r.secrets, Lost{ref, r.describeChange(wording.List(keys, maxNames), live)})
 		r.Kept = append(r.Kept, ref)
 		return
 	}
@@ -57,9 +59,28 @@ func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live
 		r.refuse(e, "the history has only hashes of secret values that the cluster no longer has: "+wording.List(describe(current.lost), maxNames))
 		return
 	case len(current.taken) > 0:
-		r.secrets = append(r.secrets, Lost{ref, r.describeChange(describe(current.taken), live)})
+		r.secrets = append(r.secrets, Lost{ref, r.describeChange(strings.Join(describe(current.taken), ", "), live)})
+	}
+	for _, path := range current.taken {
+		kept := KeptField{Ref: ref, Path: path.Describe(e.LastApplied()), isImage: path[len(path)-1] == "image"}
+		r.keptFields[ref] = append(r.keptFields[ref], kept)
 	}
 	r.add(e, filled)
+}
+
+// KeptField is a field outside a Secret that keeps its live value, because the revision has only a hash.
+type KeptField struct {
+	Ref     object.Ref
+	Path    string
+	isImage bool
+}
+
+// ListKeptFields returns those of the selected objects.
+func (r *Restoration) ListKeptFields(p *plan.Plan) (kept []KeptField) {
+	for _, s := range r.findChangedSecrets(p) {
+		kept = append(kept, r.keptFields[s.Ref]...)
+	}
+	return kept
 }
 
 // ListOtherValues returns the objects whose secret values differ from the revision, or are lost.
@@ -75,7 +96,7 @@ func (r *Restoration) listKeptSecrets() (refs []object.Ref) {
 	return refs
 }
 
-func (r *Restoration) describeChange(names []string, live Live) string {
+func (r *Restoration) describeChange(names string, live Live) string {
 	switch {
 	case live.isMissing():
 		return "it is missing, and has secret values"
@@ -85,8 +106,7 @@ func (r *Restoration) describeChange(names []string, live Live) string {
 		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with %s",
 			r.destination.Name)
 	}
-	return fmt.Sprintf("its secret values differ from %s: %s",
-		r.destination.Name, wording.List(names, maxNames))
+	return fmt.Sprintf("its secret values differ from %s: %s", r.destination.Name, names)
 }
 
 // findChangedKeys returns the keys of a Secret that still have a hash, and those that a later apply

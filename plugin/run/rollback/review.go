@@ -140,6 +140,8 @@ func (r *Restoration) findChangedSecrets(p *plan.Plan) []Lost {
 type SecretAdvice struct {
 	// Restorable are the objects that --restore-secrets would roll back. Kept are those that need --keep-current-secrets.
 	Restorable, Kept []object.Ref
+	// LostImages are the objects of Kept that would keep their current image.
+	LostImages []object.Ref
 }
 
 // AdviseOnSecrets returns the advice for the selected objects of a plan.
@@ -147,8 +149,11 @@ func (r *Restoration) AdviseOnSecrets(p *plan.Plan) (advice SecretAdvice) {
 	for _, s := range r.findChangedSecrets(p) {
 		if r.restorable[s.Ref] {
 			advice.Restorable = append(advice.Restorable, s.Ref)
-		} else {
-			advice.Kept = append(advice.Kept, s.Ref)
+			continue
+		}
+		advice.Kept = append(advice.Kept, s.Ref)
+		if r.keepsImage(s.Ref) {
+			advice.LostImages = append(advice.LostImages, s.Ref)
 		}
 	}
 	for _, o := range p.Objects {
@@ -157,6 +162,10 @@ func (r *Restoration) AdviseOnSecrets(p *plan.Plan) (advice SecretAdvice) {
 		}
 	}
 	return advice
+}
+
+func (r *Restoration) keepsImage(ref object.Ref) bool {
+	return slices.ContainsFunc(r.keptFields[ref], func(f KeptField) bool { return f.isImage })
 }
 
 // Check returns the reasons not to start a planned rollback, or nil. Half a rollback would be a
@@ -173,10 +182,14 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 	}
 	var all []error
 	advice := r.AdviseOnSecrets(p)
+	if len(advice.LostImages) > 0 && !keepsSecrets {
+		return fmt.Errorf("a rollback can't restore the image of %s, because %s has only its hash: apply the earlier files instead",
+			wording.List(advice.LostImages, maxNames), r.destination.Name)
+	}
 	if len(advice.Restorable) > 0 && (!keepsSecrets || !canKeep) {
 		text := fmt.Sprintf("%s needs earlier secret values for %s: use --restore-secrets, unless they were revoked since",
 			r.destination.Name, wording.List(advice.Restorable, maxNames))
-		if canKeep {
+		if canKeep && !slices.ContainsFunc(advice.Restorable, r.keepsImage) {
 			text += ". --keep-current-secrets rolls back everything else"
 		}
 		all = append(all, errors.New(text))

@@ -15,21 +15,23 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// Advice is the rollback that undoes a series of failed runs. Without Manifests, only Notes may be set.
+// Command has the arguments of one rollback.
+type Command struct{ Manifests, Flags []string }
+
+// Advice has the rollbacks that undo a series of failed runs. Without Commands, only Notes may be set.
 type Advice struct {
-	Manifests []string
-	Flags     []string
+	Commands []Command
 	// Notes say how far back the rollback goes, and what it leaves.
 	Notes []string
 }
 
 // Advise returns the advice for a failed run. involved are the manifests that it has written or waited for. order has
-// the manifests that the advice names first.
-func (s Series) Advise(involved, order []string) Advice {
+// the manifests that the advice names first. canJoin reports whether one command line can select several manifests.
+func (s *Series) Advise(involved, order []string, canJoin func(manifests []string) bool) Advice {
 	var advice Advice
 	var steps []Step
 	var staying []object.Ref
-	others := sets.List(sets.KeySet(s).Delete(order...))
+	others := sets.List(sets.KeySet(s.revisions).Delete(order...))
 	for _, name := range slices.Concat(order, others) {
 		if !s.sharesFailure(name, involved) {
 			continue
@@ -37,24 +39,23 @@ func (s Series) Advise(involved, order []string) Advice {
 		start, err := s.FindStart(name)
 		switch {
 		case errors.Is(err, ErrNeverSucceeded):
-			staying = append(staying, s[name].ListRecorded()...)
+			staying = append(staying, s.history(name).ListRecorded()...)
 		case err != nil:
 			return Advice{Notes: []string{fmt.Sprintf("A rollback can't restore manifest %s, because %v.", name, err)}}
 		case s.hasChanged(name, start):
-			advice.Manifests = append(advice.Manifests, name)
 			steps = append(steps, Step{Manifest: name, To: start})
 		}
 	}
 	if len(steps) == 0 {
 		return Advice{}
 	}
-	if len(steps) == 1 && !s.isDefault(steps[0]) {
-		advice.Flags = []string{"--to", strconv.Itoa(steps[0].To.Number)}
-	}
+	advice.Commands = s.listCommands(steps, canJoin)
 	advice.Notes = []string{describeStarts(steps)}
 	added := s.listAdded(steps)
 	if len(added) > 0 && s.listNew().HasAll(added...) && !slices.ContainsFunc(added, mayHoldData) {
-		advice.Flags = append(advice.Flags, string(plan.Prune))
+		for i, c := range advice.Commands {
+			advice.Commands[i].Flags = append(c.Flags, string(plan.Prune))
+		}
 		advice.Notes = append(advice.Notes, "It deletes what the failed runs have created: "+wording.List(added, maxNames)+".")
 	} else {
 		staying = slices.Concat(added, staying)
@@ -65,25 +66,60 @@ func (s Series) Advise(involved, order []string) Advice {
 	return advice
 }
 
+// listCommands names the revisions, unless a rollback without --to takes the same steps.
+func (s *Series) listCommands(steps []Step, canJoin func([]string) bool) []Command {
+	var names []string
+	var separate []Command
+	for _, step := range steps {
+		names = append(names, step.Manifest)
+		separate = append(separate, step.newCommand())
+	}
+	isSingleDefault := len(steps) == 1 && s.isDefault(steps[0])
+	isWholeSeries := len(steps) > 1 && s.HasFailedIn(names) && canJoin(names)
+	if isSingleDefault || isWholeSeries {
+		return []Command{{Manifests: names}}
+	}
+	return separate
+}
+
+func (s Step) newCommand() Command {
+	return Command{Manifests: []string{s.Manifest}, Flags: []string{"--to", strconv.Itoa(s.To.Number)}}
+}
+
+// ListFurtherCommands returns the rollbacks that undo the whole series in manifests, where LimitToLastRun leaves a
+// part of it. They also work after the last run is undone.
+func (s *Series) ListFurtherCommands(manifests []string) (commands []Command) {
+	limited := s.LimitToLastRun(manifests)
+	for _, name := range manifests {
+		if len(s.revisions[name]) == len(limited.revisions[name]) {
+			continue
+		}
+		if start, err := s.FindStart(name); err == nil { // otherwise no rollback leads there
+			commands = append(commands, Step{Manifest: name, To: start}.newCommand())
+		}
+	}
+	return commands
+}
+
 // sharesFailure reports whether a manifest has a revision in the series from a run with any of the involved manifests.
-func (s Series) sharesFailure(manifest string, involved []string) bool {
-	return slices.ContainsFunc(s.listFailed(manifest), func(r history.Revision) bool {
-		return slices.ContainsFunc(involved, func(other string) bool { return other == manifest || s.tookPart(other, r) })
+func (s *Series) sharesFailure(manifest string, involved []string) bool {
+	return slices.ContainsFunc(s.revisions[manifest], func(r history.Revision) bool {
+		return s.index.listParticipants(r).Insert(manifest).HasAny(involved...)
 	})
 }
 
 // hasChanged reports whether a rollback to start has work. A run that has only overwritten drift leaves none.
-func (s Series) hasChanged(manifest string, start history.Revision) bool {
+func (s *Series) hasChanged(manifest string, start history.Revision) bool {
 	hasFailedWrites := func(r history.Revision) bool {
 		isKept := r.Result == history.Failed || r.Result == history.Interrupted
 		return isKept && r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
 	}
-	return s[manifest].HasChangedSince(start.Number) || slices.ContainsFunc(s.listFailed(manifest), hasFailedWrites)
+	return s.history(manifest).HasChangedSince(start.Number) || slices.ContainsFunc(s.revisions[manifest], hasFailedWrites)
 }
 
 // isDefault reports whether a rollback of one manifest takes a step without --to.
-func (s Series) isDefault(step Step) bool {
-	past := s[step.Manifest]
+func (s *Series) isDefault(step Step) bool {
+	past := s.history(step.Manifest)
 	numbers, err := Timeline(past.Revisions).ListDestinations(past.HasRun)
 	return err == nil && numbers[0] == step.To.Number
 }

@@ -14,36 +14,36 @@ import (
 
 // OmitMovedIn returns the destinations of steps without the objects that only came to their manifests during the
 // series. Each returns with its first manifest, or is new. If that manifest has no step, the object stays where it is.
-func (s Series) OmitMovedIn(steps []Step, destinations []Destination) []Destination {
+func (s *Series) OmitMovedIn(steps []Step, destinations []Destination) []Destination {
 	covered := s.listNew()
 	for _, step := range steps {
-		covered = covered.Union(s.listOwn(step.Manifest, step.To))
+		maps.Copy(covered, s.listOwn(step.Manifest, step.To))
 	}
 	out := slices.Clone(destinations)
 	for i, step := range steps {
-		omitted := sets.New(s[step.Manifest].ListMovedInAfter(step.To.Number)...).Intersection(covered)
+		omitted := sets.New(s.history(step.Manifest).ListMovedInAfter(step.To.Number)...).Intersection(covered)
 		out[i].Entries = slice.Reject(out[i].Entries, func(e state.Entry) bool { return omitted.Has(e.Key.Ref()) })
 	}
 	return out
 }
 
 // listOwn returns the objects that a manifest really had in a revision.
-func (s Series) listOwn(manifest string, r history.Revision) sets.Set[object.Ref] {
-	past := s[manifest]
+func (s *Series) listOwn(manifest string, r history.Revision) sets.Set[object.Ref] {
+	past := s.history(manifest)
 	return sets.New(past.ListRefs(r.Number)...).Delete(past.ListMovedInAfter(r.Number)...)
 }
 
 // listNew returns the objects that the series has created, and that no manifest had before it.
-func (s Series) listNew() sets.Set[object.Ref] {
+func (s *Series) listNew() sets.Set[object.Ref] {
 	created := sets.New[object.Ref]()
 	earlier := sets.New[object.Ref]()
-	for _, name := range slice.Filter(slices.Collect(maps.Keys(s)), s.Has) {
+	for _, name := range slice.Filter(slices.Collect(maps.Keys(s.revisions)), s.Has) {
 		start, err := s.FindStart(name)
 		if err != nil {
 			continue
 		}
-		earlier = earlier.Union(s.listOwn(name, start))
-		for _, r := range s.listFailed(name) {
+		maps.Copy(earlier, s.listOwn(name, start))
+		for _, r := range s.revisions[name] {
 			created.Insert(r.Settings.Unfinished.Created...)
 		}
 	}
@@ -51,14 +51,14 @@ func (s Series) listNew() sets.Set[object.Ref] {
 }
 
 // listAdded returns the objects that a rollback with these steps only deletes with --prune.
-func (s Series) listAdded(steps []Step) []object.Ref {
+func (s *Series) listAdded(steps []Step) []object.Ref {
 	recorded := sets.New[object.Ref]()
 	restored := sets.New[object.Ref]()
 	for _, step := range steps {
-		past := s[step.Manifest]
+		past := s.history(step.Manifest)
 		restored.Insert(past.ListRefs(step.To.Number)...)
 		recorded.Insert(past.ListRecorded()...)
-		for _, r := range s.listFailed(step.Manifest) {
+		for _, r := range s.revisions[step.Manifest] {
 			if r.Result == history.Interrupted { // a killed run has only announced them
 				recorded.Insert(r.Settings.Unfinished.Created...)
 			}

@@ -21,8 +21,8 @@ import (
 
 // playRuns returns the histories after runs, which commas separate. Each word is a changed manifest. It ends with "!"
 // if the manifest has failed, and with "<" for a rollback to revision 1. "+Kind" before that creates an object.
-func playRuns(runs string, isOlderVersion bool) Series {
-	s := Series{}
+func playRuns(runs string, isOlderVersion bool) Histories {
+	s := Histories{}
 	entries := map[string][]state.Entry{}
 	for i, run := range strings.Split(runs, ",") {
 		for _, word := range strings.Fields(run) {
@@ -69,38 +69,85 @@ func TestManifestsReturnToTheStartOfTheSeries(t *testing.T) {
 		"api db web, db, api web!, api< web<":    {},
 	} {
 		for _, isOlderVersion := range []bool{false, true} {
-			s := playRuns(runs, isOlderVersion)
-			names := slices.Collect(maps.Keys(s))
+			histories := playRuns(runs, isOlderVersion)
+			s := NewSeries(histories)
+			names := slices.Collect(maps.Keys(histories))
 			assert.True(t, s.HasLastRunFailed(names), runs)
-			got := map[string]int{}
-			for _, name := range slice.Filter(names, s.Has) {
-				start, err := s.FindStart(name)
-				require.NoError(t, err, runs)
-				got[name] = start.Number
-			}
-			assert.Equal(t, want, got, runs)
+			assert.Equal(t, len(want) > 0, s.HasFailedIn(names), runs)
+			assert.Equal(t, want, findStarts(t, s, names), runs)
 		}
 	}
 }
 
+func findStarts(t *testing.T, s *Series, names []string) map[string]int {
+	t.Helper()
+	starts := map[string]int{}
+	for _, name := range slice.Filter(names, s.Has) {
+		start, err := s.FindStart(name)
+		require.NoError(t, err)
+		starts[name] = start.Number
+	}
+	return starts
+}
+
+func formatCommands(commands []Command) string {
+	var lines []string
+	for _, c := range commands {
+		lines = append(lines, strings.Join(slices.Concat(c.Manifests, c.Flags), " "))
+	}
+	return strings.Join(lines, "; ")
+}
+
+func adviseForWeb(histories Histories) Advice {
+	return NewSeries(histories).Advise([]string{"web"}, nil, func([]string) bool { return true })
+}
+
+func TestOnlyTheLastRunIsUndoneIfNoNamedManifestHasFailed(t *testing.T) {
+	names := []string{"api", "db"}
+	for runs, want := range map[string]struct {
+		starts  map[string]int
+		further string
+	}{
+		"api db web, api db web!":                            {map[string]int{"api": 1, "db": 1}, ""},
+		"api db web, api db web!, api db web!, api db web!":  {map[string]int{"api": 3, "db": 3}, "api --to 1; db --to 1"},
+		"api db web, api db web!, api web!":                  {map[string]int{"api": 2}, "api --to 1; db --to 1"},
+		"api db web, api db! web!, api db web!, api db web!": {map[string]int{"api": 3, "db": 3}, "api --to 1; db --to 1"},
+		"api db web, db!, db<, api web!, api web!":           {map[string]int{"api": 2}, "api --to 1"},
+	} {
+		for _, isOlderVersion := range []bool{false, true} {
+			s := NewSeries(playRuns(runs, isOlderVersion))
+			assert.False(t, s.HasFailedIn(names), runs)
+			assert.Equal(t, []string{"web"}, s.ListFailed(names), runs)
+			assert.Equal(t, want.starts, findStarts(t, s.LimitToLastRun(names), names), runs)
+			assert.Equal(t, want.further, formatCommands(s.ListFurtherCommands(names)), runs)
+		}
+	}
+}
+
+func TestSeparateCommandsNameTheirRevisions(t *testing.T) {
+	s := NewSeries(playRuns("api web, api web!, api web!", false))
+	advice := s.Advise([]string{"web"}, nil, func([]string) bool { return false })
+	assert.Equal(t, "api --to 1; web --to 1", formatCommands(advice.Commands))
+}
+
 func TestGoodRunEndsTheSeries(t *testing.T) {
 	for _, runs := range []string{"api db, api db", "api db, api db!, db", "api db web, api db web!, web"} {
-		assert.False(t, playRuns(runs, false).HasLastRunFailed([]string{"api", "db"}), runs)
+		assert.False(t, NewSeries(playRuns(runs, false)).HasLastRunFailed([]string{"api", "db"}), runs)
 	}
 }
 
 func TestDroppedStartIsRefused(t *testing.T) {
 	s := playRuns("api web, api web!, api web!", false)
 	s["api"].Revisions = s["api"].Revisions[1:]
-	_, err := s.FindStart("api")
+	_, err := NewSeries(s).FindStart("api")
 	require.ErrorIs(t, err, ErrRevisionGone)
-	assert.Empty(t, s.Advise([]string{"web"}, nil).Manifests)
+	assert.Empty(t, adviseForWeb(s).Commands)
 
 	s = playRuns("api web, api web!, web, api web!", false)
 	all := s["api"].Revisions
 	all[2].Settings.DroppedSince = all[1].Time
 	s["api"].Revisions = slices.Delete(all, 1, 2)
-	_, err = s.FindStart("api")
+	_, err = NewSeries(s).FindStart("api")
 	assert.ErrorIs(t, err, ErrRevisionGone)
 }
 
@@ -109,19 +156,19 @@ func TestAdviceUndoesTheSeries(t *testing.T) {
 		"api web, api web!, web!":                         "api web",
 		"api web, api!, web!":                             "web",
 		"api web!, api web!":                              "",
+		"api db, api db web!, api db web!":                "api --to 1; db --to 1",
 		"api, api web!, api web!":                         "api --to 1",
 		"api web, api+Service web!, web!":                 "api web --prune",
 		"api web, api+Service web+PersistentVolumeClaim!": "api web",
 		"api web, api+Service, api web!":                  "api web",
 	} {
-		advice := playRuns(runs, false).Advise([]string{"web"}, nil)
-		assert.Equal(t, want, strings.Join(slices.Concat(advice.Manifests, advice.Flags), " "), runs)
+		assert.Equal(t, want, formatCommands(adviseForWeb(playRuns(runs, false)).Commands), runs)
 	}
 }
 
 func TestAdviceNamesTheTimeAndObjectsOfUnknownOrigin(t *testing.T) {
-	advice := playRuns("web, web+Service!", true).Advise([]string{"web"}, nil)
-	assert.Empty(t, advice.Flags)
+	advice := adviseForWeb(playRuns("web, web+Service!", true))
+	assert.Equal(t, "web", formatCommands(advice.Commands))
 	require.Len(t, advice.Notes, 2)
 	assert.Contains(t, advice.Notes[0], "1970-01-01 01:00Z")
 	assert.Contains(t, advice.Notes[1], "Service new")

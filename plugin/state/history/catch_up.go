@@ -1,6 +1,7 @@
 package history
 
 import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -19,6 +20,8 @@ func (h *History) catchUp(rec *state.Record) {
 		h.endKilledRun(rec)
 	}
 	if countChanges(h.versions.at(latest), h.versions.convert(latest, rec.Entries)) != (Counts{}) {
+		isKnown := collectIDs(h.versions)
+		h.unseen = slice.Reject(rec.Entries, func(e state.Entry) bool { return isKnown[identify(e)] })
 		h.add(describeRecord(rec), rec.Entries)
 	}
 	if h.lacksRunningRevision(rec) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -24,22 +25,33 @@ func FindFamily(ref object.Ref) object.Ref {
 // hiddenPlace is a place that one version of an object hides. anchored finds it in other versions.
 type hiddenPlace struct{ path, anchored object.Path }
 
-// hider replaces values by hashes in all places that any version of their object hides.
+// hider replaces values by hashes in all places that the user's files hide.
 type hider struct {
 	history *History
 	places  map[object.Ref][]hiddenPlace
 	// hasDesired has the families whose places include those of the desired objects.
 	hasDesired map[object.Ref]bool
+	// contents returns the known contents of each object.
+	contents func() map[object.Ref][]state.Entry
 }
 
 func (h *History) newHider() hider {
 	x := hider{history: h, places: map[object.Ref][]hiddenPlace{}, hasDesired: map[object.Ref]bool{}}
-	for _, e := range h.bodies {
+	x.contents = sync.OnceValue(h.groupContents)
+	for _, e := range h.unseen {
 		if len(e.Hidden) > 0 {
 			x.addPlaces(FindFamily(e.Key.Ref()), e.LastApplied(), e.Hidden)
 		}
 	}
 	return x
+}
+
+func (h *History) groupContents() map[object.Ref][]state.Entry {
+	contents := map[object.Ref][]state.Entry{}
+	for _, e := range h.bodies {
+		contents[e.Key.Ref()] = append(contents[e.Key.Ref()], e)
+	}
+	return contents
 }
 
 func (x hider) addPlaces(family object.Ref, body map[string]any, paths []object.Path) {
@@ -101,6 +113,24 @@ func (x hider) hide(e state.Entry) map[string]any {
 		return nil
 	}
 	return keyed
+}
+
+// revealPlainValues returns the body of an entry without the hashes whose values another revision has in plain text.
+// Equal values then compare as equal, and a rollback needs no kept secret value for them.
+func (x hider) revealPlainValues(e state.Entry) map[string]any {
+	if len(e.Hidden) == 0 {
+		return e.Body
+	}
+	var others []map[string]any
+	for _, other := range x.contents()[e.Key.Ref()] {
+		if !slices.EqualFunc(other.Hidden, e.Hidden, slices.Equal) {
+			others = append(others, x.hide(other))
+		}
+	}
+	if len(others) == 0 {
+		return e.Body
+	}
+	return x.history.hasher.Reveal(e.Body, e.HiddenPaths(), others...)
 }
 
 // keepHashes undoes the hashing of values that were hashes before. It changes keyed in place.

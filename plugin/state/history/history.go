@@ -31,6 +31,8 @@ type History struct {
 	droppedBeforeRun []Revision
 	// desired has the objects of the current build, by family.
 	desired map[object.Ref][]map[string]any
+	// unseen are the entries of runs that didn't write the history. Their files may have hidden further places.
+	unseen []state.Entry
 }
 
 // Read returns the history of a record. If the cluster has none, the record is the only revision.
@@ -94,8 +96,8 @@ func (h *History) Find(number int) (Revision, error) {
 }
 
 // Objects returns the entries of the record after a revision, sorted by key. The Body of an entry is
-// nil if it is unknown. Hidden has the places that any revision hides. Awaited is set for a content that
-// never became ready.
+// nil if it is unknown. Hidden has the places that the revision hides. Body has the value of such a place if another
+// revision has it in plain text. Awaited is set for a content that never became ready.
 //
 // For a run that --atomic rolled back, they are the entries before that rollback. For a run that
 // didn't record its end, they are the planned ones.
@@ -148,10 +150,11 @@ func (h *History) FindLastChange(ref object.Ref) int {
 }
 
 func (h *History) entriesAt(at moment) []state.Entry {
-	return h.toEntries(h.versions.at(at), h.newHider())
+	return h.toEntries(h.versions.at(at))
 }
 
-func (h *History) toEntries(versions []version, hider hider) []state.Entry {
+func (h *History) toEntries(versions []version) []state.Entry {
+	hider := h.newHider()
 	var entries []state.Entry
 	for _, v := range versions {
 		key, err := state.ParseKey(v.Key)
@@ -165,6 +168,7 @@ func (h *History) toEntries(versions []version, hider hider) []state.Entry {
 			e.JobEnd = known.JobEnd
 			e.Body = hider.hide(known)
 			e.Hidden = findHashes(e.Body)
+			e.Body = hider.revealPlainValues(e)
 		}
 		entries = append(entries, e)
 	}

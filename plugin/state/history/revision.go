@@ -182,11 +182,23 @@ func (r Revision) StartTime() time.Time {
 	return r.Settings.Started
 }
 
+// RunID is equal for the revisions that one run has stored. It is zero if the run is unknown.
+type RunID struct {
+	operation, environment, message, user, jobURL string
+	startNanos                                    int64
+}
+
+// RunID identifies the run of the revision.
+func (r Revision) RunID() RunID {
+	if r.Time.IsZero() {
+		return RunID{}
+	}
+	return RunID{r.Operation, r.Environment, r.Message, r.User, r.JobURL, r.StartTime().UnixNano()}
+}
+
 // IsSameRun reports whether one run has stored two revisions of different manifests.
 func (r Revision) IsSameRun(other Revision) bool {
-	isSameCommand := r.Operation == other.Operation && r.Environment == other.Environment && r.Message == other.Message
-	isSameOrigin := r.User == other.User && r.JobURL == other.JobURL
-	return isSameCommand && isSameOrigin && !r.Time.IsZero() && r.StartTime().Equal(other.StartTime())
+	return !r.Time.IsZero() && r.RunID() == other.RunID()
 }
 
 // ListImages returns the overrides of images by name.

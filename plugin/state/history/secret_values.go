@@ -85,12 +85,17 @@ func (h *History) ListNamespacesWithOldValues() sets.Set[string] {
 
 // listHashed returns the entries of the selected versions that are in a namespace and may have hashes.
 func (h *History) listHashed(selects func(version) bool) []state.Entry {
-	hider := h.newHider()
+	hasHashes := sets.New[object.Ref]()
+	for _, e := range h.bodies {
+		if len(e.Hidden) > 0 {
+			hasHashes.Insert(FindFamily(e.Key.Ref()))
+		}
+	}
 	return h.toEntries(slice.Filter(h.versions, func(v version) bool {
 		if !selects(v) {
 			return false
 		}
 		ref := v.ref()
-		return ref.Namespace != "" && (ref.Kind == kinds.Secret.Kind || len(hider.places[FindFamily(ref)]) > 0)
-	}), hider)
+		return ref.Namespace != "" && (ref.Kind == kinds.Secret.Kind || hasHashes.Has(FindFamily(ref)))
+	}))
 }

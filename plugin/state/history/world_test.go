@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -92,7 +94,7 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	return &world{
 		t: t, server: &server{objects: map[string]*unstructured.Unstructured{}}, saved: &state.Record{Manifest: "shop"},
-		options: Options{Hasher: mask.Hasher{Key: bytes.Repeat([]byte{7}, 32)}},
+		options: Options{Marks: Marks{Hasher: mask.Hasher{Key: bytes.Repeat([]byte{7}, 32)}}},
 	}
 }
 
@@ -203,4 +205,18 @@ func compress(t *testing.T, text string) []byte {
 	_, err := io.WriteString(zip, text)
 	require.NoError(t, errors.Join(err, zip.Close()))
 	return packed.Bytes()
+}
+
+// load puts the objects of a file on the server, and reads the record of a manifest from them.
+func (w *world) load(path, manifest string) {
+	w.t.Helper()
+	data, err := os.ReadFile(path)
+	require.NoError(w.t, err)
+	var objects []*unstructured.Unstructured
+	require.NoError(w.t, json.Unmarshal(data, &objects))
+	for _, u := range objects {
+		w.server.objects[u.GetName()] = u
+	}
+	w.saved, err = (&state.Store{Client: w.server, LazyBodies: true}).Read(w.t.Context(), state.Address{Manifest: manifest})
+	require.NoError(w.t, err)
 }

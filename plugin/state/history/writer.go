@@ -26,11 +26,16 @@ type LockedRecord interface {
 	Hold(ctx context.Context) error
 }
 
-// Options are the options of a Writer.
-type Options struct {
-	// Hasher and Desired are those of the current build. All revisions hide the places that it hides.
+// Marks are the hasher and the objects of a build. The earlier revisions hide the places that it hides. A run without
+// files only has the hasher's key.
+type Marks struct {
 	Hasher  mask.Hasher
 	Desired []object.Object
+}
+
+// Options are the options of a Writer.
+type Options struct {
+	Marks
 	// MaxRevisions replaces the stored limit, unless it is 0.
 	MaxRevisions int
 }

@@ -2,16 +2,13 @@ package history
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -175,7 +172,7 @@ func TestFindProtected(t *testing.T) {
 	assert.Equal(t, map[int]bool{3: true, 2: true}, findProtected(revisions[:3], Revision.IsGood))
 }
 
-func TestPlaceThatOneRevisionHidesIsHiddenInAll(t *testing.T) {
+func TestPlaceThatTheFilesHideIsHiddenInEarlierRevisions(t *testing.T) {
 	pod := func(env ...any) map[string]any {
 		return map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": map[string]any{"name": "web", "namespace": "shop"}, "spec": map[string]any{"env": env}}
 	}
@@ -205,20 +202,17 @@ func TestPlaceThatOneRevisionHidesIsHiddenInAll(t *testing.T) {
 			assert.Contains(t, fmt.Sprint(entries[0].Body), "public")
 		})
 	}
-	t.Run("later revision", func(t *testing.T) {
+	t.Run("run without a history", func(t *testing.T) {
 		w := newWorld(t)
-		w.options.Hasher.Secrets = mask.NewSecrets("source-word")
-		w.apply(Done, named("a", "source-word"))
-		first := w.bodies(1)
-		w.options.Hasher.Secrets = nil
 		w.apply(Done, named("a", "clear-word"))
-		_, text := w.stored()
-		assert.NotContains(t, text+fmt.Sprint(w.bodies(2)), "-word")
-		assert.Equal(t, first, w.bodies(1), "a hash isn't hashed again")
+		w.apply(Done, named("a", "second-word"))
+		w.options.Hasher.Secrets = mask.NewSecrets("source-word")
+		w.saveRecord(0, Done, w.toEntries(named("a", "source-word")))
+		assert.NotContains(t, fmt.Sprint(w.bodies(1)), "-word")
 
 		h, err := Read(t.Context(), &state.Store{Client: w.server}, w.saved, mask.Hasher{})
 		require.NoError(t, err)
-		entries, err := h.Objects(2)
+		entries, err := h.Objects(1)
 		require.NoError(t, err)
 		assert.Nil(t, entries[0].Body, "without the key the body is unknown")
 	})
@@ -228,15 +222,7 @@ func TestRecordsOfReleasedVersionsBecomeTheFirstRevision(t *testing.T) {
 	for _, commit := range []string{"be25257", "50eb6b8"} {
 		t.Run(commit, func(t *testing.T) {
 			w := newWorld(t)
-			data, err := os.ReadFile("testdata/record-" + commit + ".json")
-			require.NoError(t, err)
-			var objects []*unstructured.Unstructured
-			require.NoError(t, json.Unmarshal(data, &objects))
-			for _, u := range objects {
-				w.server.objects[u.GetName()] = u
-			}
-			w.saved, err = (&state.Store{Client: w.server, LazyBodies: true}).Read(t.Context(), state.Address{Manifest: "shop-" + commit})
-			require.NoError(t, err)
+			w.load("testdata/record-"+commit+".json", "shop-"+commit)
 
 			w.options.Hasher.Hide = func(map[string]any) []mask.Rule {
 				return mask.HidePaths(object.Ref{Kind: "ConfigMap"}, []object.Path{{"data", "password"}})
