@@ -11,9 +11,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 )
 
+type applyOptions struct {
+	write        *writeOptions
+	environments environmentsOptions
+	planFile     string
+}
+
 func newApply(env *cli.Env) *cobra.Command {
-	o := newWriteOptions("apply")
-	var planFile string
+	o := &applyOptions{write: newWriteOptions("apply")}
 	cmd := &cobra.Command{
 		Use:     "apply [-f FILE|DIR|-] [-k DIR]",
 		GroupID: groupChange,
@@ -42,29 +47,60 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
   %[1]s apply --plan plan.json --yes`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if planFile != "" {
-				if o.run.Plan.WriteUnchanged {
-					return errors.New("--plan applies exactly the saved plan, so it can't be used with --always-write")
-				}
-				var err error
-				o.apply.Saved, err = readPlan(cmd, planFile)
-				if err != nil {
-					return err
-				}
+			if err := o.Complete(cmd); err != nil {
+				return err
 			}
-			return explainPlanMistake(o.applyFiles(cmd.Context(), env), planFile, o.run.Source.Files)
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
 		},
 	}
-	o.addApplyFlags(cmd)
-	flags.For(cmd).StringVar(&planFile, "plan", "", "Apply exactly this plan, written by plan --save",
+	o.write.addApplyFlags(cmd)
+	flags.For(cmd).StringVar(&o.planFile, "plan", "", "Apply exactly this plan, written by plan --save",
 		flags.Common, flags.NotInUndo, flags.NotWithEnvironments, flags.InShortHelp("apply"))
-	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
-		return o.applyEach(ctx, env, names)
-	})
+	o.environments.addFlag(cmd)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	shortenHelp(cmd)
 	return cmd
+}
+
+// Complete reads the saved plan, and sets the options that follow from its flags and from the command line.
+func (o *applyOptions) Complete(cmd *cobra.Command) (err error) {
+	if err := o.environments.Complete(cmd); err != nil {
+		return err
+	}
+	if o.planFile != "" && !o.write.run.Plan.WriteUnchanged { // Validate refuses both together
+		o.write.apply.Saved, err = readPlan(cmd, o.planFile)
+		if err != nil {
+			return err
+		}
+	}
+	return o.write.Complete()
+}
+
+// Validate checks that the flags fit together.
+func (o *applyOptions) Validate() error {
+	policy := o.write.run.Plan
+	switch {
+	case o.environments.isSet() && policy.NoWait:
+		return errors.New("--environments waits for each environment before it starts the next, so it can't be used with --wait=false")
+	case o.planFile != "" && policy.WriteUnchanged:
+		return errors.New("--plan applies exactly the saved plan, so it can't be used with --always-write")
+	case o.planFile != "" && !policy.Only.Empty():
+		return errors.New("--plan applies the complete saved plan, so it can't be used with --only, --kind, --name, --selector or --diff-filter")
+	}
+	return o.write.Validate()
+}
+
+// Run plans, asks and applies.
+func (o *applyOptions) Run(ctx context.Context, env *cli.Env) error {
+	if o.environments.isSet() {
+		return o.write.applyEach(ctx, env, o.environments.names)
+	}
+	err := o.write.applyFiles(ctx, env)
+	return explainPlanMistake(err, o.planFile, o.write.run.Source.Files)
 }
 
 // addApplyFlags adds the flags that apply and state sync have in common.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
@@ -35,7 +35,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	if len(ways) > 0 {
 		advice = "use " + strings.Join(ways, ", or ")
 	}
-	return flagError(cmd, fmt.Errorf("unexpected argument %q: %s", args[0], advice))
+	return cli.UsageError(cmd, fmt.Errorf("unexpected argument %q: %s", args[0], advice))
 }
 
 // wantArgs replaces the error of a check of the number of arguments with the command's usage.
@@ -46,29 +46,6 @@ func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 				cmd.Parent().CommandPath(), cmd.Use, wording.Count(len(args), "argument"))
 		}
 		return nil
-	}
-}
-
-// acceptManifestFlag lets --manifest stand for the first argument of a command.
-func acceptManifestFlag(cmd *cobra.Command) {
-	var name string
-	flags.For(cmd).StringVar(&name, "manifest", "", "Name of the manifest, instead of the first argument", flags.Common)
-	prependManifest(cmd, func() string { return name })
-}
-
-// prependManifest passes the value of --manifest as the first argument.
-func prependManifest(cmd *cobra.Command, name func() string) {
-	withName := func(next func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
-		return func(cmd *cobra.Command, args []string) error {
-			if cmd.Flags().Changed("manifest") {
-				args = append([]string{name()}, args...)
-			}
-			return next(cmd, args)
-		}
-	}
-	cmd.RunE = withName(cmd.RunE)
-	if cmd.Args != nil {
-		cmd.Args = withName(cmd.Args)
 	}
 }
 
@@ -102,7 +79,7 @@ func isForgottenFlag(cmd *cobra.Command, word string) bool {
 // setFromArgument sets the flag that an argument stands for.
 func setFromArgument(cmd *cobra.Command, flag, word string) error {
 	if cmd.Flags().Changed(flag) {
-		return flagError(cmd, fmt.Errorf("unexpected argument %q: it stands for --%s, which is set too", word, flag))
+		return cli.UsageError(cmd, fmt.Errorf("unexpected argument %q: it stands for --%s, which is set too", word, flag))
 	}
 	return cmd.Flags().Set(flag, word)
 }
@@ -133,7 +110,7 @@ func refuseEmptyArguments(cmd *cobra.Command) {
 	check := cmd.Args
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if slices.Contains(args, "") {
-			return flagError(cmd, errors.New("an argument is empty, which may be an unset variable"))
+			return cli.UsageError(cmd, errors.New("an argument is empty, which may be an unset variable"))
 		}
 		if check == nil {
 			return nil

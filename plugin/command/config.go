@@ -88,9 +88,8 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	}
 	printRemarks(env, planned.Plan.Findings.Mistakes())
 	result := planned.Plan
-	view := viewOptions{showSecrets: o.show}
 	list := text.NewExplanationList(nil)
-	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, env.Masker(view.showSecrets)) {
+	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, env.Masker(o.show)) {
 		list.Items = append(list.Items, e.Under(path))
 	}
 	if len(list.Items) == 0 {

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -11,9 +12,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
 
+type destroyOptions struct {
+	write          *writeOptions
+	force, noHooks bool
+}
+
 func newDestroy(env *cli.Env) *cobra.Command {
-	o := newWriteOptions(releases.OperationDestroy)
-	var force, noHooks bool
+	o := &destroyOptions{write: newWriteOptions(releases.OperationDestroy)}
 	cmd := &cobra.Command{
 		Use:     "destroy [-f FILE]",
 		GroupID: groupChange,
@@ -40,35 +45,56 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
   %[1]s destroy web`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := refuseEmptyManifest(cmd, o.run.Source); err != nil {
+			if err := o.Complete(cmd, env); err != nil {
 				return err
 			}
-			if force {
-				env.Note("note: --force is the original tool's name for --yes")
-				o.run.Agreed = true
+			if err := o.Validate(cmd); err != nil {
+				return err
 			}
-			o.view.table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
-			return o.destroy(cmd.Context(), env, noHooks)
+			return o.Run(cmd.Context(), env)
 		},
 	}
-	addSourceFlags(cmd, &o.run.Source)
-	addClusterOverrideFlags(cmd, &o.run.Source) // for the deletion hooks of charts
+	addSourceFlags(cmd, &o.write.run.Source)
+	addClusterOverrideFlags(cmd, &o.write.run.Source) // for the deletion hooks of charts
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
 	hideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
-	o.view.addFlags(cmd)
-	o.addFlags(cmd)
-	o.addSelectFlags(cmd)
+	o.write.view.addFlags(cmd)
+	o.write.addFlags(cmd)
+	o.write.addSelectFlags(cmd)
 	f := flags.For(cmd)
-	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the deletions)")
-	addDeletionFlags(cmd, &o.run.Plan)
-	addChangeNamespaceFlag(cmd, &o.run.Plan)
-	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
-	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks",
+	cli.AddDryRunFlag(cmd, &o.write.dryRun, "none", "Dry run: none, client (only show the deletions)")
+	addDeletionFlags(cmd, &o.write.run.Plan)
+	addChangeNamespaceFlag(cmd, &o.write.run.Plan)
+	cli.AddFieldManagerFlag(cmd, &o.write.run.Plan.FieldManager)
+	f.BoolVar(&o.noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks",
 		flags.Changes, flags.InShortHelp("destroy"))
-	f.BoolVar(&force, "force", false, "Accepted for old scripts: the same as --yes", flags.Hidden)
+	f.BoolVar(&o.force, "force", false, "Accepted for old scripts: the same as --yes", flags.Hidden)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	shortenHelp(cmd)
 	return cmd
+}
+
+// Complete sets the options that follow from the flags.
+func (o *destroyOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
+	if o.force {
+		env.Note("note: --force is the original tool's name for --yes")
+		o.write.run.Agreed = true
+	}
+	o.write.view.table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
+	return o.write.Complete()
+}
+
+// Validate checks the values of the flags.
+func (o *destroyOptions) Validate(cmd *cobra.Command) error {
+	if err := refuseEmptyManifest(cmd, o.write.run.Source); err != nil {
+		return err
+	}
+	return o.write.Validate()
+}
+
+// Run plans, asks and deletes.
+func (o *destroyOptions) Run(ctx context.Context, env *cli.Env) error {
+	return o.write.destroy(ctx, env, o.noHooks)
 }

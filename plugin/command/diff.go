@@ -28,10 +28,13 @@ type diffOptions struct {
 	dryRun       string
 	from         recordSource
 	reusesValues bool
-	// save is the file for the saved plan. flags returns the flags that are saved with
-	// it.
-	save  string
-	flags func() map[string][]string
+	environments environmentsOptions
+	// save is the file for the saved plan.
+	save string
+
+	// Complete sets the other fields.
+	selection   report.Selection
+	flagsToSave map[string][]string
 }
 
 func newDiff(env *cli.Env) *cobra.Command {
@@ -56,13 +59,19 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
   # the changes of this branch, without a cluster
   %[1]s diff --against-ref origin/main...`, env.Name),
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.Complete(cmd, env); err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			if err := o.Validate(); err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			return o.Run(cmd.Context(), env)
+		},
 	}
 	o.addFlags(cmd)
-	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
-	addEnvironmentsFlag(cmd, several)
-	declareFromFlag(cmd, env, &o.from, "Show what another tool would do with --chart: helm",
-		flags.NotInHelmDiff, refuseInHelmDiff)
+	o.environments.addFlag(cmd)
+	o.from.declareFlag(cmd, "Show what another tool would do with --chart: helm")
 	flags.For(cmd).BoolVar(&o.reusesValues, "reuse-values", false, "Merge the given values into those of the release. It needs --from helm",
 		flags.Input)
 	addRecordNamespaceFlag(cmd, env)
@@ -72,7 +81,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 }
 
 func newPlan(env *cli.Env) *cobra.Command {
-	o := &diffOptions{}
+	o := &diffOptions{view: viewOptions{table: true}}
 	cmd := &cobra.Command{
 		Use:     "plan [-f FILE|DIR|-] [-k DIR]",
 		GroupID: groupLook,
@@ -86,9 +95,13 @@ The plan is valid only for this cluster, these files and the observed objects.
 Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fail-on.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			o.view.table = true
-			o.flags = func() map[string][]string { return listFlagsToSave(cmd) }
-			return o.run(cmd.Context(), env)
+			if err := o.Complete(cmd, env); err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			if err := o.Validate(); err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			return o.Run(cmd.Context(), env)
 		},
 	}
 	o.addFlags(cmd)
@@ -116,7 +129,50 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	cli.AddDryRunFlag(cmd, &o.dryRun, "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
 }
 
-func (o *diffOptions) run(ctx context.Context, env *cli.Env) error {
+// Complete sets the options that follow from the flags.
+func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
+	if err := o.from.CompleteForDiff(cmd, env); err != nil {
+		return err
+	}
+	if err := o.environments.Complete(cmd); err != nil {
+		return err
+	}
+	o.selection, err = o.selected.selection()
+	if err != nil {
+		return err
+	}
+	o.flagsToSave = listFlagsToSave(cmd)
+	o.source.FindUnusedValues = true
+	o.source.FindGenerated = o.save != ""
+	o.plan.DryRunCreates = o.dryRun != "client"
+	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
+	o.view.concludes = o.selection.Empty() && o.view.view != viewFields && !o.environments.isSet()
+	return nil
+}
+
+// Validate checks that the flags fit together.
+func (o *diffOptions) Validate() error {
+	namesFindings := slices.ContainsFunc(o.plan.FailOn, func(value string) bool { return value != failOnNone })
+	switch {
+	case o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "":
+		return fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
+	case o.reusesValues && o.from == "":
+		return errors.New("--reuse-values needs --from helm: records store no values, so repeat --values and --set")
+	case o.save != "" && (!o.selection.Empty() || o.against.IsSet()):
+		return errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --against-ref, --against-environment, --only, --kind, --name, --selector or --diff-filter")
+	case o.against.IsSet() && (o.plan.RemoveAdded != nil || namesFindings):
+		return errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
+	case o.against.IsSet() && o.source.UsesDeployedImages():
+		return errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + againstFlags)
+	}
+	return o.view.validate()
+}
+
+// Run compares and prints. Its error has the exit code.
+func (o *diffOptions) Run(ctx context.Context, env *cli.Env) error {
+	if o.environments.isSet() {
+		return o.runEach(ctx, env, o.environments.names)
+	}
 	report, err := o.compare(ctx, env)
 	if err != nil {
 		return &cli.ExitError{Code: cli.ExitDiffFailed, Err: err}
@@ -129,59 +185,32 @@ func (o *diffOptions) run(ctx context.Context, env *cli.Env) error {
 
 // compare creates the report for the selected flags.
 func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, error) {
-	if o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "" {
-		return nil, fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
-	}
-	if o.reusesValues && o.from == "" {
-		return nil, errors.New("--reuse-values needs --from helm: records store no values, so repeat --values and --set")
-	}
-	if err := o.view.validate(); err != nil {
-		return nil, err
-	}
-	selection, err := o.selected.selection()
-	if err != nil {
-		return nil, err
-	}
-	if o.save != "" && (!selection.Empty() || o.against.IsSet()) {
-		return nil, errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --against-ref, --against-environment, --only, --kind, --name, --selector or --diff-filter")
-	}
-	o.view.concludes = selection.Empty() && o.view.view != viewFields
 	defer delayGC()()
-	result, err := o.makePlan(ctx, env, selection)
+	result, err := o.makePlan(ctx, env)
 	if err != nil {
 		return nil, err
 	}
-	return o.selected.narrow(env, o.view.report(env, result), selection)
+	return o.selected.narrow(env, o.view.report(env, result), o.selection)
 }
 
 // makePlan compares the files with the cluster or with other files.
-func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Selection) (*plan.Plan, error) {
-	o.source.FindUnusedValues = true
+func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
 	if o.against.IsSet() {
-		namesFindings := slices.ContainsFunc(o.plan.FailOn, func(value string) bool { return value != failOnNone })
-		if o.plan.RemoveAdded != nil || namesFindings {
-			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
-		}
-		if o.source.UsesDeployedImages() {
-			return nil, errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + againstFlags)
-		}
-		return env.Loader().Compare(ctx, o.source, o.against, only)
+		return env.Loader().Compare(ctx, o.source, o.against, o.selection)
 	}
-	o.plan.DryRunCreates = o.dryRun != "client"
-	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
 	if o.from == sourceHelm {
-		return run.HelmUpgrade{Source: o.source, Policy: o.plan, ReusesValues: o.reusesValues}.Predict(ctx, env.Loader(), only)
+		upgrade := run.HelmUpgrade{Source: o.source, Policy: o.plan, ReusesValues: o.reusesValues}
+		return upgrade.Predict(ctx, env.Loader(), o.selection)
 	}
-	o.source.FindGenerated = o.save != ""
 	planned, err := run.Plan(ctx, env.Loader(), o.source, o.plan)
 	if err != nil {
 		return nil, err
 	}
-	if err := planned.FindEffects(ctx, only); err != nil {
+	if err := planned.FindEffects(ctx, o.selection); err != nil {
 		return nil, err
 	}
 	if o.save != "" {
-		if err := planned.Save(ctx, o.save, o.flags()); err != nil {
+		if err := planned.Save(ctx, o.save, o.flagsToSave); err != nil {
 			return nil, err
 		}
 		env.Note("%s", describeSavedPlan(env, planned, o.save))

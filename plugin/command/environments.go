@@ -27,24 +27,29 @@ const (
 	maxParallelEnvironments = 8
 )
 
-// addEnvironmentsFlag adds --environments to a command. With the flag, the command calls several
-// instead of its own function.
-func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, names []string) error) {
-	var asked []string
-	flags.For(cmd).StringSliceVar(&asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all",
-		flags.Selection, flags.NotInHelmDiff, flags.NotInUndo, flags.NotWithHelm)
-	single := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if !cmd.Flags().Changed(environmentsFlag) {
-			return single(cmd, args)
-		}
-		names, err := selectEnvironments(cmd, asked)
-		if err != nil {
-			return cmd.FlagErrorFunc()(cmd, err)
-		}
-		return several(cmd.Context(), names)
-	}
+// environmentsOptions is the flag --environments.
+type environmentsOptions struct {
+	asked []string
+	// names are the selected environments after Complete. They are empty without the flag.
+	names []string
 }
+
+// addFlag adds --environments.
+func (o *environmentsOptions) addFlag(cmd *cobra.Command) {
+	flags.For(cmd).StringSliceVar(&o.asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all",
+		flags.Selection, flags.NotInHelmDiff, flags.NotInUndo, flags.NotWithHelm)
+}
+
+// Complete finds the environments in the tazuna.yaml.
+func (o *environmentsOptions) Complete(cmd *cobra.Command) (err error) {
+	if cmd.Flags().Changed(environmentsFlag) {
+		o.names, err = selectEnvironments(cmd, o.asked)
+	}
+	return err
+}
+
+// isSet reports whether the command runs for several environments.
+func (o *environmentsOptions) isSet() bool { return len(o.names) > 0 }
 
 // selectEnvironments returns the names for --environments, and refuses the flags that don't suit it.
 func selectEnvironments(cmd *cobra.Command, asked []string) ([]string, error) {

@@ -15,12 +15,6 @@ import (
 
 // applyEach plans all environments, asks once, and applies them one after the other.
 func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []string) error {
-	if !o.wait {
-		return errors.New("--environments waits for each environment before it starts the next, so it can't be used with --wait=false")
-	}
-	if err := errors.Join(o.complete(), o.readSelection()); err != nil {
-		return err
-	}
 	defer delayGC()()
 	runs := make([]*run.Apply, len(names))
 	showsReasons := o.view.showsReasons(env)

@@ -22,9 +22,11 @@ func answerForeignLines(cmd *cobra.Command, env *cli.Env) {
 		if text == "" {
 			return err
 		}
-		return flagError(cmd, errors.New(text))
+		return cli.UsageError(cmd, errors.New(text))
 	}
-	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return answer(cmd, flagError(cmd, err)) })
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		return answer(cmd, cli.UsageError(cmd, suggestFlag(cmd, err)))
+	})
 	check := cmd.Args
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if err := check(cmd, args); err != nil {
@@ -63,7 +65,7 @@ func translateLine(root *cobra.Command, words []string) string {
 	}
 	t.addArguments()
 	if t.isHelmDiff && !t.hasFlag("--from") {
-		t.words = append(t.words, "--from", string(sourceHelm))
+		t.words = append(t.words, "--from", "helm")
 	}
 	for _, f := range line.flags {
 		t.addFlag(f)

@@ -39,29 +39,34 @@ func (s *recordSource) suggestStatus(program string) shell.Command {
 	return shell.NewCommand(program, "status", "--"+fromFlag, string(*s))
 }
 
-// addFromFlag adds --from to a command that only reads records.
-func addFromFlag(cmd *cobra.Command, env *cli.Env, source *recordSource) {
-	declareFromFlag(cmd, env, source, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE",
-		flags.NotWithHelm, func(flag string) error {
-			return fmt.Errorf("--%s can't be used with --from helm, which reads no files and no records: use --context and -n", flag)
-		})
+// addFlag adds --from to a command that only reads records.
+func (s *recordSource) addFlag(cmd *cobra.Command) {
+	s.declareFlag(cmd, "Read another tool's releases instead of records: helm. MANIFEST is then RELEASE or RELEASE/NAMESPACE")
 }
 
-// declareFromFlag refuses the flags with the trait excluded beside --from helm. refuse gets the name of such a flag.
-func declareFromFlag(
-	cmd *cobra.Command, env *cli.Env, source *recordSource, usage string, excluded flags.Trait, refuse func(string) error,
-) {
-	flags.For(cmd).Var(source, fromFlag, usage, flags.Common, flags.InShortHelp("diff"))
+// declareFlag adds --from with a command's own help.
+func (s *recordSource) declareFlag(cmd *cobra.Command, usage string) {
+	flags.For(cmd).Var(s, fromFlag, usage, flags.Common, flags.InShortHelp("diff"))
 	_ = cmd.RegisterFlagCompletionFunc(fromFlag, cobra.FixedCompletions([]string{string(sourceHelm)}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
-	run := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		env.IsOfHelm = *source == sourceHelm
-		conflict := flags.FindGiven(cmd.Flags(), excluded)
-		if env.IsOfHelm && conflict != nil {
-			return refuse(conflict.Name)
-		}
-		return run(cmd, args)
+}
+
+// Complete selects the source for a command that only reads records. It refuses the flags that would read files.
+func (s *recordSource) Complete(cmd *cobra.Command, env *cli.Env) error {
+	return s.completeWithout(cmd, env, flags.NotWithHelm, "reads no files and no records: use --context and -n")
+}
+
+// CompleteForDiff is Complete for diff, which reads a chart.
+func (s *recordSource) CompleteForDiff(cmd *cobra.Command, env *cli.Env) error {
+	return s.completeWithout(cmd, env, flags.NotInHelmDiff, "predicts helm upgrade: use --chart, the flags for values, --context and -n")
+}
+
+func (s *recordSource) completeWithout(cmd *cobra.Command, env *cli.Env, excluded flags.Trait, reason string) error {
+	env.IsOfHelm = *s == sourceHelm
+	conflict := flags.FindGiven(cmd.Flags(), excluded)
+	if env.IsOfHelm && conflict != nil {
+		return fmt.Errorf("--%s can't be used with --from helm, which %s", conflict.Name, reason)
 	}
+	return nil
 }
 
 // isManifestName reports whether a word may name a manifest. The name of a Helm release may also have dots.
@@ -72,7 +77,7 @@ func isManifestName(cmd *cobra.Command, word string) bool {
 	return config.CheckName(word) == nil
 }
 
-// readFromFlag returns "" for a command without the flag of addFromFlag.
+// readFromFlag returns "" for a command whose --from has another meaning, or that lacks the flag.
 func readFromFlag(cmd *cobra.Command) recordSource {
 	flag := cmd.Flag(fromFlag)
 	if flag == nil {
@@ -83,9 +88,4 @@ func readFromFlag(cmd *cobra.Command) recordSource {
 		return ""
 	}
 	return *source
-}
-
-func refuseInHelmDiff(flag string) error {
-	return cli.Exit(cli.ExitDiffFailed, fmt.Errorf(
-		"--%s can't be used with --from helm, which predicts helm upgrade: use --chart, the flags for values, --context and -n", flag))
 }

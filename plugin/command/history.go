@@ -27,6 +27,8 @@ type historyOptions struct {
 	from              recordSource
 	view              viewOptions
 	selected          selectOptions
+	selection         report.Selection
+	environments      environmentsOptions
 	revision, against int
 	// diffFlags are the flags that need --revision.
 	diffFlags []string
@@ -53,7 +55,15 @@ stay masked, because revisions have only their hashes. The command builds and wr
   # all changes from revision 9 to revision 14
   %[1]s history web --revision 14 --against-revision 9`, env.Name),
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.Complete(cmd, env); err != nil {
+				return err
+			}
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
+		},
 	}
 	f := flags.For(cmd)
 	o.view.addTextFlags(cmd)
@@ -65,20 +75,27 @@ stay masked, because revisions have only their hashes. The command builds and wr
 	o.view.output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
 	addRecordFlags(cmd, &o.source)
 	hideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
-	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
-		return readEnvironments(ctx, env, names, o.view.output, func(env *cli.Env, name string) error {
-			own := *o
-			own.source.Environment = name
-			return own.run(ctx, env)
-		})
-	})
+	o.environments.addFlag(cmd)
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, env, &o.from)
+	o.from.addFlag(cmd)
 	acceptManifestArgument(cmd)
 	return cmd
 }
 
-func (o *historyOptions) validate() error {
+// Complete sets the options that follow from the flags.
+func (o *historyOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
+	if err := o.from.Complete(cmd, env); err != nil {
+		return err
+	}
+	if err := o.environments.Complete(cmd); err != nil {
+		return err
+	}
+	o.selection, err = o.selected.selection()
+	return err
+}
+
+// Validate checks that the flags fit together.
+func (o *historyOptions) Validate() error {
 	for flag, number := range map[string]int{"revision": o.revision, "against-revision": o.against} {
 		if o.view.given(flag) && number < 1 {
 			return fmt.Errorf("--%s: wanted 1 or more, found %d", flag, number)
@@ -95,10 +112,19 @@ func (o *historyOptions) validate() error {
 	return o.view.validate()
 }
 
-func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
-	if err := o.validate(); err != nil {
-		return err
+// Run prints the history, once for each environment.
+func (o *historyOptions) Run(ctx context.Context, env *cli.Env) error {
+	if !o.environments.isSet() {
+		return o.runOne(ctx, env)
 	}
+	return readEnvironments(ctx, env, o.environments.names, o.view.output, func(env *cli.Env, name string) error {
+		own := *o
+		own.source.Environment = name
+		return own.runOne(ctx, env)
+	})
+}
+
+func (o *historyOptions) runOne(ctx context.Context, env *cli.Env) error {
 	search := recordOptions{source: o.source, from: o.from, readsHistories: true}
 	set, err := search.find(ctx, env)
 	switch {
@@ -158,21 +184,17 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 
 // show prints the facts and the changes of one revision.
 func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Set) error {
-	selection, err := o.selected.selection()
-	if err != nil {
-		return err
-	}
 	at := set.Records[0]
 	revision, changes, err := set.CompareRevisions(ctx, at, o.revision, o.against)
 	if err != nil {
 		return errors.Join(append(set.CheckNamed(ctx), err)...)
 	}
-	r, err := o.selected.narrow(env, o.view.report(env, changes), selection)
+	r, err := o.selected.narrow(env, o.view.report(env, changes), o.selection)
 	if err != nil {
 		return err
 	}
 	r.IsPast = true
-	o.view.concludes = selection.Empty() && o.view.view != viewFields
+	o.view.concludes = o.selection.Empty() && o.view.view != viewFields
 	o.view.heading = append(record.NewRevision(at.Manifest, revision).Describe(), o.explainDiff(revision, changes)...)
 	return o.view.print(ctx, env, r)
 }

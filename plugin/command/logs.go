@@ -53,7 +53,13 @@ Exit codes: 0, or 1 if a log can't be shown.`,
   %[1]s logs shop deploy/api --previous --tail 20`, env.Name),
 		Args: readObjectArguments(&o.selection.Object),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return printers.IgnoreClosed(o.run(cmd.Context(), env))
+			if err := o.Complete(cmd, env); err != nil {
+				return err
+			}
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return printers.IgnoreClosed(o.Run(cmd.Context(), env))
 		},
 	}
 	f := flags.For(cmd)
@@ -75,11 +81,17 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow", flags.Output)
 	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, env, &o.from)
+	o.from.addFlag(cmd)
 	return cmd
 }
 
-func (o *logsOptions) validate() error {
+// Complete selects the source of the records.
+func (o *logsOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
+	return o.from.Complete(cmd, env)
+}
+
+// Validate checks the argument, and that the flags fit together.
+func (o *logsOptions) Validate() error {
 	object := o.selection.Object
 	switch {
 	case strings.HasSuffix(object, "tazuna.yaml"):
@@ -96,10 +108,8 @@ func (o *logsOptions) validate() error {
 	return nil
 }
 
-func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
-	if err := o.validate(); err != nil {
-		return err
-	}
+// Run prints or follows the logs.
+func (o *logsOptions) Run(ctx context.Context, env *cli.Env) error {
 	search := recordOptions{source: o.source, from: o.from}
 	set, object, err := search.findWithObject(ctx, env, o.selection.Object)
 	if err != nil {

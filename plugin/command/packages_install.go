@@ -50,6 +50,12 @@ func (a *packagesApplier) Apply(ctx context.Context, manifests []packages.Manife
 			YAML:   m.YAML,
 		})
 	}
+	if err := a.Complete(); err != nil {
+		return err
+	}
+	if err := a.Validate(); err != nil {
+		return err
+	}
 	return a.applyFiles(ctx, a.env)
 }
 
@@ -110,5 +116,11 @@ func (r *packagesRemover) Recorded(ctx context.Context, manifest string) ([]obje
 func (r *packagesRemover) Remove(ctx context.Context, manifest string, agreed bool) error {
 	r.run.Source.Manifests = []string{manifest}
 	r.run.Agreed = r.run.Agreed || agreed
+	if err := r.Complete(); err != nil {
+		return err
+	}
+	if err := r.Validate(); err != nil {
+		return err
+	}
 	return r.destroy(ctx, r.env, false)
 }

@@ -95,12 +95,17 @@ func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word s
 	return set, word, err
 }
 
-// isChangesView reads --view of a command that only has the views changes and text.
-func isChangesView(env *cli.Env, view string) (bool, error) {
+// checkOverviewView checks --view of a command that only has the views changes and text.
+func checkOverviewView(view string) error {
 	if view != "" && view != viewChanges && view != viewText {
-		return false, fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, view)
+		return fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, view)
 	}
-	return view == viewChanges || (view == "" && cli.IsTerminal(env.Out)), nil
+	return nil
+}
+
+// isChangesView reports whether a value of --view selects the changes view, which is the default on a terminal.
+func isChangesView(env *cli.Env, view string) bool {
+	return view == viewChanges || (view == "" && cli.IsTerminal(env.Out))
 }
 
 // coverage says what a result lacks.

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"fmt"
 	"strconv"
 
@@ -12,9 +13,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
+type rollbackOptions struct {
+	write *writeOptions
+	back  run.RollbackOptions
+}
+
 func newRollback(env *cli.Env) *cobra.Command {
-	o := newWriteOptions(run.OperationRollback)
-	var back run.RollbackOptions
+	o := &rollbackOptions{write: newWriteOptions(run.OperationRollback)}
 	cmd := &cobra.Command{
 		Use:     "rollback [MANIFEST] [REVISION]",
 		GroupID: groupChange,
@@ -48,30 +53,54 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
   %[1]s rollback shop 4 --prune --dry-run`, env.Name),
 		Args: cobra.MatchAll(wantArgs(cobra.MaximumNArgs(2)), readRollbackArguments),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := refuseEmptyManifest(cmd, o.run.Source); err != nil {
+			if err := o.Complete(); err != nil {
 				return err
 			}
-			if cmd.Flags().Changed("to") && back.To < 1 {
-				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
+			if err := o.Validate(cmd); err != nil {
+				return err
 			}
-			return o.start(cmd.Context(), env, func(loader *input.Loader) (run.Run, error) {
-				return run.PlanRollback(cmd.Context(), loader, o.run, back)
-			})
+			return o.Run(cmd.Context(), env)
 		},
 	}
-	addRecordFlags(cmd, &o.run.Source)
-	o.view.addFlags(cmd)
-	addPlanFlags(cmd, &o.run.Plan)
-	addRemoveAddedFlag(cmd, &o.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
-	addFailOnFlag(cmd, &o.run.Plan.FailOn, "")
-	o.addUpdateFlags(cmd)
 	o.addFlags(cmd)
-	o.addSelectFlags(cmd)
-	o.addHistoryFlags(cmd)
-	addRollbackFlags(cmd, &back)
 	addRecordNamespaceFlag(cmd, env)
 	shortenHelp(cmd)
 	return cmd
+}
+
+// Complete sets the options that follow from the flags.
+func (o *rollbackOptions) Complete() error { return o.write.Complete() }
+
+// Validate checks the values of the flags.
+func (o *rollbackOptions) Validate(cmd *cobra.Command) error {
+	if err := refuseEmptyManifest(cmd, o.write.run.Source); err != nil {
+		return err
+	}
+	if cmd.Flags().Changed("to") && o.back.To < 1 {
+		return fmt.Errorf("--to: wanted the number of a revision, found %d", o.back.To)
+	}
+	return o.write.Validate()
+}
+
+// Run plans, asks and rolls back.
+func (o *rollbackOptions) Run(ctx context.Context, env *cli.Env) error {
+	return o.write.start(ctx, env, func(loader *input.Loader) (run.Run, error) {
+		return run.PlanRollback(ctx, loader, o.write.run, o.back)
+	})
+}
+
+func (o *rollbackOptions) addFlags(cmd *cobra.Command) {
+	w := o.write
+	addRecordFlags(cmd, &w.run.Source)
+	w.view.addFlags(cmd)
+	addPlanFlags(cmd, &w.run.Plan)
+	addRemoveAddedFlag(cmd, &w.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
+	addFailOnFlag(cmd, &w.run.Plan.FailOn, "")
+	w.addUpdateFlags(cmd)
+	w.addFlags(cmd)
+	w.addSelectFlags(cmd)
+	w.addHistoryFlags(cmd)
+	addRollbackFlags(cmd, &o.back)
 }
 
 // addRollbackFlags adds the flags that only rollback has, and adapts the shared ones.

@@ -53,6 +53,7 @@ func NewRoot(env *cli.Env) *cobra.Command {
 
 // newBareRoot creates the root command with the global flags and the help, but without subcommands.
 func newBareRoot(env *cli.Env) *cobra.Command {
+	var printsVersion bool
 	root := &cobra.Command{
 		Use:   "kubectl-tazuna",
 		Short: "Diff, apply and track sets of manifests",
@@ -64,9 +65,15 @@ Manual: ` + manual.Start,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: env.Name},
 		SilenceErrors: true,
 		SilenceUsage:  true,
-		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !printsVersion {
+				return cmd.Help()
+			}
+			o := versionOptions{client: true, linked: linkedVersion} // as in the original tool
+			return o.run(cmd.Context(), env)
+		},
 	}
-	addVersionFlag(root, env)
+	flags.For(root).BoolVar(&printsVersion, "version", false, "Print the version of this program", flags.Common)
 	root.SetIn(env.In)
 	root.SetOut(env.Out)
 	root.SetErr(env.ErrOut)
@@ -76,7 +83,7 @@ Manual: ` + manual.Start,
 	startDiagnostics := root.PersistentPreRunE // AddFlags has set it
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
 		if err := setDefaultView(cmd, env.Getenv(viewVariable)); err != nil {
-			return flagError(cmd, err)
+			return cli.UsageError(cmd, err)
 		}
 		readOldFlags(env, cmd)
 		return startDiagnostics(cmd, args)
@@ -103,14 +110,4 @@ func newPackages(env *cli.Env) *cobra.Command {
 	cmd.GroupID = groupPackages
 	annotate(cmd, noOldLevelLetter, "true")
 	return cmd
-}
-
-// flagError adds the exit code for invalid flags. For diff and plan it is 2, as in
-// kubectl diff, because 1 means that there are differences.
-func flagError(cmd *cobra.Command, err error) error {
-	code := cli.ExitFailed
-	if cmd.Name() == "diff" || cmd.Name() == "plan" {
-		code = cli.ExitDiffFailed
-	}
-	return &cli.ExitError{Code: code, Err: suggestFlag(cmd, err)}
 }

@@ -42,9 +42,13 @@ func newState(env *cli.Env) *cobra.Command {
 	return cmd
 }
 
+type stateListOptions struct {
+	records recordOptions
+	output  cli.Output
+}
+
 func newStateList(env *cli.Env) *cobra.Command {
-	s := &recordOptions{}
-	var output cli.Output
+	o := &stateListOptions{}
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List applied objects by manifest",
@@ -52,17 +56,18 @@ func newStateList(env *cli.Env) *cobra.Command {
 Without a file, it lists every record in the cluster. It also shows the last run of each
 manifest. It writes nothing.`,
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return stateList(cmd.Context(), env, s, output) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.Run(cmd.Context(), env) },
 	}
-	s.addFlags(cmd)
-	output.AddFlag(cmd, &record.StateList{})
+	o.records.addFlags(cmd)
+	o.output.AddFlag(cmd, &record.StateList{})
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	return cmd
 }
 
-func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.Output) error {
-	set, err := s.find(ctx, env)
+// Run prints the entries of the records.
+func (o *stateListOptions) Run(ctx context.Context, env *cli.Env) error {
+	set, err := o.records.find(ctx, env)
 	if err != nil {
 		return err
 	}
@@ -89,7 +94,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 	}
 	result := record.NewStateList(list)
 	result.LeftOut = reportCoverage(ctx, env, set, len(list)).leftOut
-	return printResult(env, output, result)
+	return printResult(env, o.output, result)
 }
 
 func toStateManifest(rec *state.Record) record.StateManifest {
@@ -108,40 +113,40 @@ func toStateManifest(rec *state.Record) record.StateManifest {
 	return m
 }
 
+type stateDiffOptions struct {
+	source   input.Source
+	output   cli.Output
+	exitCode bool
+}
+
 func newStateDiff(env *cli.Env) *cobra.Command {
-	s := &input.Source{}
-	var output cli.Output
-	var exitCode bool
+	o := &stateDiffOptions{}
 	cmd := &cobra.Command{
 		Use:   "diff",
 		Short: "Compare the desired objects with the records, without reading live objects",
 		Long: `Lists objects as added, modified or removed, compared with the record of their
 manifest. It writes nothing. Use diff to compare with the live objects too.`,
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			differs, err := stateDiff(cmd.Context(), env, s, output)
-			if err == nil && differs && exitCode {
-				return &cli.ExitError{Code: cli.ExitFailed}
-			}
-			return err
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.Run(cmd.Context(), env) },
 	}
-	addSourceFlags(cmd, s)
-	addClusterOverrideFlags(cmd, s)
+	addSourceFlags(cmd, &o.source)
+	addClusterOverrideFlags(cmd, &o.source)
 	addAllNamespaces(cmd, new(bool))
 	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
-	output.AddFlag(cmd, &record.StateDiff{})
-	flags.For(cmd).BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences", flags.Output)
+	o.output.AddFlag(cmd, &record.StateDiff{})
+	flags.For(cmd).BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there are differences", flags.Output)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	return cmd
 }
 
-func stateDiff(ctx context.Context, env *cli.Env, s *input.Source, output cli.Output) (differs bool, err error) {
-	diff, err := run.CompareWithRecords(ctx, env.Loader(), *s)
+// Run builds the files, and prints how they differ from the records.
+func (o *stateDiffOptions) Run(ctx context.Context, env *cli.Env) error {
+	diff, err := run.CompareWithRecords(ctx, env.Loader(), o.source)
 	if err != nil {
-		return false, err
+		return err
 	}
+	differs := false
 	var list []record.StateDiffManifest
 	printRemarks(env, diff.Remarks.WithoutDetails())
 	for _, found := range diff.Manifests {
@@ -158,7 +163,13 @@ func stateDiff(ctx context.Context, env *cli.Env, s *input.Source, output cli.Ou
 		list = append(list, m)
 	}
 	noteOrphans(env, diff.Orphans)
-	return differs, printResult(env, output, record.NewStateDiff(list))
+	if err := printResult(env, o.output, record.NewStateDiff(list)); err != nil {
+		return err
+	}
+	if differs && o.exitCode {
+		return &cli.ExitError{Code: cli.ExitFailed}
+	}
+	return nil
 }
 
 // maxOrphanNames limits the names that noteOrphans prints.
@@ -172,22 +183,44 @@ func noteOrphans(env *cli.Env, names []state.Address) {
 	}
 }
 
+type syncOptions struct{ write *writeOptions }
+
 func newStateSync(env *cli.Env) *cobra.Command {
-	o := newWriteOptions("state sync")
+	o := &syncOptions{write: newWriteOptions("state sync")}
 	cmd := &cobra.Command{
 		Use:   "sync",
 		Short: "Run apply, and prune with --prune or TAZUNA_STATE_SYNC_DELETE=true",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			o.run.Plan.SyncsHashes = true // state diff compares only hashes, and must be empty afterwards
-			if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
-				o.run.Plan.Prune = true
+			if err := o.Complete(env); err != nil {
+				return err
 			}
-			return o.applyFiles(cmd.Context(), env)
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
 		},
 	}
-	o.addApplyFlags(cmd)
+	o.write.addApplyFlags(cmd)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
 	return cmd
+}
+
+// Complete sets the options that follow from the flags and from the environment.
+func (o *syncOptions) Complete(env *cli.Env) error {
+	policy := &o.write.run.Plan
+	policy.SyncsHashes = true // state diff compares only hashes, and must be empty afterwards
+	if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
+		policy.Prune = true
+	}
+	return o.write.Complete()
+}
+
+// Validate checks the values of the flags.
+func (o *syncOptions) Validate() error { return o.write.Validate() }
+
+// Run plans, asks and applies.
+func (o *syncOptions) Run(ctx context.Context, env *cli.Env) error {
+	return o.write.applyFiles(ctx, env)
 }

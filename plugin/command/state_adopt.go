@@ -34,11 +34,18 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
   %[1]s state adopt legacy --from kubectl -l app=legacy`, env.Name),
 		Args: wantArgs(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
 			from.Manifest = args[0]
 			if len(args) > 1 {
 				from.Name = args[1]
 			}
 			if err := checkAdoption(from); err != nil {
+				return err
+			}
+			if err := o.Complete(); err != nil {
+				return err
+			}
+			if err := o.Validate(); err != nil {
 				return err
 			}
 			return o.start(cmd.Context(), env, func(loader *input.Loader) (run.Run, error) {

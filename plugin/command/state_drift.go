@@ -17,6 +17,7 @@ import (
 
 type driftOptions struct {
 	records        recordOptions
+	environments   environmentsOptions
 	output         cli.Output
 	view           string
 	failOn         []string
@@ -37,7 +38,15 @@ A record has only hashes if the original tool wrote it, or if you can't read its
 An object then counts as unchanged if the fields that this tool owns match the hash.
 Other objects are reported as "unknown", with the managers that wrote them since.`,
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.Complete(cmd, env); err != nil {
+				return err
+			}
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
+		},
 	}
 	o.records.addFlags(cmd)
 	o.output.AddFlag(cmd, &record.StateDrift{})
@@ -48,25 +57,38 @@ Other objects are reported as "unknown", with the managers that wrote them since
 		flags.Output)
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp, flags.Output)
 	addFailOnAddedFlag(cmd, &o.failOn)
-	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
-		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
-			own := *o
-			own.records.source.Environment = name
-			return own.run(ctx, env)
-		})
-	})
+	o.environments.addFlag(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, env, &o.records.from)
+	o.records.from.addFlag(cmd)
 	acceptManifestArgument(cmd)
 	return cmd
 }
 
-func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
-	showsChanges, err := isChangesView(env, o.view)
-	if err != nil {
+// Complete selects the source of the records, and the environments.
+func (o *driftOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
+	if err := o.records.from.Complete(cmd, env); err != nil {
 		return err
 	}
+	return o.environments.Complete(cmd)
+}
+
+// Validate checks the values of the flags.
+func (o *driftOptions) Validate() error { return checkOverviewView(o.view) }
+
+// Run prints the drift, once for each environment.
+func (o *driftOptions) Run(ctx context.Context, env *cli.Env) error {
+	if !o.environments.isSet() {
+		return o.runOne(ctx, env)
+	}
+	return readEnvironments(ctx, env, o.environments.names, o.output, func(env *cli.Env, name string) error {
+		own := *o
+		own.records.source.Environment = name
+		return own.runOne(ctx, env)
+	})
+}
+
+func (o *driftOptions) runOne(ctx context.Context, env *cli.Env) error {
 	set, err := o.records.find(ctx, env)
 	if err != nil {
 		return err
@@ -79,7 +101,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	switch {
 	case covered.hasGap && result.IsClean(): // "no drift" would be wrong
 		printText = func(printers.Options) error { return nil }
-	case showsChanges:
+	case isChangesView(env, o.view):
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
 	}
 	if err := errors.Join(compareErr, env.PrintResult(o.output, result, printText)); err != nil {

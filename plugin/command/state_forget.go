@@ -47,6 +47,7 @@ may have written them.`,
   %[1]s state forget web deployment/old --keep-objects`, env.Name),
 		Args: wantArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
 			return o.run(cmd.Context(), env, args[0], args[1:])
 		},
 	}

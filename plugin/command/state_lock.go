@@ -38,7 +38,10 @@ and prints the unlock command for its own.`,
   # the whole project
   %[1]s state lock -e prod --message "holiday freeze"`, env.Name),
 		Args: wantArgs(cobra.MaximumNArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error { return o.lock(cmd.Context(), env, args, message) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
+			return o.lock(cmd.Context(), env, args, message)
+		},
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	flags.For(cmd).StringVar(&message, "message", "", "Reason, which refused runs print", flags.Changes)

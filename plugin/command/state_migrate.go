@@ -36,7 +36,10 @@ versions misread names with characters other than letters, digits, "-" and ".".
 
 --project assigns the named records to a project, even if they belong to another one.
 The next apply of a tazuna.yaml with spec.project also sets the project.`,
-		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
+			return o.run(cmd.Context(), env, args)
+		},
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	flags.For(cmd).StringVar(&o.project, "project", "", "Project to assign the named manifests to", flags.Common)

@@ -16,12 +16,32 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
+// acceptManifestFlag lets --manifest stand for the first argument of a command. The command must call prependManifest.
+func acceptManifestFlag(cmd *cobra.Command) {
+	flags.For(cmd).StringVar(new(string), "manifest", "", "Name of the manifest, instead of the first argument", flags.Common)
+	countManifestAsArgument(cmd)
+}
+
 // acceptManifestList is acceptManifestFlag for a command whose first argument may be NAME,NAME.
 func acceptManifestList(cmd *cobra.Command) {
-	var names []string
-	flags.For(cmd).Var((*manifestNames)(&names), "manifest", "Names of the manifests, instead of the first argument",
-		flags.Common)
-	prependManifest(cmd, func() string { return strings.Join(names, ",") })
+	flags.For(cmd).Var(new(manifestNames), "manifest", "Names of the manifests, instead of the first argument", flags.Common)
+	countManifestAsArgument(cmd)
+}
+
+func countManifestAsArgument(cmd *cobra.Command) {
+	check := cmd.Args
+	if check != nil {
+		cmd.Args = func(cmd *cobra.Command, args []string) error { return check(cmd, prependManifest(cmd, args)) }
+	}
+}
+
+// prependManifest returns the arguments with the value of --manifest as the first one.
+func prependManifest(cmd *cobra.Command, args []string) []string {
+	flag := cmd.Flag("manifest")
+	if !flag.Changed {
+		return args
+	}
+	return append([]string{strings.Join(flags.ReadValue(flag), ",")}, args...)
 }
 
 // connectAll reads an argument NAME,NAME, and returns the lookup for its environment.

@@ -33,7 +33,10 @@ If the record's Secret still lists an object, its entry is restored completely.
 Other objects may be copies with the same label. They are never deleted until an
 apply finds them in the files and completes their entries.`,
 		Args: wantArgs(cobra.ExactArgs(1)),
-		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
+			return o.run(cmd.Context(), env, args[0])
+		},
 	}
 	addEnvironmentFlag(cmd, &o.source)
 	cli.AddFieldManagerFlag(cmd, &o.manager)

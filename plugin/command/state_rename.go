@@ -38,6 +38,7 @@ flag, it moves the record from the namespace of -n back to the default one.`,
   %[1]s state rename web web --record-namespace shop`, env.Name),
 		Args: wantArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
 			return o.rename(cmd.Context(), env, args[0], args[1], yes)
 		},
 	}

@@ -34,6 +34,7 @@ the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in the pipe
 output of "state list". The command writes nothing.`,
 		Args: wantArgs(cobra.MinimumNArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
 			return o.show(cmd.Context(), env, args[0], args[1:], output, all)
 		},
 	}

@@ -33,6 +33,7 @@ lock that its run still renews. If installations share a lock, --force only remo
 from a run of the named one.`,
 		Args: wantArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args = prependManifest(cmd, args)
 			if len(args) == 0 && force {
 				return errors.New("--force removes the lock of a run, so it needs the name of a manifest")
 			}

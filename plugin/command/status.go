@@ -20,18 +20,19 @@ import (
 const outputWide = "wide"
 
 type statusOptions struct {
-	records  recordOptions
-	object   string
-	view     string
-	all      bool
-	tree     bool
-	logs     bool
-	show     bool
-	output   cli.Output
-	exitCode bool
-	watch    bool
-	follow   bool
-	timeout  time.Duration
+	records      recordOptions
+	environments environmentsOptions
+	object       string
+	view         string
+	all          bool
+	tree         bool
+	logs         bool
+	show         bool
+	output       cli.Output
+	exitCode     bool
+	watch        bool
+	follow       bool
+	timeout      time.Duration
 }
 
 func newStatus(env *cli.Env) *cobra.Command {
@@ -73,19 +74,21 @@ With --from helm, it is also 1 unless the last revision of each release is deplo
   # wait in a script until one manifest is ready
   %[1]s status web --watch --timeout 5m --exit-code`, env.Name),
 		Args: readObjectArguments(&o.object),
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.Complete(cmd, env); err != nil {
+				return err
+			}
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
+		},
 	}
 	o.addFlags(cmd)
-	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
-		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
-			own := *o
-			own.records.source.Environment = name
-			return own.run(ctx, env)
-		})
-	})
+	o.environments.addFlag(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
-	addFromFlag(cmd, env, &o.records.from)
+	o.records.from.addFlag(cmd)
 	return cmd
 }
 
@@ -111,7 +114,16 @@ func (o *statusOptions) addFlags(cmd *cobra.Command) {
 
 func (o *statusOptions) keepsRunning() bool { return o.watch || o.follow }
 
-func (o *statusOptions) validate() error {
+// Complete selects the source of the records, and the environments.
+func (o *statusOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
+	if err := o.records.from.Complete(cmd, env); err != nil {
+		return err
+	}
+	return o.environments.Complete(cmd)
+}
+
+// Validate checks that the flags fit together.
+func (o *statusOptions) Validate() error {
 	flag := "--watch"
 	if o.follow {
 		flag = "--follow"
@@ -124,18 +136,23 @@ func (o *statusOptions) validate() error {
 	case o.timeout != 0 && !o.keepsRunning():
 		return errors.New("--timeout needs --watch or --follow")
 	}
-	return nil
+	return checkOverviewView(o.view)
+}
+
+// Run prints the status, once for each environment.
+func (o *statusOptions) Run(ctx context.Context, env *cli.Env) error {
+	if !o.environments.isSet() {
+		return o.runOne(ctx, env)
+	}
+	return readEnvironments(ctx, env, o.environments.names, o.output, func(env *cli.Env, name string) error {
+		own := *o
+		own.records.source.Environment = name
+		return own.runOne(ctx, env)
+	})
 }
 
 // read returns the records and their first status. set.Drift says that the view is the overview.
 func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, []facts.ManifestStatus, error) {
-	isOverview, err := isChangesView(env, o.view)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := o.validate(); err != nil {
-		return nil, nil, err
-	}
 	set, object, err := o.records.findWithObject(ctx, env, o.object)
 	if err != nil {
 		return nil, nil, err
@@ -145,7 +162,7 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, [
 	set.Logs = o.logs
 	set.ShowAdded = o.show
 	set.PrefersNamespace = !o.records.allNamespaces
-	set.Drift = isOverview && o.output.Value == ""
+	set.Drift = isChangesView(env, o.view) && o.output.Value == ""
 	found, err := set.Status(ctx)
 	if err == nil && o.tree {
 		err = set.AddDependents(ctx, found)
@@ -153,7 +170,7 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, [
 	return set, found, err
 }
 
-func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
+func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 	set, found, err := o.read(ctx, env)
 	if err != nil {
 		return err

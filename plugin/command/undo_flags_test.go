@@ -22,7 +22,7 @@ func TestUndoOnlyGetsTheFlagsThatItKeeps(t *testing.T) {
 	kept := "--force-conflicts --recreate --prune-protected --field-manager ci --validate warn --timeout 1m --logs=false"
 	dropped := "--prune --max-prune 1 --fail-fast --fail-on warning --always-write --change-namespace --remove-added"
 	require.NoError(t, cmd.ParseFlags(strings.Fields(kept+" "+dropped)))
-	require.NoError(t, o.complete())
+	require.NoError(t, o.Complete())
 
 	wanted := run.Choices{Plan: planner.ManifestPolicy(), Apply: apply.DefaultPolicy(true)}
 	wanted.Plan.ForceConflicts = true

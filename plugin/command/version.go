@@ -43,21 +43,6 @@ func linkedVersion(module string) string {
 	return moduleVersion(info, module)
 }
 
-// addVersionFlag adds --version to the root command. It does the same as version
-// --client, as in the original tool.
-func addVersionFlag(root *cobra.Command, env *cli.Env) {
-	var asked bool
-	flags.For(root).BoolVar(&asked, "version", false, "Print the version of this program", flags.Common)
-	help := root.RunE
-	root.RunE = func(cmd *cobra.Command, args []string) error {
-		if !asked {
-			return help(cmd, args)
-		}
-		o := versionOptions{client: true, linked: linkedVersion}
-		return o.run(cmd.Context(), env)
-	}
-}
-
 func (o *versionOptions) command(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "version",

@@ -215,10 +215,7 @@ func noteRefusals(env *cli.Env, r *report.Plan) {
 
 // reviews reports whether the output has the content of the view "changes".
 func (o *viewOptions) reviews(env *cli.Env) bool {
-	return o.view == viewChanges ||
-		(o.view == "" && cli.IsTerminal(env.Out)) ||
-		o.output.Value == outputMarkdown ||
-		o.output.Value == outputHTML
+	return isChangesView(env, o.view) || o.output.Value == outputMarkdown || o.output.Value == outputHTML
 }
 
 // brief reports whether the output only lists the objects.

@@ -92,10 +92,13 @@ func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
 // maxMessageBytes keeps messages from filling the history.
 const maxMessageBytes = 1000
 
-// complete validates the flags and sets the remaining options of the run.
-func (o *writeOptions) complete() (err error) {
-	if err := o.validate(); err != nil {
-		return err
+// Complete sets the remaining options of the run.
+func (o *writeOptions) Complete() (err error) {
+	if o.selected != nil {
+		o.run.Plan.Only, err = o.selected.selection()
+		if err != nil {
+			return err
+		}
 	}
 	if o.undoFlags != nil {
 		o.run.Undo, err = newUndoChoices(o.undoFlags)
@@ -131,7 +134,8 @@ func (o *writeOptions) completeChoices() error {
 	return nil
 }
 
-func (o *writeOptions) validate() error {
+// Validate checks the values of the flags.
+func (o *writeOptions) Validate() error {
 	switch o.dryRun {
 	case "none", "client", "server":
 	default:
@@ -166,26 +170,9 @@ func (o *writeOptions) addSelectFlags(cmd *cobra.Command) {
 	selector.Value = &selectorOrLevel{Value: selector.Value}
 }
 
-func (o *writeOptions) readSelection() (err error) {
-	if o.selected == nil {
-		return nil
-	}
-	o.run.Plan.Only, err = o.selected.selection()
-	if err == nil && o.apply.Saved != nil && !o.run.Plan.Only.Empty() {
-		return errors.New("--plan applies the complete saved plan, so it can't be used with --only, --kind, --name, --selector or --diff-filter")
-	}
-	return err
-}
-
-// start completes the options and starts a run. It also returns an error if events are
+// start plans a run, shows it, asks and executes it. It also returns an error if events are
 // missing in the stream on stdout.
 func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (run.Run, error)) error {
-	if err := o.complete(); err != nil {
-		return err
-	}
-	if err := o.readSelection(); err != nil {
-		return err
-	}
 	isWatched := cli.IsTerminal(env.ErrOut) && o.progress.progress != progressNone // a stored log could keep a token for ever
 	o.run.StreamsEvents = o.view.output.Value == outputEvents
 	o.run.FollowsHookLogs = o.logs != nil && o.run.Apply.CollectLogs && (o.logs.Changed || isWatched)

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/spf13/cobra"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -84,3 +86,13 @@ func chooseExitCode(e host.Ending) int {
 
 // errInterrupted is the cause of a context that a signal has cancelled.
 var errInterrupted = errors.New("interrupted")
+
+// UsageError adds the exit code for invalid flags or arguments. For diff and plan it is 2, as in kubectl diff,
+// because 1 means that there are differences.
+func UsageError(cmd *cobra.Command, err error) error {
+	code := ExitFailed
+	if cmd.Name() == "diff" || cmd.Name() == "plan" {
+		code = ExitDiffFailed
+	}
+	return &ExitError{Code: code, Err: err}
+}

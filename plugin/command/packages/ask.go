@@ -56,6 +56,23 @@ func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
 		"Socket of the controller (default: the local socket for this cluster)", flags.Controller)
 }
 
+// validate checks the flags that select the controller.
+func (o *askOptions) validate() error {
+	_, err := o.parseWay()
+	return err
+}
+
+func (o *askOptions) parseWay() (remote.Way, error) {
+	way, err := remote.ParseWay(o.via)
+	if err != nil {
+		return "", fmt.Errorf("--via: %w", err)
+	}
+	if o.socket != "" && way != "" && way != remote.Socket {
+		return "", fmt.Errorf("--socket can't be used with --via %s", way)
+	}
+	return way, nil
+}
+
 // given reports whether a flag selects the controller.
 func (o *askOptions) given() bool { return o.socket != "" || o.via != "" }
 
@@ -142,13 +159,11 @@ func (o *askOptions) resolve(ctx context.Context, env *cli.Env, text string) (st
 
 // transport finds a reachable controller.
 func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transport, error) {
-	way, err := remote.ParseWay(o.via)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("--via: %w", err)
-	case o.socket != "" && way != "" && way != remote.Socket:
-		return nil, fmt.Errorf("--socket can't be used with --via %s", way)
-	case o.socket != "": // the cluster isn't needed
+	way, err := o.parseWay()
+	if err != nil {
+		return nil, err
+	}
+	if o.socket != "" { // the cluster isn't needed
 		return debug.Socket{Path: o.socket}, nil
 	}
 	client, err := env.Connect()

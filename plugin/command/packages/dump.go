@@ -14,9 +14,13 @@ import (
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
+type dumpOptions struct {
+	ask  askOptions
+	name string
+}
+
 func newDump(env *cli.Env) *cobra.Command {
-	o := &askOptions{}
-	name := ""
+	o := &dumpOptions{}
 	cmd := &cobra.Command{
 		Use:   "dump [NAME]",
 		Short: "Show the controller's state of applications",
@@ -33,22 +37,35 @@ NAME is ` + nameUsage + `.`,
   %[1]s packages dump --name demo.shop -o yaml`, env.Name),
 		Args: atMostName,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			wanted, err := namedArg(env, args, name)
-			if err != nil {
+			if err := o.Complete(env, args); err != nil {
 				return err
 			}
-			return dump(cmd.Context(), env, o, wanted)
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
 		},
-		ValidArgsFunction: completeInstances(env, o),
+		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
-	o.addFlags(cmd, &report.Instances{})
-	flags.For(cmd).StringVar(&name, "name", "", "Application name, instead of the argument", flags.Selection)
-	completeFlag(cmd, "name", completeInstances(env, o))
+	o.ask.addFlags(cmd, &report.Instances{})
+	flags.For(cmd).StringVar(&o.name, "name", "", "Application name, instead of the argument", flags.Selection)
+	completeFlag(cmd, "name", completeInstances(env, &o.ask))
 	return cmd
 }
 
-func dump(ctx context.Context, env *cli.Env, o *askOptions, name string) error {
-	clients, err := o.clients(ctx, env, name)
+// Complete finds the full name of the application, if the user has named one.
+func (o *dumpOptions) Complete(env *cli.Env, args []string) (err error) {
+	o.name, err = namedArg(env, args, o.name)
+	return err
+}
+
+// Validate checks the flags that select the controller.
+func (o *dumpOptions) Validate() error { return o.ask.validate() }
+
+// Run asks the controller, and prints its answer.
+func (o *dumpOptions) Run(ctx context.Context, env *cli.Env) error {
+	name := o.name
+	clients, err := o.ask.clients(ctx, env, name)
 	if err != nil {
 		return err
 	}
@@ -59,11 +76,11 @@ func dump(ctx context.Context, env *cli.Env, o *askOptions, name string) error {
 		if err != nil {
 			return err
 		}
-		return o.print(env, all, func(p printers.Options) error { return packageprinters.Instances(all, p) })
+		return o.ask.print(env, all, func(p printers.Options) error { return packageprinters.Instances(all, p) })
 	}
 	one, err := clients[0].Instance(ctx, name)
 	if err != nil {
 		return explainNotLoaded(ctx, env, name, err)
 	}
-	return o.print(env, one, func(p printers.Options) error { return packageprinters.Instance(one, p) })
+	return o.ask.print(env, one, func(p printers.Options) error { return packageprinters.Instance(one, p) })
 }

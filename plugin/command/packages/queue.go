@@ -36,8 +36,16 @@ task of a queue runs or is retried.
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages queue demo.shop
   %[1]s packages queue shop -n demo --watch`, env.Name),
-		Args:              atMostName,
-		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
+		Args: atMostName,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.Complete(env, args); err != nil {
+				return err
+			}
+			if err := o.Validate(); err != nil {
+				return err
+			}
+			return o.Run(cmd.Context(), env)
+		},
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
 	o.ask.addFlags(cmd, &report.Queues{})
@@ -48,11 +56,23 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *queueOptions) run(ctx context.Context, env *cli.Env, args []string) error {
-	name, err := namedArg(env, args, o.name)
-	if err != nil {
+// Complete finds the full name of the application, if the user has named one.
+func (o *queueOptions) Complete(env *cli.Env, args []string) (err error) {
+	o.name, err = namedArg(env, args, o.name)
+	return err
+}
+
+// Validate checks the values of the flags.
+func (o *queueOptions) Validate() error {
+	if err := o.watch.validate(); err != nil {
 		return err
 	}
+	return o.ask.validate()
+}
+
+// Run prints the queues once, or whenever they change.
+func (o *queueOptions) Run(ctx context.Context, env *cli.Env) error {
+	name := o.name
 	return o.watch.run(ctx, env, o.ask.output.Value, func(ctx context.Context) (answer, error) {
 		clients, err := o.ask.clients(ctx, env, name)
 		if err != nil {

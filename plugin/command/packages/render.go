@@ -23,6 +23,8 @@ import (
 )
 
 type renderOptions struct {
+	// application is the argument. Without it, the command renders a package.
+	application string
 	of          packageOptions
 	ask         askOptions
 	in          inputOptions
@@ -72,13 +74,11 @@ packages.deckhouse.io/application-endpoint-description.`,
   %[1]s packages render --bundle registry.example.com/packages/web:v1.2.0 --settings blog.yaml -n team-a --instance blog`, env.Name),
 		Args: atMostName,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return askAboutApplication(cmd, env, args[0], o.running)
+			o.Complete(args)
+			if err := o.Validate(cmd); err != nil {
+				return err
 			}
-			if o.ask.given() {
-				return errors.New("--socket and --via need the name of an application")
-			}
-			return o.run(cmd.Context(), env)
+			return o.Run(cmd.Context(), env)
 		},
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
@@ -95,17 +95,35 @@ packages.deckhouse.io/application-endpoint-description.`,
 	return cmd
 }
 
-// running asks the controller for the objects of an application.
-func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, name string) error {
+// Complete reads the argument.
+func (o *renderOptions) Complete(args []string) {
+	o.application = strings.Join(args, "")
 	o.ask.secrets = o.in.showSecrets
-	client, err := o.ask.client(cmd.Context(), env, name)
+}
+
+// Validate checks that the flags fit the argument.
+func (o *renderOptions) Validate(cmd *cobra.Command) error {
+	return o.ask.validateSubject(cmd, o.application)
+}
+
+// Run prints the objects of the package, or of the running application.
+func (o *renderOptions) Run(ctx context.Context, env *cli.Env) error {
+	if o.application == "" {
+		return o.renderPackage(ctx, env)
+	}
+	return askAboutApplication(env, o.application, func(name string) error { return o.renderApplication(ctx, env, name) })
+}
+
+// renderApplication asks the controller for the objects of an application.
+func (o *renderOptions) renderApplication(ctx context.Context, env *cli.Env, name string) error {
+	client, err := o.ask.client(ctx, env, name)
 	if err != nil {
 		return err
 	}
-	stream, err := client.Render(cmd.Context(), name)
+	stream, err := client.Render(ctx, name)
 	if err != nil || o.output.Value == "" {
 		_, writeErr := io.WriteString(env.Out, stream)
-		return errors.Join(explainNotLoaded(cmd.Context(), env, name, err), writeErr)
+		return errors.Join(explainNotLoaded(ctx, env, name, err), writeErr)
 	}
 	loaded, err := yamlio.Load(strings.NewReader(stream), name)
 	if err != nil {
@@ -114,7 +132,7 @@ func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, name string) e
 	return o.print(env, loaded.Objects)
 }
 
-func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
+func (o *renderOptions) renderPackage(ctx context.Context, env *cli.Env) error {
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
@@ -173,24 +191,26 @@ func (o *renderOptions) print(env *cli.Env, objects []object.Object) error {
 	return writeObjects(env.Out, objects)
 }
 
-// runningName returns the application that an argument names. It refuses flags for packages.
-func runningName(cmd *cobra.Command, env *cli.Env, text string) (string, error) {
+// validateSubject checks the flags of a command that works on an application, or without that argument on a package.
+func (o *askOptions) validateSubject(cmd *cobra.Command, application string) error {
+	if application == "" {
+		if o.given() {
+			return errors.New("--socket and --via need the name of an application")
+		}
+		return nil
+	}
 	asked := []string{"socket", "via", "system-namespace", "show-secrets", "settings-only", "output"}
 	var otherErr error
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains(asked, f.Name) && cmd.InheritedFlags().Lookup(f.Name) == nil {
 			otherErr = fmt.Errorf("--%s only applies to a package, but %q is read as an application name: use --bundle to select a package",
-				f.Name, text)
+				f.Name, application)
 		}
 	})
 	if otherErr != nil {
-		return "", otherErr
+		return otherErr
 	}
-	name, err := instanceName(env, text)
-	if err != nil && source.IsDirectory(text) {
-		return "", directoryError(text)
-	}
-	return name, err
+	return o.validate()
 }
 
 func directoryError(arg string) error {
@@ -199,14 +219,15 @@ func directoryError(arg string) error {
 
 // askAboutApplication runs a query about the application that an argument names. If the argument is
 // also the directory of a package, an error of the query gets a hint.
-func askAboutApplication(
-	cmd *cobra.Command, env *cli.Env, arg string, query func(cmd *cobra.Command, env *cli.Env, name string) error,
-) error {
-	name, err := runningName(cmd, env, arg)
+func askAboutApplication(env *cli.Env, arg string, query func(name string) error) error {
+	name, err := instanceName(env, arg)
+	if err != nil && source.IsDirectory(arg) {
+		return directoryError(arg)
+	}
 	if err != nil {
 		return err
 	}
-	err = query(cmd, env, name)
+	err = query(name)
 	if err == nil || !hasDefinition(arg) {
 		return err
 	}

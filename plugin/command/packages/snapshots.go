@@ -1,6 +1,7 @@
 package packages
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -11,8 +12,13 @@ import (
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
+type snapshotsOptions struct {
+	ask  askOptions
+	name string
+}
+
 func newSnapshots(env *cli.Env) *cobra.Command {
-	o := &askOptions{}
+	o := &snapshotsOptions{}
 	cmd := &cobra.Command{
 		Use:   "snapshots NAME",
 		Short: "Show the objects that an application's hooks receive",
@@ -30,22 +36,38 @@ NAME is ` + nameUsage + `.`,
   %[1]s packages snapshots shop -n demo -o yaml`, env.Name),
 		Args: oneArg(nameUsage),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := instanceName(env, args[0])
-			if err != nil {
+			if err := o.Complete(env, args); err != nil {
 				return err
 			}
-			client, err := o.client(cmd.Context(), env, name)
-			if err != nil {
+			if err := o.Validate(); err != nil {
 				return err
 			}
-			all, err := client.Snapshots(cmd.Context(), name)
-			if err != nil {
-				return explainNotLoaded(cmd.Context(), env, name, err)
-			}
-			return o.print(env, all, func(p printers.Options) error { return packageprinters.Snapshots(*all, p) })
+			return o.Run(cmd.Context(), env)
 		},
-		ValidArgsFunction: completeInstances(env, o),
+		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
-	o.addFlags(cmd, &report.Snapshots{})
+	o.ask.addFlags(cmd, &report.Snapshots{})
 	return cmd
+}
+
+// Complete finds the full name of the application.
+func (o *snapshotsOptions) Complete(env *cli.Env, args []string) (err error) {
+	o.name, err = instanceName(env, args[0])
+	return err
+}
+
+// Validate checks the flags that select the controller.
+func (o *snapshotsOptions) Validate() error { return o.ask.validate() }
+
+// Run asks the controller, and prints its answer.
+func (o *snapshotsOptions) Run(ctx context.Context, env *cli.Env) error {
+	client, err := o.ask.client(ctx, env, o.name)
+	if err != nil {
+		return err
+	}
+	all, err := client.Snapshots(ctx, o.name)
+	if err != nil {
+		return explainNotLoaded(ctx, env, o.name, err)
+	}
+	return o.ask.print(env, all, func(p printers.Options) error { return packageprinters.Snapshots(*all, p) })
 }

@@ -59,6 +59,9 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env, text string) erro
 	if err != nil {
 		return err
 	}
+	if err := o.watch.validate(); err != nil {
+		return err
+	}
 	return o.watch.run(ctx, env, o.ask.output.Value, func(ctx context.Context) (answer, error) {
 		v, err := o.ask.overview(ctx, env, name)
 		if err != nil {

@@ -2,7 +2,7 @@ package packages
 
 import (
 	"context"
-	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -46,11 +46,12 @@ This command converts --settings in the same way.`,
 		Args:              atMostName,
 		ValidArgsFunction: completeInstances(env, &o.ask),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 1 {
-				return askAboutApplication(cmd, env, args[0], o.running)
+			application := strings.Join(args, "")
+			if err := o.ask.validateSubject(cmd, application); err != nil {
+				return err
 			}
-			if o.ask.given() {
-				return errors.New("--socket and --via need the name of an application")
+			if application != "" {
+				return askAboutApplication(env, application, func(name string) error { return o.running(cmd, env, name) })
 			}
 			return o.run(cmd.Context(), env)
 		},

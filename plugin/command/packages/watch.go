@@ -26,6 +26,13 @@ func (w *watchOptions) addFlags(cmd *cobra.Command, when string, interval time.D
 	flags.For(cmd).DurationVar(&w.interval, "interval", interval, "Interval for --watch", flags.Waiting)
 }
 
+func (w *watchOptions) validate() error {
+	if w.on && w.interval <= 0 {
+		return fmt.Errorf("--interval: wanted more than 0, found %s", w.interval)
+	}
+	return nil
+}
+
 // answer is the result of one request.
 type answer struct {
 	// shape only changes if the answer changes in a relevant way. For example,
@@ -41,9 +48,6 @@ type answer struct {
 func (w *watchOptions) run(
 	ctx context.Context, env *cli.Env, format string, ask func(context.Context) (answer, error),
 ) error {
-	if w.on && w.interval <= 0 {
-		return fmt.Errorf("--interval: wanted more than 0, found %s", w.interval)
-	}
 	seen := false
 	last := ""
 	trouble := ""

@@ -79,5 +79,5 @@ func TestWatchStopConditions(t *testing.T) {
 	assert.Equal(t, "a\n", out, "without --watch there is one output")
 	_, _, err = watched(t, false, "text", refused)
 	require.ErrorIs(t, err, refused)
-	require.ErrorContains(t, (&watchOptions{on: true}).run(t.Context(), &cli.Env{}, "", nil), "--interval: wanted more than 0")
+	require.ErrorContains(t, (&watchOptions{on: true}).validate(), "--interval: wanted more than 0")
 }
