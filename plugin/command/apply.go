@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 )
 
 type applyOptions struct {
@@ -62,7 +63,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	o.environments.addFlag(cmd)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	shortenHelp(cmd)
+	help.Shorten(cmd)
 	return cmd
 }
 

@@ -29,7 +29,7 @@ func addCompletionCommand(root *cobra.Command, env *cli.Env) {
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "completion" {
 			cmd.GroupID = groupOther
-			annotate(cmd, noOldLevelLetter, "true")
+			cli.Annotate(cmd, noOldLevelLetter, "true")
 			cmd.AddCommand(newCompletionForKubectl(env))
 		}
 	}

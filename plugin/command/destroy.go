@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -72,7 +73,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	f.BoolVar(&o.force, "force", false, "Accepted for old scripts: the same as --yes", flags.Hidden)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	shortenHelp(cmd)
+	help.Shorten(cmd)
 	return cmd
 }
 

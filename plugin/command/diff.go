@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -76,7 +77,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 		flags.Input)
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	shortenHelp(cmd)
+	help.Shorten(cmd)
 	return cmd
 }
 
@@ -109,7 +110,7 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fai
 		flags.Common, flags.NotInPlan, flags.InShortHelp("plan"))
 	addRecordNamespaceFlag(cmd, env)
 	acceptManifestArgument(cmd)
-	shortenHelp(cmd)
+	help.Shorten(cmd)
 	return cmd
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 // foreignLine is a command line that may have the commands, flags and arguments of another tool.
@@ -51,7 +53,7 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 				words = words[1:]
 			}
 			line.flags = append(line.flags, f)
-		case !isGroup(line.cmd):
+		case !cli.IsGroup(line.cmd):
 			line.arguments = append(line.arguments, word)
 		case !line.enter(word):
 			return line, false
@@ -62,7 +64,7 @@ func parseForeignLine(root *cobra.Command, words []string) (foreignLine, bool) {
 		line.isHelmDiff = true
 		line.arguments = line.arguments[1:]
 	}
-	return line, !isGroup(line.cmd)
+	return line, !cli.IsGroup(line.cmd)
 }
 
 // enter moves to a subcommand, and reports whether the word means one. For "get", that depends on the next word.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -64,7 +65,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	}
 	o.addFlags(cmd)
 	addRecordNamespaceFlag(cmd, env)
-	shortenHelp(cmd)
+	help.Shorten(cmd)
 	return cmd
 }
 

@@ -2,12 +2,13 @@ package command
 
 import (
 	"github.com/spf13/cobra"
-	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
+	_ "k8s.io/client-go/plugin/pkg/client/auth"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
-	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // turns off the log of libraries
+	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -88,8 +89,8 @@ Manual: ` + manual.Start,
 		readOldFlags(env, cmd)
 		return startDiagnostics(cmd, args)
 	}
-	setHelp(root, env)
-	shortenHelp(root,
+	help.Install(root, env)
+	help.Shorten(root,
 		"diff", "plan", "status", "logs", "history", "build", "check",
 		"apply", "rollback", "destroy", "state", "packages", "init", "version")
 	for _, id := range []string{groupLook, groupChange, groupRecord, groupPackages, groupOther} {
@@ -108,6 +109,16 @@ func newPackages(env *cli.Env) *cobra.Command {
 		Remover:  newPackagesRemover(env),
 	})
 	cmd.GroupID = groupPackages
-	annotate(cmd, noOldLevelLetter, "true")
+	cli.Annotate(cmd, noOldLevelLetter, "true")
 	return cmd
+}
+
+func newOptions(env *cli.Env) *cobra.Command {
+	return &cobra.Command{
+		Use:     "options",
+		GroupID: groupOther,
+		Short:   "List the flags that every command accepts",
+		Args:    noArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return help.PrintGlobalFlags(cmd, env) },
+	}
 }

@@ -10,13 +10,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
-
-func isGroup(cmd *cobra.Command) bool {
-	return cmd.HasSubCommands() && !strings.Contains(cmd.Use, " ")
-}
 
 func unknownCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
@@ -40,7 +37,7 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 		return err
 	}
 	words := cmd.Flags().Args()
-	if isGroup(cmd) && len(words) > 0 {
+	if cli.IsGroup(cmd) && len(words) > 0 {
 		return unknownCommand(cmd, words) // the flag belongs to that command
 	}
 	name := unknown.GetSpecifiedName()

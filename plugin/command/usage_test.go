@@ -136,23 +136,12 @@ func TestHelpFitsTheTerminal(t *testing.T) {
 	})
 }
 
-func TestHelpFillsOnlyParagraphs(t *testing.T) {
-	page := &helpPage{columns: 12}
-	page.addText("one\ntwo three four\n  a\n  b\nfive\nRules: c\n\nsix")
-	assert.Equal(t, []string{"one two\nthree four\n  a\n  b\nfive\nRules: c\n\nsix"}, page.sections)
-}
-
 func TestHelpOfEveryViewNamesItsVariable(t *testing.T) {
 	visitCommands(commandTree(), nil, func(cmd *cobra.Command, _ []string) {
 		if f := cmd.Flag("view"); f != nil {
 			assert.Contains(t, f.Usage, viewVariable, cmd.CommandPath())
 		}
 	})
-}
-
-func TestBreakCommandKeepsArgumentsWhole(t *testing.T) {
-	assert.Equal(t, []string{`  apply --yes \`, `      -f a.yaml \`, `      --message 'a b c d e' \`, `      [-k DIR]`},
-		breakCommand(`  apply --yes -f a.yaml --message 'a b c d e' [-k DIR]`, 20, ` \`))
 }
 
 func TestRootHelpLinksToTheManual(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 )
 
 // indexName is the page that lists all commands.
@@ -46,7 +47,7 @@ func pages(root *cobra.Command) map[string]string {
 			fmt.Fprintf(&index, "| [%s](%s) | %s |\n", c.CommandPath(), fileName(c), cell(c.Short))
 		}
 	})
-	fmt.Fprintf(&index, "\n## Flags of every command\n\n%s", flagTable(command.ListVisibleFlags(root.PersistentFlags())))
+	fmt.Fprintf(&index, "\n## Flags of every command\n\n%s", flagTable(help.ListVisibleFlags(root.PersistentFlags())))
 	out[indexName] = index.String()
 	delete(out, fileName(root))
 	return out
@@ -84,7 +85,7 @@ func page(c *cobra.Command) string {
 		fmt.Fprintf(&b, "\nAlso: `%s`.\n", strings.Join(c.Aliases, "`, `"))
 	}
 	subcommands(&b, c)
-	for _, group := range command.GroupFlags(c) {
+	for _, group := range help.GroupFlags(c) {
 		fmt.Fprintf(&b, "\n## %s\n\n%s", group.Title, flagTable(group.Flags))
 	}
 	fmt.Fprintf(&b, "\nThe flags of every command are in the [list of commands](%s#flags-of-every-command).\n", indexName)

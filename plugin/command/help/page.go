@@ -1,4 +1,4 @@
-package command
+package help
 
 import (
 	"cmp"
@@ -22,8 +22,8 @@ const (
 	maxNameColumns = 30
 )
 
-// setHelp replaces cobra's help. As in kubectl, only `options` lists the many global flags.
-func setHelp(root *cobra.Command, env *cli.Env) {
+// Install replaces cobra's help. As in kubectl, only `options` lists the many global flags.
+func Install(root *cobra.Command, env *cli.Env) {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		page := newHelpPage(env)
 		text := cmp.Or(cmd.Long, cmd.Short)
@@ -48,18 +48,11 @@ func setHelp(root *cobra.Command, env *cli.Env) {
 	})
 }
 
-func newOptions(env *cli.Env) *cobra.Command {
-	return &cobra.Command{
-		Use:     "options",
-		GroupID: groupOther,
-		Short:   "List the flags that every command accepts",
-		Args:    noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			page := newHelpPage(env)
-			page.addTables(describeFlags([]FlagGroup{{"These flags can be passed to any command", ListVisibleFlags(cmd.InheritedFlags())}}))
-			return page.print(env.Out)
-		},
-	}
+// PrintGlobalFlags prints the flags that every command accepts.
+func PrintGlobalFlags(cmd *cobra.Command, env *cli.Env) error {
+	page := newHelpPage(env)
+	page.addTables(describeFlags([]FlagGroup{{"These flags can be passed to any command", ListVisibleFlags(cmd.InheritedFlags())}}))
+	return page.print(env.Out)
 }
 
 // helpPage collects sections, which an empty line separates.
@@ -107,7 +100,7 @@ func (p *helpPage) addText(text string) {
 
 func (p *helpPage) addUsage(cmd *cobra.Command) {
 	usage := cmd.UseLine()
-	if isGroup(cmd) {
+	if cli.IsGroup(cmd) {
 		usage = cmd.CommandPath() + " [command]"
 	}
 	p.add(append([]string{"Usage:"}, breakCommand("  "+usage, p.columns, "")...)...)

@@ -1,4 +1,4 @@
-package command
+package help
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 )
@@ -16,9 +17,9 @@ const (
 	shortHelpAnnotation = "tazuna/short-help"
 )
 
-// shortenHelp limits --help to these subcommands, and to the flags that declare flags.InShortHelp for the command.
-func shortenHelp(cmd *cobra.Command, subcommands ...string) {
-	annotate(cmd, shortHelpAnnotation, strings.Join(subcommands, " "))
+// Shorten limits --help to these subcommands, and to the flags that declare flags.InShortHelp for the command.
+func Shorten(cmd *cobra.Command, subcommands ...string) {
+	cli.Annotate(cmd, shortHelpAnnotation, strings.Join(subcommands, " "))
 }
 
 // isHelpShort reports whether the help leaves out rare flags and subcommands.
@@ -33,8 +34,8 @@ func isListed(sub *cobra.Command) bool {
 	return !isHelpShort(sub.Parent()) || slices.Contains(daily, sub.Name())
 }
 
-// addHelpAllFlag adds --help-all to a command.
-func addHelpAllFlag(cmd *cobra.Command) {
+// AddAllFlag adds --help-all to a command.
+func AddAllFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolFunc(helpAllFlag, "Show all flags and commands", func(string) error {
 		return cmd.Flags().Set("help", "true")
 	})
