@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/foreign"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 )
 
@@ -11,7 +12,7 @@ import (
 // declares everything else in its own constructor.
 func applyConventions(cmd *cobra.Command, completions completer) {
 	if cli.IsGroup(cmd) {
-		cmd.Args = unknownCommand
+		cmd.Args = foreign.RefuseUnknownCommand
 	}
 	refuseEmptyArguments(cmd)
 	addOldLevelLetter(cmd)

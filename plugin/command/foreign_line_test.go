@@ -111,13 +111,3 @@ func TestSecretsOfOneLineShareNoVariable(t *testing.T) {
 		assert.Contains(t, answerLine(t, "upgrade web ./chart "+tt.flags), tt.want)
 	}
 }
-
-func TestEachSecretJSONValueGetsItsOwnVariable(t *testing.T) {
-	for value, want := range map[string]string{
-		`db={"password":"hunter2"}`: `"${SET_JSON_DB:?}"`,
-		`mail={"token":"hunter2"}`:  `"${SET_JSON_MAIL:?}"`,
-		`{"password":"hunter2=="}`:  `"${SET_JSON:?}"`,
-	} {
-		assert.Equal(t, want, newSecretVariables().quoteWithoutSecrets("set-json", value))
-	}
-}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/foreign"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup"
@@ -48,7 +49,7 @@ func NewRoot(env *cli.Env) *cobra.Command {
 	)
 	addCompletionCommand(root, env)
 	applyConventions(root, newCompleter(env))
-	answerForeignLines(root, env)
+	foreign.AnswerLines(root, env)
 	return root
 }
 

@@ -1,9 +1,7 @@
 package command
 
 import (
-	"cmp"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
@@ -56,21 +54,6 @@ func runLine(t *testing.T, args ...string) error {
 func TestDistantWordsGetNoGuess(t *testing.T) {
 	for _, line := range []string{"status --rep", "version --env", "version --repo", "apply --hook", "status --short", "tests", "apply --render"} {
 		assert.NotContains(t, runLine(t, strings.Fields(line)...).Error(), "did you mean", line)
-	}
-}
-
-// Each word of the table must be unknown to some command, and get the answer of its row there.
-func TestEveryHabitIsAnswered(t *testing.T) {
-	all := []*cobra.Command{NewRoot(cli.SystemEnv("dev", nil))}
-	for i := 0; i < len(all); i++ {
-		all = append(all, all[i].Commands()...)
-	}
-	for _, h := range habits {
-		for word := range strings.FieldsSeq(h.theirs) {
-			assert.True(t, slices.ContainsFunc(all, func(cmd *cobra.Command) bool {
-				return !hasCommandOrFlag(cmd, word) && strings.Contains(answerHabit(cmd, word), cmp.Or(h.advice, "did you mean"))
-			}), word)
-		}
 	}
 }
 

@@ -1,4 +1,4 @@
-package command
+package foreign
 
 import (
 	"cmp"
@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// answerForeignLines makes an error about flags or arguments cover the whole command line.
-func answerForeignLines(cmd *cobra.Command, env *cli.Env) {
+// AnswerLines makes an error about flags or arguments cover the whole command line.
+func AnswerLines(cmd *cobra.Command, env *cli.Env) {
 	answer := func(cmd *cobra.Command, err error) error {
 		text := translateLine(cmd.Root(), env.Arguments)
 		if text == "" {
@@ -35,7 +35,7 @@ func answerForeignLines(cmd *cobra.Command, env *cli.Env) {
 		return nil
 	}
 	for _, sub := range cmd.Commands() {
-		answerForeignLines(sub, env)
+		AnswerLines(sub, env)
 	}
 }
 

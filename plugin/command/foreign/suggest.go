@@ -1,4 +1,4 @@
-package command
+package foreign
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-func unknownCommand(cmd *cobra.Command, args []string) error {
+func RefuseUnknownCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
@@ -38,7 +38,7 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	}
 	words := cmd.Flags().Args()
 	if cli.IsGroup(cmd) && len(words) > 0 {
-		return unknownCommand(cmd, words) // the flag belongs to that command
+		return RefuseUnknownCommand(cmd, words) // the flag belongs to that command
 	}
 	name := unknown.GetSpecifiedName()
 	answer := answerHabit(cmd, "--"+name)
