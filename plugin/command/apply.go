@@ -108,7 +108,7 @@ func (o *applyOptions) Run(ctx context.Context, env *cli.Env) error {
 func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	addSourceFlags(cmd, &o.run.Source)
 	addClusterOverrideFlags(cmd, &o.run.Source)
-	o.view.addFlags(cmd)
+	o.view.AddFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
 	addOverrideFlags(cmd, &o.run.Plan)
 	o.addUpdateFlags(cmd)

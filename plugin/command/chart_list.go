@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -94,7 +95,7 @@ func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
 			}
 		}
 	}
-	if err := printResult(env, o.output, info.NewChartList(items, o.checkLatest)); err != nil {
+	if err := views.PrintResult(env, o.output, info.NewChartList(items, o.checkLatest)); err != nil {
 		return printers.IgnoreClosed(err)
 	}
 	if failed > 0 {

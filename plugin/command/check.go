@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -105,7 +106,7 @@ func (o *checkOptions) checkEach(
 func (o *checkOptions) check(ctx context.Context, env *cli.Env, loader *input.Loader, prefix string) error {
 	var remarks plan.Findings
 	manifests, err := run.Check(ctx, loader, o.source, &remarks)
-	printRemarks(env, remarks)
+	views.PrintRemarks(env, remarks)
 	if err != nil {
 		return err
 	}
@@ -116,7 +117,7 @@ func (o *checkOptions) check(ctx context.Context, env *cli.Env, loader *input.Lo
 		if err != nil {
 			return err
 		}
-		printRemarks(env, planned.Plan.Findings.Mistakes())
+		views.PrintRemarks(env, planned.Plan.Findings.Mistakes())
 		if err := errors.Join(planned.Plan.Failed()...); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -51,7 +52,7 @@ func newCompleter(env *cli.Env) completer {
 		"pager":    {"auto", "never"},
 		"progress": {progressAuto, "table", "lines", "none"},
 		"validate": {"strict", "warn", "ignore"},
-		"view":     {viewChanges, viewText, viewFields, viewServer},
+		"view":     {views.Changes, views.Text, views.Fields, views.Server},
 	} {
 		flags[flag] = cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -86,7 +87,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if err != nil {
 		return err
 	}
-	printRemarks(env, planned.Plan.Findings.Mistakes())
+	views.PrintRemarks(env, planned.Plan.Findings.Mistakes())
 	result := planned.Plan
 	list := text.NewExplanationList(nil)
 	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, env.Masker(o.show)) {
@@ -95,5 +96,5 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if len(list.Items) == 0 {
 		return fmt.Errorf("%s not found in the files: use a kind and name that the build command prints", args[0])
 	}
-	return printResult(env, o.output, list)
+	return views.PrintResult(env, o.output, list)
 }

@@ -60,7 +60,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
 	hideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
-	o.write.view.addFlags(cmd)
+	o.write.view.AddFlags(cmd)
 	o.write.addFlags(cmd)
 	o.write.addSelectFlags(cmd)
 	f := flags.For(cmd)
@@ -83,7 +83,7 @@ func (o *destroyOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
 		env.Note("note: --force is the original tool's name for --yes")
 		o.write.run.Agreed = true
 	}
-	o.write.view.table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
+	o.write.view.Table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
 	return o.write.Complete()
 }
 

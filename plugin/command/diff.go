@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -22,7 +23,7 @@ import (
 type diffOptions struct {
 	source       input.Source
 	plan         planner.Policy
-	view         viewOptions
+	view         views.Options
 	selected     selectOptions
 	exitCode     bool
 	against      input.Baseline
@@ -82,7 +83,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 }
 
 func newPlan(env *cli.Env) *cobra.Command {
-	o := &diffOptions{view: viewOptions{table: true}}
+	o := &diffOptions{view: views.Options{Table: true}}
 	cmd := &cobra.Command{
 		Use:     "plan [-f FILE|DIR|-] [-k DIR]",
 		GroupID: groupLook,
@@ -118,7 +119,7 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.plan = planner.ManifestPolicy()
 	addSourceFlags(cmd, &o.source)
 	addValidateFlag(cmd, &o.source)
-	o.view.addFlags(cmd)
+	o.view.AddFlags(cmd)
 	o.selected.addFlags(cmd)
 	addPlanFlags(cmd, &o.plan)
 	addChangeNamespaceFlag(cmd, &o.plan)
@@ -146,8 +147,8 @@ func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
 	o.source.FindUnusedValues = true
 	o.source.FindGenerated = o.save != ""
 	o.plan.DryRunCreates = o.dryRun != "client"
-	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
-	o.view.concludes = o.selection.Empty() && o.view.view != viewFields && !o.environments.isSet()
+	o.plan.Refresh = o.plan.Refresh || o.view.ShowIgnored // only compared objects have ignored differences
+	o.view.Concludes = o.selection.Empty() && o.view.Name != views.Fields && !o.environments.isSet()
 	return nil
 }
 
@@ -166,7 +167,7 @@ func (o *diffOptions) Validate() error {
 	case o.against.IsSet() && o.source.UsesDeployedImages():
 		return errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + againstFlags)
 	}
-	return o.view.validate()
+	return o.view.Validate()
 }
 
 // Run compares and prints. Its error has the exit code.
@@ -178,7 +179,7 @@ func (o *diffOptions) Run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return &cli.ExitError{Code: cli.ExitDiffFailed, Err: err}
 	}
-	if err := o.view.print(ctx, env, report); err != nil {
+	if err := o.view.Print(ctx, env, report); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}
 	return o.verdict(env, report)
@@ -191,7 +192,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 	if err != nil {
 		return nil, err
 	}
-	return o.selected.narrow(env, o.view.report(env, result), o.selection)
+	return o.selected.narrow(env, o.view.Report(env, result), o.selection)
 }
 
 // makePlan compares the files with the cluster or with other files.
@@ -228,7 +229,7 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 		env.Note("note: Secrets that could not be read and were not compared: %d", unread)
 	}
 	n := len(r.Failed())
-	if n > 0 && o.view.showsReasons(env) {
+	if n > 0 && o.view.ShowsReasons(env) {
 		return cli.Exit(cli.ExitDiffFailed, fmt.Errorf("%s failed: see above", wording.Count(n, "object")))
 	}
 	if err := errors.Join(append(r.Failed(), plan.UncheckedError(r.Leftover))...); err != nil {
@@ -278,4 +279,22 @@ func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
 	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
 		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo)
+}
+
+// runEach compares several environments with their clusters.
+func (o *diffOptions) runEach(ctx context.Context, env *cli.Env, names []string) error {
+	plans := make([]*report.Plan, len(names))
+	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
+		own := *o
+		own.source.Environment = names[i]
+		plans[i], err = own.compare(ctx, env)
+		if err != nil {
+			return &cli.ExitError{Code: cli.ExitDiffFailed, Err: err}
+		}
+		return own.verdict(env, plans[i])
+	})
+	if err := printPlans(ctx, env, &o.view, all, plans); err != nil {
+		return cli.Exit(cli.ExitDiffFailed, err)
+	}
+	return joinFailures(ctx, all)
 }

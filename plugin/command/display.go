@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -19,7 +20,7 @@ import (
 // prints everything as events on stdout.
 type display struct {
 	env      *cli.Env
-	view     *viewOptions
+	view     *views.Options
 	progress *progressOptions
 	// prunes is the value of --prune.
 	prunes bool
@@ -28,7 +29,7 @@ type display struct {
 	except  map[object.Ref]bool
 }
 
-func (d *display) streamsEvents() bool { return d.view.output.Value == outputEvents }
+func (d *display) streamsEvents() bool { return d.view.Output.Value == views.OutputEvents }
 
 // drawsTable reports whether the progress is a table, which ends with the cause of each failure.
 func (d *display) drawsTable() bool { return !d.streamsEvents() && d.progress.drawsTable(d.env) }
@@ -46,23 +47,23 @@ func (d *display) showRun(ctx context.Context, r run.Run, showPlan func(context.
 }
 
 func (d *display) showPlan(ctx context.Context, p *plan.Plan) error {
-	report := d.view.report(d.env, p)
+	report := d.view.Report(d.env, p)
 	if d.streamsEvents() {
 		return d.streamPlan(p, report)
 	}
-	if err := d.view.print(ctx, d.env, report); err != nil {
+	if err := d.view.Print(ctx, d.env, report); err != nil {
 		return err
 	}
-	if d.view.brief(d.env) {
+	if d.view.IsBrief(d.env) {
 		d.noteDeletions(p)
 	}
 	return nil
 }
 
 func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
-	d.view.printMessages(d.env, report)
-	noteFindings(d.env, report)
-	w, err := d.progress.writer(d.env, d.view.output.Value)
+	d.view.PrintMessages(d.env, report)
+	views.NoteFindings(d.env, report)
+	w, err := d.progress.writer(d.env, d.view.Output.Value)
 	if err != nil {
 		return err
 	}

@@ -12,9 +12,11 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
@@ -58,7 +60,7 @@ func selectEnvironments(cmd *cobra.Command, asked []string) ([]string, error) {
 	}
 	output := cmd.Flag("output").Value.String()
 	switch output {
-	case "", outputMarkdown, outputEvents, outputWide:
+	case "", views.OutputMarkdown, views.OutputEvents, views.OutputWide:
 	default:
 		if _, err := formats.Parse(output, &printers.Environments{}); err != nil {
 			return nil, fmt.Errorf("--environments can't be used with -o %s", output)
@@ -212,4 +214,21 @@ func joinFailures(ctx context.Context, all []outcome) error {
 		return nil
 	}
 	return worst
+}
+
+// printPlans prints the plans of several environments. A change that is equal in several is shown
+// once. A plan is nil if its environment has failed.
+func printPlans(ctx context.Context, env *cli.Env, view *views.Options, all []outcome, plans []*report.Plan) error {
+	var names []string
+	for i, r := range plans {
+		names = append(names, all[i].name)
+		if r != nil {
+			all[i].report = r
+			view.PrintMessages(all[i].env, r)
+		}
+	}
+	if view.Output.Format() != nil && view.Output.Value != views.OutputMarkdown {
+		return env.PrintResult(view.Output, toResults(ctx, all), nil)
+	}
+	return view.PrintSections(ctx, env, names, plans)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -17,7 +18,7 @@ import (
 func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []string) error {
 	defer delayGC()()
 	runs := make([]*run.Apply, len(names))
-	showsReasons := o.view.showsReasons(env)
+	showsReasons := o.view.ShowsReasons(env)
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
 		options.Source.Environment = names[i]
@@ -51,7 +52,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 func (o *writeOptions) storeRejections(ctx context.Context, all []outcome, runs []*run.Apply) {
 	for i, r := range runs {
 		if r != nil && o.run.Agreed {
-			printRemarks(all[i].env, r.StoreRejection(ctx))
+			views.PrintRemarks(all[i].env, r.StoreRejection(ctx))
 		}
 	}
 }
@@ -66,8 +67,8 @@ func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 	if k.streamsEvents() {
 		return k.display.showPlan(ctx, p)
 	}
-	*k.report = k.view.report(k.env, p)
-	if k.view.brief(k.env) {
+	*k.report = k.view.Report(k.env, p)
+	if k.view.IsBrief(k.env) {
 		k.noteDeletions(p)
 	}
 	return nil
@@ -85,10 +86,10 @@ func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome
 			return err
 		}
 	}
-	if o.view.output.Value == outputEvents {
+	if o.view.Output.Value == views.OutputEvents {
 		return nil
 	}
-	return o.view.printEach(ctx, env, all, plans)
+	return printPlans(ctx, env, &o.view, all, plans)
 }
 
 func (o *writeOptions) displayIn(env *cli.Env) *display {
@@ -113,7 +114,7 @@ func askForEach(names []string, runs []*run.Apply) string {
 func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Apply) error {
 	for i, r := range runs {
 		own := &all[i]
-		if !o.run.DryRun && o.view.output.Value != outputEvents {
+		if !o.run.DryRun && o.view.Output.Value != views.OutputEvents {
 			env.Note("== Environment %s (%d of %d)", own.name, i+1, len(all))
 		}
 		own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.EventsErr)

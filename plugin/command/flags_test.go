@@ -13,6 +13,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 )
 
 func commandTree() *cobra.Command {
@@ -43,7 +44,7 @@ func TestReleasedFlagsAreAccepted(t *testing.T) {
 // Flags for the text of a diff have no effect on a deletion.
 func TestViewFlagsAreNotShownWithoutADiff(t *testing.T) {
 	diff := &cobra.Command{}
-	(&viewOptions{}).addFlags(diff)
+	(&views.Options{}).AddFlags(diff)
 	uninstall, _, err := commandTree().Find([]string{"packages", "uninstall"})
 	require.NoError(t, err)
 	diff.Flags().VisitAll(func(f *pflag.Flag) {

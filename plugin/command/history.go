@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -25,7 +26,7 @@ import (
 type historyOptions struct {
 	source            input.Source
 	from              recordSource
-	view              viewOptions
+	view              views.Options
 	selected          selectOptions
 	selection         report.Selection
 	environments      environmentsOptions
@@ -66,13 +67,13 @@ stay masked, because revisions have only their hashes. The command builds and wr
 		},
 	}
 	f := flags.For(cmd)
-	o.view.addTextFlags(cmd)
+	o.view.AddTextFlags(cmd)
 	o.selected.addFlags(cmd)
 	f.IntVar(&o.against, "against-revision", 0,
 		"Compare --revision with this revision, instead of showing its own changes", flags.Common)
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) { o.diffFlags = append(o.diffFlags, flag.Name) })
 	f.IntVar(&o.revision, "revision", 0, "Show the changes of this revision", flags.Common, flags.NotWithEnvironments)
-	o.view.output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
+	o.view.Output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
 	addRecordFlags(cmd, &o.source)
 	hideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
 	o.environments.addFlag(cmd)
@@ -97,19 +98,19 @@ func (o *historyOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) 
 // Validate checks that the flags fit together.
 func (o *historyOptions) Validate() error {
 	for flag, number := range map[string]int{"revision": o.revision, "against-revision": o.against} {
-		if o.view.given(flag) && number < 1 {
+		if o.view.IsGiven(flag) && number < 1 {
 			return fmt.Errorf("--%s: wanted 1 or more, found %d", flag, number)
 		}
 	}
-	i := slices.IndexFunc(o.diffFlags, o.view.given)
+	i := slices.IndexFunc(o.diffFlags, o.view.IsGiven)
 	if i >= 0 && o.revision == 0 {
 		return fmt.Errorf("--%s needs --revision", o.diffFlags[i])
 	}
-	format := o.view.output.Value
-	if o.revision == 0 && slices.Contains([]string{outputMarkdown, outputHTML, "name"}, format) {
+	format := o.view.Output.Value
+	if o.revision == 0 && slices.Contains([]string{views.OutputMarkdown, views.OutputHTML, "name"}, format) {
 		return fmt.Errorf("-o %s needs --revision", format)
 	}
-	return o.view.validate()
+	return o.view.Validate()
 }
 
 // Run prints the history, once for each environment.
@@ -117,7 +118,7 @@ func (o *historyOptions) Run(ctx context.Context, env *cli.Env) error {
 	if !o.environments.isSet() {
 		return o.runOne(ctx, env)
 	}
-	return readEnvironments(ctx, env, o.environments.names, o.view.output, func(env *cli.Env, name string) error {
+	return readEnvironments(ctx, env, o.environments.names, o.view.Output, func(env *cli.Env, name string) error {
 		own := *o
 		own.source.Environment = name
 		return own.runOne(ctx, env)
@@ -179,7 +180,7 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 	if slices.ContainsFunc(list, func(r record.Revision) bool { return r.Manifest != list[0].Manifest }) {
 		text = func(p printers.Options) error { return printTimeline(p, histories) }
 	}
-	return errors.Join(env.PrintResult(o.view.output, result, text), err)
+	return errors.Join(env.PrintResult(o.view.Output, result, text), err)
 }
 
 // show prints the facts and the changes of one revision.
@@ -189,14 +190,14 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Se
 	if err != nil {
 		return errors.Join(append(set.CheckNamed(ctx), err)...)
 	}
-	r, err := o.selected.narrow(env, o.view.report(env, changes), o.selection)
+	r, err := o.selected.narrow(env, o.view.Report(env, changes), o.selection)
 	if err != nil {
 		return err
 	}
 	r.IsPast = true
-	o.view.concludes = o.selection.Empty() && o.view.view != viewFields
-	o.view.heading = append(record.NewRevision(at.Manifest, revision).Describe(), o.explainDiff(revision, changes)...)
-	return o.view.print(ctx, env, r)
+	o.view.Concludes = o.selection.Empty() && o.view.Name != views.Fields
+	o.view.Heading = append(record.NewRevision(at.Manifest, revision).Describe(), o.explainDiff(revision, changes)...)
+	return o.view.Print(ctx, env, r)
 }
 
 // explainDiff describes a diff that isn't simply what the run has written.

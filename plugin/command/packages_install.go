@@ -28,7 +28,7 @@ func newPackagesApplier(env *cli.Env) *packagesApplier {
 
 // AddFlags adds the flags of apply that are useful for "packages install".
 func (a *packagesApplier) AddFlags(cmd *cobra.Command) {
-	a.view.addTextFlags(cmd)
+	a.view.AddTextFlags(cmd)
 	a.addFlags(cmd)
 	f := flags.For(cmd)
 	cli.AddDryRunFlag(cmd, &a.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
@@ -75,7 +75,7 @@ func newPackagesRemover(env *cli.Env) *packagesRemover {
 // AddFlags adds the flags of destroy that are useful for "packages uninstall".
 func (r *packagesRemover) AddFlags(cmd *cobra.Command) {
 	r.acceptViewFlags(cmd)
-	r.view.table = true // the content of deleted objects isn't useful
+	r.view.Table = true // the content of deleted objects isn't useful
 	r.addFlags(cmd)
 	cli.AddDryRunFlag(cmd, &r.dryRun, "none", "Dry run: none, client (only show the deletions)")
 }
@@ -84,7 +84,7 @@ func (r *packagesRemover) AddFlags(cmd *cobra.Command) {
 // here. They are hidden, because a deletion only shows a table.
 func (r *packagesRemover) acceptViewFlags(cmd *cobra.Command) {
 	all := &cobra.Command{}
-	r.view.addTextFlags(all)
+	r.view.AddTextFlags(all)
 	for _, name := range []string{"view", "context-lines", "line-numbers", "explain", "show-ignored", "pager"} {
 		cmd.Flags().AddFlag(all.Flags().Lookup(name))
 		hideFlags(cmd, name)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
@@ -19,25 +20,25 @@ type planView struct {
 
 // AddFlags adds the view flags of diff.
 func (v *planView) AddFlags(cmd *cobra.Command) {
-	v.diff.view.addFlags(cmd)
+	v.diff.view.AddFlags(cmd)
 	addFailOnFlag(cmd, &v.failOn, "")
 	flags.For(cmd).BoolVar(&v.diff.exitCode, "exit-code", true, "Exit with 1 when there are differences", flags.Output)
 }
 
 // Validate checks the values of the flags.
-func (v *planView) Validate() error { return v.diff.view.validate() }
+func (v *planView) Validate() error { return v.diff.view.Validate() }
 
 // Whole reports whether the view needs complete objects.
-func (v *planView) Whole() bool { return v.diff.view.view == viewServer }
+func (v *planView) Whole() bool { return v.diff.view.Name == views.Server }
 
 // Unmasked reports whether values of Secrets are shown.
-func (v *planView) Unmasked() bool { return v.diff.view.showSecrets }
+func (v *planView) Unmasked() bool { return v.diff.view.ShowSecrets }
 
 // Show prints a plan. Its error has the exit code of diff.
 func (v *planView) Show(ctx context.Context, r *report.Plan) error {
 	r.FailOn = v.failOn
 	r.AddedRemedy = "the end of maintenance"
-	if err := v.diff.view.print(ctx, v.env, r); err != nil {
+	if err := v.diff.view.Print(ctx, v.env, r); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}
 	return v.diff.verdict(v.env, r)

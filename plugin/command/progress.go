@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -26,9 +27,6 @@ const (
 	progressNone  = "none"
 )
 
-// outputEvents is the value of -o that prints events instead of the plan.
-const outputEvents = "events"
-
 // progressOptions configure the display of a run's progress.
 type progressOptions struct {
 	progress string
@@ -40,7 +38,7 @@ func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
 		flags.Output, flags.NotInUndo)
 	flag := cmd.Flags().Lookup("output")
 	if flag != nil {
-		output.Accept(outputEvents)
+		output.Accept(views.OutputEvents)
 		flag.Usage += "; events prints each step of the run as a line of JSON"
 	}
 }
@@ -49,7 +47,7 @@ func (o *progressOptions) validate(output string, asks bool) error {
 	if !slices.Contains([]string{progressAuto, progressTable, progressLines, progressNone}, o.progress) {
 		return fmt.Errorf("--progress: wanted auto, table, lines or none, found %q", o.progress)
 	}
-	if output == outputEvents && asks {
+	if output == views.OutputEvents && asks {
 		return errors.New("-o events can't ask for confirmation: use --yes")
 	}
 	return nil
@@ -72,7 +70,7 @@ type progressWriter struct {
 // writer creates the progressWriter for the options.
 func (o *progressOptions) writer(env *cli.Env, output string) (*progressWriter, error) {
 	w := &progressWriter{env: env, close: func() {}}
-	if output == outputEvents {
+	if output == views.OutputEvents {
 		w.print = progress.NewEventLines(env.Out).Print
 		w.stream = true
 		return w, nil

@@ -64,7 +64,7 @@ func (d *display) offerSecrets(ctx context.Context, r *run.Rollback) (*run.Rollb
 
 // viewAll shows every line of every changed object. It uses stderr, like the question.
 func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
-	o, err := d.view.options(d.env)
+	o, err := d.view.PrintOptions(d.env)
 	if err != nil {
 		return err
 	}
@@ -72,13 +72,13 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	out, wait, err := d.env.Page(ctx, d.env.ErrOut, d.env.PagerCommand(d.env.ErrOut, d.view.pager, cli.InstalledPager()))
+	out, wait, err := d.env.Page(ctx, d.env.ErrOut, d.env.PagerCommand(d.env.ErrOut, d.view.Pager, cli.InstalledPager()))
 	if err != nil {
 		return err
 	}
 	o.Out = out
 	o.Context = -1
-	return wait(text.Report(d.view.selectDetails(d.view.report(d.env, p)), o))
+	return wait(text.Report(d.view.SelectDetails(d.view.Report(d.env, p)), o))
 }
 
 // choose lets the user switch objects on and off. It returns the objects that are off, or nil if
@@ -89,10 +89,10 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 		slice.Filter(p.Objects, func(o *plan.Object) bool { return o.Op != plan.OpNone }),
 		slice.Filter(p.Omitted, func(o *plan.Object) bool { return d.except[o.Ref] }))
 	var choices []review.Choice
-	for i, report := range d.view.report(d.env, &offered).Objects {
+	for i, report := range d.view.Report(d.env, &offered).Objects {
 		choices = append(choices, review.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})
 	}
-	o, err := d.view.options(d.env)
+	o, err := d.view.PrintOptions(d.env)
 	if err != nil {
 		return nil, err
 	}

@@ -95,19 +95,6 @@ func (o *recordOptions) findWithObject(ctx context.Context, env *cli.Env, word s
 	return set, word, err
 }
 
-// checkOverviewView checks --view of a command that only has the views changes and text.
-func checkOverviewView(view string) error {
-	if view != "" && view != viewChanges && view != viewText {
-		return fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, view)
-	}
-	return nil
-}
-
-// isChangesView reports whether a value of --view selects the changes view, which is the default on a terminal.
-func isChangesView(env *cli.Env, view string) bool {
-	return view == viewChanges || (view == "" && cli.IsTerminal(env.Out))
-}
-
 // coverage says what a result lacks.
 type coverage struct {
 	// leftOut counts the objects that -n has filtered out.

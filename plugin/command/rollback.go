@@ -93,7 +93,7 @@ func (o *rollbackOptions) Run(ctx context.Context, env *cli.Env) error {
 func (o *rollbackOptions) addFlags(cmd *cobra.Command) {
 	w := o.write
 	addRecordFlags(cmd, &w.run.Source)
-	w.view.addFlags(cmd)
+	w.view.AddFlags(cmd)
 	addPlanFlags(cmd, &w.run.Plan)
 	addRemoveAddedFlag(cmd, &w.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
 	addFailOnFlag(cmd, &w.run.Plan.FailOn, "")

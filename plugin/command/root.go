@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -84,7 +85,7 @@ Manual: ` + manual.Start,
 	addOldFlags(root)
 	startDiagnostics := root.PersistentPreRunE // AddFlags has set it
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		if err := setDefaultView(cmd, env.Getenv(viewVariable)); err != nil {
+		if err := views.SetDefault(cmd, env.Getenv(views.Variable)); err != nil {
 			return cli.UsageError(cmd, err)
 		}
 		readOldFlags(env, cmd)

@@ -49,11 +49,11 @@ func (d *display) Begin(isUndo bool) (receive func(apply.Event), end func(), err
 	if isUndo {
 		d.env.Note("The run failed: rolling back its changes (--atomic).")
 	}
-	w, err := d.progress.writer(d.env, d.view.output.Value)
+	w, err := d.progress.writer(d.env, d.view.Output.Value)
 	if err != nil {
 		return nil, nil, err
 	}
-	w.reasonsShown = d.view.showsReasons(d.env)
+	w.reasonsShown = d.view.ShowsReasons(d.env)
 	return func(e apply.Event) {
 		if e.Type != apply.EventEnded || !w.stream { // a stream gets its only end from streamEnd
 			w.receive(e)
@@ -96,7 +96,7 @@ func (d *display) streamEnd(events []apply.Event) error {
 	if !d.streamsEvents() {
 		return nil
 	}
-	w, err := d.progress.writer(d.env, d.view.output.Value)
+	w, err := d.progress.writer(d.env, d.view.Output.Value)
 	if err != nil {
 		return err
 	}

@@ -8,13 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // execute runs a confirmed run, and prints its result.
@@ -22,7 +21,7 @@ func (d *display) execute(ctx context.Context, r run.Run) error {
 	result, err := r.Execute(ctx, d)
 	d.printResult(result)
 	seen := host.Seen{
-		Reasons: d.view.showsReasons(d.env),
+		Reasons: d.view.ShowsReasons(d.env),
 		Causes:  d.drawsTable(),
 		Details: !d.streamsEvents() && d.progress.progress != progressNone,
 	}
@@ -55,16 +54,9 @@ func formatNext(result *run.Result, showsCauses bool) (lines []string) {
 	return lines
 }
 
-// printRemarks prints each remark to stderr.
-func printRemarks(env *cli.Env, remarks plan.Findings) {
-	for _, line := range printers.RemarkLines(remarks, true) {
-		env.Remark(line)
-	}
-}
-
 func (d *display) printResult(r *run.Result) {
 	env := d.env
-	printRemarks(env, r.Findings)
+	views.PrintRemarks(env, r.Findings)
 	for _, name := range r.Confirmed {
 		env.Note("The objects of manifest %s are ready now, so the run counts as a good revision.", name)
 	}
@@ -90,7 +82,7 @@ func (d *display) printResult(r *run.Result) {
 		env.Host().Quote("Notes of release " + notes.Release + ":\n" + notes.Text)
 	}
 	for _, t := range r.Texts {
-		if d.view.showSecrets {
+		if d.view.ShowSecrets {
 			_, _ = io.WriteString(env.Out, t.Text) // the reader of a pipe may close it early
 			continue
 		}
@@ -111,7 +103,7 @@ func (d *display) describeUnchanged(r *run.Result) string {
 			wording.Count(left, "object"))
 	case len(r.Plan.Omitted) > 0:
 		return "Nothing to do for the selected objects."
-	case d.view.destroys:
+	case d.view.Destroys:
 		return "Nothing to do: no object was deleted."
 	case len(r.KeptFields) > 0:
 		return "Nothing was written."

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -94,7 +95,7 @@ func (o *stateListOptions) Run(ctx context.Context, env *cli.Env) error {
 	}
 	result := record.NewStateList(list)
 	result.LeftOut = reportCoverage(ctx, env, set, len(list)).leftOut
-	return printResult(env, o.output, result)
+	return views.PrintResult(env, o.output, result)
 }
 
 func toStateManifest(rec *state.Record) record.StateManifest {
@@ -148,7 +149,7 @@ func (o *stateDiffOptions) Run(ctx context.Context, env *cli.Env) error {
 	}
 	differs := false
 	var list []record.StateDiffManifest
-	printRemarks(env, diff.Remarks.WithoutDetails())
+	views.PrintRemarks(env, diff.Remarks.WithoutDetails())
 	for _, found := range diff.Manifests {
 		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {
@@ -163,7 +164,7 @@ func (o *stateDiffOptions) Run(ctx context.Context, env *cli.Env) error {
 		list = append(list, m)
 	}
 	noteOrphans(env, diff.Orphans)
-	if err := printResult(env, o.output, record.NewStateDiff(list)); err != nil {
+	if err := views.PrintResult(env, o.output, record.NewStateDiff(list)); err != nil {
 		return err
 	}
 	if differs && o.exitCode {

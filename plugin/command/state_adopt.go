@@ -53,7 +53,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 			})
 		},
 	}
-	o.view.addFlags(cmd)
+	o.view.AddFlags(cmd)
 	o.addFlags(cmd)
 	addEnvironmentFlag(cmd, &o.run.Source)
 	f := flags.For(cmd)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -58,7 +59,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp, flags.Output)
 	addFailOnAddedFlag(cmd, &o.failOn)
 	o.environments.addFlag(cmd)
-	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{views.Changes, views.Text}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
 	o.records.from.addFlag(cmd)
 	acceptManifestArgument(cmd)
@@ -74,7 +75,7 @@ func (o *driftOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
 }
 
 // Validate checks the values of the flags.
-func (o *driftOptions) Validate() error { return checkOverviewView(o.view) }
+func (o *driftOptions) Validate() error { return views.CheckOverview(o.view) }
 
 // Run prints the drift, once for each environment.
 func (o *driftOptions) Run(ctx context.Context, env *cli.Env) error {
@@ -101,7 +102,7 @@ func (o *driftOptions) runOne(ctx context.Context, env *cli.Env) error {
 	switch {
 	case covered.hasGap && result.IsClean(): // "no drift" would be wrong
 		printText = func(printers.Options) error { return nil }
-	case isChangesView(env, o.view):
+	case views.IsChanges(env, o.view):
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
 	}
 	if err := errors.Join(compareErr, env.PrintResult(o.output, result, printText)); err != nil {

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -75,7 +76,7 @@ func (o stateOptions) show(
 		schemas.AddMasking(ctx, []*plan.Object{o})
 		shown = append(shown, showEntry(e, live[e.Key], o.Masker(nil)))
 	}
-	return printResult(env, output, record.NewStateShow(shown))
+	return views.PrintResult(env, output, record.NewStateShow(shown))
 }
 
 func showEntry(e state.Entry, f inventory.Found, masker mask.Masker) record.ShownEntry {

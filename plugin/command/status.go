@@ -11,13 +11,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
-
-const outputWide = "wide"
 
 type statusOptions struct {
 	records      recordOptions
@@ -86,7 +85,7 @@ With --from helm, it is also 1 unless the last revision of each release is deplo
 	}
 	o.addFlags(cmd)
 	o.environments.addFlag(cmd)
-	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{views.Changes, views.Text}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	addRecordNamespaceFlag(cmd, env)
 	o.records.from.addFlag(cmd)
 	return cmd
@@ -95,7 +94,7 @@ With --from helm, it is also 1 unless the last revision of each release is deplo
 func (o *statusOptions) addFlags(cmd *cobra.Command) {
 	o.records.addFlags(cmd)
 	f := flags.For(cmd)
-	o.output.AddFlag(cmd, &record.Status{}, outputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
+	o.output.AddFlag(cmd, &record.Status{}, views.OutputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
 	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal", flags.Common)
 	f.StringVar(&o.view, "view", "",
 		"Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default",
@@ -136,7 +135,7 @@ func (o *statusOptions) Validate() error {
 	case o.timeout != 0 && !o.keepsRunning():
 		return errors.New("--timeout needs --watch or --follow")
 	}
-	return checkOverviewView(o.view)
+	return views.CheckOverview(o.view)
 }
 
 // Run prints the status, once for each environment.
@@ -162,7 +161,7 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, [
 	set.Logs = o.logs
 	set.ShowAdded = o.show
 	set.PrefersNamespace = !o.records.allNamespaces
-	set.Drift = isChangesView(env, o.view) && o.output.Value == ""
+	set.Drift = views.IsChanges(env, o.view) && o.output.Value == ""
 	found, err := set.Status(ctx)
 	if err == nil && o.tree {
 		err = set.AddDependents(ctx, found)
@@ -234,10 +233,10 @@ func (o *statusOptions) print(env *cli.Env, set *inspect.Set, s *record.Status) 
 	if set.Drift {
 		return env.PrintResult(o.output, s, o.newOverview(set, s).Print)
 	}
-	if o.output.Value == outputWide {
+	if o.output.Value == views.OutputWide {
 		return env.PrintResult(o.output, s, s.PrintWide)
 	}
-	return printResult(env, o.output, s)
+	return views.PrintResult(env, o.output, s)
 }
 
 func (o *statusOptions) newOverview(set *inspect.Set, s *record.Status) record.Overview {

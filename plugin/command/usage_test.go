@@ -19,6 +19,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
 
@@ -139,7 +140,7 @@ func TestHelpFitsTheTerminal(t *testing.T) {
 func TestHelpOfEveryViewNamesItsVariable(t *testing.T) {
 	visitCommands(commandTree(), nil, func(cmd *cobra.Command, _ []string) {
 		if f := cmd.Flag("view"); f != nil {
-			assert.Contains(t, f.Usage, viewVariable, cmd.CommandPath())
+			assert.Contains(t, f.Usage, views.Variable, cmd.CommandPath())
 		}
 	})
 }

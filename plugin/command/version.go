@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/info"
 )
@@ -82,7 +83,7 @@ func (o *versionOptions) run(ctx context.Context, env *cli.Env) error {
 	if !o.client {
 		serverErr = addServerVersions(ctx, env, result)
 	}
-	if err := printResult(env, o.output, result); err != nil {
+	if err := views.PrintResult(env, o.output, result); err != nil {
 		return err
 	}
 	if result.Skew != "" {

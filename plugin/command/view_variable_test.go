@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 )
 
 func TestViewVariableHoldsForEveryCommandWithAView(t *testing.T) {
@@ -26,21 +27,21 @@ func TestViewVariableHoldsForEveryCommandWithAView(t *testing.T) {
 	walk(NewRoot(cli.SystemEnv("test", nil)), nil)
 	require.Greater(t, len(paths), 10)
 	for _, path := range paths {
-		view, err := resolveView(t, viewChanges, path...)
+		view, err := resolveView(t, views.Changes, path...)
 		require.NoError(t, err, path)
-		require.Equal(t, viewChanges, view, path)
+		require.Equal(t, views.Changes, view, path)
 	}
 }
 
 func TestViewVariable(t *testing.T) {
 	for _, c := range []struct{ variable, args, want, err string }{
 		{"", "diff", "", ""},
-		{"server", "diff", viewServer, ""},
-		{"changes", "diff --view text", viewText, ""},
+		{"server", "diff", views.Server, ""},
+		{"changes", "diff --view text", views.Text, ""},
 		{"server", "diff -o json", "", ""},
-		{"fields", "state drift", viewText, ""},
+		{"fields", "state drift", views.Text, ""},
 		{"changez", "diff", "", `$TAZUNA_VIEW: wanted changes, text, fields or server, found "changez"`},
-		{"changez", "diff --view fields", viewFields, ""},
+		{"changez", "diff --view fields", views.Fields, ""},
 		{"changez", "apply -o events", "", ""},
 		{"changez", "state list", "", ""},
 	} {
@@ -58,7 +59,7 @@ func TestViewVariable(t *testing.T) {
 func resolveView(t *testing.T, variable string, args ...string) (view string, err error) {
 	t.Helper()
 	env := cli.SystemEnv("test", nil)
-	env.Getenv = func(name string) string { return map[string]string{viewVariable: variable}[name] }
+	env.Getenv = func(name string) string { return map[string]string{views.Variable: variable}[name] }
 	root := NewRoot(env)
 	cmd, _, err := root.Find(args)
 	require.NoError(t, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -29,7 +30,7 @@ import (
 type writeOptions struct {
 	run      run.Options
 	apply    run.ApplyOptions
-	view     viewOptions
+	view     views.Options
 	progress progressOptions
 	// selected is nil for commands that can't leave objects out.
 	selected *selectOptions
@@ -62,7 +63,7 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 		"Time limit for each object to be accepted, and then to be ready or deleted",
 		flags.Waiting, flags.KeptInUndo, flags.InShortHelp("apply", "destroy"))
 	f.IntVar(&r.Requests, "concurrency", cluster.DefaultMaxRequests, "Maximum number of parallel requests", flags.Waiting, flags.NotInUndo)
-	o.progress.addFlags(cmd, &o.view.output)
+	o.progress.addFlags(cmd, &o.view.Output)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both",
 		flags.Waiting, flags.KeptInUndo)
@@ -120,14 +121,14 @@ func (o *writeOptions) completeChoices() error {
 	r.Plan.DryRunCreates = o.dryRun == "server" || (!r.DryRun && !r.Agreed)
 	validate := cmp.Or(r.Source.Validate, "strict")
 	r.Plan.IgnoreSchema = validate != "strict"
-	r.Plan.Refresh = r.Plan.Refresh || o.view.showIgnored || r.Plan.WriteUnchanged
+	r.Plan.Refresh = r.Plan.Refresh || o.view.ShowIgnored || r.Plan.WriteUnchanged
 	r.Apply.FieldManager = r.Plan.FieldManager
 	r.Apply.Validation = strings.ToUpper(validate[:1]) + validate[1:]
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.PruneProtected), prune.TakenOver{Manager: r.Plan.FieldManager})
 	r.Plan.MaxPrune = limit
 	r.Apply.NoWait = !o.wait
 	r.Plan.NoWait = !o.wait
-	r.ShowSecrets = o.view.showSecrets
+	r.ShowSecrets = o.view.ShowSecrets
 	if o.failFast {
 		r.Apply.Stuck = wait.FailIfStuck
 	}
@@ -156,10 +157,10 @@ func (o *writeOptions) Validate() error {
 	case r.Apply.Timeout < 0:
 		return fmt.Errorf("--run-timeout: wanted a duration such as 1h, found %s", r.Apply.Timeout)
 	}
-	if err := o.progress.validate(o.view.output.Value, !o.run.Agreed && o.dryRun == "none"); err != nil {
+	if err := o.progress.validate(o.view.Output.Value, !o.run.Agreed && o.dryRun == "none"); err != nil {
 		return err
 	}
-	return o.view.validate()
+	return o.view.Validate()
 }
 
 // addSelectFlags adds the flags that leave objects out.
@@ -174,7 +175,7 @@ func (o *writeOptions) addSelectFlags(cmd *cobra.Command) {
 // missing in the stream on stdout.
 func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (run.Run, error)) error {
 	isWatched := cli.IsTerminal(env.ErrOut) && o.progress.progress != progressNone // a stored log could keep a token for ever
-	o.run.StreamsEvents = o.view.output.Value == outputEvents
+	o.run.StreamsEvents = o.view.Output.Value == views.OutputEvents
 	o.run.FollowsHookLogs = o.logs != nil && o.run.Apply.CollectLogs && (o.logs.Changed || isWatched)
 	defer delayGC()()
 	r, err := plan(env.Loader())
@@ -234,7 +235,7 @@ func (o *writeOptions) applyFiles(ctx context.Context, env *cli.Env) error {
 
 // destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
-	o.view.destroys = true
+	o.view.Destroys = true
 	return o.start(ctx, env, func(loader *input.Loader) (run.Run, error) {
 		r, err := run.PlanDestroy(ctx, loader, o.run, noHooks)
 		if err != nil {
