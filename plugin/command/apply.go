@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 )
 
 type applyOptions struct {
@@ -46,7 +47,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 
   # exactly the plan of "plan --save plan.json"
   %[1]s apply --plan plan.json --yes`, env.Name),
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd); err != nil {
 				return err
@@ -61,8 +62,8 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	flags.For(cmd).StringVar(&o.planFile, "plan", "", "Apply exactly this plan, written by plan --save",
 		flags.Common, flags.NotInUndo, flags.NotWithEnvironments, flags.InShortHelp("apply"))
 	o.environments.addFlag(cmd)
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	help.Shorten(cmd)
 	return cmd
 }
@@ -106,16 +107,16 @@ func (o *applyOptions) Run(ctx context.Context, env *cli.Env) error {
 
 // addApplyFlags adds the flags that apply and state sync have in common.
 func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
-	addSourceFlags(cmd, &o.run.Source)
-	addClusterOverrideFlags(cmd, &o.run.Source)
+	options.AddSourceFlags(cmd, &o.run.Source)
+	options.AddClusterOverrideFlags(cmd, &o.run.Source)
 	o.view.AddFlags(cmd)
-	addPlanFlags(cmd, &o.run.Plan)
-	addOverrideFlags(cmd, &o.run.Plan)
+	options.AddPlanFlags(cmd, &o.run.Plan)
+	options.AddOverrideFlags(cmd, &o.run.Plan)
 	o.addUpdateFlags(cmd)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	o.addHistoryFlags(cmd)
-	addValidateFlag(cmd, &o.run.Source)
+	options.AddValidateFlag(cmd, &o.run.Source)
 	f := flags.For(cmd)
 	f.BoolVar(&o.apply.Atomic, "atomic", false,
 		"Refuse a plan that can't be applied completely, and roll back a failed run",
@@ -139,5 +140,5 @@ func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
 		flags.Changes, flags.KeptInUndo)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)",
 		flags.Deletion, flags.NotInUndo)
-	addChangeNamespaceFlag(cmd, &o.run.Plan)
+	options.AddChangeNamespaceFlag(cmd, &o.run.Plan)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -33,16 +34,16 @@ other sources of generated Secrets.
 
 The command reads a cluster only for charts: its APIs and the objects that a chart
 looks up. With --offline, or without a context, charts see Helm's defaults.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	addSourceFlags(cmd, &o.source)
-	addBuildOverrideFlags(cmd, &o.source)
+	options.AddSourceFlags(cmd, &o.source)
+	options.AddBuildOverrideFlags(cmd, &o.source)
 	flags.For(cmd).StringVar(new(string), "cluster-name", "", "Accepted for old scripts", flags.Hidden)
 	flags.For(cmd).BoolVar(&o.print.IncludeHooks, "include-hooks", false,
 		"Also print the hooks of charts, after the other objects", flags.Input)
 	flags.For(cmd).BoolVar(&o.print.ShowSecrets, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
-	acceptManifestArgument(cmd)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
@@ -26,7 +27,7 @@ func newChart(env *cli.Env) *cobra.Command {
 		Use:     "chart",
 		GroupID: groupOther,
 		Short:   "Inspect the charts of a tazuna.yaml",
-		Args:    noArgs,
+		Args:    options.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newChartList(env))
@@ -48,20 +49,20 @@ check registries.
 Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up.`,
 		Example: fmt.Sprintf(`  %[1]s chart list
   %[1]s chart list --check-latest -o 'jsonpath={.charts[?(@.outdated)].release}'`, env.Name),
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	f := flags.For(cmd)
 	f.StringSliceVarP(&o.source.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)", flags.Common)
-	f.Var((*manifestNames)(&o.source.Manifests), "manifest", "Manifests to list", flags.Common)
+	f.Var((*options.ManifestNames)(&o.source.Manifests), "manifest", "Manifests to list", flags.Common)
 	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags", flags.Selection)
-	addFileFlags(cmd, &o.source)
+	options.AddFileFlags(cmd, &o.source)
 	f.BoolVar(&o.source.Offline, "offline", false, "Use only cached indexes and artifacts", flags.Input)
 	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts without using the cache", flags.Input)
 	f.BoolVar(&o.checkLatest, "check-latest", false, "Ask repositories and registries for the highest version",
 		flags.Input)
 	o.output.AddFlag(cmd, &info.ChartList{}).Usage += "; name lists the outdated charts with --check-latest"
-	acceptManifestArgument(cmd)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
@@ -46,16 +47,16 @@ run.
 
 --fix adds missing manifest names to the file. Comments, order and templates stay
 unchanged.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	addSourceFlags(cmd, &o.source)
-	addBuildOverrideFlags(cmd, &o.source)
-	addKeepImagesFlag(cmd, &o.source).Usage += ". Needs --dry-run"
+	options.AddSourceFlags(cmd, &o.source)
+	options.AddBuildOverrideFlags(cmd, &o.source)
+	options.AddKeepImagesFlag(cmd, &o.source).Usage += ". Needs --dry-run"
 	flags.For(cmd).BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml", flags.Input)
 	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Also check the objects with a cluster: none, client or server")
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 

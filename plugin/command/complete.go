@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
@@ -43,16 +44,16 @@ func newCompleter(env *cli.Env) completer {
 		"revision": c.revisions, "against-revision": c.revisions, "to": c.revisions,
 	}
 	for flag, words := range map[string][]cobra.Completion{
-		"color":    {"auto", "always", "never"},
-		"profile":  cli.ProfileKinds,
-		failOnFlag: failOnWords(),
-		"dry-run":  {"none", "client", "server"},
-		"from":     {"kapp", "helm", "applyset", "kubectl"},
-		"only":     {"create", "update", "adopt", "replace", "delete", "refuse", "blocked", "error"},
-		"pager":    {"auto", "never"},
-		"progress": {progressAuto, "table", "lines", "none"},
-		"validate": {"strict", "warn", "ignore"},
-		"view":     {views.Changes, views.Text, views.Fields, views.Server},
+		"color":            {"auto", "always", "never"},
+		"profile":          cli.ProfileKinds,
+		options.FailOnFlag: options.FailOnWords(),
+		"dry-run":          {"none", "client", "server"},
+		"from":             {"kapp", "helm", "applyset", "kubectl"},
+		"only":             {"create", "update", "adopt", "replace", "delete", "refuse", "blocked", "error"},
+		"pager":            {"auto", "never"},
+		"progress":         {progressAuto, "table", "lines", "none"},
+		"validate":         {"strict", "warn", "ignore"},
+		"view":             {views.Changes, views.Text, views.Fields, views.Server},
 	} {
 		flags[flag] = cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 	}
@@ -74,7 +75,7 @@ func (c completer) register(cmd *cobra.Command) {
 		}
 		_ = cmd.RegisterFlagCompletionFunc(name, withTimeLimit(complete)) // only fails if the command defines its own
 	}
-	if cmd.ValidArgsFunction == nil && (strings.Contains(cmd.Use, manifestArg) || strings.Contains(cmd.Use, objectArg)) {
+	if cmd.ValidArgsFunction == nil && (strings.Contains(cmd.Use, options.ManifestArg) || strings.Contains(cmd.Use, options.ObjectArg)) {
 		cmd.ValidArgsFunction = c.arguments
 	}
 	if cmd.ValidArgsFunction != nil {
@@ -110,34 +111,27 @@ func afterLastComma(complete cobra.CompletionFunc) cobra.CompletionFunc {
 	}
 }
 
-// These words in the usage line of a command stand for arguments that complete.
-const (
-	manifestArg = "MANIFEST"
-	revisionArg = "REVISION"
-	objectArg   = "KIND/NAME"
-)
-
 // arguments completes the next argument by its word in the usage line.
 func (c completer) arguments(
 	cmd *cobra.Command, args []string, word string,
 ) ([]cobra.Completion, cobra.ShellCompDirective) {
 	usage := strings.Fields(strings.NewReplacer("[", "", "]", "").Replace(cmd.Use))[1:]
 	position := len(args)
-	if usage[0] == manifestArg && cmd.Flags().Changed("manifest") {
+	if usage[0] == options.ManifestArg && cmd.Flags().Changed("manifest") {
 		position++
 	}
 	next, repeats := strings.CutSuffix(usage[min(position, len(usage)-1)], "...")
 	var values []cobra.Completion
 	switch {
 	case position >= len(usage) && !repeats:
-	case next == manifestArg:
+	case next == options.ManifestArg:
 		values = c.manifestArguments(cmd, word)
-		if strings.Contains(cmd.Use, "["+manifestArg+"] ["+objectArg) {
+		if strings.Contains(cmd.Use, "["+options.ManifestArg+"] ["+options.ObjectArg) {
 			values = append(values, c.objects(cmd, c.source(cmd, nil), word)...)
 		}
-	case next == revisionArg:
+	case next == options.RevisionArg:
 		return c.revisions(cmd, args, word)
-	case next == objectArg:
+	case next == options.ObjectArg:
 		values = c.objects(cmd, c.source(cmd, args), word)
 	}
 	isTyped := func(value string) bool { return slices.Contains(args, value) }

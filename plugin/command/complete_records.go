@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -24,7 +25,7 @@ func (c completer) source(cmd *cobra.Command, args []string) input.Source {
 	f := cmd.Flags() // a command may lack each flag
 	s.Manifests, _ = f.GetStringSlice("manifest")
 	s.Manifests = slices.Compact(slices.Sorted(slices.Values(s.Manifests))) // cobra parses the flags twice
-	if len(args) > 0 && strings.Contains(cmd.Use, manifestArg) {
+	if len(args) > 0 && strings.Contains(cmd.Use, options.ManifestArg) {
 		s.Manifests = args[:1]
 	}
 	if c.file(cmd) != nil {
@@ -38,7 +39,7 @@ func (c completer) source(cmd *cobra.Command, args []string) input.Source {
 
 // records returns the names of all manifests that have a record.
 func (c completer) records(cmd *cobra.Command) []cobra.Completion {
-	if readFromFlag(cmd) == sourceHelm {
+	if options.ReadFromFlag(cmd) == options.FromHelm {
 		return c.helmReleases(cmd)
 	}
 	var names []string
@@ -49,8 +50,8 @@ func (c completer) records(cmd *cobra.Command) []cobra.Completion {
 }
 
 func (c completer) helmReleases(cmd *cobra.Command) []cobra.Completion {
-	search := recordOptions{from: sourceHelm, readsHistories: true}
-	set, err := search.find(cmd.Context(), c.env)
+	search := options.Records{From: options.FromHelm, ReadsHistories: true}
+	set, err := search.Find(cmd.Context(), c.env)
 	if err != nil {
 		return nil
 	}
@@ -76,8 +77,8 @@ func (c completer) listHeaders(cmd *cobra.Command) []state.Header {
 func (c completer) listRecorded(cmd *cobra.Command, source input.Source) (*inspect.Set, []object.Ref) {
 	all, _ := cmd.Flags().GetBool("all-namespaces")
 	// For a command that builds, -n is only the default namespace.
-	o := recordOptions{source: source, from: readFromFlag(cmd), allNamespaces: all || cmd.Flag("image") != nil}
-	set, err := o.find(cmd.Context(), c.env)
+	o := options.Records{Source: source, From: options.ReadFromFlag(cmd), AllNamespaces: all || cmd.Flag("image") != nil}
+	set, err := o.Find(cmd.Context(), c.env)
 	if err != nil {
 		return nil, nil
 	}
@@ -154,8 +155,8 @@ func (c completer) names(cmd *cobra.Command, args []string, _ string) ([]cobra.C
 func (c completer) revisions(
 	cmd *cobra.Command, args []string, _ string,
 ) ([]cobra.Completion, cobra.ShellCompDirective) {
-	search := recordOptions{source: c.source(cmd, args), from: readFromFlag(cmd), readsHistories: true}
-	set, err := search.find(cmd.Context(), c.env)
+	search := options.Records{Source: c.source(cmd, args), From: options.ReadFromFlag(cmd), ReadsHistories: true}
+	set, err := search.Find(cmd.Context(), c.env)
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 )
 
 const (
@@ -29,7 +30,7 @@ func addCompletionCommand(root *cobra.Command, env *cli.Env) {
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "completion" {
 			cmd.GroupID = groupOther
-			cli.Annotate(cmd, noOldLevelLetter, "true")
+			cli.Annotate(cmd, options.NoOldLevelLetter, "true")
 			cmd.AddCommand(newCompletionForKubectl(env))
 		}
 	}
@@ -49,7 +50,7 @@ PATH directory.
 
 For kubectl itself, see "kubectl completion --help".`,
 		Example: fmt.Sprintf("  %s completion kubectl --install", env.Name),
-		Args:    noArgs,
+		Args:    options.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if o.install {
 				return o.run(env)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -24,7 +25,7 @@ func newConfig(env *cli.Env) *cobra.Command {
 		Use:     "config",
 		GroupID: groupOther,
 		Short:   "Inspect the diff rules and their effects",
-		Args:    noArgs,
+		Args:    options.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newConfigDefaults(env), newConfigExplain(env))
@@ -35,13 +36,13 @@ func newConfigDefaults(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "defaults",
 		Short: "Print the built-in rules as a kapp Config document",
-		Args:  noArgs,
+		Args:  options.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			_, err := io.WriteString(env.Out, rules.DefaultsText())
 			return err
 		},
 	}
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 
@@ -59,15 +60,15 @@ func newConfigExplain(env *cli.Env) *cobra.Command {
 		Short: "Explain why each field of an object does or doesn't differ",
 		Example: fmt.Sprintf(`  # explain the replicas field of a Deployment
   %s config explain deployment/web .spec.replicas`, env.Name),
-		Args: wantArgs(cobra.RangeArgs(1, 2)),
+		Args: options.WantArgs(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
-	addSourceFlags(cmd, &o.source)
-	addClusterOverrideFlags(cmd, &o.source)
-	addPlanFlags(cmd, &o.plan)
+	options.AddSourceFlags(cmd, &o.source)
+	options.AddClusterOverrideFlags(cmd, &o.source)
+	options.AddPlanFlags(cmd, &o.plan)
 	o.output.AddFlag(cmd, &text.ExplanationList{})
 	flags.For(cmd).BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/foreign"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 )
 
 // applyConventions gives a command, and those below it, the behaviour that all commands share. A command
@@ -14,8 +15,8 @@ func applyConventions(cmd *cobra.Command, completions completer) {
 	if cli.IsGroup(cmd) {
 		cmd.Args = foreign.RefuseUnknownCommand
 	}
-	refuseEmptyArguments(cmd)
-	addOldLevelLetter(cmd)
+	options.RefuseEmptyArguments(cmd)
+	options.AddOldLevelLetter(cmd)
 	help.AddAllFlag(cmd)
 	completions.register(cmd)
 	for _, sub := range cmd.Commands() {

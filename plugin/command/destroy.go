@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -44,7 +45,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 
   # one manifest by its record alone, without a tazuna.yaml
   %[1]s destroy web`, env.Name),
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return err
@@ -55,24 +56,24 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 			return o.Run(cmd.Context(), env)
 		},
 	}
-	addSourceFlags(cmd, &o.write.run.Source)
-	addClusterOverrideFlags(cmd, &o.write.run.Source) // for the deletion hooks of charts
+	options.AddSourceFlags(cmd, &o.write.run.Source)
+	options.AddClusterOverrideFlags(cmd, &o.write.run.Source) // for the deletion hooks of charts
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
-	hideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
+	options.HideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
 	o.write.view.AddFlags(cmd)
 	o.write.addFlags(cmd)
 	o.write.addSelectFlags(cmd)
 	f := flags.For(cmd)
 	cli.AddDryRunFlag(cmd, &o.write.dryRun, "none", "Dry run: none, client (only show the deletions)")
-	addDeletionFlags(cmd, &o.write.run.Plan)
-	addChangeNamespaceFlag(cmd, &o.write.run.Plan)
+	options.AddDeletionFlags(cmd, &o.write.run.Plan)
+	options.AddChangeNamespaceFlag(cmd, &o.write.run.Plan)
 	cli.AddFieldManagerFlag(cmd, &o.write.run.Plan.FieldManager)
 	f.BoolVar(&o.noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks",
 		flags.Changes, flags.InShortHelp("destroy"))
 	f.BoolVar(&o.force, "force", false, "Accepted for old scripts: the same as --yes", flags.Hidden)
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	help.Shorten(cmd)
 	return cmd
 }
@@ -89,7 +90,7 @@ func (o *destroyOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
 
 // Validate checks the values of the flags.
 func (o *destroyOptions) Validate(cmd *cobra.Command) error {
-	if err := refuseEmptyManifest(cmd, o.write.run.Source); err != nil {
+	if err := options.RefuseEmptyManifest(cmd, o.write.run.Source); err != nil {
 		return err
 	}
 	return o.write.Validate()

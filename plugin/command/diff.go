@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -24,11 +25,11 @@ type diffOptions struct {
 	source       input.Source
 	plan         planner.Policy
 	view         views.Options
-	selected     selectOptions
+	selected     options.Selection
 	exitCode     bool
 	against      input.Baseline
 	dryRun       string
-	from         recordSource
+	from         options.From
 	reusesValues bool
 	environments environmentsOptions
 	// save is the file for the saved plan.
@@ -60,7 +61,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 
   # the changes of this branch, without a cluster
   %[1]s diff --against-ref origin/main...`, env.Name),
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return cli.UsageError(cmd, err)
@@ -73,11 +74,11 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 	}
 	o.addFlags(cmd)
 	o.environments.addFlag(cmd)
-	o.from.declareFlag(cmd, "Show what another tool would do with --chart: helm")
+	o.from.DeclareFlag(cmd, "Show what another tool would do with --chart: helm")
 	flags.For(cmd).BoolVar(&o.reusesValues, "reuse-values", false, "Merge the given values into those of the release. It needs --from helm",
 		flags.Input)
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	help.Shorten(cmd)
 	return cmd
 }
@@ -95,7 +96,7 @@ operations. It writes nothing to the cluster.
 The plan is valid only for this cluster, these files and the observed objects.
 
 Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fail-on.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return cli.UsageError(cmd, err)
@@ -109,23 +110,23 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fai
 	o.addFlags(cmd)
 	flags.For(cmd).StringVar(&o.save, "save", "", "Save the plan in this file, for apply --plan",
 		flags.Common, flags.NotInPlan, flags.InShortHelp("plan"))
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	help.Shorten(cmd)
 	return cmd
 }
 
 func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.plan = planner.ManifestPolicy()
-	addSourceFlags(cmd, &o.source)
-	addValidateFlag(cmd, &o.source)
+	options.AddSourceFlags(cmd, &o.source)
+	options.AddValidateFlag(cmd, &o.source)
 	o.view.AddFlags(cmd)
-	o.selected.addFlags(cmd)
-	addPlanFlags(cmd, &o.plan)
-	addChangeNamespaceFlag(cmd, &o.plan)
-	addOverrideFlags(cmd, &o.plan)
-	addClusterOverrideFlags(cmd, &o.source)
-	addBaselineFlags(cmd, &o.against)
+	o.selected.AddFlags(cmd)
+	options.AddPlanFlags(cmd, &o.plan)
+	options.AddChangeNamespaceFlag(cmd, &o.plan)
+	options.AddOverrideFlags(cmd, &o.plan)
+	options.AddClusterOverrideFlags(cmd, &o.source)
+	options.AddBaselineFlags(cmd, &o.against)
 	flags.For(cmd).BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences",
 		flags.Output, flags.NotInPlan, flags.InShortHelp("plan", "diff"))
 	cli.AddDryRunFlag(cmd, &o.dryRun, "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
@@ -139,7 +140,7 @@ func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
 	if err := o.environments.Complete(cmd); err != nil {
 		return err
 	}
-	o.selection, err = o.selected.selection()
+	o.selection, err = o.selected.Parse()
 	if err != nil {
 		return err
 	}
@@ -154,7 +155,7 @@ func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
 
 // Validate checks that the flags fit together.
 func (o *diffOptions) Validate() error {
-	namesFindings := slices.ContainsFunc(o.plan.FailOn, func(value string) bool { return value != failOnNone })
+	namesFindings := slices.ContainsFunc(o.plan.FailOn, func(value string) bool { return value != options.FailOnNone })
 	switch {
 	case o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "":
 		return fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
@@ -163,9 +164,9 @@ func (o *diffOptions) Validate() error {
 	case o.save != "" && (!o.selection.Empty() || o.against.IsSet()):
 		return errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --against-ref, --against-environment, --only, --kind, --name, --selector or --diff-filter")
 	case o.against.IsSet() && (o.plan.RemoveAdded != nil || namesFindings):
-		return errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
+		return errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + options.AgainstFlags)
 	case o.against.IsSet() && o.source.UsesDeployedImages():
-		return errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + againstFlags)
+		return errors.New("--keep-images and --images-from need a cluster, so they can't be used with " + options.AgainstFlags)
 	}
 	return o.view.Validate()
 }
@@ -192,7 +193,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 	if err != nil {
 		return nil, err
 	}
-	return o.selected.narrow(env, o.view.Report(env, result), o.selection)
+	return o.selected.Narrow(env, o.view.Report(env, result), o.selection)
 }
 
 // makePlan compares the files with the cluster or with other files.
@@ -200,7 +201,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 	if o.against.IsSet() {
 		return env.Loader().Compare(ctx, o.source, o.against, o.selection)
 	}
-	if o.from == sourceHelm {
+	if o.from == options.FromHelm {
 		upgrade := run.HelmUpgrade{Source: o.source, Policy: o.plan, ReusesValues: o.reusesValues}
 		return upgrade.Predict(ctx, env.Loader(), o.selection)
 	}
@@ -242,43 +243,6 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return nil
-}
-
-func addDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
-	flags.For(cmd).BoolVar(&p.PruneProtected, "prune-protected", false,
-		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims",
-		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
-	flags.For(cmd).BoolVar(&p.PruneDependents, "prune-dependents", false,
-		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps",
-		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
-}
-
-// addPlanFlags adds the flags that decide what a plan may change.
-func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
-	f := flags.For(cmd)
-	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers",
-		flags.Changes, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("rollback"))
-	f.BoolVar(&p.Recreate, "recreate", false,
-		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions",
-		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
-	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
-		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
-	addDeletionFlags(cmd, p)
-	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged",
-		flags.Input, flags.NotInPlan, flags.NotInUndo)
-	f.BoolVar(&p.AdoptApplied, "adopt", false,
-		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",
-		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
-	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
-		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them",
-		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
-	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
-}
-
-func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
-	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
-		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",
-		flags.Deletion, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo)
 }
 
 // runEach compares several environments with their clusters.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
@@ -25,9 +26,9 @@ import (
 
 type historyOptions struct {
 	source            input.Source
-	from              recordSource
+	from              options.From
 	view              views.Options
-	selected          selectOptions
+	selected          options.Selection
 	selection         report.Selection
 	environments      environmentsOptions
 	revision, against int
@@ -55,7 +56,7 @@ stay masked, because revisions have only their hashes. The command builds and wr
 
   # all changes from revision 9 to revision 14
   %[1]s history web --revision 14 --against-revision 9`, env.Name),
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return err
@@ -68,18 +69,18 @@ stay masked, because revisions have only their hashes. The command builds and wr
 	}
 	f := flags.For(cmd)
 	o.view.AddTextFlags(cmd)
-	o.selected.addFlags(cmd)
+	o.selected.AddFlags(cmd)
 	f.IntVar(&o.against, "against-revision", 0,
 		"Compare --revision with this revision, instead of showing its own changes", flags.Common)
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) { o.diffFlags = append(o.diffFlags, flag.Name) })
 	f.IntVar(&o.revision, "revision", 0, "Show the changes of this revision", flags.Common, flags.NotWithEnvironments)
 	o.view.Output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
-	addRecordFlags(cmd, &o.source)
-	hideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
+	options.AddRecordFlags(cmd, &o.source)
+	options.HideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
 	o.environments.addFlag(cmd)
-	addRecordNamespaceFlag(cmd, env)
-	o.from.addFlag(cmd)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	o.from.AddFlag(cmd)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 
@@ -91,7 +92,7 @@ func (o *historyOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) 
 	if err := o.environments.Complete(cmd); err != nil {
 		return err
 	}
-	o.selection, err = o.selected.selection()
+	o.selection, err = o.selected.Parse()
 	return err
 }
 
@@ -126,8 +127,8 @@ func (o *historyOptions) Run(ctx context.Context, env *cli.Env) error {
 }
 
 func (o *historyOptions) runOne(ctx context.Context, env *cli.Env) error {
-	search := recordOptions{source: o.source, from: o.from, readsHistories: true}
-	set, err := search.find(ctx, env)
+	search := options.Records{Source: o.source, From: o.from, ReadsHistories: true}
+	set, err := search.Find(ctx, env)
 	switch {
 	case err != nil:
 		return err
@@ -171,7 +172,7 @@ func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *inspect.Se
 	case len(set.Records) == 0 && set.HasRecords():
 		return fmt.Errorf("no selected manifest is installed in namespace %s: omit -n", env.Namespace())
 	case len(list) == 0 && o.from != "":
-		noteNoRecords(ctx, env, set)
+		options.NoteNoRecords(ctx, env, set)
 	case len(list) == 0:
 		env.Note("No revisions in context %q. `%s apply` stores one.", set.Client.Context().Context, env.Name)
 	}
@@ -190,7 +191,7 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *inspect.Se
 	if err != nil {
 		return errors.Join(append(set.CheckNamed(ctx), err)...)
 	}
-	r, err := o.selected.narrow(env, o.view.Report(env, changes), o.selection)
+	r, err := o.selected.Narrow(env, o.view.Report(env, changes), o.selection)
 	if err != nil {
 		return err
 	}

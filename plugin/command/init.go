@@ -16,6 +16,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -107,7 +108,7 @@ A manifest that doesn't build, or that conflicts with another one, becomes a com
 
 Without such a layout, all manifests become comments if they may not belong into one
 cluster, or if one of them doesn't build. You then choose among them.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	flags.For(cmd).StringVarP(&o.file, "filename", "f", input.DefaultFile, "The file to write", flags.Common)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/logs"
@@ -26,7 +27,7 @@ const logTimeFormat = "2006-01-02T15:04:05.000000000Z"
 
 type logsOptions struct {
 	source                   input.Source
-	from                     recordSource
+	from                     options.From
 	selection                logs.Selection
 	since                    time.Duration
 	maxStreams               int
@@ -51,7 +52,7 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 
   # the last lines before the containers of one workload crashed
   %[1]s logs shop deploy/api --previous --tail 20`, env.Name),
-		Args: readObjectArguments(&o.selection.Object),
+		Args: options.ReadObjectArguments(&o.selection.Object),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return err
@@ -63,12 +64,12 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 		},
 	}
 	f := flags.For(cmd)
-	f.Var((*manifestNames)(&o.source.Manifests), "manifest", "Manifests to select", flags.Common)
+	f.Var((*options.ManifestNames)(&o.source.Manifests), "manifest", "Manifests to select", flags.Common)
 	f.StringSliceVar(&o.source.Files, "filename", nil, "Path of the tazuna.yaml (default ./tazuna.yaml)",
 		flags.Selection, flags.NotWithHelm)
 	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags",
 		flags.Selection, flags.NotWithHelm)
-	addFileFlags(cmd, &o.source)
+	options.AddFileFlags(cmd, &o.source)
 	f.StringVarP(&o.selection.Container, "container", "c", "", "Select the containers with this name", flags.Selection)
 	f.BoolVarP(&o.follow, "follow", "f", false,
 		"Print new lines until Ctrl-C, also of new Pods and restarted containers", flags.Common)
@@ -80,8 +81,8 @@ Exit codes: 0, or 1 if a log can't be shown.`,
 	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time", flags.Output)
 	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow", flags.Output)
 	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets", flags.Output)
-	addRecordNamespaceFlag(cmd, env)
-	o.from.addFlag(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	o.from.AddFlag(cmd)
 	return cmd
 }
 
@@ -110,19 +111,19 @@ func (o *logsOptions) Validate() error {
 
 // Run prints or follows the logs.
 func (o *logsOptions) Run(ctx context.Context, env *cli.Env) error {
-	search := recordOptions{source: o.source, from: o.from}
-	set, object, err := search.findWithObject(ctx, env, o.selection.Object)
+	search := options.Records{Source: o.source, From: o.from}
+	set, object, err := search.FindWithObject(ctx, env, o.selection.Object)
 	if err != nil {
 		return err
 	}
-	o.source = search.source
+	o.source = search.Source
 	o.selection.Object = object
 	gapErr := errors.Join(set.CheckNamed(ctx)...)
 	if gapErr != nil && (len(o.source.Manifests) > 0 || len(set.Records) == 0) {
 		return gapErr
 	}
 	if len(set.Records) == 0 {
-		noteNoRecords(ctx, env, set)
+		options.NoteNoRecords(ctx, env, set)
 		return nil
 	}
 	if err := o.printLogs(ctx, env, set); err != nil {
@@ -141,7 +142,7 @@ func (o *logsOptions) printLogs(ctx context.Context, env *cli.Env, set *inspect.
 		o.selection.Object == "" &&
 		env.Loader().TypedNamespace == ""
 	if len(set.Records) > 1 && selectsNothing {
-		return fmt.Errorf("the cluster has several manifests: name one. `%s` lists them", o.from.suggestStatus(env.Name))
+		return fmt.Errorf("the cluster has several manifests: name one. `%s` lists them", o.from.SuggestStatus(env.Name))
 	}
 	leftOut := set.CountLeftOut(ctx)
 	if leftOut > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 )
 
 func TestListOfManifestsMeansTheSameForEachCommand(t *testing.T) {
@@ -33,7 +34,7 @@ func TestListOfManifestsMeansTheSameForEachCommand(t *testing.T) {
 
 func TestListOfManifestsHasNoEmptyName(t *testing.T) {
 	for _, list := range []string{"api,", ",web", "api, ,web"} {
-		_, err := parseManifestNames(list)
+		_, err := options.ParseManifestNames(list)
 		assert.ErrorContains(t, err, "unset variable", list)
 	}
 }

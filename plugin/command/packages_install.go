@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -87,7 +88,7 @@ func (r *packagesRemover) acceptViewFlags(cmd *cobra.Command) {
 	r.view.AddTextFlags(all)
 	for _, name := range []string{"view", "context-lines", "line-numbers", "explain", "show-ignored", "pager"} {
 		cmd.Flags().AddFlag(all.Flags().Lookup(name))
-		hideFlags(cmd, name)
+		options.HideFlags(cmd, name)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -21,8 +22,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/shell"
 )
-
-const changeNamespaceFlag = "change-namespace"
 
 // listFlagsToSave returns the flags for a saved plan that the user has set, without the secrets in URLs.
 func listFlagsToSave(cmd *cobra.Command) map[string][]string {
@@ -108,7 +107,7 @@ func checkAgainstPlan(f *pflag.Flag, value []string, stored map[string][]string)
 // warnings adds to the saved values.
 func isReplaced(name string, given map[string][]string) bool {
 	values, isGiven := given[name]
-	if isGiven && name == failOnFlag {
+	if isGiven && name == options.FailOnFlag {
 		return !input.IsOnlyAccepting(strings.Split(values[0], ","))
 	}
 	return isGiven

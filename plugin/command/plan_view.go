@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -21,7 +22,7 @@ type planView struct {
 // AddFlags adds the view flags of diff.
 func (v *planView) AddFlags(cmd *cobra.Command) {
 	v.diff.view.AddFlags(cmd)
-	addFailOnFlag(cmd, &v.failOn, "")
+	options.AddFailOnFlag(cmd, &v.failOn, "")
 	flags.For(cmd).BoolVar(&v.diff.exitCode, "exit-code", true, "Exit with 1 when there are differences", flags.Output)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -52,7 +53,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 
   # show the changes back to revision 4, including deletions
   %[1]s rollback shop 4 --prune --dry-run`, env.Name),
-		Args: cobra.MatchAll(wantArgs(cobra.MaximumNArgs(2)), readRollbackArguments),
+		Args: cobra.MatchAll(options.WantArgs(cobra.MaximumNArgs(2)), readRollbackArguments),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(); err != nil {
 				return err
@@ -64,7 +65,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		},
 	}
 	o.addFlags(cmd)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	help.Shorten(cmd)
 	return cmd
 }
@@ -74,7 +75,7 @@ func (o *rollbackOptions) Complete() error { return o.write.Complete() }
 
 // Validate checks the values of the flags.
 func (o *rollbackOptions) Validate(cmd *cobra.Command) error {
-	if err := refuseEmptyManifest(cmd, o.write.run.Source); err != nil {
+	if err := options.RefuseEmptyManifest(cmd, o.write.run.Source); err != nil {
 		return err
 	}
 	if cmd.Flags().Changed("to") && o.back.To < 1 {
@@ -92,11 +93,11 @@ func (o *rollbackOptions) Run(ctx context.Context, env *cli.Env) error {
 
 func (o *rollbackOptions) addFlags(cmd *cobra.Command) {
 	w := o.write
-	addRecordFlags(cmd, &w.run.Source)
+	options.AddRecordFlags(cmd, &w.run.Source)
 	w.view.AddFlags(cmd)
-	addPlanFlags(cmd, &w.run.Plan)
-	addRemoveAddedFlag(cmd, &w.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
-	addFailOnFlag(cmd, &w.run.Plan.FailOn, "")
+	options.AddPlanFlags(cmd, &w.run.Plan)
+	options.AddRemoveAddedFlag(cmd, &w.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
+	options.AddFailOnFlag(cmd, &w.run.Plan.FailOn, "")
 	w.addUpdateFlags(cmd)
 	w.addFlags(cmd)
 	w.addSelectFlags(cmd)
@@ -125,7 +126,7 @@ func addRollbackFlags(cmd *cobra.Command, back *run.RollbackOptions) {
 	} {
 		cmd.Flag(name).Usage = usage
 	}
-	hideFlags(cmd, "tags", "refresh")
+	options.HideFlags(cmd, "tags", "refresh")
 }
 
 // readRollbackArguments reads [MANIFEST] [REVISION]. A single number is a revision if a flag or a file can
@@ -138,18 +139,18 @@ func readRollbackArguments(cmd *cobra.Command, args []string) error {
 	_, err := strconv.Atoi(revision)
 	hasName := cmd.Flags().Changed("manifest") || cmd.Flags().Changed("filename") || !input.Source{}.IsEmpty()
 	if len(args) == 1 && (err != nil || !hasName) {
-		return setFromArgument(cmd, "manifest", args[0])
+		return options.SetFromArgument(cmd, "manifest", args[0])
 	}
 	if err != nil {
 		return fmt.Errorf("wanted the number of a revision, found %q", revision)
 	}
 	if len(args) == 2 {
-		if err := setFromArgument(cmd, "manifest", args[0]); err != nil {
+		if err := options.SetFromArgument(cmd, "manifest", args[0]); err != nil {
 			return err
 		}
 	}
 	if revision == "0" { // Helm's word for the previous revision
 		return nil
 	}
-	return setFromArgument(cmd, "to", revision)
+	return options.SetFromArgument(cmd, "to", revision)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/foreign"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
@@ -82,13 +83,13 @@ Manual: ` + manual.Start,
 	root.SetErr(env.ErrOut)
 	env.AddFlags(root)
 	flags.Declare(root.PersistentFlags().Lookup("namespace"), flags.Common, flags.SavedInNewerPlans)
-	addOldFlags(root)
+	options.AddOldFlags(root)
 	startDiagnostics := root.PersistentPreRunE // AddFlags has set it
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
 		if err := views.SetDefault(cmd, env.Getenv(views.Variable)); err != nil {
 			return cli.UsageError(cmd, err)
 		}
-		readOldFlags(env, cmd)
+		options.ReadOldFlags(env, cmd)
 		return startDiagnostics(cmd, args)
 	}
 	help.Install(root, env)
@@ -111,7 +112,7 @@ func newPackages(env *cli.Env) *cobra.Command {
 		Remover:  newPackagesRemover(env),
 	})
 	cmd.GroupID = groupPackages
-	cli.Annotate(cmd, noOldLevelLetter, "true")
+	cli.Annotate(cmd, options.NoOldLevelLetter, "true")
 	return cmd
 }
 
@@ -120,7 +121,7 @@ func newOptions(env *cli.Env) *cobra.Command {
 		Use:     "options",
 		GroupID: groupOther,
 		Short:   "List the flags that every command accepts",
-		Args:    noArgs,
+		Args:    options.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return help.PrintGlobalFlags(cmd, env) },
 	}
 }

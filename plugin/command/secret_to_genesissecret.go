@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input/secretexport"
 )
 
@@ -35,7 +36,7 @@ the records of this tool, and Secrets with binary values.
 Exit codes: 0 done, 1 if a Secret could not be exported.`,
 		Example: fmt.Sprintf(`  %[1]s secret-to-genesissecret -n shop --op-host example.1password.com --vault Infra --dry-run
   %[1]s secret-to-genesissecret -A -l team=shop --op-host example.1password.com --vault Infra --dump-dir secrets`, env.Name),
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	f := flags.For(cmd)

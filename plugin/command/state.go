@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
@@ -22,7 +23,7 @@ func newState(env *cli.Env) *cobra.Command {
 		Use:     "state",
 		GroupID: groupRecord,
 		Short:   "Inspect the records of applied objects",
-		Args:    noArgs,
+		Args:    options.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
@@ -44,7 +45,7 @@ func newState(env *cli.Env) *cobra.Command {
 }
 
 type stateListOptions struct {
-	records recordOptions
+	records options.Records
 	output  cli.Output
 }
 
@@ -56,19 +57,19 @@ func newStateList(env *cli.Env) *cobra.Command {
 		Long: `Lists the records of the file's manifests, and of manifests that the file doesn't name.
 Without a file, it lists every record in the cluster. It also shows the last run of each
 manifest. It writes nothing.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.Run(cmd.Context(), env) },
 	}
-	o.records.addFlags(cmd)
+	o.records.AddFlags(cmd)
 	o.output.AddFlag(cmd, &record.StateList{})
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 
 // Run prints the entries of the records.
 func (o *stateListOptions) Run(ctx context.Context, env *cli.Env) error {
-	set, err := o.records.find(ctx, env)
+	set, err := o.records.Find(ctx, env)
 	if err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func (o *stateListOptions) Run(ctx context.Context, env *cli.Env) error {
 		list = append(list, m)
 	}
 	result := record.NewStateList(list)
-	result.LeftOut = reportCoverage(ctx, env, set, len(list)).leftOut
+	result.LeftOut = options.ReportCoverage(ctx, env, set, len(list)).LeftOut
 	return views.PrintResult(env, o.output, result)
 }
 
@@ -127,17 +128,17 @@ func newStateDiff(env *cli.Env) *cobra.Command {
 		Short: "Compare the desired objects with the records, without reading live objects",
 		Long: `Lists objects as added, modified or removed, compared with the record of their
 manifest. It writes nothing. Use diff to compare with the live objects too.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.Run(cmd.Context(), env) },
 	}
-	addSourceFlags(cmd, &o.source)
-	addClusterOverrideFlags(cmd, &o.source)
-	addAllNamespaces(cmd, new(bool))
-	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
+	options.AddSourceFlags(cmd, &o.source)
+	options.AddClusterOverrideFlags(cmd, &o.source)
+	options.AddAllNamespaces(cmd, new(bool))
+	options.HideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
 	o.output.AddFlag(cmd, &record.StateDiff{})
 	flags.For(cmd).BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there are differences", flags.Output)
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 
@@ -191,7 +192,7 @@ func newStateSync(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sync",
 		Short: "Run apply, and prune with --prune or TAZUNA_STATE_SYNC_DELETE=true",
-		Args:  noArgs,
+		Args:  options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(env); err != nil {
 				return err
@@ -203,8 +204,8 @@ func newStateSync(env *cli.Env) *cobra.Command {
 		},
 	}
 	o.write.addApplyFlags(cmd)
-	addRecordNamespaceFlag(cmd, env)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -32,7 +33,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 		Example: fmt.Sprintf(`  %[1]s state adopt web --from kapp web
   %[1]s state adopt ingress --from helm ingress-nginx -n ingress
   %[1]s state adopt legacy --from kubectl -l app=legacy`, env.Name),
-		Args: wantArgs(cobra.RangeArgs(1, 2)),
+		Args: options.WantArgs(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			from.Manifest = args[0]
@@ -55,13 +56,13 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	}
 	o.view.AddFlags(cmd)
 	o.addFlags(cmd)
-	addEnvironmentFlag(cmd, &o.run.Source)
+	options.AddEnvironmentFlag(cmd, &o.run.Source)
 	f := flags.For(cmd)
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl",
 		flags.Common)
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl", flags.Selection)
 	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd
 }

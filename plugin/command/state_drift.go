@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
@@ -17,7 +18,7 @@ import (
 )
 
 type driftOptions struct {
-	records        recordOptions
+	records        options.Records
 	environments   environmentsOptions
 	output         cli.Output
 	view           string
@@ -38,7 +39,7 @@ but didn't reach is "announced", and doesn't count as drift.
 A record has only hashes if the original tool wrote it, or if you can't read its Secret.
 An object then counts as unchanged if the fields that this tool owns match the hash.
 Other objects are reported as "unknown", with the managers that wrote them since.`,
-		Args: noArgs,
+		Args: options.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return err
@@ -49,26 +50,26 @@ Other objects are reported as "unknown", with the managers that wrote them since
 			return o.Run(cmd.Context(), env)
 		},
 	}
-	o.records.addFlags(cmd)
+	o.records.AddFlags(cmd)
 	o.output.AddFlag(cmd, &record.StateDrift{})
 	f := flags.For(cmd)
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or no record to check", flags.Output)
 	f.StringVar(&o.view, "view", "",
 		"Layout: changes (default on a terminal), text (a table with hashes, default elsewhere). $TAZUNA_VIEW sets the default",
 		flags.Output)
-	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp, flags.Output)
-	addFailOnAddedFlag(cmd, &o.failOn)
+	f.BoolVar(&o.show, "show-secrets", false, options.ShowAddedHelp, flags.Output)
+	options.AddFailOnAddedFlag(cmd, &o.failOn)
 	o.environments.addFlag(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{views.Changes, views.Text}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
-	addRecordNamespaceFlag(cmd, env)
-	o.records.from.addFlag(cmd)
-	acceptManifestArgument(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	o.records.From.AddFlag(cmd)
+	options.AcceptManifestArgument(cmd)
 	return cmd
 }
 
 // Complete selects the source of the records, and the environments.
 func (o *driftOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
-	if err := o.records.from.Complete(cmd, env); err != nil {
+	if err := o.records.From.Complete(cmd, env); err != nil {
 		return err
 	}
 	return o.environments.Complete(cmd)
@@ -84,23 +85,23 @@ func (o *driftOptions) Run(ctx context.Context, env *cli.Env) error {
 	}
 	return readEnvironments(ctx, env, o.environments.names, o.output, func(env *cli.Env, name string) error {
 		own := *o
-		own.records.source.Environment = name
+		own.records.Source.Environment = name
 		return own.runOne(ctx, env)
 	})
 }
 
 func (o *driftOptions) runOne(ctx context.Context, env *cli.Env) error {
-	set, err := o.records.find(ctx, env)
+	set, err := o.records.Find(ctx, env)
 	if err != nil {
 		return err
 	}
 	result, compareErr := o.compare(ctx, set)
 	noteOrphans(env, set.Orphans(ctx))
-	covered := reportCoverage(ctx, env, set, len(result.Manifests))
-	result.LeftOut = covered.leftOut
+	covered := options.ReportCoverage(ctx, env, set, len(result.Manifests))
+	result.LeftOut = covered.LeftOut
 	printText := result.Print
 	switch {
-	case covered.hasGap && result.IsClean(): // "no drift" would be wrong
+	case covered.HasGap && result.IsClean(): // "no drift" would be wrong
 		printText = func(printers.Options) error { return nil }
 	case views.IsChanges(env, o.view):
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
@@ -111,7 +112,7 @@ func (o *driftOptions) runOne(ctx context.Context, env *cli.Env) error {
 	if err := (&report.Plan{Added: result.Added, FailOn: set.FailOn(o.failOn)}).CheckFailOn(); err != nil {
 		return cli.Exit(cli.ExitRefused, err)
 	}
-	if o.exitCode && (covered.hasGap || len(result.Names()) > 0) {
+	if o.exitCode && (covered.HasGap || len(result.Names()) > 0) {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
@@ -45,13 +46,13 @@ may have written them.`,
 
   # one object
   %[1]s state forget web deployment/old --keep-objects`, env.Name),
-		Args: wantArgs(cobra.MinimumNArgs(1)),
+		Args: options.WantArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			return o.run(cmd.Context(), env, args[0], args[1:])
 		},
 	}
-	addEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.source)
 	f := flags.For(cmd)
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them",
 		flags.Common)
@@ -60,7 +61,7 @@ may have written them.`,
 	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries", flags.Common)
 	cli.AddYesFlag(cmd, &o.yes)
 	cmd.MarkFlagsMutuallyExclusive("hand-over", "damaged")
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
 }

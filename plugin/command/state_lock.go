@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
@@ -37,15 +38,15 @@ and prints the unlock command for its own.`,
 
   # the whole project
   %[1]s state lock -e prod --message "holiday freeze"`, env.Name),
-		Args: wantArgs(cobra.MaximumNArgs(1)),
+		Args: options.WantArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			return o.lock(cmd.Context(), env, args, message)
 		},
 	}
-	addEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.source)
 	flags.For(cmd).StringVar(&message, "message", "", "Reason, which refused runs print", flags.Changes)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
@@ -41,10 +42,10 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 			return o.run(cmd.Context(), env, args)
 		},
 	}
-	addEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.source)
 	flags.For(cmd).StringVar(&o.project, "project", "", "Project to assign the named manifests to", flags.Common)
 	cli.AddYesFlag(cmd, &o.yes)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
 }
@@ -59,7 +60,7 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if slices.Contains(args, "") {
 		return errors.New("--manifest is empty, which may be an unset variable")
 	}
-	names, err := parseManifestNames(strings.Join(args, ","))
+	names, err := options.ParseManifestNames(strings.Join(args, ","))
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
@@ -32,16 +33,16 @@ entries. It writes no objects.
 If the record's Secret still lists an object, its entry is restored completely.
 Other objects may be copies with the same label. They are never deleted until an
 apply finds them in the files and completes their entries.`,
-		Args: wantArgs(cobra.ExactArgs(1)),
+		Args: options.WantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			return o.run(cmd.Context(), env, args[0])
 		},
 	}
-	addEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.source)
 	cli.AddFieldManagerFlag(cmd, &o.manager)
 	cli.AddYesFlag(cmd, &o.yes)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd
 }

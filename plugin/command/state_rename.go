@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
@@ -36,15 +37,15 @@ flag, it moves the record from the namespace of -n back to the default one.`,
 		Example: fmt.Sprintf(`  %[1]s state rename web shop -e prod
   %[1]s state rename web/prod web/production
   %[1]s state rename web web --record-namespace shop`, env.Name),
-		Args: wantArgs(cobra.ExactArgs(2)),
+		Args: options.WantArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			return o.rename(cmd.Context(), env, args[0], args[1], yes)
 		},
 	}
-	addEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd
 }

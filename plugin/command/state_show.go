@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -33,16 +34,16 @@ func newStateShow(env *cli.Env) *cobra.Command {
 Values of Secrets and values hidden by mask rules are never recorded, and are marked in
 the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in the piped
 output of "state list". The command writes nothing.`,
-		Args: wantArgs(cobra.MinimumNArgs(2)),
+		Args: options.WantArgs(cobra.MinimumNArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			return o.show(cmd.Context(), env, args[0], args[1:], output, all)
 		},
 	}
 	output.AddFlag(cmd, &record.StateShow{})
-	addEnvironmentFlag(cmd, &o.source)
-	addAllNamespaces(cmd, &all)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddAllNamespaces(cmd, &all)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
@@ -31,7 +32,7 @@ The lock of a run expires by itself 30 seconds after its run died, so this is ra
 needed. The command first watches the lock for about 15 seconds. It refuses to remove a
 lock that its run still renews. If installations share a lock, --force only removes it
 from a run of the named one.`,
-		Args: wantArgs(cobra.MaximumNArgs(1)),
+		Args: options.WantArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = prependManifest(cmd, args)
 			if len(args) == 0 && force {
@@ -43,11 +44,11 @@ from a run of the named one.`,
 			return o.unlock(cmd.Context(), env, args[0], yes, force)
 		},
 	}
-	addEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.source)
 	cli.AddYesFlag(cmd, &yes)
 	flags.For(cmd).BoolVar(&force, "force", false,
 		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded", flags.Common)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
@@ -25,11 +26,11 @@ created, such as a Pod, it follows the owners. It reads all records and builds n
 
 Exit codes: 0, or 1 if no manifest records the object.`,
 		Example: fmt.Sprintf("  %s state which pod/web-5d8f7c9b6-x2k4q -n shop", env.Name),
-		Args:    wantArgs(cobra.ExactArgs(1)),
+		Args:    options.WantArgs(cobra.ExactArgs(1)),
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.which(cmd.Context(), env, args[0]) },
 	}
-	addEnvironmentFlag(cmd, &o.source)
-	addRecordNamespaceFlag(cmd, env)
+	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
@@ -19,7 +20,7 @@ import (
 )
 
 type statusOptions struct {
-	records      recordOptions
+	records      options.Records
 	environments environmentsOptions
 	object       string
 	view         string
@@ -35,7 +36,7 @@ type statusOptions struct {
 }
 
 func newStatus(env *cli.Env) *cobra.Command {
-	o := &statusOptions{records: recordOptions{isOverview: true, readsObjects: true}}
+	o := &statusOptions{records: options.Records{IsOverview: true, ReadsObjects: true}}
 	cmd := &cobra.Command{
 		Use:     "status [MANIFEST] [KIND/NAME] [-f FILE]",
 		GroupID: groupLook,
@@ -72,7 +73,7 @@ With --from helm, it is also 1 unless the last revision of each release is deplo
 
   # wait in a script until one manifest is ready
   %[1]s status web --watch --timeout 5m --exit-code`, env.Name),
-		Args: readObjectArguments(&o.object),
+		Args: options.ReadObjectArguments(&o.object),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := o.Complete(cmd, env); err != nil {
 				return err
@@ -86,13 +87,13 @@ With --from helm, it is also 1 unless the last revision of each release is deplo
 	o.addFlags(cmd)
 	o.environments.addFlag(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{views.Changes, views.Text}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
-	addRecordNamespaceFlag(cmd, env)
-	o.records.from.addFlag(cmd)
+	options.AddRecordNamespaceFlag(cmd, env)
+	o.records.From.AddFlag(cmd)
 	return cmd
 }
 
 func (o *statusOptions) addFlags(cmd *cobra.Command) {
-	o.records.addFlags(cmd)
+	o.records.AddFlags(cmd)
 	f := flags.For(cmd)
 	o.output.AddFlag(cmd, &record.Status{}, views.OutputWide).Usage += "; wide lists namespaces and charts, name lists the unready objects"
 	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal", flags.Common)
@@ -101,7 +102,7 @@ func (o *statusOptions) addFlags(cmd *cobra.Command) {
 		flags.Output)
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready", flags.Output)
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready", flags.Output)
-	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp, flags.Output)
+	f.BoolVar(&o.show, "show-secrets", false, options.ShowAddedHelp, flags.Output)
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods",
 		flags.Output)
 	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready",
@@ -115,7 +116,7 @@ func (o *statusOptions) keepsRunning() bool { return o.watch || o.follow }
 
 // Complete selects the source of the records, and the environments.
 func (o *statusOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
-	if err := o.records.from.Complete(cmd, env); err != nil {
+	if err := o.records.From.Complete(cmd, env); err != nil {
 		return err
 	}
 	return o.environments.Complete(cmd)
@@ -145,14 +146,14 @@ func (o *statusOptions) Run(ctx context.Context, env *cli.Env) error {
 	}
 	return readEnvironments(ctx, env, o.environments.names, o.output, func(env *cli.Env, name string) error {
 		own := *o
-		own.records.source.Environment = name
+		own.records.Source.Environment = name
 		return own.runOne(ctx, env)
 	})
 }
 
 // read returns the records and their first status. set.Drift says that the view is the overview.
 func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, []facts.ManifestStatus, error) {
-	set, object, err := o.records.findWithObject(ctx, env, o.object)
+	set, object, err := o.records.FindWithObject(ctx, env, o.object)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -160,7 +161,7 @@ func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*inspect.Set, [
 	set.Filter.Object = o.object
 	set.Logs = o.logs
 	set.ShowAdded = o.show
-	set.PrefersNamespace = !o.records.allNamespaces
+	set.PrefersNamespace = !o.records.AllNamespaces
 	set.Drift = views.IsChanges(env, o.view) && o.output.Value == ""
 	found, err := set.Status(ctx)
 	if err == nil && o.tree {
@@ -180,9 +181,9 @@ func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 	if !set.Drift { // the overview lists them
 		warnAboutUnchecked(env, found)
 	}
-	covered := reportCoverage(ctx, env, set, len(found))
+	covered := options.ReportCoverage(ctx, env, set, len(found))
 	result := newStatusResult(set, found)
-	result.LeftOut = covered.leftOut
+	result.LeftOut = covered.LeftOut
 	for _, h := range set.ListPreviews(ctx) {
 		if o.object == "" {
 			result.Previews = append(result.Previews, record.Preview{Environment: h.Qualifier, Created: h.Created})
@@ -197,7 +198,7 @@ func (o *statusOptions) runOne(ctx context.Context, env *cli.Env) error {
 	default:
 		result, err = o.watchLines(ctx, env, set, result)
 	}
-	if err == nil && o.exitCode && (result.Ready < result.Total || result.CountUndeployed() > 0 || covered.hasGap) {
+	if err == nil && o.exitCode && (result.Ready < result.Total || result.CountUndeployed() > 0 || covered.HasGap) {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err
@@ -207,9 +208,9 @@ func (o *statusOptions) explainUnknownObject(ctx context.Context, env *cli.Env, 
 	if !strings.Contains(o.object, "/") {
 		return fmt.Errorf("wanted KIND/NAME, found %q", o.object)
 	}
-	overview := o.records.from.suggestStatus(env.Name)
+	overview := o.records.From.SuggestStatus(env.Name)
 	err := fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s` shows", o.object, overview)
-	if o.records.from == "" { // the argument may be RELEASE/NAMESPACE
+	if o.records.From == "" { // the argument may be RELEASE/NAMESPACE
 		release, _, _ := strings.Cut(o.object, "/")
 		err = fmt.Errorf("%w%s", err, set.SuggestHelm(ctx, release))
 	}

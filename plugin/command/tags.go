@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
@@ -18,12 +19,12 @@ func newTags(env *cli.Env) *cobra.Command {
 		Use:     "tags [-f FILE]",
 		GroupID: groupOther,
 		Short:   "List the tags of a tazuna.yaml and their manifests",
-		Args:    noArgs,
+		Args:    options.NoArgs,
 		RunE:    func(*cobra.Command, []string) error { return listTags(env, s) },
 	}
 	flags.For(cmd).StringSliceVarP(&s.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)", flags.Common)
 	flags.For(cmd).StringSliceVarP(&s.Tags, "tags", "t", nil, "Tags to list", flags.Selection)
-	addFileFlags(cmd, s)
+	options.AddFileFlags(cmd, s)
 	return cmd
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -33,7 +34,7 @@ type writeOptions struct {
 	view     views.Options
 	progress progressOptions
 	// selected is nil for commands that can't leave objects out.
-	selected *selectOptions
+	selected *options.Selection
 	wait     bool
 	failFast bool
 	dryRun   string
@@ -85,7 +86,7 @@ func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
 	f.IntVar(&o.run.MaxRevisions, "history-max", 0,
 		fmt.Sprintf("Number of revisions to keep, also in later runs (default: the last value, at first %d)",
 			history.DefaultMaxRevisions), flags.Changes, flags.NotInUndo)
-	f.Var(optionalBool{&o.run.SecretHistory}, "secret-history",
+	f.Var(options.OptionalBool{Value: &o.run.SecretHistory}, "secret-history",
 		"Keep replaced secret values in their namespace, for rollback --restore-secrets. false also deletes the kept ones (default spec.secretHistory, or true)",
 		flags.Changes, flags.NotInUndo)
 }
@@ -96,7 +97,7 @@ const maxMessageBytes = 1000
 // Complete sets the remaining options of the run.
 func (o *writeOptions) Complete() (err error) {
 	if o.selected != nil {
-		o.run.Plan.Only, err = o.selected.selection()
+		o.run.Plan.Only, err = o.selected.Parse()
 		if err != nil {
 			return err
 		}
@@ -165,10 +166,9 @@ func (o *writeOptions) Validate() error {
 
 // addSelectFlags adds the flags that leave objects out.
 func (o *writeOptions) addSelectFlags(cmd *cobra.Command) {
-	o.selected = &selectOptions{}
-	o.selected.addFlags(cmd)
-	selector := cmd.Flags().Lookup("selector")
-	selector.Value = &selectorOrLevel{Value: selector.Value}
+	o.selected = &options.Selection{}
+	o.selected.AddFlags(cmd)
+	options.AcceptLevelAsSelector(cmd)
 }
 
 // start plans a run, shows it, asks and executes it. It also returns an error if events are

@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"errors"
@@ -9,11 +9,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
-// againstFlags names the flags that replace the cluster, for messages.
-const againstFlags = "--against, --against-ref or --against-environment"
+// AgainstFlags names the flags that replace the cluster, for messages.
+const AgainstFlags = "--against, --against-ref or --against-environment"
 
-// addBaselineFlags adds the flags that compare with another build instead of a cluster.
-func addBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
+// AddBaselineFlags adds the flags that compare with another build instead of a cluster.
+func AddBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
 	f := flags.For(cmd)
 	f.StringSliceVar(&b.Files, "against", nil,
 		"Compare with these files, a kustomization or a tazuna.yaml instead of a cluster",

@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"errors"
@@ -13,9 +13,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// noArgs refuses arguments, and names the flags that the user may have meant. Its error has the
+// These words in the usage line of a command stand for arguments that complete.
+const (
+	ManifestArg = "MANIFEST"
+	RevisionArg = "REVISION"
+	ObjectArg   = "KIND/NAME"
+)
+
+// NoArgs refuses arguments, and names the flags that the user may have meant. Its error has the
 // exit code for failures of the command.
-func noArgs(cmd *cobra.Command, args []string) error {
+func NoArgs(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
@@ -38,8 +45,8 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	return cli.UsageError(cmd, fmt.Errorf("unexpected argument %q: %s", args[0], advice))
 }
 
-// wantArgs replaces the error of a check of the number of arguments with the command's usage.
-func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
+// WantArgs replaces the error of a check of the number of arguments with the command's usage.
+func WantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {
 			return fmt.Errorf("wanted \"%s %s\", found %s",
@@ -49,18 +56,18 @@ func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	}
 }
 
-// acceptManifestArgument lets the first argument stand for --manifest.
-func acceptManifestArgument(cmd *cobra.Command) {
+// AcceptManifestArgument lets the first argument stand for --manifest.
+func AcceptManifestArgument(cmd *cobra.Command) {
 	name, rest, _ := strings.Cut(cmd.Use, " ")
-	cmd.Use = strings.TrimSpace(name + " [" + manifestArg + "] " + rest)
+	cmd.Use = strings.TrimSpace(name + " [" + ManifestArg + "] " + rest)
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 || isForgottenFlag(cmd, args[0]) {
-			return noArgs(cmd, args)
+			return NoArgs(cmd, args)
 		}
-		if err := noArgs(cmd, args[1:]); err != nil {
+		if err := NoArgs(cmd, args[1:]); err != nil {
 			return err
 		}
-		return setFromArgument(cmd, "manifest", args[0])
+		return SetFromArgument(cmd, "manifest", args[0])
 	}
 }
 
@@ -76,24 +83,24 @@ func isForgottenFlag(cmd *cobra.Command, word string) bool {
 	return needsFiles && !hasFiles
 }
 
-// setFromArgument sets the flag that an argument stands for.
-func setFromArgument(cmd *cobra.Command, flag, word string) error {
+// SetFromArgument sets the flag that an argument stands for.
+func SetFromArgument(cmd *cobra.Command, flag, word string) error {
 	if cmd.Flags().Changed(flag) {
 		return cli.UsageError(cmd, fmt.Errorf("unexpected argument %q: it stands for --%s, which is set too", word, flag))
 	}
 	return cmd.Flags().Set(flag, word)
 }
 
-// readObjectArguments reads the arguments [MANIFEST] [KIND/NAME]. A single A/B may still be a manifest, see
-// recordOptions.findWithObject.
-func readObjectArguments(object *string) cobra.PositionalArgs {
-	return cobra.MatchAll(wantArgs(cobra.MaximumNArgs(2)), func(cmd *cobra.Command, args []string) error {
+// ReadObjectArguments reads the arguments [MANIFEST] [KIND/NAME]. A single A/B may still be a manifest, see
+// Records.FindWithObject.
+func ReadObjectArguments(object *string) cobra.PositionalArgs {
+	return cobra.MatchAll(WantArgs(cobra.MaximumNArgs(2)), func(cmd *cobra.Command, args []string) error {
 		if len(args) == 2 && !strings.Contains(args[1], "/") {
 			return fmt.Errorf("wanted KIND/NAME, found %q: for an object, write %s/%[1]s", args[1], args[0])
 		}
 		if len(args) == 2 || (len(args) == 1 && namesOnlyManifests(cmd, args[0]) && !cmd.Flags().Changed("manifest")) {
 			*object = strings.Join(args[1:], "")
-			return setFromArgument(cmd, "manifest", args[0])
+			return SetFromArgument(cmd, "manifest", args[0])
 		}
 		*object = strings.Join(args, "")
 		return nil
@@ -105,8 +112,8 @@ func namesOnlyManifests(cmd *cobra.Command, word string) bool {
 	return isManifestName(cmd, word) || (strings.Contains(word, ",") && isManifestList(cmd, word))
 }
 
-// refuseEmptyArguments makes a command fail for an empty argument.
-func refuseEmptyArguments(cmd *cobra.Command) {
+// RefuseEmptyArguments makes a command fail for an empty argument.
+func RefuseEmptyArguments(cmd *cobra.Command) {
 	check := cmd.Args
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if slices.Contains(args, "") {
@@ -119,8 +126,8 @@ func refuseEmptyArguments(cmd *cobra.Command) {
 	}
 }
 
-// refuseEmptyManifest keeps an unset variable from selecting all manifests of a file.
-func refuseEmptyManifest(cmd *cobra.Command, s input.Source) error {
+// RefuseEmptyManifest keeps an unset variable from selecting all manifests of a file.
+func RefuseEmptyManifest(cmd *cobra.Command, s input.Source) error {
 	if cmd.Flags().Changed("manifest") && len(s.Manifests) == 0 {
 		return errors.New("--manifest is empty, which may be an unset variable: name the manifest, or omit the flag")
 	}

@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"fmt"
@@ -16,46 +16,46 @@ import (
 )
 
 const (
-	failOnFlag    = "fail-on"
-	showAddedHelp = "Show the values of fields that were added by hand"
+	FailOnFlag    = "fail-on"
+	ShowAddedHelp = "Show the values of fields that were added by hand"
 )
 
-// addOverrideFlags adds the flags that override settings of a tazuna.yaml.
-func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
-	addRemoveAddedFlag(cmd, o, " (default spec.removeAdded)")
-	addFailOnFlag(cmd, &o.FailOn, " (default spec.failOn)")
+// AddOverrideFlags adds the flags that override settings of a tazuna.yaml.
+func AddOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
+	AddRemoveAddedFlag(cmd, o, " (default spec.removeAdded)")
+	AddFailOnFlag(cmd, &o.FailOn, " (default spec.failOn)")
 }
 
-func addRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
-	flags.For(cmd).Var(optionalBool{&o.RemoveAdded}, "remove-added",
+func AddRemoveAddedFlag(cmd *cobra.Command, o *planner.Policy, defaultText string) {
+	flags.For(cmd).Var(OptionalBool{&o.RemoveAdded}, "remove-added",
 		"Remove the fields that people added to recorded objects"+defaultText,
 		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
-func addFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
-	flags.For(cmd).Var(failOnValue{values, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
+func AddFailOnFlag(cmd *cobra.Command, values *[]string, defaultText string) {
+	flags.For(cmd).Var(failOnValue{values, FailOnWords()}, FailOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
 		"drift (overwritten live changes), older-commit (files older than the deployed ones), warning (any), the effects "+strings.Join(effects.Types(), ", ")+
 		", the warnings "+strings.Join(plan.ListWarningTypes(), ", ")+" (-NAME accepts one), or none"+defaultText,
 		flags.Changes, flags.DefaultFromPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff"),
 		flags.Briefly("Exit with 3, before any write, on findings such as warning, drift or older-commit"))
 }
 
-// addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
-func addFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
-	flags.For(cmd).Var(failOnValue{values, []string{plan.FailOnAdded, failOnNone}}, failOnFlag,
+// AddFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
+func AddFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
+	flags.For(cmd).Var(failOnValue{values, []string{plan.FailOnAdded, FailOnNone}}, FailOnFlag,
 		"Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)", flags.Changes)
 }
 
-// optionalBool is a boolean flag that is nil unless it is given.
-type optionalBool struct{ value **bool }
+// OptionalBool is a boolean flag that is nil unless it is given.
+type OptionalBool struct{ Value **bool }
 
-func (b optionalBool) Type() string     { return "bool" }
-func (b optionalBool) IsBoolFlag() bool { return true }
-func (b optionalBool) String() string   { return strconv.FormatBool(*b.value != nil && **b.value) }
+func (b OptionalBool) Type() string     { return "bool" }
+func (b OptionalBool) IsBoolFlag() bool { return true }
+func (b OptionalBool) String() string   { return strconv.FormatBool(*b.Value != nil && **b.Value) }
 
-func (b optionalBool) Set(text string) error {
+func (b OptionalBool) Set(text string) error {
 	value, err := strconv.ParseBool(text)
-	*b.value = &value
+	*b.Value = &value
 	return err
 }
 
@@ -65,10 +65,10 @@ type failOnValue struct {
 	allowed []string
 }
 
-// failOnNone is no type of finding, so it only replaces spec.failOn.
-const failOnNone = "none"
+// FailOnNone is no type of finding, so it only replaces spec.failOn.
+const FailOnNone = "none"
 
-func failOnWords() []string { return append(config.FailOnValues(), failOnNone) }
+func FailOnWords() []string { return append(config.FailOnValues(), FailOnNone) }
 
 func (v failOnValue) Type() string   { return "strings" }
 func (v failOnValue) String() string { return strings.Join(*v.values, ",") }

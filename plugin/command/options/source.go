@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"fmt"
@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
-// addSourceFlags adds the flags that select the input of a build.
-func addSourceFlags(cmd *cobra.Command, s *input.Source) { declareSourceFlags(cmd, flags.For(cmd), s) }
+// AddSourceFlags adds the flags that select the input of a build.
+func AddSourceFlags(cmd *cobra.Command, s *input.Source) { declareSourceFlags(cmd, flags.For(cmd), s) }
 
 // declareSourceFlags adds the flags that only affect a build to forBuild.
 func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source) {
@@ -40,7 +40,7 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVarP(&s.Recursive, "recursive", "R", false, "Read the directories of -f recursively",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
-	f.Var((*manifestNames)(&s.Manifests), "manifest",
+	f.Var((*ManifestNames)(&s.Manifests), "manifest",
 		"Name for the objects of -f, -k or --chart. With a tazuna.yaml, the manifests to select",
 		flags.Common, flags.SavedInPlan, flags.NotInUndo,
 		flags.InShortHelp("apply", "plan", "diff", "rollback", "destroy"))
@@ -50,7 +50,7 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if a file is empty",
 		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
-	addFileFlags(cmd, s)
+	AddFileFlags(cmd, s)
 	forBuild.BoolVar(&s.Offline, "offline", false, "Use only cached charts and artifacts",
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 	forBuild.BoolVar(&s.RemoteBases, "remote-bases", false,
@@ -63,8 +63,8 @@ func declareSourceFlags(cmd *cobra.Command, forBuild flags.Set, s *input.Source)
 		flags.Input, flags.SavedInPlan, flags.NotInUndo)
 }
 
-// addBuildOverrideFlags adds the flags that change a build without a change of its files.
-func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
+// AddBuildOverrideFlags adds the flags that change a build without a change of its files.
+func AddBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	f := flags.For(cmd)
 	o := &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil,
@@ -97,23 +97,23 @@ const (
 	imagesFromFlag = "images-from"
 )
 
-// addClusterOverrideFlags is addBuildOverrideFlags for a command that reads records.
-func addClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
-	addBuildOverrideFlags(cmd, s)
+// AddClusterOverrideFlags is AddBuildOverrideFlags for a command that reads records.
+func AddClusterOverrideFlags(cmd *cobra.Command, s *input.Source) {
+	AddBuildOverrideFlags(cmd, s)
 	f := flags.For(cmd)
-	addKeepImagesFlag(cmd, s)
+	AddKeepImagesFlag(cmd, s)
 	f.Var((*requiredText)(&s.ImagesFrom), imagesFromFlag, "Take the --image overrides that this environment runs",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
-func addKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
-	return flags.For(cmd).Var(optionalBool{&s.KeepImages}, keepImagesFlag,
+func AddKeepImagesFlag(cmd *cobra.Command, s *input.Source) *pflag.Flag {
+	return flags.For(cmd).Var(OptionalBool{&s.KeepImages}, keepImagesFlag,
 		"Repeat the --image overrides that are deployed (default spec.keepImages)",
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
-// addFileFlags adds the flags for reading a tazuna.yaml.
-func addFileFlags(cmd *cobra.Command, s *input.Source) {
+// AddFileFlags adds the flags for reading a tazuna.yaml.
+func AddFileFlags(cmd *cobra.Command, s *input.Source) {
 	f := flags.For(cmd)
 	f.VarP(environmentValue{s}, "environment", "e",
 		"Environment of the tazuna.yaml. Selects its context, namespace and variables",
@@ -124,16 +124,16 @@ func addFileFlags(cmd *cobra.Command, s *input.Source) {
 		flags.Input, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo)
 }
 
-// addRecordFlags adds the flags that select records. Flags that only affect a build are
+// AddRecordFlags adds the flags that select records. Flags that only affect a build are
 // accepted but hidden, so that scripts can use the same flags as for apply.
-func addRecordFlags(cmd *cobra.Command, s *input.Source) {
+func AddRecordFlags(cmd *cobra.Command, s *input.Source) {
 	declareSourceFlags(cmd, flags.For(cmd).Hide(), s)
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to select"
 }
 
-// hideFlags hides shared flags that have no effect in one command. They are still accepted.
-func hideFlags(cmd *cobra.Command, names ...string) {
+// HideFlags hides shared flags that have no effect in one command. They are still accepted.
+func HideFlags(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
 		f := cmd.Flags().Lookup(name)
 		if f != nil {
@@ -163,7 +163,7 @@ func (v environmentValue) Set(name string) error {
 // validateLevel is the value of --validate.
 type validateLevel string
 
-func addValidateFlag(cmd *cobra.Command, s *input.Source) {
+func AddValidateFlag(cmd *cobra.Command, s *input.Source) {
 	s.Validate = "strict"
 	flags.For(cmd).Var((*validateLevel)(&s.Validate), "validate",
 		"Handling of unknown fields: strict (fail), warn (drop with a warning), ignore (drop)",
@@ -188,4 +188,9 @@ func (v *validateLevel) Set(text string) error {
 	}
 	*v = level
 	return nil
+}
+
+func AddEnvironmentFlag(cmd *cobra.Command, s *input.Source) {
+	flags.For(cmd).VarP(environmentValue{s}, "environment", "e",
+		"Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace", flags.Common)
 }

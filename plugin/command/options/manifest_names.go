@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"errors"
@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// parseManifestNames reads a list such as api,web. A repeated name counts once. An empty text has no names.
-func parseManifestNames(list string) (names []string, err error) {
+// ParseManifestNames reads a list such as api,web. A repeated name counts once. An empty text has no names.
+func ParseManifestNames(list string) (names []string, err error) {
 	if list == "" {
 		return nil, nil
 	}
@@ -25,32 +25,32 @@ func parseManifestNames(list string) (names []string, err error) {
 	return names, nil
 }
 
-// manifestNames is the value of a --manifest that takes several names. It implements pflag.SliceValue.
-type manifestNames []string
+// ManifestNames is the value of a --manifest that takes several names. It implements pflag.SliceValue.
+type ManifestNames []string
 
-func (*manifestNames) Type() string { return "stringSlice" }
+func (*ManifestNames) Type() string { return "stringSlice" }
 
-func (m *manifestNames) String() string { return "[" + strings.Join(*m, ",") + "]" }
+func (m *ManifestNames) String() string { return "[" + strings.Join(*m, ",") + "]" }
 
-func (m *manifestNames) GetSlice() []string { return *m }
+func (m *ManifestNames) GetSlice() []string { return *m }
 
-func (m *manifestNames) Set(list string) error { return m.Append(list) }
+func (m *ManifestNames) Set(list string) error { return m.Append(list) }
 
-func (m *manifestNames) Append(list string) error {
+func (m *ManifestNames) Append(list string) error {
 	if list == "" {
 		return nil
 	}
 	return m.Replace(append(slices.Clone(*m), list))
 }
 
-func (m *manifestNames) Replace(lists []string) (err error) {
-	*m, err = parseManifestNames(strings.Join(lists, ","))
+func (m *ManifestNames) Replace(lists []string) (err error) {
+	*m, err = ParseManifestNames(strings.Join(lists, ","))
 	return err
 }
 
 // isManifestList reports whether a word names manifests, each perhaps with its environment.
 func isManifestList(cmd *cobra.Command, word string) bool {
-	names, err := parseManifestNames(word)
+	names, err := ParseManifestNames(word)
 	return err == nil && !slices.ContainsFunc(names, func(address string) bool {
 		name, _, _ := strings.Cut(address, "/")
 		return !isManifestName(cmd, name)

@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"fmt"
@@ -20,15 +20,15 @@ const (
 	oldLevelLetter = "l"
 )
 
-// noOldLevelLetter annotates a command that doesn't accept -l LEVEL. It also covers the commands below.
-const noOldLevelLetter = "tazuna/no-old-level-letter"
+// NoOldLevelLetter annotates a command that doesn't accept -l LEVEL. It also covers the commands below.
+const NoOldLevelLetter = "tazuna/no-old-level-letter"
 
 // debugVerbosity is the verbosity for --log-level=debug. It logs every request.
 const debugVerbosity = 6
 
-// addOldFlags adds the old flags to all commands. --file-path is an alias for
+// AddOldFlags adds the old flags to all commands. --file-path is an alias for
 // --filename, and --log-level an alias for -v.
-func addOldFlags(root *cobra.Command) {
+func AddOldFlags(root *cobra.Command) {
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		switch name {
 		case oldFilePath:
@@ -43,11 +43,11 @@ func addOldFlags(root *cobra.Command) {
 	_ = f.MarkHidden(oldLogLevel)
 }
 
-// addOldLevelLetter adds the original tool's -l LEVEL to a command without its own
+// AddOldLevelLetter adds the original tool's -l LEVEL to a command without its own
 // -l. In the other commands, -l is kubectl's label selector.
-func addOldLevelLetter(cmd *cobra.Command) {
+func AddOldLevelLetter(cmd *cobra.Command) {
 	for c := cmd; c != nil; c = c.Parent() {
-		if c.Annotations[noOldLevelLetter] != "" {
+		if c.Annotations[NoOldLevelLetter] != "" {
 			return
 		}
 	}
@@ -80,6 +80,12 @@ type selectorOrLevel struct {
 	level string
 }
 
+// AcceptLevelAsSelector lets -l of a command take a log level too.
+func AcceptLevelAsSelector(cmd *cobra.Command) {
+	selector := cmd.Flags().Lookup("selector")
+	selector.Value = &selectorOrLevel{Value: selector.Value}
+}
+
 // Set accepts a selector or a log level.
 func (s *selectorOrLevel) Set(text string) error {
 	if isOldLevel(text) {
@@ -93,9 +99,9 @@ func isOldLevel(word string) bool {
 	return slices.Contains([]string{"debug", "info", "warn", "error"}, word)
 }
 
-// readOldFlags applies the old flags and prints the current flags to use instead. If a
+// ReadOldFlags applies the old flags and prints the current flags to use instead. If a
 // command defines its own --log-level, that flag is ignored here.
-func readOldFlags(env *cli.Env, cmd *cobra.Command) {
+func ReadOldFlags(env *cli.Env, cmd *cobra.Command) {
 	if f := cmd.Flag(oldLogLevel); f.Changed && f == cmd.Root().PersistentFlags().Lookup(oldLogLevel) {
 		takeOldLevel(env, "--"+oldLogLevel, f.Value.String())
 	}

@@ -1,4 +1,4 @@
-package command
+package options
 
 import (
 	"fmt"
@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
-// selectOptions select the objects to show or to write.
-type selectOptions struct {
+// Selection select the objects to show or to write.
+type Selection struct {
 	only     []string
 	kinds    []string
 	names    []string
@@ -22,7 +22,7 @@ type selectOptions struct {
 	filter   string
 }
 
-func (o *selectOptions) addFlags(cmd *cobra.Command) {
+func (o *Selection) AddFlags(cmd *cobra.Command) {
 	f := flags.For(cmd)
 	f.StringSliceVar(&o.only, "only", nil,
 		"Select operations: create, update, adopt, replace, delete, refuse, blocked, error",
@@ -37,10 +37,10 @@ func (o *selectOptions) addFlags(cmd *cobra.Command) {
 		flags.Selection, flags.NotInPlan, flags.NotInUndo)
 }
 
-// narrow returns the selected part of a report. If the value of -l matches no object
+// Narrow returns the selected part of a report. If the value of -l matches no object
 // and is a log level of the original tool, it is read as a log level: old scripts may
 // use plan -l debug.
-func (o *selectOptions) narrow(env *cli.Env, r *report.Plan, s report.Selection) (*report.Plan, error) {
+func (o *Selection) Narrow(env *cli.Env, r *report.Plan, s report.Selection) (*report.Plan, error) {
 	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(report.Selection{Labels: s.Labels}).Objects) == 0 {
 		env.Note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)",
 			o.selector)
@@ -49,7 +49,7 @@ func (o *selectOptions) narrow(env *cli.Env, r *report.Plan, s report.Selection)
 	return r.Narrow(s)
 }
 
-func (o *selectOptions) selection() (report.Selection, error) {
+func (o *Selection) Parse() (report.Selection, error) {
 	s := report.Selection{Kinds: o.kinds, Names: o.names}
 	for _, word := range o.only {
 		op := plan.Op(strings.ToLower(word))

@@ -1,0 +1,48 @@
+package options
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+)
+
+func AddDeletionFlags(cmd *cobra.Command, p *planner.Policy) {
+	flags.For(cmd).BoolVar(&p.PruneProtected, "prune-protected", false,
+		"Allow the deletion of Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims",
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("destroy"))
+	flags.For(cmd).BoolVar(&p.PruneDependents, "prune-dependents", false,
+		"Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps",
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
+}
+
+// AddPlanFlags adds the flags that decide what a plan may change.
+func AddPlanFlags(cmd *cobra.Command, p *planner.Policy) {
+	f := flags.For(cmd)
+	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers",
+		flags.Changes, flags.SavedInPlan, flags.KeptInUndo, flags.InShortHelp("rollback"))
+	f.BoolVar(&p.Recreate, "recreate", false,
+		"Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions",
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
+	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files",
+		flags.Common, flags.NotInHelmDiff, flags.SavedInPlan, flags.NotInUndo, flags.InShortHelp("apply", "plan", "diff", "rollback"))
+	AddDeletionFlags(cmd, p)
+	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged",
+		flags.Input, flags.NotInPlan, flags.NotInUndo)
+	f.BoolVar(&p.AdoptApplied, "adopt", false,
+		"Take over the fields that another deployer has applied, such as Helm 4, Argo CD, Flux or Terraform",
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
+	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false,
+		"Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them",
+		flags.Changes, flags.NotInHelmDiff, flags.SavedInPlan, flags.KeptInUndo)
+	cli.AddFieldManagerFlag(cmd, &p.FieldManager)
+}
+
+func AddChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
+	flags.For(cmd).BoolVar(&o.ChangeNamespace, changeNamespaceFlag, false,
+		"Move the installation to the namespace of -n or of other files. Also delete objects that may belong to another installation or environment",
+		flags.Deletion, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo)
+}
+
+const changeNamespaceFlag = "change-namespace"

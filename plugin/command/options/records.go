@@ -1,0 +1,101 @@
+package options
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
+)
+
+// Records select records, and the entries of one namespace.
+type Records struct {
+	Source        input.Source
+	From          From
+	AllNamespaces bool
+	// IsOverview covers the whole project, and lets -n and -A find the records in teams' namespaces.
+	IsOverview bool
+	// namesObject is set if -n is the namespace of an argument KIND/NAME.
+	namesObject bool
+	// ReadsObjects is inspect.Scope.HasObjects.
+	ReadsObjects bool
+	// ReadsHistories is inspect.Scope.HasOnlyHistories.
+	ReadsHistories bool
+}
+
+func (o *Records) AddFlags(cmd *cobra.Command) {
+	AddRecordFlags(cmd, &o.Source)
+	AddAllNamespaces(cmd, &o.AllNamespaces)
+}
+
+func AddAllNamespaces(cmd *cobra.Command, all *bool) {
+	flags.For(cmd).BoolVarP(all, "all-namespaces", "A", false,
+		"Show the objects of all namespaces, even with -n. This is the default without -n", flags.Selection)
+}
+
+func (o *Records) Find(ctx context.Context, env *cli.Env) (*inspect.Set, error) {
+	return o.findWith(ctx, env.Loader())
+}
+
+func (o *Records) findWith(ctx context.Context, loader *input.Loader) (*inspect.Set, error) {
+	scope := inspect.Scope{
+		IgnoresNamespace: o.AllNamespaces,
+		HasTeams:         o.IsOverview && (o.AllNamespaces || loader.TypedNamespace != ""),
+		HasWholeProject:  o.IsOverview,
+		FiltersObjects:   o.namesObject || (len(o.Source.Manifests) == 0 && !o.ReadsHistories),
+		HasOnlyHistories: o.ReadsHistories,
+		HasObjects:       o.ReadsObjects,
+	}
+	if o.From == FromHelm {
+		scope.FiltersObjects = o.namesObject // otherwise -n selects releases, as for Helm
+		return inspect.FindInHelm(ctx, loader, o.Source.Manifests, scope)
+	}
+	return inspect.Find(ctx, loader, o.Source, scope)
+}
+
+// FindWithObject is find for a command with the argument A/B. That is KIND/NAME, unless only a manifest
+// has this name. It returns the object, or "" for a manifest.
+func (o *Records) FindWithObject(ctx context.Context, env *cli.Env, word string) (*inspect.Set, string, error) {
+	o.namesObject = word != ""
+	_, qualifier, hasQualifier := strings.Cut(word, "/")
+	isAmbiguous := hasQualifier && len(o.Source.Manifests) == 0
+	if isAmbiguous && o.From == FromHelm && inspect.IsHelmRelease(ctx, env.Loader(), word) {
+		o.Source.Manifests = []string{word}
+		return o.FindWithObject(ctx, env, "")
+	}
+	if !isAmbiguous || o.From == FromHelm {
+		set, err := o.Find(ctx, env)
+		return set, word, err
+	}
+	loader := env.Loader()
+	notify := loader.Notify
+	var notices []host.Notice
+	loader.Notify = func(n host.Notice) { notices = append(notices, n) }
+	set, err := o.findWith(ctx, loader)
+	loader.Notify = notify
+	// Without its environment, a file may not load, or may refuse the context.
+	if (err == nil && set.IsManifestName(ctx, word)) || (err != nil && o.Source.Declares(qualifier)) {
+		o.Source.Manifests = []string{word}
+		o.namesObject = false
+		set, err = o.Find(ctx, env)
+		return set, "", err
+	}
+	for _, n := range notices {
+		notify(n)
+	}
+	return set, word, err
+}
+
+const recordNamespaceFlag = "record-namespace"
+
+// AddRecordNamespaceFlag adds the flag of a command that uses records.
+func AddRecordNamespaceFlag(cmd *cobra.Command, env *cli.Env) {
+	flags.For(cmd).StringVar(&env.RecordNamespace, recordNamespaceFlag, "",
+		"Keep the record in this namespace, with its objects (default $TAZUNA_RECORD_NAMESPACE, spec.recordNamespace or tazuna)",
+		flags.Input, flags.NotInHelmDiff, flags.SavedInNewerPlans, flags.NotInUndo, flags.NotWithHelm)
+}

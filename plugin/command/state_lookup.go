@@ -1,0 +1,137 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// stateOptions select the records of the commands that name a manifest as an argument.
+type stateOptions struct {
+	source input.Source
+	// ignoresNamespace is set by -A.
+	ignoresNamespace bool
+}
+
+// connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
+// MANIFEST/ENVIRONMENT selects the context too. The name may be empty.
+func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*records.Lookup, error) {
+	_, qualifier, _ := strings.Cut(name, "/")
+	if o.source.Environment == "" && o.source.Declares(qualifier) {
+		o.source.Environment = qualifier
+	}
+	loader := env.Loader()
+	if o.ignoresNamespace {
+		loader.TypedNamespace = ""
+	}
+	l, err := loader.LoadForState(o.source)
+	if err != nil {
+		return nil, err
+	}
+	return records.NewLookup(ctx, loader, l, 0)
+}
+
+// findExisting returns the record that an argument names, and fails if it doesn't exist.
+func (o stateOptions) findExisting(
+	ctx context.Context, env *cli.Env, word string,
+) (*records.Lookup, *state.Record, error) {
+	k, err := o.connect(ctx, env, word)
+	if err != nil {
+		return nil, nil, err
+	}
+	rec, err := findExistingRecord(ctx, k, word)
+	return k, rec, err
+}
+
+func findExistingRecord(ctx context.Context, k *records.Lookup, word string) (*state.Record, error) {
+	rec, err := k.FindByName(ctx, word)
+	if err != nil {
+		return rec, err
+	}
+	if rec.Exists {
+		return rec, nil
+	}
+	if err := k.RefuseIfElsewhere(ctx, rec, ""); err != nil {
+		return rec, err
+	}
+	return rec, fmt.Errorf("%s: use `state list` to see all records%s", records.DescribeMissing(rec), k.SuggestHelm(ctx, rec.Manifest))
+}
+
+// connectAll reads an argument NAME,NAME, and returns the lookup for its environment.
+func (o stateOptions) connectAll(ctx context.Context, env *cli.Env, list string) (*records.Lookup, []string, error) {
+	names, err := options.ParseManifestNames(list)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(names) == 0 {
+		return nil, nil, errors.New("--manifest is empty, which may be an unset variable")
+	}
+	if _, err := (input.Source{Manifests: names}).SplitNames(); err != nil {
+		return nil, nil, err
+	}
+	k, err := o.connect(ctx, env, names[0])
+	return k, names, err
+}
+
+// findAllExisting is findExisting for an argument NAME,NAME.
+func (o stateOptions) findAllExisting(
+	ctx context.Context, env *cli.Env, list string,
+) (*records.Lookup, []*state.Record, error) {
+	k, names, err := o.connectAll(ctx, env, list)
+	if err != nil {
+		return nil, nil, err
+	}
+	var all []*state.Record
+	for _, name := range names {
+		rec, err := findExistingRecord(ctx, k, name)
+		if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, rec)
+	}
+	return k, all, nil
+}
+
+// findProjectRecords returns a record for each manifest of the tazuna.yaml. Some may not exist.
+func (o stateOptions) findProjectRecords(
+	ctx context.Context, env *cli.Env, command string,
+) (*records.Lookup, []*state.Record, error) {
+	if o.source.IsEmpty() {
+		return nil, nil, fmt.Errorf("%s needs the name of a manifest, or a ./%s", command, input.DefaultFile)
+	}
+	loader := env.Loader()
+	o.source.Lenient = true
+	names, file, err := loader.FindRecorded(o.source)
+	if err != nil {
+		return nil, nil, err
+	}
+	if o.source.Environment == "" && len(file.File.Declared) > 0 {
+		return nil, nil, fmt.Errorf("%s needs an environment: use -e with one of %s",
+			command, strings.Join(config.Names(file.File.Declared), ", "))
+	}
+	k, err := records.NewLookup(ctx, loader, file, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	k.ReadAhead(ctx, names)
+	var all []*state.Record
+	for _, name := range names {
+		rec, err := k.FindByName(ctx, name)
+		if err != nil {
+			return nil, nil, err
+		}
+		if err := k.CheckProject(ctx, rec); err != nil {
+			return nil, nil, err
+		}
+		all = append(all, rec)
+	}
+	return k, all, nil
+}
