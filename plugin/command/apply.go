@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
@@ -15,7 +16,7 @@ import (
 
 type applyOptions struct {
 	write        *writeOptions
-	environments environmentsOptions
+	environments environments.Options
 	planFile     string
 }
 
@@ -61,7 +62,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	o.write.addApplyFlags(cmd)
 	flags.For(cmd).StringVar(&o.planFile, "plan", "", "Apply exactly this plan, written by plan --save",
 		flags.Common, flags.NotInUndo, flags.NotWithEnvironments, flags.InShortHelp("apply"))
-	o.environments.addFlag(cmd)
+	o.environments.AddFlag(cmd)
 	options.AddRecordNamespaceFlag(cmd, env)
 	options.AcceptManifestArgument(cmd)
 	help.Shorten(cmd)
@@ -86,7 +87,7 @@ func (o *applyOptions) Complete(cmd *cobra.Command) (err error) {
 func (o *applyOptions) Validate() error {
 	policy := o.write.run.Plan
 	switch {
-	case o.environments.isSet() && policy.NoWait:
+	case o.environments.IsSet() && policy.NoWait:
 		return errors.New("--environments waits for each environment before it starts the next, so it can't be used with --wait=false")
 	case o.planFile != "" && policy.WriteUnchanged:
 		return errors.New("--plan applies exactly the saved plan, so it can't be used with --always-write")
@@ -98,8 +99,8 @@ func (o *applyOptions) Validate() error {
 
 // Run plans, asks and applies.
 func (o *applyOptions) Run(ctx context.Context, env *cli.Env) error {
-	if o.environments.isSet() {
-		return o.write.applyEach(ctx, env, o.environments.names)
+	if o.environments.IsSet() {
+		return o.write.applyEach(ctx, env, o.environments.Names)
 	}
 	err := o.write.applyFiles(ctx, env)
 	return explainPlanMistake(err, o.planFile, o.write.run.Source.Files)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
@@ -88,19 +89,19 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 func (o *checkOptions) checkEach(
 	ctx context.Context, env *cli.Env, loader *input.Loader, declared []config.Environment,
 ) error {
-	var all []outcome
+	var all []environments.Outcome
 	for _, e := range declared {
 		own := *o
 		own.source.Environment = config.ExampleName(e.Name)
 		if e.IsPattern() {
 			own.dryRun = "none"
 		}
-		result := outcome{name: own.source.Environment, env: env}
+		result := environments.Outcome{Name: own.source.Environment, Env: env}
 		loader.Findings = nil
-		result.err = own.check(ctx, env, loader, "environment "+result.name+": ")
+		result.Err = own.check(ctx, env, loader, "environment "+result.Name+": ")
 		all = append(all, result)
 	}
-	return joinFailures(ctx, all)
+	return environments.JoinFailures(ctx, all)
 }
 
 // check checks one environment, and prints its result after a prefix.

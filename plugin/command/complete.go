@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -40,7 +41,7 @@ func newCompleter(env *cli.Env) completer {
 	flags := map[string]cobra.CompletionFunc{
 		"context": c.contexts, "namespace": c.namespaces,
 		"manifest": c.manifests, "tags": c.tags, "environment": c.environments, "against-environment": c.environments,
-		environmentsFlag: c.environmentsOrAll, "kind": c.kinds, "name": c.names,
+		environments.Flag: c.environmentsOrAll, "kind": c.kinds, "name": c.names,
 		"revision": c.revisions, "against-revision": c.revisions, "to": c.revisions,
 	}
 	for flag, words := range map[string][]cobra.Completion{
@@ -159,7 +160,7 @@ func (c completer) manifestArguments(cmd *cobra.Command, word string) []cobra.Co
 	if file != nil {
 		_, isKnown = file.FindManifest(manifest)
 	}
-	declared, _ := declaredEnvironments(cmd) // empty after an error
+	declared, _ := environments.ListDeclared(cmd) // empty after an error
 	for _, e := range declared {
 		if isKnown && !e.IsPattern() {
 			names = append(names, manifest+"/"+e.Name)
@@ -221,7 +222,7 @@ func (c completer) tags(cmd *cobra.Command, _ []string, _ string) ([]cobra.Compl
 func (c completer) environments(
 	cmd *cobra.Command, _ []string, _ string,
 ) ([]cobra.Completion, cobra.ShellCompDirective) {
-	all, _ := declaredEnvironments(cmd) // empty after an error
+	all, _ := environments.ListDeclared(cmd) // empty after an error
 	return config.Names(all), cobra.ShellCompDirectiveNoFileComp
 }
 
@@ -229,8 +230,8 @@ func (c completer) environmentsOrAll(
 	cmd *cobra.Command, args []string, word string,
 ) ([]cobra.Completion, cobra.ShellCompDirective) {
 	names, directive := c.environments(cmd, args, word)
-	if len(names) > 0 && !slices.Contains(names, allEnvironments) {
-		names = append(names, allEnvironments)
+	if len(names) > 0 && !slices.Contains(names, environments.All) {
+		names = append(names, environments.All)
 	}
 	return names, directive
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
@@ -31,7 +32,7 @@ type diffOptions struct {
 	dryRun       string
 	from         options.From
 	reusesValues bool
-	environments environmentsOptions
+	environments environments.Options
 	// save is the file for the saved plan.
 	save string
 
@@ -73,7 +74,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 		},
 	}
 	o.addFlags(cmd)
-	o.environments.addFlag(cmd)
+	o.environments.AddFlag(cmd)
 	o.from.DeclareFlag(cmd, "Show what another tool would do with --chart: helm")
 	flags.For(cmd).BoolVar(&o.reusesValues, "reuse-values", false, "Merge the given values into those of the release. It needs --from helm",
 		flags.Input)
@@ -149,7 +150,7 @@ func (o *diffOptions) Complete(cmd *cobra.Command, env *cli.Env) (err error) {
 	o.source.FindGenerated = o.save != ""
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.ShowIgnored // only compared objects have ignored differences
-	o.view.Concludes = o.selection.Empty() && o.view.Name != views.Fields && !o.environments.isSet()
+	o.view.Concludes = o.selection.Empty() && o.view.Name != views.Fields && !o.environments.IsSet()
 	return nil
 }
 
@@ -173,8 +174,8 @@ func (o *diffOptions) Validate() error {
 
 // Run compares and prints. Its error has the exit code.
 func (o *diffOptions) Run(ctx context.Context, env *cli.Env) error {
-	if o.environments.isSet() {
-		return o.runEach(ctx, env, o.environments.names)
+	if o.environments.IsSet() {
+		return o.runEach(ctx, env, o.environments.Names)
 	}
 	report, err := o.compare(ctx, env)
 	if err != nil {
@@ -188,7 +189,7 @@ func (o *diffOptions) Run(ctx context.Context, env *cli.Env) error {
 
 // compare creates the report for the selected flags.
 func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, error) {
-	defer delayGC()()
+	defer cli.DelayGC()()
 	result, err := o.makePlan(ctx, env)
 	if err != nil {
 		return nil, err
@@ -248,7 +249,7 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 // runEach compares several environments with their clusters.
 func (o *diffOptions) runEach(ctx context.Context, env *cli.Env, names []string) error {
 	plans := make([]*report.Plan, len(names))
-	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
+	all := environments.RunEach(env, names, func(i int, env *cli.Env) (err error) {
 		own := *o
 		own.source.Environment = names[i]
 		plans[i], err = own.compare(ctx, env)
@@ -257,8 +258,8 @@ func (o *diffOptions) runEach(ctx context.Context, env *cli.Env, names []string)
 		}
 		return own.verdict(env, plans[i])
 	})
-	if err := printPlans(ctx, env, &o.view, all, plans); err != nil {
+	if err := environments.PrintPlans(ctx, env, &o.view, all, plans); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}
-	return joinFailures(ctx, all)
+	return environments.JoinFailures(ctx, all)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -16,10 +17,10 @@ import (
 
 // applyEach plans all environments, asks once, and applies them one after the other.
 func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []string) error {
-	defer delayGC()()
+	defer cli.DelayGC()()
 	runs := make([]*run.Apply, len(names))
 	showsReasons := o.view.ShowsReasons(env)
-	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
+	all := environments.RunEach(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
 		options.Source.Environment = names[i]
 		runs[i], err = run.PlanApply(ctx, env.Loader(), options, o.apply)
@@ -31,7 +32,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 	if err := o.showEach(ctx, env, all, runs); err != nil {
 		return err
 	}
-	if err := joinFailures(ctx, all); err != nil {
+	if err := environments.JoinFailures(ctx, all); err != nil {
 		o.storeRejections(ctx, all, runs)
 		return fmt.Errorf("%w\nno environment was changed", err)
 	}
@@ -49,10 +50,10 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 }
 
 // storeRejections stores a failed revision in each environment whose server has rejected a confirmed run.
-func (o *writeOptions) storeRejections(ctx context.Context, all []outcome, runs []*run.Apply) {
+func (o *writeOptions) storeRejections(ctx context.Context, all []environments.Outcome, runs []*run.Apply) {
 	for i, r := range runs {
 		if r != nil && o.run.Agreed {
-			views.PrintRemarks(all[i].env, r.StoreRejection(ctx))
+			views.PrintRemarks(all[i].Env, r.StoreRejection(ctx))
 		}
 	}
 }
@@ -75,13 +76,13 @@ func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 }
 
 // showEach shows the plans of all environments. A run is nil if its environment has failed.
-func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Apply) error {
+func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []environments.Outcome, runs []*run.Apply) error {
 	plans := make([]*report.Plan, len(runs))
 	for i, r := range runs {
 		if r == nil {
 			continue
 		}
-		keeper := planKeeper{o.displayIn(all[i].env), &plans[i]}
+		keeper := planKeeper{o.displayIn(all[i].Env), &plans[i]}
 		if err := keeper.showRun(ctx, r, keeper.showPlan); err != nil {
 			return err
 		}
@@ -89,7 +90,7 @@ func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome
 	if o.view.Output.Value == views.OutputEvents {
 		return nil
 	}
-	return printPlans(ctx, env, &o.view, all, plans)
+	return environments.PrintPlans(ctx, env, &o.view, all, plans)
 }
 
 func (o *writeOptions) displayIn(env *cli.Env) *display {
@@ -111,25 +112,25 @@ func askForEach(names []string, runs []*run.Apply) string {
 }
 
 // executeEach executes the runs in their order, until one fails.
-func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Apply) error {
+func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []environments.Outcome, runs []*run.Apply) error {
 	for i, r := range runs {
 		own := &all[i]
 		if !o.run.DryRun && o.view.Output.Value != views.OutputEvents {
-			env.Note("== Environment %s (%d of %d)", own.name, i+1, len(all))
+			env.Note("== Environment %s (%d of %d)", own.Name, i+1, len(all))
 		}
-		own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.EventsErr)
-		if own.err == nil {
+		own.Err = errors.Join(o.displayIn(own.Env).execute(ctx, r), own.Env.EventsErr)
+		if own.Err == nil {
 			continue
 		}
 		var rest []string
 		for _, later := range all[i+1:] {
-			rest = append(rest, later.name)
+			rest = append(rest, later.Name)
 		}
 		if len(rest) == 0 {
 			break
 		}
 		return fmt.Errorf("%w\nnot started: %s. Run the command again to continue",
-			joinFailures(ctx, all), strings.Join(rest, ", "))
+			environments.JoinFailures(ctx, all), strings.Join(rest, ", "))
 	}
-	return joinFailures(ctx, all)
+	return environments.JoinFailures(ctx, all)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
@@ -30,7 +31,7 @@ type historyOptions struct {
 	view              views.Options
 	selected          options.Selection
 	selection         report.Selection
-	environments      environmentsOptions
+	environments      environments.Options
 	revision, against int
 	// diffFlags are the flags that need --revision.
 	diffFlags []string
@@ -77,7 +78,7 @@ stay masked, because revisions have only their hashes. The command builds and wr
 	o.view.Output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
 	options.AddRecordFlags(cmd, &o.source)
 	options.HideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
-	o.environments.addFlag(cmd)
+	o.environments.AddFlag(cmd)
 	options.AddRecordNamespaceFlag(cmd, env)
 	o.from.AddFlag(cmd)
 	options.AcceptManifestArgument(cmd)
@@ -116,10 +117,10 @@ func (o *historyOptions) Validate() error {
 
 // Run prints the history, once for each environment.
 func (o *historyOptions) Run(ctx context.Context, env *cli.Env) error {
-	if !o.environments.isSet() {
+	if !o.environments.IsSet() {
 		return o.runOne(ctx, env)
 	}
-	return readEnvironments(ctx, env, o.environments.names, o.view.Output, func(env *cli.Env, name string) error {
+	return environments.ReadEach(ctx, env, o.environments.Names, o.view.Output, func(env *cli.Env, name string) error {
 		own := *o
 		own.source.Environment = name
 		return own.runOne(ctx, env)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
@@ -19,7 +20,7 @@ import (
 
 type driftOptions struct {
 	records        options.Records
-	environments   environmentsOptions
+	environments   environments.Options
 	output         cli.Output
 	view           string
 	failOn         []string
@@ -59,7 +60,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 		flags.Output)
 	f.BoolVar(&o.show, "show-secrets", false, options.ShowAddedHelp, flags.Output)
 	options.AddFailOnAddedFlag(cmd, &o.failOn)
-	o.environments.addFlag(cmd)
+	o.environments.AddFlag(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{views.Changes, views.Text}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	options.AddRecordNamespaceFlag(cmd, env)
 	o.records.From.AddFlag(cmd)
@@ -80,10 +81,10 @@ func (o *driftOptions) Validate() error { return views.CheckOverview(o.view) }
 
 // Run prints the drift, once for each environment.
 func (o *driftOptions) Run(ctx context.Context, env *cli.Env) error {
-	if !o.environments.isSet() {
+	if !o.environments.IsSet() {
 		return o.runOne(ctx, env)
 	}
-	return readEnvironments(ctx, env, o.environments.names, o.output, func(env *cli.Env, name string) error {
+	return environments.ReadEach(ctx, env, o.environments.Names, o.output, func(env *cli.Env, name string) error {
 		own := *o
 		own.records.Source.Environment = name
 		return own.runOne(ctx, env)

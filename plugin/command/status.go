@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
@@ -21,7 +22,7 @@ import (
 
 type statusOptions struct {
 	records      options.Records
-	environments environmentsOptions
+	environments environments.Options
 	object       string
 	view         string
 	all          bool
@@ -85,7 +86,7 @@ With --from helm, it is also 1 unless the last revision of each release is deplo
 		},
 	}
 	o.addFlags(cmd)
-	o.environments.addFlag(cmd)
+	o.environments.AddFlag(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{views.Changes, views.Text}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	options.AddRecordNamespaceFlag(cmd, env)
 	o.records.From.AddFlag(cmd)
@@ -141,10 +142,10 @@ func (o *statusOptions) Validate() error {
 
 // Run prints the status, once for each environment.
 func (o *statusOptions) Run(ctx context.Context, env *cli.Env) error {
-	if !o.environments.isSet() {
+	if !o.environments.IsSet() {
 		return o.runOne(ctx, env)
 	}
-	return readEnvironments(ctx, env, o.environments.names, o.output, func(env *cli.Env, name string) error {
+	return environments.ReadEach(ctx, env, o.environments.Names, o.output, func(env *cli.Env, name string) error {
 		own := *o
 		own.records.Source.Environment = name
 		return own.runOne(ctx, env)

@@ -177,7 +177,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input
 	isWatched := cli.IsTerminal(env.ErrOut) && o.progress.progress != progressNone // a stored log could keep a token for ever
 	o.run.StreamsEvents = o.view.Output.Value == views.OutputEvents
 	o.run.FollowsHookLogs = o.logs != nil && o.run.Apply.CollectLogs && (o.logs.Changed || isWatched)
-	defer delayGC()()
+	defer cli.DelayGC()()
 	r, err := plan(env.Loader())
 	if err != nil {
 		return err

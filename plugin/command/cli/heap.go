@@ -1,11 +1,11 @@
-package command
+package cli
 
 import "runtime"
 
-// delayGC lets the heap grow before garbage collection starts. With a small heap, collections take
+// DelayGC lets the heap grow before garbage collection starts. With a small heap, collections take
 // half the CPU time of a diff. The bytes are never touched, and only move the starting point. Call
 // end when the run has ended.
-func delayGC() (end func()) {
+func DelayGC() (end func()) {
 	ballast := make([]byte, 24<<20)
 	return func() { runtime.KeepAlive(ballast) }
 }
