@@ -12,16 +12,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 )
 
 type applyOptions struct {
-	write        *writeOptions
+	write        *write.Options
 	environments environments.Options
 	planFile     string
 }
 
 func newApply(env *cli.Env) *cobra.Command {
-	o := &applyOptions{write: newWriteOptions("apply")}
+	o := &applyOptions{write: write.NewOptions("apply")}
 	cmd := &cobra.Command{
 		Use:     "apply [-f FILE|DIR|-] [-k DIR]",
 		GroupID: groupChange,
@@ -59,7 +60,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 			return o.Run(cmd.Context(), env)
 		},
 	}
-	o.write.addApplyFlags(cmd)
+	o.write.AddApplyFlags(cmd)
 	flags.For(cmd).StringVar(&o.planFile, "plan", "", "Apply exactly this plan, written by plan --save",
 		flags.Common, flags.NotInUndo, flags.NotWithEnvironments, flags.InShortHelp("apply"))
 	o.environments.AddFlag(cmd)
@@ -74,8 +75,8 @@ func (o *applyOptions) Complete(cmd *cobra.Command) (err error) {
 	if err := o.environments.Complete(cmd); err != nil {
 		return err
 	}
-	if o.planFile != "" && !o.write.run.Plan.WriteUnchanged { // Validate refuses both together
-		o.write.apply.Saved, err = readPlan(cmd, o.planFile)
+	if o.planFile != "" && !o.write.Run.Plan.WriteUnchanged { // Validate refuses both together
+		o.write.Apply.Saved, err = readPlan(cmd, o.planFile)
 		if err != nil {
 			return err
 		}
@@ -85,7 +86,7 @@ func (o *applyOptions) Complete(cmd *cobra.Command) (err error) {
 
 // Validate checks that the flags fit together.
 func (o *applyOptions) Validate() error {
-	policy := o.write.run.Plan
+	policy := o.write.Run.Plan
 	switch {
 	case o.environments.IsSet() && policy.NoWait:
 		return errors.New("--environments waits for each environment before it starts the next, so it can't be used with --wait=false")
@@ -100,46 +101,8 @@ func (o *applyOptions) Validate() error {
 // Run plans, asks and applies.
 func (o *applyOptions) Run(ctx context.Context, env *cli.Env) error {
 	if o.environments.IsSet() {
-		return o.write.applyEach(ctx, env, o.environments.Names)
+		return o.write.ApplyEach(ctx, env, o.environments.Names)
 	}
-	err := o.write.applyFiles(ctx, env)
-	return explainPlanMistake(err, o.planFile, o.write.run.Source.Files)
-}
-
-// addApplyFlags adds the flags that apply and state sync have in common.
-func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
-	options.AddSourceFlags(cmd, &o.run.Source)
-	options.AddClusterOverrideFlags(cmd, &o.run.Source)
-	o.view.AddFlags(cmd)
-	options.AddPlanFlags(cmd, &o.run.Plan)
-	options.AddOverrideFlags(cmd, &o.run.Plan)
-	o.addUpdateFlags(cmd)
-	o.addFlags(cmd)
-	o.addSelectFlags(cmd)
-	o.addHistoryFlags(cmd)
-	options.AddValidateFlag(cmd, &o.run.Source)
-	f := flags.For(cmd)
-	f.BoolVar(&o.apply.Atomic, "atomic", false,
-		"Refuse a plan that can't be applied completely, and roll back a failed run",
-		flags.Common, flags.NotInUndo, flags.InShortHelp("apply"))
-	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects",
-		flags.Changes, flags.NotInUndo)
-	f.BoolVar(new(bool), "sync", false, "Accepted for old scripts: apply always writes only changes",
-		flags.Hidden, flags.NotInUndo)
-}
-
-// addUpdateFlags adds the flags that rollback has too.
-func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
-	o.undoFlags = cmd.Flags()
-	f := flags.For(cmd)
-	cli.AddDryRunFlag(cmd, &o.dryRun, "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
-	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready", flags.Waiting, flags.KeptInUndo)
-	f.BoolVar(&o.failFast, "fail-fast", false,
-		"End the run when Pods keep crashing, or lack their image, Secret or ConfigMap",
-		flags.Waiting, flags.NotInUndo, flags.InShortHelp("apply"))
-	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff",
-		flags.Changes, flags.KeptInUndo)
-	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)",
-		flags.Deletion, flags.NotInUndo)
-	options.AddChangeNamespaceFlag(cmd, &o.run.Plan)
+	err := o.write.ApplyFiles(ctx, env)
+	return explainPlanMistake(err, o.planFile, o.write.Run.Source.Files)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/environments"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object/kinds"
@@ -52,7 +53,7 @@ func newCompleter(env *cli.Env) completer {
 		"from":             {"kapp", "helm", "applyset", "kubectl"},
 		"only":             {"create", "update", "adopt", "replace", "delete", "refuse", "blocked", "error"},
 		"pager":            {"auto", "never"},
-		"progress":         {progressAuto, "table", "lines", "none"},
+		"progress":         {write.ProgressAuto, "table", "lines", "none"},
 		"validate":         {"strict", "warn", "ignore"},
 		"view":             {views.Changes, views.Text, views.Fields, views.Server},
 	} {

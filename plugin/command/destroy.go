@@ -10,17 +10,18 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
 
 type destroyOptions struct {
-	write          *writeOptions
+	write          *write.Options
 	force, noHooks bool
 }
 
 func newDestroy(env *cli.Env) *cobra.Command {
-	o := &destroyOptions{write: newWriteOptions(releases.OperationDestroy)}
+	o := &destroyOptions{write: write.NewOptions(releases.OperationDestroy)}
 	cmd := &cobra.Command{
 		Use:     "destroy [-f FILE]",
 		GroupID: groupChange,
@@ -56,19 +57,19 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 			return o.Run(cmd.Context(), env)
 		},
 	}
-	options.AddSourceFlags(cmd, &o.write.run.Source)
-	options.AddClusterOverrideFlags(cmd, &o.write.run.Source) // for the deletion hooks of charts
+	options.AddSourceFlags(cmd, &o.write.Run.Source)
+	options.AddClusterOverrideFlags(cmd, &o.write.Run.Source) // for the deletion hooks of charts
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
 	options.HideFlags(cmd, "kustomize", "recursive", "skip-crds", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
-	o.write.view.AddFlags(cmd)
-	o.write.addFlags(cmd)
-	o.write.addSelectFlags(cmd)
+	o.write.View.AddFlags(cmd)
+	o.write.AddFlags(cmd)
+	o.write.AddSelectFlags(cmd)
 	f := flags.For(cmd)
-	cli.AddDryRunFlag(cmd, &o.write.dryRun, "none", "Dry run: none, client (only show the deletions)")
-	options.AddDeletionFlags(cmd, &o.write.run.Plan)
-	options.AddChangeNamespaceFlag(cmd, &o.write.run.Plan)
-	cli.AddFieldManagerFlag(cmd, &o.write.run.Plan.FieldManager)
+	cli.AddDryRunFlag(cmd, &o.write.DryRun, "none", "Dry run: none, client (only show the deletions)")
+	options.AddDeletionFlags(cmd, &o.write.Run.Plan)
+	options.AddChangeNamespaceFlag(cmd, &o.write.Run.Plan)
+	cli.AddFieldManagerFlag(cmd, &o.write.Run.Plan.FieldManager)
 	f.BoolVar(&o.noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks",
 		flags.Changes, flags.InShortHelp("destroy"))
 	f.BoolVar(&o.force, "force", false, "Accepted for old scripts: the same as --yes", flags.Hidden)
@@ -82,15 +83,15 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 func (o *destroyOptions) Complete(cmd *cobra.Command, env *cli.Env) error {
 	if o.force {
 		env.Note("note: --force is the original tool's name for --yes")
-		o.write.run.Agreed = true
+		o.write.Run.Agreed = true
 	}
-	o.write.view.Table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
+	o.write.View.Table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
 	return o.write.Complete()
 }
 
 // Validate checks the values of the flags.
 func (o *destroyOptions) Validate(cmd *cobra.Command) error {
-	if err := options.RefuseEmptyManifest(cmd, o.write.run.Source); err != nil {
+	if err := options.RefuseEmptyManifest(cmd, o.write.Run.Source); err != nil {
 		return err
 	}
 	return o.write.Validate()
@@ -98,5 +99,5 @@ func (o *destroyOptions) Validate(cmd *cobra.Command) error {
 
 // Run plans, asks and deletes.
 func (o *destroyOptions) Run(ctx context.Context, env *cli.Env) error {
-	return o.write.destroy(ctx, env, o.noHooks)
+	return o.write.Destroy(ctx, env, o.noHooks)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 )
@@ -26,13 +27,13 @@ func savedWith(t *testing.T, flags map[string][]string) string {
 func TestSavedPlanGivesValidateItsDefault(t *testing.T) {
 	path := savedWith(t, map[string][]string{"validate": {"warn"}})
 	for args, wanted := range map[string]string{"": "warn", "--validate=ignore": "ignore"} {
-		o := newWriteOptions("apply")
+		o := write.NewOptions("apply")
 		cmd := &cobra.Command{}
-		o.addApplyFlags(cmd)
+		o.AddApplyFlags(cmd)
 		require.NoError(t, cmd.ParseFlags(strings.Fields(args)))
 		_, err := readPlan(cmd, path)
 		require.NoError(t, err)
-		assert.Equal(t, wanted, o.run.Source.Validate)
+		assert.Equal(t, wanted, o.Run.Source.Validate)
 		assert.Equal(t, []string{wanted}, listFlagsToSave(cmd)["validate"])
 	}
 }
@@ -51,9 +52,9 @@ func TestSavedPlanRestoresFlags(t *testing.T) {
 		"an invalid value":                     {map[string][]string{"prune": {"perhaps"}}, nil, "flag prune"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := newWriteOptions("apply")
+			o := write.NewOptions("apply")
 			cmd := &cobra.Command{}
-			o.addApplyFlags(cmd)
+			o.AddApplyFlags(cmd)
 			require.NoError(t, cmd.ParseFlags(c.args))
 			_, err := readPlan(cmd, savedWith(t, c.saved))
 			if c.fails != "" {
@@ -61,10 +62,10 @@ func TestSavedPlanRestoresFlags(t *testing.T) {
 				return
 			}
 			require.NoError(t, err)
-			assert.Equal(t, []string{"a", "b"}, o.run.Source.Files)
-			assert.Equal(t, []string{"m"}, o.run.Source.Manifests)
-			assert.True(t, o.run.Plan.Prune)
-			assert.False(t, o.run.Agreed)
+			assert.Equal(t, []string{"a", "b"}, o.Run.Source.Files)
+			assert.Equal(t, []string{"m"}, o.Run.Source.Manifests)
+			assert.True(t, o.Run.Plan.Prune)
+			assert.False(t, o.Run.Agreed)
 			assert.Equal(t, c.saved, listFlagsToSave(cmd), "the flags are the same after another save")
 		})
 	}

@@ -11,17 +11,18 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/help"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
 type rollbackOptions struct {
-	write *writeOptions
+	write *write.Options
 	back  run.RollbackOptions
 }
 
 func newRollback(env *cli.Env) *cobra.Command {
-	o := &rollbackOptions{write: newWriteOptions(run.OperationRollback)}
+	o := &rollbackOptions{write: write.NewOptions(run.OperationRollback)}
 	cmd := &cobra.Command{
 		Use:     "rollback [MANIFEST] [REVISION]",
 		GroupID: groupChange,
@@ -75,7 +76,7 @@ func (o *rollbackOptions) Complete() error { return o.write.Complete() }
 
 // Validate checks the values of the flags.
 func (o *rollbackOptions) Validate(cmd *cobra.Command) error {
-	if err := options.RefuseEmptyManifest(cmd, o.write.run.Source); err != nil {
+	if err := options.RefuseEmptyManifest(cmd, o.write.Run.Source); err != nil {
 		return err
 	}
 	if cmd.Flags().Changed("to") && o.back.To < 1 {
@@ -86,22 +87,22 @@ func (o *rollbackOptions) Validate(cmd *cobra.Command) error {
 
 // Run plans, asks and rolls back.
 func (o *rollbackOptions) Run(ctx context.Context, env *cli.Env) error {
-	return o.write.start(ctx, env, func(loader *input.Loader) (run.Run, error) {
-		return run.PlanRollback(ctx, loader, o.write.run, o.back)
+	return o.write.Start(ctx, env, func(loader *input.Loader) (run.Run, error) {
+		return run.PlanRollback(ctx, loader, o.write.Run, o.back)
 	})
 }
 
 func (o *rollbackOptions) addFlags(cmd *cobra.Command) {
 	w := o.write
-	options.AddRecordFlags(cmd, &w.run.Source)
-	w.view.AddFlags(cmd)
-	options.AddPlanFlags(cmd, &w.run.Plan)
-	options.AddRemoveAddedFlag(cmd, &w.run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
-	options.AddFailOnFlag(cmd, &w.run.Plan.FailOn, "")
-	w.addUpdateFlags(cmd)
-	w.addFlags(cmd)
-	w.addSelectFlags(cmd)
-	w.addHistoryFlags(cmd)
+	options.AddRecordFlags(cmd, &w.Run.Source)
+	w.View.AddFlags(cmd)
+	options.AddPlanFlags(cmd, &w.Run.Plan)
+	options.AddRemoveAddedFlag(cmd, &w.Run.Plan, "") // a rollback ignores the settings of a tazuna.yaml
+	options.AddFailOnFlag(cmd, &w.Run.Plan.FailOn, "")
+	w.AddUpdateFlags(cmd)
+	w.AddFlags(cmd)
+	w.AddSelectFlags(cmd)
+	w.AddHistoryFlags(cmd)
 	addRollbackFlags(cmd, &o.back)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/facts"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -185,10 +186,10 @@ func noteOrphans(env *cli.Env, names []state.Address) {
 	}
 }
 
-type syncOptions struct{ write *writeOptions }
+type syncOptions struct{ write *write.Options }
 
 func newStateSync(env *cli.Env) *cobra.Command {
-	o := &syncOptions{write: newWriteOptions("state sync")}
+	o := &syncOptions{write: write.NewOptions("state sync")}
 	cmd := &cobra.Command{
 		Use:   "sync",
 		Short: "Run apply, and prune with --prune or TAZUNA_STATE_SYNC_DELETE=true",
@@ -203,7 +204,7 @@ func newStateSync(env *cli.Env) *cobra.Command {
 			return o.Run(cmd.Context(), env)
 		},
 	}
-	o.write.addApplyFlags(cmd)
+	o.write.AddApplyFlags(cmd)
 	options.AddRecordNamespaceFlag(cmd, env)
 	options.AcceptManifestArgument(cmd)
 	return cmd
@@ -211,7 +212,7 @@ func newStateSync(env *cli.Env) *cobra.Command {
 
 // Complete sets the options that follow from the flags and from the environment.
 func (o *syncOptions) Complete(env *cli.Env) error {
-	policy := &o.write.run.Plan
+	policy := &o.write.Run.Plan
 	policy.SyncsHashes = true // state diff compares only hashes, and must be empty afterwards
 	if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
 		policy.Prune = true
@@ -224,5 +225,5 @@ func (o *syncOptions) Validate() error { return o.write.Validate() }
 
 // Run plans, asks and applies.
 func (o *syncOptions) Run(ctx context.Context, env *cli.Env) error {
-	return o.write.applyFiles(ctx, env)
+	return o.write.ApplyFiles(ctx, env)
 }

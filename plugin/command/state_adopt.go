@@ -10,15 +10,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
 func newStateAdopt(env *cli.Env) *cobra.Command {
-	o := newWriteOptions("state adopt")
-	o.wait = false // an adoption changes no values, so all objects stay ready
-	o.run.Plan.AdoptApplied = true
+	o := write.NewOptions("state adopt")
+	o.Wait = false // an adoption changes no values, so all objects stay ready
+	o.Run.Plan.AdoptApplied = true
 	var from run.Adoption
 	cmd := &cobra.Command{
 		Use:   "adopt MANIFEST --from kapp APP | helm RELEASE | applyset ID | kubectl",
@@ -49,19 +50,19 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 			if err := o.Validate(); err != nil {
 				return err
 			}
-			return o.start(cmd.Context(), env, func(loader *input.Loader) (run.Run, error) {
-				return run.PlanAdoption(cmd.Context(), loader, o.run, from)
+			return o.Start(cmd.Context(), env, func(loader *input.Loader) (run.Run, error) {
+				return run.PlanAdoption(cmd.Context(), loader, o.Run, from)
 			})
 		},
 	}
-	o.view.AddFlags(cmd)
-	o.addFlags(cmd)
-	options.AddEnvironmentFlag(cmd, &o.run.Source)
+	o.View.AddFlags(cmd)
+	o.AddFlags(cmd)
+	options.AddEnvironmentFlag(cmd, &o.Run.Source)
 	f := flags.For(cmd)
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl",
 		flags.Common)
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl", flags.Selection)
-	cli.AddFieldManagerFlag(cmd, &o.run.Plan.FieldManager)
+	cli.AddFieldManagerFlag(cmd, &o.Run.Plan.FieldManager)
 	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd

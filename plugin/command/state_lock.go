@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/flags"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/write"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records/edit"
@@ -53,8 +54,8 @@ and prints the unlock command for its own.`,
 
 func (o stateOptions) lock(ctx context.Context, env *cli.Env, args []string, message string) error {
 	message = strings.Join(strings.Fields(message), " ")
-	if message == "" || len(message) > maxMessageBytes {
-		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", maxMessageBytes, len(message))
+	if message == "" || len(message) > write.MaxMessageBytes {
+		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", write.MaxMessageBytes, len(message))
 	}
 	k, all, err := o.findRecordsToLock(ctx, env, args)
 	if err != nil {

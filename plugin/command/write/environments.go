@@ -1,4 +1,4 @@
-package command
+package write
 
 import (
 	"context"
@@ -15,15 +15,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-// applyEach plans all environments, asks once, and applies them one after the other.
-func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []string) error {
+// ApplyEach plans all environments, asks once, and applies them one after the other.
+func (o *Options) ApplyEach(ctx context.Context, env *cli.Env, names []string) error {
 	defer cli.DelayGC()()
 	runs := make([]*run.Apply, len(names))
-	showsReasons := o.view.ShowsReasons(env)
+	showsReasons := o.View.ShowsReasons(env)
 	all := environments.RunEach(env, names, func(i int, env *cli.Env) (err error) {
-		options := o.run
+		options := o.Run
 		options.Source.Environment = names[i]
-		runs[i], err = run.PlanApply(ctx, env.Loader(), options, o.apply)
+		runs[i], err = run.PlanApply(ctx, env.Loader(), options, o.Apply)
 		if err != nil {
 			return err
 		}
@@ -37,7 +37,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		return fmt.Errorf("%w\nno environment was changed", err)
 	}
 	question := askForEach(names, runs)
-	if question != "" && !o.run.Agreed {
+	if question != "" && !o.Run.Agreed {
 		answer, err := env.Prompt(ctx, question)
 		if err != nil {
 			return err
@@ -50,9 +50,9 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 }
 
 // storeRejections stores a failed revision in each environment whose server has rejected a confirmed run.
-func (o *writeOptions) storeRejections(ctx context.Context, all []environments.Outcome, runs []*run.Apply) {
+func (o *Options) storeRejections(ctx context.Context, all []environments.Outcome, runs []*run.Apply) {
 	for i, r := range runs {
-		if r != nil && o.run.Agreed {
+		if r != nil && o.Run.Agreed {
 			views.PrintRemarks(all[i].Env, r.StoreRejection(ctx))
 		}
 	}
@@ -76,7 +76,7 @@ func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 }
 
 // showEach shows the plans of all environments. A run is nil if its environment has failed.
-func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []environments.Outcome, runs []*run.Apply) error {
+func (o *Options) showEach(ctx context.Context, env *cli.Env, all []environments.Outcome, runs []*run.Apply) error {
 	plans := make([]*report.Plan, len(runs))
 	for i, r := range runs {
 		if r == nil {
@@ -87,14 +87,14 @@ func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []environ
 			return err
 		}
 	}
-	if o.view.Output.Value == views.OutputEvents {
+	if o.View.Output.Value == views.OutputEvents {
 		return nil
 	}
-	return environments.PrintPlans(ctx, env, &o.view, all, plans)
+	return environments.PrintPlans(ctx, env, &o.View, all, plans)
 }
 
-func (o *writeOptions) displayIn(env *cli.Env) *display {
-	return &display{env: env, view: &o.view, progress: &o.progress, prunes: o.run.Plan.Prune}
+func (o *Options) displayIn(env *cli.Env) *display {
+	return &display{env: env, view: &o.View, progress: &o.progress, prunes: o.Run.Plan.Prune}
 }
 
 // askForEach returns the question for all runs that write, or "".
@@ -112,10 +112,10 @@ func askForEach(names []string, runs []*run.Apply) string {
 }
 
 // executeEach executes the runs in their order, until one fails.
-func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []environments.Outcome, runs []*run.Apply) error {
+func (o *Options) executeEach(ctx context.Context, env *cli.Env, all []environments.Outcome, runs []*run.Apply) error {
 	for i, r := range runs {
 		own := &all[i]
-		if !o.run.DryRun && o.view.Output.Value != views.OutputEvents {
+		if !o.Run.DryRun && o.View.Output.Value != views.OutputEvents {
 			env.Note("== Environment %s (%d of %d)", own.Name, i+1, len(all))
 		}
 		own.Err = errors.Join(o.displayIn(own.Env).execute(ctx, r), own.Env.EventsErr)

@@ -1,4 +1,4 @@
-package command
+package write
 
 import (
 	"strings"
@@ -16,9 +16,9 @@ import (
 )
 
 func TestUndoOnlyGetsTheFlagsThatItKeeps(t *testing.T) {
-	o := newWriteOptions("apply")
+	o := NewOptions("apply")
 	cmd := &cobra.Command{}
-	o.addApplyFlags(cmd)
+	o.AddApplyFlags(cmd)
 	kept := "--force-conflicts --recreate --prune-protected --field-manager ci --validate warn --timeout 1m --logs=false"
 	dropped := "--prune --max-prune 1 --fail-fast --fail-on warning --always-write --change-namespace --remove-added"
 	require.NoError(t, cmd.ParseFlags(strings.Fields(kept+" "+dropped)))
@@ -36,6 +36,6 @@ func TestUndoOnlyGetsTheFlagsThatItKeeps(t *testing.T) {
 	wanted.Apply.CollectLogs = false
 	wanted.Apply.Guards = append(wanted.Apply.Guards, prune.TakenOver{Manager: "ci"})
 	wanted.Plan.Adopted = nil // functions are never equal
-	o.run.Undo.Plan.Adopted = nil
-	assert.Equal(t, wanted, o.run.Undo)
+	o.Run.Undo.Plan.Adopted = nil
+	assert.Equal(t, wanted, o.Run.Undo)
 }

@@ -1,4 +1,4 @@
-package command
+package write
 
 import (
 	"errors"
@@ -21,7 +21,7 @@ import (
 
 // These are the values of --progress.
 const (
-	progressAuto  = "auto"
+	ProgressAuto  = "auto"
 	progressTable = "table"
 	progressLines = "lines"
 	progressNone  = "none"
@@ -33,7 +33,7 @@ type progressOptions struct {
 }
 
 func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
-	flags.For(cmd).StringVar(&o.progress, "progress", progressAuto,
+	flags.For(cmd).StringVar(&o.progress, "progress", ProgressAuto,
 		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)",
 		flags.Output, flags.NotInUndo)
 	flag := cmd.Flags().Lookup("output")
@@ -44,7 +44,7 @@ func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
 }
 
 func (o *progressOptions) validate(output string, asks bool) error {
-	if !slices.Contains([]string{progressAuto, progressTable, progressLines, progressNone}, o.progress) {
+	if !slices.Contains([]string{ProgressAuto, progressTable, progressLines, progressNone}, o.progress) {
 		return fmt.Errorf("--progress: wanted auto, table, lines or none, found %q", o.progress)
 	}
 	if output == views.OutputEvents && asks {
@@ -95,7 +95,7 @@ func (o *progressOptions) drawsTable(env *cli.Env) bool {
 	if o.progress == progressTable {
 		return true
 	}
-	return o.progress == progressAuto && env.Redraws(env.ErrOut)
+	return o.progress == ProgressAuto && env.Redraws(env.ErrOut)
 }
 
 // receive displays an event of package apply.

@@ -1,4 +1,4 @@
-package command
+package write
 
 import (
 	"fmt"
@@ -12,9 +12,9 @@ import (
 
 // newUndoChoices returns the choices of a command line that has only the given flags with flags.KeptInUndo.
 func newUndoChoices(given *pflag.FlagSet) (run.Choices, error) {
-	kept := newWriteOptions("")
+	kept := NewOptions("")
 	blank := &cobra.Command{}
-	kept.addApplyFlags(blank)
+	kept.AddApplyFlags(blank)
 	for _, f := range flags.ListGiven(given) {
 		if !flags.Has(f, flags.KeptInUndo) {
 			continue
@@ -23,7 +23,7 @@ func newUndoChoices(given *pflag.FlagSet) (run.Choices, error) {
 			return run.Choices{}, fmt.Errorf("--%s: %w", f.Name, err)
 		}
 	}
-	kept.run.Agreed = true // an undo asks no question
+	kept.Run.Agreed = true // an undo asks no question
 	err := kept.completeChoices()
-	return kept.run.Choices, err
+	return kept.Run.Choices, err
 }
