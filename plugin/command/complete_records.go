@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
+	statecommands "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inspect/inventory"
@@ -64,8 +65,8 @@ func (c completer) helmReleases(cmd *cobra.Command) []cobra.Completion {
 
 // listHeaders lists the records in the cluster and the record namespace that the command would use.
 func (c completer) listHeaders(cmd *cobra.Command) []state.Header {
-	o := stateOptions{source: input.Source{Environment: c.source(cmd, nil).Environment}}
-	lookup, err := o.connect(cmd.Context(), c.env, "")
+	o := statecommands.Selection{Source: input.Source{Environment: c.source(cmd, nil).Environment}}
+	lookup, err := o.Connect(cmd.Context(), c.env, "")
 	if err != nil {
 		return nil
 	}

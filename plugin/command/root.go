@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/options"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/views"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/manual"
 )
@@ -101,6 +102,12 @@ Manual: ` + manual.Start,
 	}
 	root.SetHelpCommandGroupID(groupOther) // cobra adds help later, during Execute
 	return root
+}
+
+func newState(env *cli.Env) *cobra.Command {
+	cmd := state.New(env)
+	cmd.GroupID = groupRecord
+	return cmd
 }
 
 // newPackages connects the commands for packages with the commands for manifests.

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -21,8 +21,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
 )
 
-func newStateLock(env *cli.Env) *cobra.Command {
-	var o stateOptions
+func newLock(env *cli.Env) *cobra.Command {
+	var o Selection
 	var message string
 	cmd := &cobra.Command{
 		Use:   "lock [MANIFEST] --message TEXT",
@@ -45,14 +45,14 @@ and prints the unlock command for its own.`,
 			return o.lock(cmd.Context(), env, args, message)
 		},
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	flags.For(cmd).StringVar(&message, "message", "", "Reason, which refused runs print", flags.Changes)
 	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestList(cmd)
 	return cmd
 }
 
-func (o stateOptions) lock(ctx context.Context, env *cli.Env, args []string, message string) error {
+func (o Selection) lock(ctx context.Context, env *cli.Env, args []string, message string) error {
 	message = strings.Join(strings.Fields(message), " ")
 	if message == "" || len(message) > write.MaxMessageBytes {
 		return fmt.Errorf("--message: wanted a reason of 1 to %d bytes, found %d", write.MaxMessageBytes, len(message))
@@ -99,7 +99,7 @@ func setFreeze(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.
 }
 
 // findRecordsToLock returns the records of the argument, or else those of the tazuna.yaml.
-func (o stateOptions) findRecordsToLock(
+func (o Selection) findRecordsToLock(
 	ctx context.Context, env *cli.Env, args []string,
 ) (*records.Lookup, []*state.Record, error) {
 	if len(args) > 0 {

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -14,25 +14,25 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// stateOptions select the records of the commands that name a manifest as an argument.
-type stateOptions struct {
-	source input.Source
+// Selection select the records of the commands that name a manifest as an argument.
+type Selection struct {
+	Source input.Source
 	// ignoresNamespace is set by -A.
 	ignoresNamespace bool
 }
 
-// connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
+// Connect returns the lookup for the environment and the tazuna.yaml of the directory. Without -e, a name
 // MANIFEST/ENVIRONMENT selects the context too. The name may be empty.
-func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*records.Lookup, error) {
+func (o Selection) Connect(ctx context.Context, env *cli.Env, name string) (*records.Lookup, error) {
 	_, qualifier, _ := strings.Cut(name, "/")
-	if o.source.Environment == "" && o.source.Declares(qualifier) {
-		o.source.Environment = qualifier
+	if o.Source.Environment == "" && o.Source.Declares(qualifier) {
+		o.Source.Environment = qualifier
 	}
 	loader := env.Loader()
 	if o.ignoresNamespace {
 		loader.TypedNamespace = ""
 	}
-	l, err := loader.LoadForState(o.source)
+	l, err := loader.LoadForState(o.Source)
 	if err != nil {
 		return nil, err
 	}
@@ -40,10 +40,10 @@ func (o stateOptions) connect(ctx context.Context, env *cli.Env, name string) (*
 }
 
 // findExisting returns the record that an argument names, and fails if it doesn't exist.
-func (o stateOptions) findExisting(
+func (o Selection) findExisting(
 	ctx context.Context, env *cli.Env, word string,
 ) (*records.Lookup, *state.Record, error) {
-	k, err := o.connect(ctx, env, word)
+	k, err := o.Connect(ctx, env, word)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -66,7 +66,7 @@ func findExistingRecord(ctx context.Context, k *records.Lookup, word string) (*s
 }
 
 // connectAll reads an argument NAME,NAME, and returns the lookup for its environment.
-func (o stateOptions) connectAll(ctx context.Context, env *cli.Env, list string) (*records.Lookup, []string, error) {
+func (o Selection) connectAll(ctx context.Context, env *cli.Env, list string) (*records.Lookup, []string, error) {
 	names, err := options.ParseManifestNames(list)
 	if err != nil {
 		return nil, nil, err
@@ -77,12 +77,12 @@ func (o stateOptions) connectAll(ctx context.Context, env *cli.Env, list string)
 	if _, err := (input.Source{Manifests: names}).SplitNames(); err != nil {
 		return nil, nil, err
 	}
-	k, err := o.connect(ctx, env, names[0])
+	k, err := o.Connect(ctx, env, names[0])
 	return k, names, err
 }
 
 // findAllExisting is findExisting for an argument NAME,NAME.
-func (o stateOptions) findAllExisting(
+func (o Selection) findAllExisting(
 	ctx context.Context, env *cli.Env, list string,
 ) (*records.Lookup, []*state.Record, error) {
 	k, names, err := o.connectAll(ctx, env, list)
@@ -101,19 +101,19 @@ func (o stateOptions) findAllExisting(
 }
 
 // findProjectRecords returns a record for each manifest of the tazuna.yaml. Some may not exist.
-func (o stateOptions) findProjectRecords(
+func (o Selection) findProjectRecords(
 	ctx context.Context, env *cli.Env, command string,
 ) (*records.Lookup, []*state.Record, error) {
-	if o.source.IsEmpty() {
+	if o.Source.IsEmpty() {
 		return nil, nil, fmt.Errorf("%s needs the name of a manifest, or a ./%s", command, input.DefaultFile)
 	}
 	loader := env.Loader()
-	o.source.Lenient = true
-	names, file, err := loader.FindRecorded(o.source)
+	o.Source.Lenient = true
+	names, file, err := loader.FindRecorded(o.Source)
 	if err != nil {
 		return nil, nil, err
 	}
-	if o.source.Environment == "" && len(file.File.Declared) > 0 {
+	if o.Source.Environment == "" && len(file.File.Declared) > 0 {
 		return nil, nil, fmt.Errorf("%s needs an environment: use -e with one of %s",
 			command, strings.Join(config.Names(file.File.Declared), ", "))
 	}

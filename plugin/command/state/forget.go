@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -21,12 +21,12 @@ import (
 )
 
 type forgetOptions struct {
-	stateOptions
+	Selection
 	heir                      string
 	keepObjects, damaged, yes bool
 }
 
-func newStateForget(env *cli.Env) *cobra.Command {
+func newForget(env *cli.Env) *cobra.Command {
 	o := &forgetOptions{}
 	cmd := &cobra.Command{
 		Use:   "forget MANIFEST [KIND/NAME...]",
@@ -52,7 +52,7 @@ may have written them.`,
 			return o.run(cmd.Context(), env, args[0], args[1:])
 		},
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	f := flags.For(cmd)
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them",
 		flags.Common)

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"fmt"
@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-func newStateAdopt(env *cli.Env) *cobra.Command {
+func newAdopt(env *cli.Env) *cobra.Command {
 	o := write.NewOptions("state adopt")
 	o.Wait = false // an adoption changes no values, so all objects stay ready
 	o.Run.Plan.AdoptApplied = true

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -27,7 +27,7 @@ type driftOptions struct {
 	exitCode, show bool
 }
 
-func newStateDrift(env *cli.Env) *cobra.Command {
+func newDrift(env *cli.Env) *cobra.Command {
 	o := &driftOptions{}
 	cmd := &cobra.Command{
 		Use:   "drift",

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -16,12 +16,12 @@ import (
 )
 
 type rebuildOptions struct {
-	stateOptions
+	Selection
 	manager string
 	yes     bool
 }
 
-func newStateRebuild(env *cli.Env) *cobra.Command {
+func newRebuild(env *cli.Env) *cobra.Command {
 	o := &rebuildOptions{}
 	cmd := &cobra.Command{
 		Use:   "rebuild MANIFEST",
@@ -39,7 +39,7 @@ apply finds them in the files and completes their entries.`,
 			return o.run(cmd.Context(), env, args[0])
 		},
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	cli.AddFieldManagerFlag(cmd, &o.manager)
 	cli.AddYesFlag(cmd, &o.yes)
 	options.AddRecordNamespaceFlag(cmd, env)
@@ -48,7 +48,7 @@ apply finds them in the files and completes their entries.`,
 }
 
 func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string) error {
-	k, err := o.connect(ctx, env, manifest)
+	k, err := o.Connect(ctx, env, manifest)
 	if err != nil {
 		return err
 	}

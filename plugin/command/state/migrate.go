@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-func newStateMigrate(env *cli.Env) *cobra.Command {
+func newMigrate(env *cli.Env) *cobra.Command {
 	o := &migrateOptions{}
 	cmd := &cobra.Command{
 		Use:   "migrate [MANIFEST...]",
@@ -42,7 +42,7 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 			return o.run(cmd.Context(), env, args)
 		},
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	flags.For(cmd).StringVar(&o.project, "project", "", "Project to assign the named manifests to", flags.Common)
 	cli.AddYesFlag(cmd, &o.yes)
 	options.AddRecordNamespaceFlag(cmd, env)
@@ -51,7 +51,7 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 }
 
 type migrateOptions struct {
-	stateOptions
+	Selection
 	project string
 	yes     bool
 }
@@ -75,7 +75,7 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if len(names) == 1 {
 		onlyName = names[0]
 	}
-	k, err := o.connect(ctx, env, onlyName)
+	k, err := o.Connect(ctx, env, onlyName)
 	if err != nil {
 		return err
 	}

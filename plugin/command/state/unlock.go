@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-func newStateUnlock(env *cli.Env) *cobra.Command {
-	var o stateOptions
+func newUnlock(env *cli.Env) *cobra.Command {
+	var o Selection
 	var yes, force bool
 	cmd := &cobra.Command{
 		Use:   "unlock [MANIFEST]",
@@ -44,7 +44,7 @@ from a run of the named one.`,
 			return o.unlock(cmd.Context(), env, args[0], yes, force)
 		},
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	cli.AddYesFlag(cmd, &yes)
 	flags.For(cmd).BoolVar(&force, "force", false,
 		"Remove the lock at once, even if its run is active. Objects it creates later aren't recorded", flags.Common)
@@ -54,7 +54,7 @@ from a run of the named one.`,
 }
 
 // unlockProject removes the marks that the user has set. Those of other users stay.
-func (o stateOptions) unlockProject(ctx context.Context, env *cli.Env, yes bool) error {
+func (o Selection) unlockProject(ctx context.Context, env *cli.Env, yes bool) error {
 	k, all, err := o.findProjectRecords(ctx, env, "state unlock")
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ type manifestLocks struct {
 	isHeld bool
 }
 
-func (o stateOptions) unlock(ctx context.Context, env *cli.Env, list string, yes, force bool) error {
+func (o Selection) unlock(ctx context.Context, env *cli.Env, list string, yes, force bool) error {
 	k, names, err := o.connectAll(ctx, env, list)
 	if err != nil {
 		return err
@@ -123,7 +123,7 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, list string, yes
 	return nil
 }
 
-func (o stateOptions) findLocks(ctx context.Context, k *records.Lookup, name string) (manifestLocks, error) {
+func (o Selection) findLocks(ctx context.Context, k *records.Lookup, name string) (manifestLocks, error) {
 	found := manifestLocks{name: name, at: state.Address{Manifest: name}} // the record may be too damaged to be read
 	rec, err := k.FindByName(ctx, name)
 	_, isRefusal := errors.AsType[*host.Error](err)
@@ -133,7 +133,7 @@ func (o stateOptions) findLocks(ctx context.Context, k *records.Lookup, name str
 		if rec.Freeze != nil {
 			found.frozen = rec
 		}
-	case isRefusal || o.source.Environment != "":
+	case isRefusal || o.Source.Environment != "":
 		return found, err
 	}
 	found.run, found.isHeld, err = k.Store.Holder(ctx, found.at)

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -23,9 +23,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
-func newStateShow(env *cli.Env) *cobra.Command {
+func newShow(env *cli.Env) *cobra.Command {
 	var output cli.Output
-	var o stateOptions
+	var o Selection
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "show MANIFEST KIND/NAME...",
@@ -41,14 +41,14 @@ output of "state list". The command writes nothing.`,
 		},
 	}
 	output.AddFlag(cmd, &record.StateShow{})
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	options.AddAllNamespaces(cmd, &all)
 	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd
 }
 
-func (o stateOptions) show(
+func (o Selection) show(
 	ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool,
 ) error {
 	o.ignoresNamespace = allNamespaces

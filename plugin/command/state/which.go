@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newStateWhich(env *cli.Env) *cobra.Command {
-	var o stateOptions
+func newWhich(env *cli.Env) *cobra.Command {
+	var o Selection
 	cmd := &cobra.Command{
 		Use:   "which KIND/NAME",
 		Short: "Print the manifest that records an object or its owner",
@@ -29,22 +29,22 @@ Exit codes: 0, or 1 if no manifest records the object.`,
 		Args:    options.WantArgs(cobra.ExactArgs(1)),
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.which(cmd.Context(), env, args[0]) },
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	options.AddRecordNamespaceFlag(cmd, env)
 	return cmd
 }
 
-func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) error {
+func (o Selection) which(ctx context.Context, env *cli.Env, word string) error {
 	kind, name, _ := strings.Cut(word, "/")
 	if kind == "" || name == "" {
 		return fmt.Errorf("wanted KIND/NAME, found %q", word)
 	}
 	var k *records.Lookup
 	var err error
-	if o.source.Environment == "" { // it searches all records, whatever the directory has
+	if o.Source.Environment == "" { // it searches all records, whatever the directory has
 		k, err = records.NewLookup(ctx, env.Loader(), input.Source{}.WithoutFiles(), 0)
 	} else {
-		k, err = o.connect(ctx, env, "")
+		k, err = o.Connect(ctx, env, "")
 	}
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	var manifests []string
 	for _, at := range found {
 		manifests = append(manifests, at.Manifest)
-		if at.Qualifier != o.source.Environment {
+		if at.Qualifier != o.Source.Environment {
 			env.Note("Its record is %s.", at)
 		}
 	}

@@ -1,4 +1,4 @@
-package command
+package state
 
 import (
 	"context"
@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-func newStateRename(env *cli.Env) *cobra.Command {
-	var o stateOptions
+func newRename(env *cli.Env) *cobra.Command {
+	var o Selection
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "rename MANIFEST NEW-NAME",
@@ -43,14 +43,14 @@ flag, it moves the record from the namespace of -n back to the default one.`,
 			return o.rename(cmd.Context(), env, args[0], args[1], yes)
 		},
 	}
-	options.AddEnvironmentFlag(cmd, &o.source)
+	options.AddEnvironmentFlag(cmd, &o.Source)
 	cli.AddYesFlag(cmd, &yes)
 	options.AddRecordNamespaceFlag(cmd, env)
 	acceptManifestFlag(cmd)
 	return cmd
 }
 
-func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string, yes bool) error {
+func (o Selection) rename(ctx context.Context, env *cli.Env, from, to string, yes bool) error {
 	manifest, environment, hasEnvironment := strings.Cut(to, "/")
 	if err := config.CheckName(manifest); err != nil {
 		return err
@@ -107,8 +107,8 @@ func refuseOtherRecord(old, next *state.Record) error {
 }
 
 // move moves a record from the other namespace. It returns notFoundErr if that namespace lacks it.
-func (o stateOptions) move(ctx context.Context, env *cli.Env, name string, yes bool, notFoundErr error) error {
-	k, err := o.connect(ctx, env, name)
+func (o Selection) move(ctx context.Context, env *cli.Env, name string, yes bool, notFoundErr error) error {
+	k, err := o.Connect(ctx, env, name)
 	if err != nil {
 		return err
 	}
