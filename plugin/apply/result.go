@@ -164,3 +164,14 @@ func (c *Counts) addApplied(op plan.Op) {
 		c.Updated++
 	}
 }
+
+// FindWritten returns the objects that a run has changed in the cluster.
+func (r Result) FindWritten() map[object.Ref]bool {
+	out := map[object.Ref]bool{}
+	for _, o := range r.Objects {
+		if o.Written {
+			out[o.Ref] = true
+		}
+	}
+	return out
+}

@@ -108,17 +108,17 @@ func (a *Adopt) write(ctx context.Context, w *writer) (apply.Result, error) {
 	if err := c.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
-	j := w.begin(ctx, c, c.newIntent)
-	err := w.writeObjects(ctx, j, schedule{})
+	tx := w.begin(ctx, c, c.newIntent)
+	err := w.writeObjects(ctx, tx, schedule{})
 	if err == nil {
-		err = judgeOutcome(j.outcome)
+		err = judgeOutcome(tx.outcome)
 	}
 	if err == nil {
 		w.result.TakenReleases, err = c.newReleases(nil).FinishTakeovers(ctx, a.takeovers)
 	}
-	j.finish(ctx)
+	tx.journal.Finish(ctx)
 	if w.hasRunToEnd(ctx) {
-		w.warnAboutUnready(ctx, c, j.outcome)
+		w.warnAboutUnready(ctx, c, tx.outcome)
 	}
-	return j.outcome, err
+	return tx.outcome, err
 }

@@ -88,7 +88,7 @@ func addAdopted(ctx context.Context, ws *workspace, a Adoption) ([]releases.Take
 // that name no namespace would move the objects to the namespace of the context. It prefers the
 // namespace of the run, and is empty if the objects are in several others.
 func chooseAdoptionNamespace(objects []object.Object, ofRun string) string {
-	used := collectNamespaces(objects)
+	used := object.CollectNamespaces(objects)
 	switch {
 	case used.Has(ofRun):
 		return ofRun

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -110,7 +111,9 @@ func (a *Apply) propose(p *Planned) {
 	a.current = p
 	a.proposal = a.findWork()
 	a.finder.Hooks = p.files.releases().ListHookObjects(p.Plan)
-	a.refusalErr = p.refuseMoves()
+	if p.moveErr != nil {
+		a.refusalErr = host.Refuse("%w\nnothing was written", p.moveErr)
+	}
 	switch {
 	case a.own.Atomic:
 		a.incompleteErr = checkAtomic(p.Plan)
@@ -149,7 +152,8 @@ func (a *Apply) planAgain(ctx context.Context, w *writer, changed *records.Chang
 // replacePlan returns nil if the run may continue with a second plan.
 func (a *Apply) replacePlan(ctx context.Context, w *writer, next *Planned, changed *records.ChangedError) error {
 	first := a.current
-	if err := next.refuseOvertaken(ctx, first); err != nil {
+	since := preflight.ListDeployedSince(first.records, next.Plan)
+	if err := preflight.RefuseOvertaken(since, next.files.findOlderHeads(ctx, since)); err != nil {
 		return err
 	}
 	a.propose(next)
@@ -170,56 +174,56 @@ func (a *Apply) Execute(ctx context.Context, observer Observer) (*Result, error)
 	defer stop(nil)
 	w := newWriter(a.options, observer)
 	isConfirmed := a.options.Agreed || a.Question() != ""
-	j := &journal{}
+	tx := &transaction{}
 	err := a.Obstacle()
 	if a.mayWrite() {
-		j, err = a.write(ctx, w, stop)
-		err = explainStop(ctx, j.outcome, err)
+		tx, err = a.write(ctx, w, stop)
+		err = explainStop(ctx, tx.outcome, err)
 	}
 	_, isLockedOut := errors.AsType[*state.LockedError](err)
 	if a.mayWrite() && !isLockedOut {
-		w.storeJobEnds(ctx, a.planned, j)
+		w.storeJobEnds(ctx, a.planned, tx)
 	}
 	if err != nil && isConfirmed && !isLockedOut {
-		a.storeRejection(ctx, w, j.held)
+		a.storeRejection(ctx, w, tx.held)
 	}
 	if a.planned.needsAdvice(ctx, err) && !a.own.Atomic { // after --atomic, the Pods that failed don't exist any more
-		w.result.Next = a.planned.suggestInspection(j.outcome)
+		w.result.Next = a.planned.suggestInspection(tx.outcome)
 		if a.mayWrite() && !host.IsRefused(ctx, err) {
-			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, j)
+			w.result.Next.Rollbacks, w.result.Next.Notes = a.planned.suggestRollbacks(ctx, tx)
 		}
 	}
 	return w.completeResult(ctx, a.planned, err), err
 }
 
 // write has all steps of an apply after its confirmation. Another run may call stop.
-func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFunc) (*journal, error) {
+func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFunc) (*transaction, error) {
 	// Lock the records. If another run has changed one, lock plans again.
 	a.holdBack()
 	defer w.unlock(ctx)
 	if err := w.lock(ctx, &a.proposal, a.planAgain); err != nil {
-		return &journal{}, err
+		return &transaction{}, err
 	}
 	p := a.current
 	describe := p.newDescriber(ctx, a.own.Saved.digest(), &w.result.Findings)
 	if !a.hasWork {
 		w.unlock(ctx)
-		return &journal{}, finishUnchangedApply(ctx, w, p, describe)
+		return &transaction{}, finishUnchangedApply(ctx, w, p, describe)
 	}
 
 	// Store the intent, and keep what a rollback needs.
 	if err := p.ensureHashKeyForFiles(ctx, &w.result.Findings); err != nil {
-		return &journal{}, err
+		return &transaction{}, err
 	}
-	j := w.begin(ctx, p.comparison, describe)
+	tx := w.begin(ctx, p.comparison, describe)
 	var back *undo
 	if a.own.Atomic {
-		back = prepareUndo(ctx, w, j, p, describe)
+		back = prepareUndo(ctx, w, tx, p, describe)
 	}
 
 	// Write the objects, run hooks and tests, wait, delete, and judge the outcome.
-	err := writeFiles(ctx, w, j, p, acceptInterrupts(j.held, a.loader.Clock, stop))
-	runErr := judgeOutcome(j.outcome)
+	err := writeFiles(ctx, w, tx, p, acceptInterrupts(tx.held, a.loader.Clock, stop))
+	runErr := judgeOutcome(tx.outcome)
 	switch {
 	case err != nil:
 	case runErr == nil:
@@ -229,23 +233,23 @@ func (a *Apply) write(ctx context.Context, w *writer, stop context.CancelCauseFu
 	default:
 		err = runErr
 	}
-	j.finish(ctx)
+	tx.journal.Finish(ctx)
 	w.unlock(ctx)
 	if !w.hasRunToEnd(ctx) {
-		return j, err
+		return tx, err
 	}
 
 	// The remaining steps take locks of their own.
-	w.dropUnchangedSecrets(ctx, p.comparison, j.histories)
-	w.warnAboutUnready(ctx, p.comparison, j.outcome)
+	w.dropUnchangedSecrets(ctx, p.comparison, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.comparison, tx.outcome)
 	if runErr == nil || !a.own.Atomic {
-		w.updateFormerOwners(ctx, p.comparison, j.outcome)
+		w.updateFormerOwners(ctx, p.comparison, tx.outcome)
 	}
 	if err == nil {
-		w.confirmUnchanged(ctx, p.comparison, j, describe)
+		w.confirmUnchanged(ctx, p.comparison, tx, describe)
 		err = p.renameMovedInstallations(ctx)
 	}
-	return j, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
+	return tx, errors.Join(err, p.files.finishRenames(ctx)) // also after a failure, for the next rollback
 }
 
 // finishApply ends the takeovers from Helm, and collects the texts of charts and manifests.
@@ -268,6 +272,6 @@ func finishUnchangedApply(ctx context.Context, w *writer, p *Planned, describe d
 	if err := newTester(w, p.comparison).runAll(ctx); err != nil {
 		return err
 	}
-	w.confirmUnchanged(ctx, p.comparison, &journal{}, describe)
+	w.confirmUnchanged(ctx, p.comparison, &transaction{}, describe)
 	return nil
 }

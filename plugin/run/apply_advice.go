@@ -7,30 +7,31 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // warnAboutRolledBackFiles warns if the plan applies the files again that a rollback has undone. It only
 // reads the history of a changed manifest whose last run may be that rollback.
-func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
-	for _, m := range p.Plan.Manifests {
+func warnAboutRolledBackFiles(ctx context.Context, lookup *records.Lookup, p *plan.Plan) {
+	for _, m := range p.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		followsRollback := m.Record != nil && m.Record.LastRun.Operation == OperationRollback
-		if !followsRollback || !slices.ContainsFunc(p.Plan.Objects, differs) {
+		if !followsRollback || !slices.ContainsFunc(p.Objects, differs) {
 			continue
 		}
-		past, err := p.lookup.ReadHistory(ctx, m.Record)
+		past, err := lookup.ReadHistory(ctx, m.Record)
 		if err != nil {
 			f := plan.NotChecked(plan.TypeUndoneRollback,
 				"manifest %s: not checked: whether the files undo the last rollback: %v", m.Name, err)
 			f.HasFailed = cluster.IsFailedRead(err)
-			p.Plan.Findings.Add(f.In(m.Name))
+			p.Findings.Add(f.In(m.Name))
 			continue
 		}
 		timeline := rollback.Timeline(past.ListStarted())
-		if undone, ok := timeline.FindRolledBack(p.filesDigest(m.Name)); ok {
-			p.Plan.Findings.Add(plan.Warning(plan.TypeUndoneRollback,
+		if undone, ok := timeline.FindRolledBack(digestFiles(p, m.Name)); ok {
+			p.Findings.Add(plan.Warning(plan.TypeUndoneRollback,
 				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
 				m.Name, undone.Number, timeline.Current().RollbackTo).In(m.Name))
 		}
@@ -52,9 +53,9 @@ func (f *builtFiles) readUndoneAhead(ctx context.Context) {
 }
 
 // suggestRollbacks returns the commands that undo a failed apply and the failed runs before it, and notes about them.
-func (c *comparison) suggestRollbacks(ctx context.Context, j *journal) (commands, notes []string) {
-	written := j.histories
-	isRetry := j.outcome.HasStarted // otherwise this run hasn't tried the objects of earlier failures
+func (c *comparison) suggestRollbacks(ctx context.Context, tx *transaction) (commands, notes []string) {
+	written := tx.journal.Histories()
+	isRetry := tx.outcome.HasStarted // otherwise this run hasn't tried the objects of earlier failures
 	histories := rollback.Histories{}
 	var order, involved []string
 	for _, m := range c.Plan.Manifests {

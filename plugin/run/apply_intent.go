@@ -7,46 +7,51 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // newDescriber describes an apply of the files. It asks git for their commit when it is first called.
 // planDigest identifies a saved plan.
 func (p *Planned) newDescriber(ctx context.Context, planDigest string, remarks *plan.Findings) describer {
-	findCommit := sync.OnceValue(func() commit { return p.findCommit(ctx, p.files.results, remarks) })
+	findCommit := sync.OnceValue(func() journal.Commit { return p.findCommit(ctx, p.files.results, remarks) })
 	dependencies := p.loaded.File.Dependencies()
-	return func(m plan.Manifest) intent {
+	return func(m plan.Manifest) journal.Intent {
 		charts := p.files.releases()
 		it := p.newIntent(m)
-		it.setCommit(findCommit())
-		it.setCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
-		it.record.PlanDigest = planDigest
-		if it.record.DefaultNamespace != "" {
-			it.record.NamespaceOrigin = p.targets[m.Name].NamespaceOrigin
+		it.SetCommit(findCommit())
+		it.SetCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.Record.PlanDigest = planDigest
+		if it.Record.DefaultNamespace != "" {
+			it.Record.NamespaceOrigin = p.targets[m.Name].NamespaceOrigin
 		}
-		it.record.IgnoredNamespace = p.findIgnoredNamespace(m.Name)
-		it.record.Source = p.loaded.IdentifySource(m.Name)
-		it.record.DeleteHooks = charts.HooksToRecord(p.Plan, m.Name)
-		it.revision.FilesDigest = p.filesDigest(m.Name)
-		it.revision.Overrides = p.files.describeOverrides(m.Name)
-		it.revision.Settings.DeleteHooks = it.record.DeleteHooks
-		it.revision.Settings.Rules = p.files.encodeOwnRules()
-		it.revision.Settings.DependsOn = dependencies[m.Name]
-		it.revision.Settings.FileImages = p.files.describeFileImages(m.Name)
-		it.resetsSecretHistory = true
-		it.takenOver = rollback.ListTakenOver(p.Plan, m, p.newHasherForLive())
-		it.helmTakeovers = slice.Filter(p.takeovers, func(t releases.Takeover) bool { return t.Manifest == m.Name })
+		it.Record.IgnoredNamespace = preflight.FindIgnoredNamespace(p.targets[m.Name].TypedNamespace, p.findInput(m.Name).Objects)
+		it.Record.Source = p.loaded.IdentifySource(m.Name)
+		it.Record.DeleteHooks = charts.HooksToRecord(p.Plan, m.Name)
+		it.Revision.FilesDigest = digestFiles(p.Plan, m.Name)
+		it.Revision.Overrides = p.files.describeOverrides(m.Name)
+		it.Revision.Settings.DeleteHooks = it.Record.DeleteHooks
+		it.Revision.Settings.Rules = p.files.encodeOwnRules()
+		it.Revision.Settings.DependsOn = dependencies[m.Name]
+		it.Revision.Settings.FileImages = p.files.describeFileImages(m.Name)
+		it.ResetsSecretHistory = true
+		it.TakenOver = rollback.ListTakenOver(p.Plan, m, p.newHasherForLive())
+		for _, t := range p.takeovers {
+			if t.Manifest == m.Name {
+				revision, entries := t.Revision(p.newHasherForLive())
+				it.FromHelm = append(it.FromHelm, journal.Import{Revision: revision, Entries: entries})
+			}
+		}
 		return it
 	}
 }
 
-// filesDigest identifies the built objects of a manifest. It is empty if the manifest has none.
-func (p *Planned) filesDigest(manifest string) string {
+// digestFiles identifies the built objects of a manifest. It is empty if the manifest has none.
+func digestFiles(p *plan.Plan, manifest string) string {
 	hashes := map[object.Ref]string{}
-	for _, o := range p.findObjects(manifest) {
+	for _, o := range p.ListObjects(manifest) {
 		if !o.IsRemovedFromFiles() {
 			hashes[o.Ref] = o.ContentHash
 		}

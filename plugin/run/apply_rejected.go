@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 )
 
 // A pipeline may roll back after any failed apply. If the server has rejected the apply before its first write, that
@@ -41,7 +42,7 @@ func listRejectedManifests(p *plan.Plan) []plan.Manifest {
 	if !slices.ContainsFunc(p.Objects, (*plan.Object).IsRejected) {
 		return nil
 	}
-	written := findWrittenManifests(p)
+	written := p.FindWrittenManifests()
 	var manifests []plan.Manifest
 	for _, m := range p.Manifests {
 		isInstalled := m.Record != nil && m.Record.Exists
@@ -62,16 +63,16 @@ func countRejected(p *plan.Plan, manifest string) (count int) {
 }
 
 // storeRejectedRevision only writes the history. The record still describes the release that is live.
-func storeRejectedRevision(ctx context.Context, w *writer, c *comparison, m plan.Manifest, it intent) error {
+func storeRejectedRevision(ctx context.Context, w *writer, c *comparison, m plan.Manifest, it journal.Intent) error {
 	w.askForUsername(ctx, c.client)
 	if err := w.lockRecords(ctx, c.connection, m); err != nil {
 		return err
 	}
 	defer w.unlock(ctx)
-	past, err := openHistory(ctx, w.held[m.Name], it.marks, w.options.MaxRevisions)
+	past, err := journal.OpenHistory(ctx, w.held[m.Name], it.Marks, w.options.MaxRevisions)
 	if err != nil {
 		return err
 	}
-	rev := w.signRevision(c, it.revision, w.findUsername(ctx, c.client))
+	rev := w.signRevision(c, it.Revision, w.findUsername(ctx, c.client))
 	return past.Reject(ctx, rev, countRejected(c.Plan, m.Name))
 }

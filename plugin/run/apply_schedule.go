@@ -14,20 +14,20 @@ import (
 )
 
 // writeFiles writes the objects of files, with the hooks of their charts and their tests in between.
-func writeFiles(ctx context.Context, w *writer, j *journal, p *Planned, inquiries <-chan func(work string)) error {
+func writeFiles(ctx context.Context, w *writer, tx *transaction, p *Planned, inquiries <-chan func(work string)) error {
 	g := applyGates{
-		hooks:  chartHooks{writer: w, journal: j, results: p.files.results},
+		hooks:  chartHooks{writer: w, tx: tx, results: p.files.results},
 		hooked: p.files.releases().ToHook(p.Plan),
 		tests:  newTester(w, p.comparison),
 		noWait: w.options.Apply.NoWait,
 	}
 	s, err := g.newSchedule(p.loaded)
 	if err != nil {
-		j.markEnd(apply.Result{})
+		tx.markEnd(apply.Result{})
 		return err
 	}
 	s.inquiries = inquiries
-	return w.writeObjects(ctx, j, s)
+	return w.writeObjects(ctx, tx, s)
 }
 
 // applyGates arranges the hooks and the tests of an apply.

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -30,7 +31,7 @@ func checkAtomic(p *plan.Plan) error {
 // that apply.
 type undo struct {
 	writer   *writer
-	journal  *journal
+	tx       *transaction
 	applied  *Planned
 	describe describer
 	// interrupted has the earlier runs that are undone too, by manifest.
@@ -38,15 +39,15 @@ type undo struct {
 }
 
 // prepareUndo must be called before the first write of the apply.
-func prepareUndo(ctx context.Context, w *writer, j *journal, p *Planned, describe describer) *undo {
-	return &undo{writer: w, journal: j, applied: p, describe: describe, interrupted: findInterrupted(ctx, j)}
+func prepareUndo(ctx context.Context, w *writer, tx *transaction, p *Planned, describe describer) *undo {
+	return &undo{writer: w, tx: tx, applied: p, describe: describe, interrupted: findInterrupted(ctx, tx)}
 }
 
 // rollBack returns the failure of the apply, with the result of its rollback.
 func (u *undo) rollBack(ctx context.Context, runErr error) error {
 	p := u.applied
-	outcome := u.journal.outcome
-	hasWrites := len(findWrittenObjects(outcome))+len(u.interrupted) > 0
+	outcome := u.tx.outcome
+	hasWrites := len(outcome.FindWritten())+len(u.interrupted) > 0
 	switch {
 	case outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", runErr)
@@ -61,8 +62,8 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 		err = fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", runErr)
 		return &host.Error{Ending: host.Interrupted, Err: err}
 	}
-	start.Report(u.journal.remarks)
-	p.noteOutliving(start.Outliving, u.journal.remarks)
+	start.Report(u.tx.remarks)
+	p.noteOutliving(start.Outliving, u.tx.remarks)
 	u.noteUnfinishedTakeovers()
 	if err == nil && slices.ContainsFunc(p.Plan.Manifests, u.keepsInterruptedRollback) {
 		return failWith("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", runErr)
@@ -72,13 +73,13 @@ func (u *undo) rollBack(ctx context.Context, runErr error) error {
 
 // noteUnfinishedTakeovers names the way back to Helm. A rollback restores the values of fields, but not their owners.
 func (u *undo) noteUnfinishedTakeovers() {
-	written := findWrittenObjects(u.journal.outcome)
+	written := u.tx.outcome.FindWritten()
 	for _, t := range u.applied.takeovers {
 		if !t.ConflictsWithHelm(written) {
 			continue
 		}
 		command := u.applied.targets[t.Manifest].Command("state forget", "--keep-objects", "--hand-over", "helm")
-		u.journal.remarks.Add(plan.Note(plan.TypeHelmRelease,
+		u.tx.remarks.Add(plan.Note(plan.TypeHelmRelease,
 			"Helm still lists release %s, but helm upgrade now conflicts with the fields of manifest %s. "+
 				"Apply again to finish the takeover. To hand the manifest back to Helm, run: %s",
 			t.Name, t.Manifest, command).In(t.Manifest))
@@ -89,14 +90,14 @@ func (u *undo) describeFailedRun() rollback.FailedRun {
 	p := u.applied
 	failed := rollback.FailedRun{
 		Plan:        p.Plan,
-		Written:     findWrittenObjects(u.journal.outcome),
+		Written:     u.tx.outcome.FindWritten(),
 		Undone:      map[object.Ref]bool{},
 		Interrupted: u.interrupted,
 		Before:      p.records,
 		FromHelm:    map[object.Ref]state.Entry{},
 		Hasher:      p.newHasherForUndo(),
 	}
-	for _, o := range u.journal.outcome.Objects {
+	for _, o := range u.tx.outcome.Objects {
 		failed.Undone[o.Ref] = o.IsUndone
 	}
 	for _, t := range p.takeovers {
@@ -111,7 +112,7 @@ func (u *undo) describeFailedRun() rollback.FailedRun {
 // write has all steps of the rollback. It adds the changes that stay to start.
 func (u *undo) write(ctx context.Context, start *rollback.Start) error {
 	// Mark the records, so that a killed rollback is known.
-	for name, session := range u.journal.held {
+	for name, session := range u.tx.held {
 		for _, e := range start.LeftAlone[name] {
 			session.Applied(e)
 		}
@@ -131,7 +132,7 @@ func (u *undo) write(ctx context.Context, start *rollback.Start) error {
 	}
 
 	// Compare them with the cluster again, and record the result.
-	remaining, err := p.findRemaining(ctx, u.journal.held)
+	remaining, err := p.findRemaining(ctx, u.tx.held)
 	start.Lost = slices.Concat(start.Lost, listKept(outcome), remaining)
 	if ctx.Err() == nil {
 		isProven := err == nil && len(remaining) == 0
@@ -151,7 +152,7 @@ func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, e
 	applied := u.applied
 	way := applied.newWayBack()
 	for _, m := range applied.Plan.Manifests {
-		if u.journal.held[m.Name] == nil {
+		if u.tx.held[m.Name] == nil {
 			continue // the apply didn't write it
 		}
 		rec, err := applied.store.Read(ctx, m.Record.Address())
@@ -161,14 +162,14 @@ func (u *undo) plan(ctx context.Context, start *rollback.Start) (*restorePlan, e
 		rec.Siblings = m.Record.Siblings
 		way.addManifest(m, rec)
 		if u.interrupted[m.Name] != nil {
-			way.keepers = append(way.keepers, u.journal.keepers[m.Name])
+			way.keepers = append(way.keepers, u.tx.keepers[m.Name])
 		}
 	}
 	p, err := way.planToStart(ctx, applied.connection, start)
 	if err != nil {
 		return nil, err
 	}
-	u.journal.remarks.Add(p.remarks.Notes()...)
+	u.tx.remarks.Add(p.remarks.Notes()...)
 	return p, nil
 }
 
@@ -177,9 +178,9 @@ func (u *undo) writeObjects(ctx context.Context, c *comparison) (apply.Result, e
 	if err != nil {
 		return apply.Result{}, err
 	}
-	executor := u.writer.newUndoExecutor(u.journal, c)
+	executor := u.writer.newUndoExecutor(u.tx, c)
 	executor.EarlierMetadata = map[string]state.Metadata{}
-	for name := range u.journal.held {
+	for name := range u.tx.held {
 		executor.EarlierMetadata[name] = u.applied.records[name].Metadata
 	}
 	outcome, err := u.writer.runExecutor(ctx, executor, c, graph)
@@ -194,7 +195,7 @@ func (u *undo) writeObjects(ctx context.Context, c *comparison) (apply.Result, e
 func (u *undo) saveResult(ctx context.Context, result string) error {
 	var failed []error
 	for _, m := range u.applied.Plan.Manifests {
-		session := u.journal.held[m.Name]
+		session := u.tx.held[m.Name]
 		if session == nil {
 			continue
 		}
@@ -208,12 +209,12 @@ func (u *undo) saveResult(ctx context.Context, result string) error {
 
 // restoreRunInfo describes a record as it was before an apply. A new record keeps the facts of the apply, since it may
 // keep some objects, and the next run must find it.
-func restoreRunInfo(applied intent, before *state.Record, result string) state.RunInfo {
-	info := applied.record
+func restoreRunInfo(applied journal.Intent, before *state.Record, result string) state.RunInfo {
+	info := applied.Record
 	info.Result = result
 	info.PlanDigest = ""
 	info.DeleteHooks = append([]state.ReleaseHooks{}, before.DeleteHooks...)
-	renderings := state.KeepCommonHooks(before.Renderings, applied.revision.Settings.Renderings)
+	renderings := state.KeepCommonHooks(before.Renderings, applied.Revision.Settings.Renderings)
 	info.Renderings = append([]state.Rendering{}, renderings...)
 	if before.Exists {
 		info.DefaultNamespace = before.DefaultNamespace
@@ -232,7 +233,7 @@ func (u *undo) keepsInterruptedRollback(m plan.Manifest) bool {
 // deleteNewRecords deletes the records that the undone runs have created, if they only have objects that outlive them.
 func (u *undo) deleteNewRecords(ctx context.Context, outliving []plan.Leftover) error {
 	var created []string
-	for name, session := range u.journal.held {
+	for name, session := range u.tx.held {
 		earlier := u.interrupted[name]
 		isFromInterrupted := earlier != nil && len(earlier.Before.Entries) == 0
 		if u.applied.records[name].Exists && !isFromInterrupted {
@@ -241,6 +242,6 @@ func (u *undo) deleteNewRecords(ctx context.Context, outliving []plan.Leftover) 
 		u.applied.forgetOutliving(name, session, outliving)
 		created = append(created, name)
 	}
-	_, _, err := u.journal.deleteRecords(ctx, created)
+	_, _, err := u.tx.journal.DeleteRecords(ctx, created)
 	return err
 }

@@ -26,15 +26,15 @@ func isApply(r history.Revision) bool {
 }
 
 // findInterrupted returns the interrupted runs that a failure of this one would undo too, by manifest.
-func findInterrupted(ctx context.Context, j *journal) map[string]*rollback.Interrupted {
+func findInterrupted(ctx context.Context, tx *transaction) map[string]*rollback.Interrupted {
 	all := map[string]*rollback.Interrupted{}
-	for _, m := range j.planned.Plan.Manifests {
+	for _, m := range tx.planned.Plan.Manifests {
 		if !followsInterruptedApply(m) {
 			continue
 		}
-		found, err := j.planned.findUndeployed(ctx, m, j.histories[m.Name])
+		found, err := tx.planned.findUndeployed(ctx, m, tx.journal.Histories()[m.Name])
 		if err != nil && ctx.Err() == nil {
-			j.remarks.Add(plan.Warning(plan.TypeRollback,
+			tx.remarks.Add(plan.Warning(plan.TypeRollback,
 				"manifest %s: --atomic can't undo the writes of the interrupted run before this one: %v",
 				m.Name, err).In(m.Name))
 		}

@@ -20,7 +20,7 @@ import (
 // chartHooks runs the hooks of built manifests while their records are locked.
 type chartHooks struct {
 	writer  *writer
-	journal *journal
+	tx      *transaction
 	results []build.Result
 }
 
@@ -33,14 +33,14 @@ func (h chartHooks) newGate(manifest string, list []releases.EventHooks) apply.G
 func (h chartHooks) run(
 	ctx context.Context, manifest string, list []releases.EventHooks, report func(apply.Event),
 ) error {
-	session := h.journal.held[manifest]
+	session := h.tx.held[manifest]
 	if session == nil {
 		return nil
 	}
-	c := h.journal.planned
+	c := h.tx.planned
 	options := h.writer.options
 	runner := c.newHookRunner(manifest, options.Apply)
-	runner.Cluster = h.journal.client
+	runner.Cluster = h.tx.client
 	runner.Lock = session
 	runner.Report = report
 	runner.Done = h.writer.observer.HookDone
@@ -65,7 +65,7 @@ func (h chartHooks) restoreShared(
 	ctx context.Context, manifest string, event releases.EventHooks, report func(apply.Event),
 ) error {
 	again := &plan.Plan{}
-	for _, o := range event.FindSharedObjects(h.journal.planned.Plan, manifest) {
+	for _, o := range event.FindSharedObjects(h.tx.planned.Plan, manifest) {
 		if event.Event == helm.PostInstall || event.Event == helm.PostUpgrade || order.PrecedesHooks(o.Ref) {
 			replaced := *o
 			replaced.FollowsHook = true
@@ -79,7 +79,7 @@ func (h chartHooks) restoreShared(
 	if err != nil {
 		return err
 	}
-	executor := h.writer.newExecutor(h.journal, h.journal.planned)
+	executor := h.writer.newExecutor(h.tx, h.tx.planned)
 	executor.Events = report
 	result, err := executor.Run(ctx, again, graph)
 	if err != nil {

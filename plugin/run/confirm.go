@@ -11,9 +11,9 @@ import (
 )
 
 // confirmUnchanged stores a good revision for the manifests whose last run has failed, or ended while it waited. This
-// run has succeeded without a write to their records. written is the journal of the other records. The writer must
+// run has succeeded without a write to their records. written is the transaction of the other records. The writer must
 // hold no lock.
-func (w *writer) confirmUnchanged(ctx context.Context, c *comparison, written *journal, describe describer) {
+func (w *writer) confirmUnchanged(ctx context.Context, c *comparison, written *transaction, describe describer) {
 	hasSeenReady := !w.options.Apply.NoWait && (written.outcome.HasStarted || !c.Plan.HasUnready())
 	for _, m := range c.Plan.Manifests {
 		if written.held[m.Name] != nil || m.Record == nil || c.omitsOpenWork(m.Name) {
@@ -64,9 +64,9 @@ func (w *writer) confirm(
 	if now.Revision() != m.Record.Revision() && !isExpectedChange(m.Record, now) {
 		return nil // a later run has its own result
 	}
-	j := w.begin(ctx, c, describe)
-	defer j.finishRevisions(ctx)
-	j.storeIntents()
+	tx := w.begin(ctx, c, describe)
+	defer tx.journal.FinishRevisions(ctx)
+	tx.journal.StoreIntents()
 	session.Announce(nil)
 	for _, o := range c.Plan.Objects {
 		e, _ := now.Find(o.Ref)
@@ -75,8 +75,8 @@ func (w *writer) confirm(
 			session.Applied(e)
 		}
 	}
-	j.markEnd(apply.Result{HasStarted: true, Objects: seen, Succeeded: map[string]bool{m.Name: true}})
-	if err := session.Save(ctx, true, state.Metadata{GitCommitHash: j.commit}); err != nil {
+	tx.markEnd(apply.Result{HasStarted: true, Objects: seen, Succeeded: map[string]bool{m.Name: true}})
+	if err := session.Save(ctx, true, state.Metadata{GitCommitHash: tx.commit}); err != nil {
 		return err
 	}
 	isUnseen := func(o *plan.Object) bool {

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -163,33 +164,33 @@ func (d *Destroy) write(ctx context.Context, w *writer) (apply.Result, error) {
 	}
 
 	// Store the intent, and delete the objects between their hooks.
-	j := w.begin(ctx, c, describeDestroy(c, d.charts, c.findCommit(ctx, d.charts, &w.result.Findings)))
-	defer j.finish(ctx)
-	hooks := chartHooks{writer: w, journal: j, results: d.charts}
-	if err := w.writeObjects(ctx, j, scheduleDeletions(c, hooks)); err != nil {
-		return j.outcome, err
+	tx := w.begin(ctx, c, describeDestroy(c, d.charts, c.findCommit(ctx, d.charts, &w.result.Findings)))
+	defer tx.journal.Finish(ctx)
+	hooks := chartHooks{writer: w, tx: tx, results: d.charts}
+	if err := w.writeObjects(ctx, tx, scheduleDeletions(c, hooks)); err != nil {
+		return tx.outcome, err
 	}
 
 	// Delete the records, and end the releases of those that stay.
 	whole := slice.Filter(d.listToLock(), func(m plan.Manifest) bool { return isWhole(c.Plan, m) })
-	err := judgeOutcome(j.outcome)
+	err := judgeOutcome(tx.outcome)
 	if err == nil {
-		w.result.RemovedRecords, err = deleteRecords(ctx, j, whole)
+		w.result.RemovedRecords, err = deleteRecords(ctx, tx, whole)
 	}
-	return j.outcome, errors.Join(err, endReleases(ctx, j, whole, w.result.RemovedRecords))
+	return tx.outcome, errors.Join(err, endReleases(ctx, tx, whole, w.result.RemovedRecords))
 }
 
 // describeDestroy describes a destroy for the records that outlast it.
-func describeDestroy(c *comparison, results []build.Result, head commit) describer {
+func describeDestroy(c *comparison, results []build.Result, head journal.Commit) describer {
 	charts := c.newReleases(results)
-	return func(m plan.Manifest) intent {
+	return func(m plan.Manifest) journal.Intent {
 		it := c.newIntent(m)
-		it.setCommit(head)
-		it.setCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
-		it.earlierOverrides = m.Record.LastRun.Overrides
+		it.SetCommit(head)
+		it.SetCharts(m.Record, charts.DescribeCharts(m.Name), charts.Renderings(m.Name))
+		it.EarlierOverrides = m.Record.LastRun.Overrides
 		if m.OnlyNamespace != "" { // the record stays for the other installation
-			it.record.DefaultNamespace = chooseRemainingNamespace(m)
-			it.revision.Settings.DefaultNamespace = it.record.DefaultNamespace
+			it.Record.DefaultNamespace = chooseRemainingNamespace(m)
+			it.Revision.Settings.DefaultNamespace = it.Record.DefaultNamespace
 		}
 		return it
 	}

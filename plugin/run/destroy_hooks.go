@@ -216,11 +216,11 @@ func listUnmatchedOverrides(recorded []history.Override, given []override.Item, 
 		wanted := override.Item{Flag: o.Flag, Key: o.Key}
 		matches := func(item override.Item) bool {
 			if o.Hash == "" || len(key) == 0 {
-				return normalizeOverride(item.String()) == normalizeOverride(wanted.String())
+				return override.NormalizeName(item.String()) == override.NormalizeName(wanted.String())
 			}
 			isFile := item.Flag == override.FlagValues && o.Flag == override.FlagValues // its path may change
 			wanted.Value = item.Value
-			return (isFile || normalizeOverride(item.String()) == normalizeOverride(wanted.String())) &&
+			return (isFile || override.NormalizeName(item.String()) == override.NormalizeName(wanted.String())) &&
 				wanted.Hash(key) == o.Hash
 		}
 		if o.Flag != override.FlagImage && !slices.ContainsFunc(given, matches) {

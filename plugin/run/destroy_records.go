@@ -42,16 +42,16 @@ func checkRemaining(p *plan.Plan) error {
 
 // deleteRecords deletes the empty records, and returns their names. It also returns an error if a record still has
 // objects, since these couldn't be deleted.
-func deleteRecords(ctx context.Context, j *journal, manifests []plan.Manifest) (removed []string, err error) {
-	c := j.planned
+func deleteRecords(ctx context.Context, tx *transaction, manifests []plan.Manifest) (removed []string, err error) {
+	c := tx.planned
 	var names []string
 	for _, m := range manifests {
-		hasNoOthers := c.forgetOutliving(m.Name, j.held[m.Name], c.Plan.Leftover)
+		hasNoOthers := c.forgetOutliving(m.Name, tx.held[m.Name], c.Plan.Leftover)
 		if !hasNoOthers || removesRecord(c, m) {
 			names = append(names, m.Name)
 		}
 	}
-	deleted, left, err := j.deleteRecords(ctx, names)
+	deleted, left, err := tx.journal.DeleteRecords(ctx, names)
 	for _, name := range deleted {
 		removed = append(removed, c.targets[name].Name)
 	}
@@ -65,28 +65,27 @@ func deleteRecords(ctx context.Context, j *journal, manifests []plan.Manifest) (
 		return removed, host.Refuse("some objects could not be deleted and remain in the records of %s: see above",
 			strings.Join(left, ", "))
 	}
-	c.noteOutliving(c.Plan.Leftover, j.remarks)
+	c.noteOutliving(c.Plan.Leftover, tx.remarks)
 	return removed, nil
 }
 
 // endReleases ends the releases of the records that weren't removed, and deletes their earlier secret values.
-func endReleases(ctx context.Context, j *journal, manifests []plan.Manifest, removed []string) error {
+func endReleases(ctx context.Context, tx *transaction, manifests []plan.Manifest, removed []string) error {
 	ctx, cancel := cluster.NewCleanupContext(ctx)
 	defer cancel()
-	hasFinished := j.outcome.Verdict == apply.VerdictDone || j.outcome.Verdict == apply.VerdictRefused
+	hasFinished := tx.outcome.Verdict == apply.VerdictDone || tx.outcome.Verdict == apply.VerdictRefused
 	var failed []error
 	for _, m := range manifests {
-		if slices.Contains(removed, j.planned.targets[m.Name].Name) {
+		if slices.Contains(removed, tx.planned.targets[m.Name].Name) {
 			continue
 		}
-		session := j.held[m.Name]
-		if hasStarted(j.outcome, m.Name) && hasOnlyKeptObjects(session, j.planned.Plan.Leftover) {
-			session.EndReleases(judgeDestroy(j.outcome, m.Name))
+		session := tx.held[m.Name]
+		if hasStarted(tx.outcome, m.Name) && hasOnlyKeptObjects(session, tx.planned.Plan.Leftover) {
+			session.EndReleases(judgeDestroy(tx.outcome, m.Name))
 			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
 		}
 		if hasFinished {
-			j.deleteSecrets(ctx, m.Name, j.remarks)
-			delete(j.keepers, m.Name)
+			tx.journal.DeleteSecrets(ctx, m.Name)
 		}
 	}
 	return errors.Join(failed...)

@@ -18,16 +18,16 @@ import (
 
 // newDifferenceFinder returns apply.Executor.FindDifferences. Only a failure makes it copy the histories. A cancelled
 // run doesn't wait for its readers, so call stop before the histories change again.
-func (w *writer) newDifferenceFinder(j *journal) (find observe.DifferenceFinder, stop func()) {
-	c := j.planned
+func (w *writer) newDifferenceFinder(tx *transaction) (find observe.DifferenceFinder, stop func()) {
+	c := tx.planned
 	pasts := map[string]difference.Past{}
 	targets := maps.Clone(c.targets)
 	var once sync.Once
 	copyHistories := func() {
-		for name := range j.held {
+		for name := range tx.held {
 			pasts[name] = difference.NewUnknownPast(errors.New("the history can't be read"))
 		}
-		for name, past := range j.histories {
+		for name, past := range tx.journal.Histories() {
 			pasts[name] = difference.NewPast(past.History())
 		}
 	}

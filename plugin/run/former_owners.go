@@ -19,7 +19,7 @@ import (
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
 func (w *writer) updateFormerOwners(ctx context.Context, c *comparison, outcome apply.Result) {
-	written := findWrittenObjects(outcome)
+	written := outcome.FindWritten()
 	taken := map[state.Address][]object.Ref{}
 	for _, o := range c.Plan.Objects {
 		for _, at := range o.TakenFrom {

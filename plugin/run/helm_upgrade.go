@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -216,8 +217,8 @@ func (h *helmPrediction) hideEditedSecrets(p *plan.Plan) {
 
 func (h *helmPrediction) addRemarks(p *plan.Plan) {
 	results := []build.Result{h.result}
-	h.noteBuildWarnings(h.result)
-	warnAboutLostObjects(p, results)
+	h.remarks.Add(preflight.ListBuildWarnings(h.result)...)
+	p.Findings.Add(preflight.WarnAboutLostObjects(p, results)...)
 	p.Findings.Add(input.ListUnusedValues(results)...)
 	switch {
 	case len(h.revisions) == 0:

@@ -13,7 +13,7 @@ const maxHookLogs = 10
 
 // followHookLog implements hooks.Runner.FollowLog. A log that can't be read doesn't stop the hook.
 func (h chartHooks) followHookLog(ctx context.Context, hook state.Key, run func()) {
-	c := h.journal.planned
+	c := h.tx.planned
 	var bodies []map[string]any
 	for _, o := range c.Plan.Objects {
 		bodies = append(bodies, o.Desired.Body, o.Live)

@@ -1,99 +1,78 @@
 package run
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/klog/v2"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
-// intent is the description that a run stores for one manifest, before it writes an object.
-type intent struct {
-	record state.RunInfo
-	// revision lacks the facts that the writer knows: the time, the user, the operation and the message.
-	revision history.Revision
-	// marks has the values that the files mark as secret. The earlier revisions then hide them too.
-	marks history.Marks
-	// earlierOverrides names the overrides of the last run that some objects still have.
-	earlierOverrides []string
-	// helmTakeovers and takenOver have the earlier content of objects that are new to the record.
-	helmTakeovers []releases.Takeover
-	takenOver     []state.Entry
-	// resetsSecretHistory ends the --secret-history=false of an earlier run.
-	resetsSecretHistory bool
-}
-
 // describer returns the intent of a run for one of its manifests.
-type describer func(plan.Manifest) intent
+type describer func(plan.Manifest) journal.Intent
 
 // newIntent returns the facts that follow from the plan. Each type of run adds its own.
-func (c *comparison) newIntent(m plan.Manifest) intent {
+func (c *comparison) newIntent(m plan.Manifest) journal.Intent {
 	in := c.findInput(m.Name)
 	policy := c.result.Planner.Policy
-	isWritten := func(o *plan.Object) bool { return o.Op.Writes() }
-	it := intent{
-		marks: history.Marks{Hasher: c.hasher, Desired: c.findDesired(m.Name)},
-		record: state.RunInfo{
-			DefaultNamespace:  c.namespaceToRecord(m),
-			FieldManager:      policy.FieldManager,
-			Project:           c.loaded.Project(),
-			IsInstallation:    new(c.targets[m.Name].IsInstallation),
-			CreatedNamespaces: listNamespacesToRecord(*in, policy.Prune),
-			ChartDefinitions:  in.ChartDefinitions,
-		},
-		revision: history.Revision{
-			Leftover: c.findLeftover(m.Name),
-			Settings: history.Settings{
-				DefaultNamespace: c.namespaceToRecord(m),
-				FieldManager:     policy.FieldManager,
-				RecreateRuns:     policy.RecreateRuns,
-				IsAnnounced:      true,
-				Replaced:         c.listReplaced(m.Name, isWritten),
-				Unfinished:       c.describeUnfinished(m.Name, isWritten),
-			},
-		},
-	}
 	t := c.targets[m.Name]
+	record := state.RunInfo{
+		DefaultNamespace:  c.namespaceToRecord(m),
+		FieldManager:      policy.FieldManager,
+		Project:           c.loaded.Project(),
+		IsInstallation:    new(t.IsInstallation),
+		CreatedNamespaces: listNamespacesToRecord(*in, policy.Prune),
+		ChartDefinitions:  in.ChartDefinitions,
+	}
 	if !t.IsInstallation && c.loaded.File.IsPreview(t.Qualifier) {
-		it.record.CreatedNamespaces = state.MarkPreview(it.record.CreatedNamespaces)
+		record.CreatedNamespaces = state.MarkPreview(record.CreatedNamespaces)
 	}
-	it.revision.Counts, it.revision.Drift = c.summarizeWrites(m.Name, isWritten)
-	if c.Plan.Partial(m.Name) {
-		it.record.Result = state.ResultPartial
-		it.earlierOverrides = m.Record.LastRun.Overrides
-	}
+	it := journal.NewIntent(c.Plan, m, record, c.hasher)
+	it.Revision.Settings.RecreateRuns = policy.RecreateRuns
+	it.HasProvider = in.Authoritative
 	return it
 }
 
-// setCharts describes the charts of the run. If the run leaves objects out, the record keeps its renderings, and
-// only gains the overrides.
-func (it *intent) setCharts(rec *state.Record, charts []history.Chart, renderings []state.Rendering) {
-	it.revision.Charts = charts
-	it.revision.Settings.Renderings = state.WithoutHookBodies(renderings)
-	it.record.Renderings = renderings
-	if it.record.Result == state.ResultPartial {
-		it.record.Renderings = rec.AddOverrides(renderings)
+// findMovedIn returns the entries that other manifests have for the objects that are new to a record, and
+// a revision for them.
+func (c *comparison) findMovedIn(ctx context.Context, manifest string, rec *state.Record) journal.Import {
+	var r history.Revision
+	var moved []state.Entry
+	reader := c.store.NewReader()
+	for _, o := range c.Plan.Objects {
+		e, _ := rec.Find(o.Ref)
+		isLiveAndWanted := o.Live != nil && !o.IsRemovedFromFiles() && !o.Op.IsRefusal()
+		if o.Manifest != manifest || e.ContentHash != "" || o.Untracked || !isLiveAndWanted {
+			continue
+		}
+		claims, err := c.result.Planner.Claims(ctx, o.Ref)
+		i := slices.IndexFunc(claims, func(claim planner.Claim) bool {
+			return claim.Manifest != rec.Manifest && claim.ContentHash != ""
+		})
+		if i >= 0 {
+			e := state.Entry{Key: o.Key, ContentHash: claims[i].ContentHash} // without its body, it still isn't deleted
+			var other *state.Record
+			other, err = reader.Read(ctx, claims[i].Address)
+			if err == nil {
+				e, _ = other.Find(o.Ref)
+				r = history.DescribeLastRun(other)
+			}
+			e.Key.Manifest = rec.Manifest
+			r.Imported = "manifest " + claims[i].Manifest
+			moved = append(moved, e)
+		}
+		if err != nil {
+			klog.V(2).InfoS("the content from before a move is unknown", "object", o.Ref, "error", err)
+		}
 	}
-}
-
-func (it *intent) setCommit(c commit) {
-	it.revision.Commit = c.Hash
-	it.revision.Uncommitted = c.hasChanges
-	it.revision.Settings.CommitTime = c.Time
-}
-
-// newOrigin returns the link from the record to the files of the run.
-func (it *intent) newOrigin() state.Origin {
-	var names []string
-	for _, o := range it.revision.Overrides {
-		names = append(names, override.Item{Flag: o.Flag, Key: o.Key}.String())
-	}
-	names = append(names, findMissingOverrides(it.earlierOverrides, names)...)
-	return state.Origin{
-		Commit:      it.revision.Commit,
-		Uncommitted: it.revision.Uncommitted,
-		CommitTime:  it.revision.Settings.CommitTime,
-		Overrides:   names[:min(len(names), maxRecordedOverrides)],
-	}
+	r.Number = 0
+	r.Result = cmp.Or(r.Result, history.Done)
+	moved = slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
+	return journal.Import{Revision: r, Entries: moved}
 }

@@ -13,7 +13,7 @@ import (
 
 // storeJobEnds stores the ends of Jobs in the records that the run hasn't written. It may only have waited for a Job
 // again, or have found it failed. The writer must hold no lock.
-func (w *writer) storeJobEnds(ctx context.Context, c *comparison, written *journal) {
+func (w *writer) storeJobEnds(ctx context.Context, c *comparison, written *transaction) {
 	for _, m := range c.Plan.Manifests {
 		if m.Record == nil || written.held[m.Name] != nil || ctx.Err() != nil {
 			continue

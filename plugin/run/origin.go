@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/git"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
@@ -51,21 +52,15 @@ func (w *writer) signRevision(c *comparison, rev history.Revision, username stri
 	return rev
 }
 
-// commit is the version of the files of a run. hasChanges is set if they differ from it.
-type commit struct {
-	git.Commit
-	hasChanges bool
-}
-
 // findCommit asks git for the commit of built manifests. Unknown facts stay empty.
-func (conn *connection) findCommit(ctx context.Context, results []build.Result, remarks *plan.Findings) commit {
+func (conn *connection) findCommit(ctx context.Context, results []build.Result, remarks *plan.Findings) journal.Commit {
 	head, hasChanges, err := git.FindCommit(ctx, listInputs(conn.loaded.File, results))
 	if errors.Is(err, git.ErrRefused) {
 		head.Hash = findJobCommit(conn.loader.Getenv)
 		remarks.Add(plan.Note(plan.TypeHistory, "%v. The revision has the commit of the CI's variables: %s",
 			err, cmp.Or(head.Hash, "none")))
 	}
-	return commit{Commit: head, hasChanges: hasChanges}
+	return journal.Commit{Commit: head, HasChanges: hasChanges}
 }
 
 // listInputs returns the files and directories that the user has named, and then the files with

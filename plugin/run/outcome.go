@@ -156,14 +156,3 @@ func adviseOnUnsavedRecord(err error) string {
 		return "The record already lists the objects of this run. Run the same command again when the server accepts writes"
 	}
 }
-
-// findWrittenObjects returns the objects that a run has changed in the cluster.
-func findWrittenObjects(r apply.Result) map[object.Ref]bool {
-	out := map[object.Ref]bool{}
-	for _, o := range r.Objects {
-		if o.Written {
-			out[o.Ref] = true
-		}
-	}
-	return out
-}

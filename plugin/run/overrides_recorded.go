@@ -1,27 +1,20 @@
 package run
 
 import (
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/images"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/slice"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
 )
 
 // A revision has the overrides of its run. The record has their names, and hashes of the values of charts. So
 // the next run can warn without a request for the history.
 
-const (
-	// maxRecordedOverrides limits the size of the record's annotation.
-	maxRecordedOverrides = 100
-	maxOverridesInText   = 5
-)
+const maxOverridesInText = 5
 
 // listOverrides returns the overrides that a manifest uses: the deployed images, and then the flags.
 func (f *builtFiles) listOverrides(manifest string) []override.Item {
@@ -65,29 +58,4 @@ func (f *builtFiles) describeFileImages(manifest string) map[string][]string {
 		}
 	}
 	return byName
-}
-
-// findMissingOverrides returns the names in last that aren't given.
-func findMissingOverrides(last, given []string) []string {
-	return slice.Filter(last, func(name string) bool {
-		return !slices.ContainsFunc(given, func(other string) bool {
-			return normalizeOverride(other) == normalizeOverride(name)
-		})
-	})
-}
-
-// normalizeOverride removes the parts of a name that may change between two runs with the same intent.
-func normalizeOverride(name string) string {
-	item := override.ParseName(name)
-	flag := item.Flag
-	key := item.Key
-	switch {
-	case strings.HasPrefix(flag, override.FlagSet):
-		flag = override.FlagSet
-	case flag == override.FlagValues && (key == "-" || filepath.IsAbs(key)): // a pipe or a temporary file
-		key = ""
-	case flag == override.FlagValues:
-		key = filepath.Clean(key)
-	}
-	return flag + " " + key
 }

@@ -28,6 +28,8 @@ type Planned struct {
 	files *builtFiles
 	// takeovers are the releases that an apply takes over from Helm.
 	takeovers []releases.Takeover
+	// moveErr is set if an apply must refuse the plan because of its namespace.
+	moveErr error
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
@@ -83,7 +85,10 @@ func (f *builtFiles) plan(ctx context.Context, user planner.Policy) (*Planned, e
 	charts.AnnounceHolds(p.Plan)
 	charts.NoteKeptRevisions(ctx, p.Plan)
 
-	p.warnAboutMistakes(ctx)
+	// Look for mistakes of the user.
+	namespaces := f.describeNamespaces(p.Plan, settings.ChangeNamespace)
+	p.moveErr = namespaces.Check()
+	f.warnAboutMistakes(ctx, p.Plan, namespaces)
 	p.completePlan()
 	return p, ctx.Err()
 }
@@ -192,35 +197,6 @@ func (p *Planned) planHooks(ctx context.Context) error {
 	charts.UpdateDeletionHooks(p.Plan)
 	order.CheckStages(p.Plan, orderStages(p.loaded, charts.ToHook(p.Plan)))
 	return nil
-}
-
-// warnAboutMistakes warns about files and flags that the user probably doesn't mean.
-func (p *Planned) warnAboutMistakes(ctx context.Context) {
-	p.files.releases().WarnAboutOthers(p.Plan)
-	p.Plan.Findings.Add(input.ListUnusedValues(p.files.results)...)
-	warnAboutLostObjects(p.Plan, p.files.results)
-	p.warnAboutRolledBackFiles(ctx)
-	p.warnAboutOlderCommit(ctx)
-	p.warnAboutDroppedOverrides()
-	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, warnAboutIgnoredNamespace(p.inputs, p.targets))
-	p.Plan.Findings.AddEach(plan.SeverityCaution, plan.TypeTarget, p.describeOtherSources())
-	if p.checkMoves() != nil { // the earlier notes have the details
-		p.Plan.Findings.Add(plan.Caution(plan.TypeTarget, "apply refuses this plan because of its namespace"))
-	}
-	hasConflict := slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpRefuse })
-	if hasConflict && len(p.records) == 0 {
-		p.remarks.Add(plan.Note(plan.TypeComparison,
-			"without a name, drift may be shown as a conflict: name the manifest to compare with the record"))
-	}
-}
-
-// hasChanges reports whether an object or a hook of a manifest differs from the files.
-func (p *Planned) hasChanges(manifest string) bool {
-	differs := func(o *plan.Object) bool { return o.Manifest == manifest && o.Op != plan.OpNone }
-	isLeftOver := func(l plan.Leftover) bool { return l.Manifest == manifest }
-	return slices.ContainsFunc(p.Plan.Objects, differs) ||
-		slices.ContainsFunc(p.Plan.Hooks, differs) ||
-		slices.ContainsFunc(p.Plan.Leftover, isLeftOver)
 }
 
 // areAllWritesHeld reports whether known failures leave nothing of a plan's writes.

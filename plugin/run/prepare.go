@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/target"
@@ -186,7 +187,7 @@ func (f *builtFiles) checkRecords(ctx context.Context) error {
 		f.warnAboutDamage(rec)
 		f.lookup.SuggestMigration(ctx, rec)
 		if f.loaded.Selected[name] && f.built[name] != nil && f.built[name].FollowsNamespace {
-			announceNamespace(&f.remarks, f.targets[name], rec, current)
+			f.remarks.Add(preflight.AnnounceNamespace(f.targets[name], rec, current)...)
 		}
 	}
 	return nil
@@ -245,7 +246,7 @@ func (f *builtFiles) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return refuseReserved(f.store.Home, f.results)
+	return preflight.RefuseReserved(f.store.Home, f.results)
 }
 
 // listTexts returns the texts that the selected manifests have for the user.

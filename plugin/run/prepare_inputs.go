@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/preflight"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -26,7 +27,7 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 		f.remarks.Add(plan.Note(plan.TypeSecret, "Secrets are compared without their record: %v", err))
 	}
 	for _, r := range f.results {
-		f.noteBuildWarnings(r)
+		f.remarks.Add(preflight.ListBuildWarnings(r)...)
 		f.addInput(planner.Input{
 			Manifest:         r.Manifest,
 			Objects:          r.Objects,
@@ -35,7 +36,7 @@ func (f *builtFiles) makeInputs(ctx context.Context, started time.Time) error {
 			Unselected:       !f.loaded.Selected[r.Manifest],
 			Authoritative:    r.AlwaysSync,
 			Project:          f.loaded.Project(),
-			Refused:          duplicateObjects(r),
+			Refused:          preflight.ListDuplicates(r),
 			Hooks:            f.releases().HookRefs(r),
 			Releases:         f.releases().Keys(r),
 		}, r.Releases)

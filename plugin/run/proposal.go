@@ -46,7 +46,7 @@ func newProposal(c *comparison, o Options, question string) proposal {
 	p := proposal{
 		planned:  c,
 		isDryRun: o.DryRun,
-		toLock:   findChangedManifests(c.Plan),
+		toLock:   c.Plan.FindChangedManifests(),
 		hasWork:  hasWork(c.Plan) || (!o.Apply.NoWait && resumesWaiting(c.Plan)),
 		finder:   c.newFinder(),
 	}
@@ -130,28 +130,6 @@ func (p *proposal) findEffects(ctx context.Context) error {
 		p.obstacleErr = appendLines(p.obstacleErr, held.ExplainPlan(current))
 	}
 	return nil
-}
-
-// findChangedManifests returns the manifests with a changed object or record.
-func findChangedManifests(p *plan.Plan) sets.Set[string] {
-	changed := findWrittenManifests(p)
-	for _, m := range p.Manifests {
-		if m.Repair != "" {
-			changed.Insert(m.Name)
-		}
-	}
-	return changed
-}
-
-// findWrittenManifests returns the manifests of the objects that a plan writes.
-func findWrittenManifests(p *plan.Plan) sets.Set[string] {
-	written := sets.New[string]()
-	for _, o := range p.Objects {
-		if o.Op.Writes() {
-			written.Insert(o.Manifest)
-		}
-	}
-	return written
 }
 
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller

@@ -19,7 +19,7 @@ import (
 // exchangeUndo rolls back the objects of a failed exchange, while the run goes on with its other objects.
 type exchangeUndo struct {
 	writer  *writer
-	journal *journal
+	tx      *transaction
 	applied *comparison
 	// mu lets one exchange use the connection at a time.
 	mu sync.Mutex
@@ -33,7 +33,7 @@ func (u *exchangeUndo) restore(ctx context.Context, written []*plan.Object) (los
 	way := c.newWayBack()
 	way.policy.NoWait = true
 	for _, m := range c.Plan.Manifests {
-		if session, isHeld := u.journal.held[m.Name]; isHeld {
+		if session, isHeld := u.tx.held[m.Name]; isHeld {
 			way.addManifest(m, m.Record.WithEntries(session.Entries()))
 		}
 	}
@@ -79,7 +79,7 @@ func (u *exchangeUndo) write(ctx context.Context, c *comparison) error {
 	if err != nil {
 		return err
 	}
-	executor := u.writer.newUndoExecutor(u.journal, c)
+	executor := u.writer.newUndoExecutor(u.tx, c)
 	executor.Policy.NoWait = true
 	executor.Restore = nil
 	for name, session := range executor.Sessions {

@@ -185,30 +185,30 @@ func (r *Rollback) write(ctx context.Context, w *writer) (apply.Result, error) {
 	if err := p.ensureHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
-	j := w.begin(ctx, p.comparison, p.describe)
-	findRemaining := sync.OnceValues(func() ([]rollback.Lost, error) { return p.findRemaining(ctx, j.held) })
+	tx := w.begin(ctx, p.comparison, p.describe)
+	findRemaining := sync.OnceValues(func() ([]rollback.Lost, error) { return p.findRemaining(ctx, tx.held) })
 	compareAhead := func() { _, _ = findRemaining() } // prove gets the result
-	err := w.writeObjects(ctx, j, schedule{stages: r.orderStages(), besideSave: compareAhead})
+	err := w.writeObjects(ctx, tx, schedule{stages: r.orderStages(), besideSave: compareAhead})
 	if err == nil {
-		err = judgeOutcome(j.outcome)
+		err = judgeOutcome(tx.outcome)
 	}
 	if err == nil {
-		err = p.prove(ctx, j.held, findRemaining)
+		err = p.prove(ctx, tx.held, findRemaining)
 	}
-	j.finish(ctx)
+	tx.journal.Finish(ctx)
 	w.unlock(ctx)
 	if !w.hasRunToEnd(ctx) {
-		return j.outcome, err
+		return tx.outcome, err
 	}
 
 	// The remaining steps take locks of their own.
-	w.dropUnchangedSecrets(ctx, p.comparison, j.histories)
-	w.warnAboutUnready(ctx, p.comparison, j.outcome)
-	w.updateFormerOwners(ctx, p.comparison, j.outcome)
+	w.dropUnchangedSecrets(ctx, p.comparison, tx.journal.Histories())
+	w.warnAboutUnready(ctx, p.comparison, tx.outcome)
+	w.updateFormerOwners(ctx, p.comparison, tx.outcome)
 	if err == nil {
-		w.confirmUnchanged(ctx, p.comparison, j, p.describe)
+		w.confirmUnchanged(ctx, p.comparison, tx, p.describe)
 	}
-	return j.outcome, err
+	return tx.outcome, err
 }
 
 // finishUnchangedRollback ends a rollback whose revision is live.
@@ -217,6 +217,6 @@ func finishUnchangedRollback(ctx context.Context, w *writer, p *revisionPlan) er
 	if err := w.judgeUnchanged(p.Plan); err != nil {
 		return err
 	}
-	w.confirmUnchanged(ctx, p.comparison, &journal{}, p.describe)
+	w.confirmUnchanged(ctx, p.comparison, &transaction{}, p.describe)
 	return nil
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state/history"
@@ -191,33 +192,33 @@ func parseRules(r history.Revision, remarks *plan.Findings) rules.Config {
 }
 
 // describe implements describer. The new revision repeats the files, charts and overrides of the restored one.
-func (p *revisionPlan) describe(m plan.Manifest) intent {
+func (p *revisionPlan) describe(m plan.Manifest) journal.Intent {
 	i := slices.IndexFunc(p.steps, func(s rollback.Step) bool { return s.Manifest == m.Name })
 	to := p.steps[i].To
 	it := p.newIntent(m)
-	it.marks = history.Marks{Hasher: mask.Hasher{Key: p.hasher.Key}} // the hashes of the revision may be guesses
-	it.setCommit(commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, hasChanges: to.Uncommitted})
-	it.setCharts(m.Record, to.Charts, to.Settings.Renderings)
-	it.revision.RollbackFrom = p.steps[i].From.Number
-	it.revision.RollbackTo = to.Number
-	it.revision.FilesDigest = to.FilesDigest
-	it.revision.Overrides = to.Overrides
-	it.revision.Leftover = append(it.revision.Leftover, to.Leftover...)
-	it.revision.Settings.DefaultNamespace = to.Settings.DefaultNamespace
-	it.revision.Settings.DeleteHooks = to.Settings.DeleteHooks
-	it.revision.Settings.Rules = to.Settings.Rules
-	it.revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
-	it.revision.Settings.FileImages = to.Settings.FileImages
+	it.Marks = history.Marks{Hasher: mask.Hasher{Key: p.hasher.Key}} // the hashes of the revision may be guesses
+	it.SetCommit(journal.Commit{Commit: git.Commit{Hash: to.Commit, Time: to.Settings.CommitTime}, HasChanges: to.Uncommitted})
+	it.SetCharts(m.Record, to.Charts, to.Settings.Renderings)
+	it.Revision.RollbackFrom = p.steps[i].From.Number
+	it.Revision.RollbackTo = to.Number
+	it.Revision.FilesDigest = to.FilesDigest
+	it.Revision.Overrides = to.Overrides
+	it.Revision.Leftover = append(it.Revision.Leftover, to.Leftover...)
+	it.Revision.Settings.DefaultNamespace = to.Settings.DefaultNamespace
+	it.Revision.Settings.DeleteHooks = to.Settings.DeleteHooks
+	it.Revision.Settings.Rules = to.Settings.Rules
+	it.Revision.Settings.DependsOn = p.steps[i].From.Settings.DependsOn
+	it.Revision.Settings.FileImages = to.Settings.FileImages
 
 	// A revision doesn't tell why it has a Namespace, so the record keeps its own list.
 	in := *p.findInput(m.Name)
 	in.Objects = nil
-	it.record.CreatedNamespaces = listNamespacesToRecord(in, false)
+	it.Record.CreatedNamespaces = listNamespacesToRecord(in, false)
 	if !p.Plan.Partial(m.Name) {
-		it.record.DeleteHooks = restoreDeleteHooks(to, m.Record, p.Plan)
+		it.Record.DeleteHooks = restoreDeleteHooks(to, m.Record, p.Plan)
 	}
 	if plan.CountHeld(p.Plan.Leftover) > 0 { // the next rollback then continues this one
-		it.record.Result = state.ResultPartial
+		it.Record.Result = state.ResultPartial
 	}
 	return it
 }

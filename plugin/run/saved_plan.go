@@ -54,7 +54,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 // DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
 // complete plan can be applied.
 func (p *Planned) DescribeObstacle() string {
-	for _, err := range []error{p.Plan.CheckFailOn(), p.Plan.OrderErr, p.checkMoves()} {
+	for _, err := range []error{p.Plan.CheckFailOn(), p.Plan.OrderErr, p.moveErr} {
 		if err != nil {
 			return "it: " + err.Error()
 		}

@@ -56,16 +56,16 @@ type schedule struct {
 	besideSave func()
 }
 
-// writeObjects applies the plan of a journal in its order, waits, and saves the records. The journal gets the
+// writeObjects applies the plan of a transaction in its order, waits, and saves the records. The transaction gets the
 // outcome, also with an error. A failed object isn't an error.
-func (w *writer) writeObjects(ctx context.Context, j *journal, s schedule) error {
-	outcome, err := w.runSchedule(ctx, j, s)
-	j.markEnd(outcome)
+func (w *writer) writeObjects(ctx context.Context, tx *transaction, s schedule) error {
+	outcome, err := w.runSchedule(ctx, tx, s)
+	tx.markEnd(outcome)
 	return explainUnsaved(outcome, err)
 }
 
-func (w *writer) runSchedule(ctx context.Context, j *journal, s schedule) (apply.Result, error) {
-	c := j.planned
+func (w *writer) runSchedule(ctx context.Context, tx *transaction, s schedule) (apply.Result, error) {
+	c := tx.planned
 	graph, err := order.ForPlan(c.Plan.Objects, c.rules)
 	if err != nil {
 		return apply.Result{}, err
@@ -74,14 +74,14 @@ func (w *writer) runSchedule(ctx context.Context, j *journal, s schedule) (apply
 	if err != nil {
 		return apply.Result{}, err
 	}
-	executor := w.newExecutor(j, c)
+	executor := w.newExecutor(tx, c)
 	executor.Announces = true
 	executor.Gates = s.gates
 	executor.WaitAdvice = s.waitAdvice
 	executor.Inquiries = s.inquiries
-	executor.BesideWriteAhead = j.storeIntents
+	executor.BesideWriteAhead = tx.journal.StoreIntents
 	executor.BesideSave = s.besideSave
-	findDifferences, stopFinding := w.newDifferenceFinder(j)
+	findDifferences, stopFinding := w.newDifferenceFinder(tx)
 	defer stopFinding()
 	executor.FindDifferences = findDifferences
 	before := w.podsWithLogs(ctx, c)
@@ -94,33 +94,33 @@ func (w *writer) runSchedule(ctx context.Context, j *journal, s schedule) (apply
 	return outcome, err
 }
 
-// newExecutor returns an executor that writes a plan into the records of a journal.
-func (w *writer) newExecutor(j *journal, c *comparison) *apply.Executor {
+// newExecutor returns an executor that writes a plan into the records of a transaction.
+func (w *writer) newExecutor(tx *transaction, c *comparison) *apply.Executor {
 	policy := w.options.Apply
 	policy.WaitRules = c.rules.WaitRules
 	return &apply.Executor{
-		Client:      j.client,
-		Sessions:    j.held.sessions(),
+		Client:      tx.client,
+		Sessions:    tx.held.sessions(),
 		Policy:      policy,
 		Concurrency: w.options.Requests,
 		Window:      c.client.Limiter().Window,
 		Clock:       c.loader.Clock,
 		Logs:        c.client,
 		Replan:      c.replan,
-		Restore:     (&exchangeUndo{writer: w, journal: j, applied: c}).restore,
+		Restore:     (&exchangeUndo{writer: w, tx: tx, applied: c}).restore,
 		Holders:     c.listOutsideHolders,
 		Hasher:      c.hasher,
 		Proof:       c.result.Proof,
 		Masker:      new(c.masker(w.options.ShowSecrets)),
 		Admitted:    c.result.Admitted,
 		FindUsers:   deletion.Recheck(c.client, c.Plan, c.result.Planner.Policy.Policy, c.loader.Clock.Now),
-		Metadata:    state.Metadata{GitCommitHash: j.commit},
+		Metadata:    state.Metadata{GitCommitHash: tx.commit},
 	}
 }
 
 // newUndoExecutor is newExecutor for a plan that returns to the start of the run.
-func (w *writer) newUndoExecutor(j *journal, c *comparison) *apply.Executor {
-	executor := w.newExecutor(j, c)
+func (w *writer) newUndoExecutor(tx *transaction, c *comparison) *apply.Executor {
+	executor := w.newExecutor(tx, c)
 	executor.Policy = c.undo.Apply
 	executor.Policy.WaitRules = c.rules.WaitRules
 	executor.IsUndo = true

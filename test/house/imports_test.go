@@ -94,6 +94,8 @@ var mayImport = map[string][]string{
 	},
 	"plugin/run/releases":  {"plugin/object/fields", "plugin/state/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inspect/inventory"},
 	"plugin/run/images":    {"plugin/mask", "plugin/build", "plugin/cluster", "plugin/inspect/inventory", "plugin/records", "plugin/object", "plugin/plan/saved", "plugin/state", "plugin/state/history"},
+	"plugin/run/preflight": {"plugin/build", "plugin/host", "plugin/plan", "plugin/state", "plugin/target"},
+	"plugin/run/journal":   {"plugin/apply", "plugin/build/override", "plugin/cluster", "plugin/mask", "plugin/plan", "plugin/readiness", "plugin/state", "plugin/state/history"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/rules/expression"},
 	"plugin/run/hooks":     {"plugin/readiness", "plugin/inspect/inventory", "plugin/host", "plugin/cluster/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},

@@ -1,4 +1,4 @@
-package run
+package journal
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
@@ -23,52 +24,64 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/text/wording"
 )
 
-// journal has the open revisions of a run, and the secret values that a rollback of the run needs. The zero value
-// belongs to a run that hasn't begun to write.
-type journal struct {
-	planned *comparison
-	held    locks
-	remarks *plan.Findings
-	// histories lacks the manifests whose history can't be read.
-	histories map[string]*history.Writer
-	// keepers has the earlier secret values of each manifest. secretNamespaces says where they are.
-	keepers          map[string]*secrethistory.Keeper
-	secretNamespaces map[string]sets.Set[string]
-	// client writes the objects and the hooks.
-	client *secrethistory.QuotaClient
-	commit string
-	// storeIntents saves the running revisions, and the secret values that the plan replaces. Call it before the first
-	// write of an object. Further calls do nothing.
-	storeIntents func()
-	// outcome is that of the plan. It doesn't change if --atomic then restores objects.
-	outcome apply.Result
+// Session is the part of *state.Session that a Journal uses.
+type Session interface {
+	history.LockedRecord
+	Client() state.Client
+	Describe(state.RunInfo)
+	SetOrigin(state.Origin)
+	Announce(hiding map[object.Ref]bool)
+	Result() string
+	Pending(final bool) bool
+	IsEmpty() bool
+	Delete(context.Context) error
 }
 
-// begin prepares the intent for each locked manifest, so that a killed run is known. It stores the intents at once,
-// unless the histories may be written together with the records. A history that can't be read or written doesn't
-// stop the run.
-func (w *writer) begin(ctx context.Context, c *comparison, describe describer) *journal {
-	j := &journal{
-		planned:          c,
-		held:             w.held,
-		remarks:          &w.result.Findings,
+// Run is a run that holds its locks. The maps have the names of manifests as keys.
+type Run struct {
+	Plan *plan.Plan
+	// Hasher is that of the desired objects.
+	Hasher mask.Hasher
+	// Records are those of the plan, in Home. Sessions has only the locked ones.
+	Records  map[string]*state.Record
+	Home     state.Home
+	Sessions map[string]Session
+	// Keepers have the earlier secret values. Cluster reads a live object of which the plan has only metadata.
+	Keepers map[string]*secrethistory.Keeper
+	Cluster *cluster.Client
+	// Username is the name that the API server has for the user, or "".
+	Username string
+	// MaxRevisions is that of history.Options.
+	MaxRevisions int
+	// DropsSecrets is set by --secret-history=false.
+	DropsSecrets bool
+}
+
+// Journal has the open revisions of a run, and the secret values that a rollback of the run needs.
+type Journal struct {
+	run       Run
+	remarks   *plan.Findings
+	histories map[string]*history.Writer
+	// secretNamespaces says where the earlier secret values of each manifest are.
+	secretNamespaces map[string]sets.Set[string]
+	storeIntents     func()
+	outcome          apply.Result
+}
+
+// Begin takes an intent for each session, so that a killed run is known. It stores the intents at once, unless the
+// histories may be written together with the records. The journal adds its problems to remarks.
+func Begin(ctx context.Context, run Run, intents map[string]*Intent, remarks *plan.Findings) *Journal {
+	run.Keepers = maps.Clone(run.Keepers)
+	j := &Journal{
+		run:              run,
+		remarks:          remarks,
 		histories:        map[string]*history.Writer{},
-		keepers:          c.newSecretKeepers(),
 		secretNamespaces: map[string]sets.Set[string]{},
 	}
-	j.client = c.newQuotaClient(j.keepers)
-	username := w.findUsername(ctx, c.client)
-	intents := map[string]*intent{}
-	for _, m := range c.Plan.Manifests {
-		if session, isHeld := w.held[m.Name]; isHeld {
-			it := describe(m)
-			it.revision = w.signRevision(c, it.revision, username)
-			session.Describe(it.record)
-			intents[m.Name] = &it
-			j.commit = it.revision.Commit
-		}
+	for name, it := range intents {
+		run.Sessions[name].Describe(it.Record)
 	}
-	j.beginRevisions(ctx, intents, w.options.MaxRevisions)
+	j.beginRevisions(ctx, intents)
 	j.storeIntents = sync.OnceFunc(func() {
 		j.storeRevisions(ctx)
 		j.keepSecrets(ctx, intents)
@@ -76,16 +89,28 @@ func (w *writer) begin(ctx context.Context, c *comparison, describe describer) *
 	if slices.ContainsFunc(slices.Collect(maps.Values(j.histories)), (*history.Writer).MustPrecedeRecord) {
 		j.storeIntents()
 	}
-	j.announce(intents, username)
+	j.announce(intents)
 	return j
 }
 
+// StoreIntents saves the running revisions, and the secret values that the plan replaces. Call it before the first
+// write of an object. Further calls do nothing.
+func (j *Journal) StoreIntents() { j.storeIntents() }
+
+// Histories returns the open histories, by manifest. It lacks those that can't be read. A nil Journal has none.
+func (j *Journal) Histories() map[string]*history.Writer {
+	if j == nil {
+		return nil
+	}
+	return j.histories
+}
+
 // beginRevisions reads the histories, and adds a running revision for each intent.
-func (j *journal) beginRevisions(ctx context.Context, intents map[string]*intent, maxRevisions int) {
+func (j *Journal) beginRevisions(ctx context.Context, intents map[string]*Intent) {
 	names := slices.Sorted(maps.Keys(intents))
 	writers := make([]*history.Writer, len(names))
 	failed := cluster.TryEach(names, func(i int, name string) (err error) {
-		writers[i], err = j.beginRevision(ctx, name, intents[name], maxRevisions)
+		writers[i], err = j.beginRevision(ctx, name, intents[name])
 		return err
 	})
 	for i, past := range writers {
@@ -96,7 +121,7 @@ func (j *journal) beginRevisions(ctx context.Context, intents map[string]*intent
 	j.handleHistoryErrors(ctx, names, failed, apierrors.IsForbidden)
 }
 
-func (j *journal) storeRevisions(ctx context.Context) {
+func (j *Journal) storeRevisions(ctx context.Context) {
 	names := slices.Sorted(maps.Keys(j.histories))
 	failed := cluster.TryEach(names, func(_ int, name string) error { return j.histories[name].SaveBeginning(ctx) })
 	for i, name := range names {
@@ -109,7 +134,7 @@ func (j *journal) storeRevisions(ctx context.Context) {
 }
 
 // handleHistoryErrors reports the error of each manifest. The run goes on without the histories that it lacks a right for.
-func (j *journal) handleHistoryErrors(ctx context.Context, names []string, failed []error, lacksRight func(error) bool) {
+func (j *Journal) handleHistoryErrors(ctx context.Context, names []string, failed []error, lacksRight func(error) bool) {
 	var forbidden []string
 	for i, name := range names {
 		switch {
@@ -129,74 +154,70 @@ func (j *journal) handleHistoryErrors(ctx context.Context, names []string, faile
 }
 
 // forEachManifest runs a step for all manifests side by side. Their remarks and errors keep the order of the names.
-func (j *journal) forEachManifest(names []string, step func(name string, remarks *plan.Findings) error) []error {
+func (j *Journal) forEachManifest(names []string, step func(name string, remarks *plan.Findings) error) []error {
 	remarks := make([]plan.Findings, len(names))
 	errs := cluster.TryEach(names, func(i int, name string) error { return step(name, &remarks[i]) })
 	j.remarks.Add(slices.Concat(remarks...)...)
 	return errs
 }
 
-func (j *journal) nameHistory(manifest string) string {
-	name := state.HistoryName(j.held[manifest].Record().Address().Name())
-	return fmt.Sprintf("Secret %s/%s", j.planned.store.Home, name)
+func (j *Journal) nameHistory(manifest string) string {
+	name := state.HistoryName(j.run.Sessions[manifest].Record().Address().Name())
+	return fmt.Sprintf("Secret %s/%s", j.run.Home, name)
 }
 
-// openHistory reads the history of a locked manifest.
-func openHistory(ctx context.Context, session *state.Session, marks history.Marks, maxRevisions int) (*history.Writer, error) {
+// OpenHistory reads the history of a locked manifest.
+func OpenHistory(ctx context.Context, session Session, marks history.Marks, maxRevisions int) (*history.Writer, error) {
 	return history.Open(ctx, session.Client(), session, history.Options{Marks: marks, MaxRevisions: maxRevisions})
 }
 
 // beginRevision notes in the intent whether the run keeps secret values.
-func (j *journal) beginRevision(
-	ctx context.Context, manifest string, it *intent, maxRevisions int,
-) (*history.Writer, error) {
-	c := j.planned
-	rec := j.held[manifest].Record()
-	past, err := openHistory(ctx, j.held[manifest], it.marks, maxRevisions)
+func (j *Journal) beginRevision(ctx context.Context, manifest string, it *Intent) (*history.Writer, error) {
+	rec := j.run.Sessions[manifest].Record()
+	past, err := OpenHistory(ctx, j.run.Sessions[manifest], it.Marks, j.run.MaxRevisions)
 	if err != nil {
 		return nil, err
 	}
-	for _, t := range it.helmTakeovers {
-		past.Import(t.Revision(c.newHasherForLive()))
+	for _, release := range it.FromHelm {
+		past.Import(release.Revision, release.Entries)
 	}
-	past.Backdate(c.findMovedIn(ctx, manifest, rec))
-	past.AddTakenOver(it.takenOver)
+	past.Backdate(it.MovedIn.Revision, it.MovedIn.Entries)
+	past.AddTakenOver(it.TakenOver)
 	if past.History().HasNeverReady() {
 		wasReady := map[object.Ref]bool{}
-		for _, o := range c.findObjects(manifest) {
+		for _, o := range j.run.Plan.ListObjects(manifest) {
 			hasDrift := slices.ContainsFunc(o.Differences, plan.Difference.IsForeign)
 			isAccepted := o.Finished && o.JobEnd == readiness.JobUnseen // otherwise no later revision would be good
-			wasReady[o.Ref] = (c.Plan.WasReady(o) && !hasDrift) || isAccepted
+			wasReady[o.Ref] = (j.run.Plan.WasReady(o) && !hasDrift) || isAccepted
 		}
 		past.NoteReadiness(func(ref object.Ref) (bool, bool) { return wasReady[ref], false })
 	}
 	last, hasRevisions := past.History().Last()
-	staysOff := last.Settings.KeepsNoSecrets && !it.resetsSecretHistory
-	hasProvider := c.findInput(manifest).Authoritative // a provider has the earlier values of generated Secrets
-	it.revision.Settings.KeepsNoSecrets = c.dropsSecrets || staysOff || hasProvider
-	past.Begin(it.revision, c.planEntries(manifest, rec, hasRevisions))
+	staysOff := last.Settings.KeepsNoSecrets && !it.ResetsSecretHistory
+	it.Revision.Settings.KeepsNoSecrets = j.run.DropsSecrets || staysOff || it.HasProvider
+	past.Begin(it.Revision, j.run.planEntries(manifest, rec, hasRevisions))
 	return past, nil
 }
 
 // announce links each record to its revision. The first write of the record then marks the run as running.
-func (j *journal) announce(intents map[string]*intent, username string) {
-	written := findWrittenManifests(j.planned.Plan)
-	for name, session := range j.held {
+func (j *Journal) announce(intents map[string]*Intent) {
+	written := j.run.Plan.FindWrittenManifests()
+	for name, session := range j.run.Sessions {
 		origin := intents[name].newOrigin()
-		origin.Username = username
+		origin.Username = j.run.Username
 		if past, ok := j.histories[name]; ok {
 			origin.Revision = past.Number()
 		}
 		origin.RecordOnly = origin.Revision == 0 && !written.Has(name)
 		session.SetOrigin(origin)
 		if !origin.RecordOnly {
-			session.Announce(j.planned.findNewlyHidden(name, session.Record()))
+			session.Announce(j.run.findNewlyHidden(name, session.Record()))
 		}
 	}
 }
 
-// markEnd notes the objects that the run has written and seen ready. Later writes aren't part of its revisions.
-func (j *journal) markEnd(outcome apply.Result) {
+// MarkEnd notes the objects that the run has written and seen ready. Later writes aren't part of its revisions.
+func (j *Journal) MarkEnd(outcome apply.Result) {
 	j.outcome = outcome
 	byRef := map[object.Ref]apply.ObjectResult{}
 	for _, o := range outcome.Objects {
@@ -212,13 +233,13 @@ func (j *journal) markEnd(outcome apply.Result) {
 	}
 }
 
-// finish stores the results, and removes the secret values that no rollback needs. It also works after a cancellation.
-func (j *journal) finish(ctx context.Context) {
-	j.finishRevisions(ctx)
+// Finish stores the results, and removes the secret values that no rollback needs. It also works after a cancellation.
+func (j *Journal) Finish(ctx context.Context) {
+	j.FinishRevisions(ctx)
 	j.trimSecrets(ctx)
 }
 
-func (j *journal) finishRevisions(ctx context.Context) {
+func (j *Journal) FinishRevisions(ctx context.Context) {
 	ctx, cancel := cluster.NewCleanupContext(ctx)
 	defer cancel()
 	names := slices.Sorted(maps.Keys(j.histories))
@@ -232,8 +253,8 @@ func (j *journal) finishRevisions(ctx context.Context) {
 }
 
 // finishRevision leaves the revision of an unsaved record open, like that of a killed run.
-func (j *journal) finishRevision(ctx context.Context, manifest string) error {
-	session := j.held[manifest]
+func (j *Journal) finishRevision(ctx context.Context, manifest string) error {
+	session := j.run.Sessions[manifest]
 	past := j.histories[manifest]
 	hasStarted := j.outcome.HasStarted
 	switch {
@@ -244,12 +265,12 @@ func (j *journal) finishRevision(ctx context.Context, manifest string) error {
 	}
 	return past.Finish(ctx, func(rev *history.Revision) {
 		rev.Settings.FailedWith = j.listFailedWith(manifest)
-		j.planned.completeRevision(rev, manifest, session, j.outcome)
+		completeRevision(j.run.Plan, rev, manifest, session, j.outcome)
 	})
 }
 
 // listFailedWith returns history.Settings.FailedWith for one manifest.
-func (j *journal) listFailedWith(manifest string) []string {
+func (j *Journal) listFailedWith(manifest string) []string {
 	failed := sets.New[string]()
 	for name, hasSucceeded := range j.outcome.Succeeded {
 		if !hasSucceeded {

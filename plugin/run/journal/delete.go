@@ -1,4 +1,4 @@
-package run
+package journal
 
 import (
 	"cmp"
@@ -10,14 +10,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// deleteRecords deletes the empty ones of some records. left names those that still have objects.
-func (j *journal) deleteRecords(ctx context.Context, manifests []string) (deleted, left []string, err error) {
-	empty := slice.Filter(manifests, func(name string) bool { return j.held[name].IsEmpty() })
+// DeleteRecords deletes the empty ones of some records. left names those that still have objects.
+func (j *Journal) DeleteRecords(ctx context.Context, manifests []string) (deleted, left []string, err error) {
+	empty := slice.Filter(manifests, func(name string) bool { return j.run.Sessions[name].IsEmpty() })
 	errs := j.forEachManifest(manifests, func(name string, remarks *plan.Findings) error {
 		return j.deleteRecord(ctx, name, remarks)
 	})
 	for _, name := range empty {
-		delete(j.keepers, name)
+		delete(j.run.Keepers, name)
 		delete(j.histories, name)
 	}
 	for i, name := range manifests {
@@ -36,8 +36,8 @@ func (j *journal) deleteRecords(ctx context.Context, manifests []string) (delete
 }
 
 // deleteRecord first deletes the history and the earlier secret values, since only the record leads to them.
-func (j *journal) deleteRecord(ctx context.Context, manifest string, remarks *plan.Findings) error {
-	session := j.held[manifest]
+func (j *Journal) deleteRecord(ctx context.Context, manifest string, remarks *plan.Findings) error {
+	session := j.run.Sessions[manifest]
 	if session.IsEmpty() {
 		j.deleteSecrets(ctx, manifest, remarks)
 		j.deleteHistory(ctx, manifest, remarks)
@@ -45,7 +45,7 @@ func (j *journal) deleteRecord(ctx context.Context, manifest string, remarks *pl
 	return session.Delete(ctx)
 }
 
-func (j *journal) deleteHistory(ctx context.Context, manifest string, remarks *plan.Findings) {
+func (j *Journal) deleteHistory(ctx context.Context, manifest string, remarks *plan.Findings) {
 	past, ok := j.histories[manifest]
 	if !ok {
 		return

@@ -1,4 +1,4 @@
-package run
+package preflight
 
 import (
 	"testing"
@@ -41,7 +41,7 @@ func TestReservedNameErrorHasFileAndLine(t *testing.T) {
 			Origin: object.Origin{File: "a.yaml", Document: 2, Line: 7},
 		}
 	}
-	require.NoError(t, refuseReserved("", []build.Result{{Objects: []object.Object{at("web")}}}))
-	err := refuseReserved("", []build.Result{{Objects: []object.Object{at("web"), at(state.StateName("web"))}}})
+	require.NoError(t, RefuseReserved("", []build.Result{{Objects: []object.Object{at("web")}}}))
+	err := RefuseReserved("", []build.Result{{Objects: []object.Object{at("web"), at(state.StateName("web"))}}})
 	require.EqualError(t, err, "a.yaml: document 2, line 7: the name of ConfigMap tazuna/tazuna-state-web is reserved for this tool's records: choose another name or namespace")
 }
